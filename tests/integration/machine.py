@@ -41,9 +41,9 @@ def mounted_disk(folder, size):
 
 
 def fill(folder, leave=0):
-    """Fills the disk except for `leave` bytes, and returns the file."""
+    """Fills the disk except for `leave` bytes, and returns the file. A second call takes what has become free."""
     filler = folder / "filler"
-    with open(filler, "wb", buffering=0) as file:
+    with open(filler, "ab", buffering=0) as file:
         while (free := os.statvfs(folder).f_bavail * os.statvfs(folder).f_frsize) > leave + 4096:
             try:
                 os.posix_fallocate(file.fileno(), file.seek(0, os.SEEK_END), free - leave)

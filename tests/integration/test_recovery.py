@@ -356,14 +356,13 @@ def test_node_starts_on_a_full_disk_and_serves_configs(make_node, small_disk, en
         assert_there(node, admin.token, made)
 
     def is_refused():
-        fill(small_disk / "data")  # again, because the node may have freed something since its start
+        fill(small_disk)  # again, because the node may have freed something since its start
         return admin.put(config("dev/shop/default/full"), b"x").status == 503
 
     wait_until(is_refused, "changes are refused")
     assert_there(node, admin.token, made)
     node.kill()
     filler.unlink()
-    (small_disk / "data" / "filler").unlink()
     node.start()
     assert_there(node, admin.token, made)
 
