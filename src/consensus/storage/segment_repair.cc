@@ -71,8 +71,16 @@ Extent batch_at(std::string_view rest) {
   return {.extent = extent, .whole = whole, .entries = count};
 }
 
+// The size without the zeros at the end. An open segment has megabytes of them, so they are compared by sectors.
+std::size_t size_without_zeros(std::string_view bytes) {
+  static constexpr std::array<char, kSector> kZeros{};
+  while (bytes.ends_with(std::string_view(kZeros.data(), kZeros.size())))
+    bytes.remove_suffix(kZeros.size());
+  return bytes.find_last_not_of('\0') + 1;
+}
+
 bool all_zero(std::string_view bytes) {
-  return bytes.find_first_not_of('\0') == std::string_view::npos;
+  return size_without_zeros(bytes) == 0;
 }
 
 // Whether a batch begins anywhere after `from`. Batches begin at multiples of eight.
@@ -92,7 +100,7 @@ bool torn(std::string_view bytes, std::size_t end) {
   } else if (end + batch.extent < bytes.size() && !all_zero(bytes.substr(end + batch.extent))) {
     return false;
   }
-  const std::size_t last = batch.extent == 0 ? bytes.find_last_not_of('\0') + 1 : end + batch.extent;
+  const std::size_t last = batch.extent == 0 ? size_without_zeros(bytes) : end + batch.extent;
   // The file ends inside the batch: its space was not fully allocated yet.
   if (last > bytes.size() || (batch.extent == 0 && bytes.size() < kAllocated)) return true;
   for (std::size_t sector = end / kSector * kSector; sector < last; sector += kSector) {
@@ -145,7 +153,7 @@ Result<Segment> examine(const Path& path) {
     segment.entries += batch.entries;
   }
   if (end > 8) segment.end = end;
-  segment.torn = bytes.find_last_not_of('\0') + 1;
+  segment.torn = size_without_zeros(bytes);
   segment.torn = segment.torn > end ? segment.torn - end : 0;
   if (segment.torn != 0 && !torn(bytes, end)) {
     return fail(Code::corruption,
