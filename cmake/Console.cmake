@@ -36,6 +36,9 @@ function(cc_add_console program)
       ${PROJECT_SOURCE_DIR}/docs/connect.md ${PROJECT_SOURCE_DIR}/docs/connect.zh-CN.md
       ${PROJECT_SOURCE_DIR}/cmake/pack_files.mjs
     WORKING_DIRECTORY ${console} COMMENT "Building the web console" VERBATIM)
+  # Without a target of its own, this would wait for all libraries of the program.
+  add_custom_target(console_files DEPENDS ${out}/console.cc)
+  add_dependencies(${program} console_files)
   target_sources(${program} PRIVATE ${out}/console.cc)
   set_source_files_properties(${out}/console.cc PROPERTIES OBJECT_DEPENDS ${out}/console.bin)
 endfunction()

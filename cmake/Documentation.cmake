@@ -23,6 +23,8 @@ function(cc_add_documentation program)
     COMMAND node ${PROJECT_SOURCE_DIR}/cmake/pack_files.mjs documentation ${out}/dist ${out}
     DEPENDS ${out}/packages/installed ${pages} ${site}/build.py ${site}/navigation.toml ${PROJECT_SOURCE_DIR}/cmake/pack_files.mjs
     COMMENT "Building the documentation" VERBATIM)
+  add_custom_target(documentation_files DEPENDS ${out}/documentation.cc)
+  add_dependencies(${program} documentation_files)
   target_sources(${program} PRIVATE ${out}/documentation.cc)
   set_source_files_properties(${out}/documentation.cc PROPERTIES OBJECT_DEPENDS ${out}/documentation.bin)
 endfunction()
