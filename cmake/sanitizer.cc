@@ -3,8 +3,16 @@
 //
 // -fsanitize=vptr is disabled (CMakePresets.json): it uses a pipe to check whether memory is readable, and without a
 // free file descriptor it reports every object as invalid.
+extern "C" const char* __asan_default_options();
 extern "C" const char* __tsan_default_suppressions();
 extern "C" const char* __lsan_default_suppressions();
+
+// The most frequent checks for undefined behaviour end with an illegal instruction (-fsanitize-trap in
+// CMakePresets.json). Their messages would be 20 MB of data that each process searches for leaks. This option reports
+// such an instruction with its stack, as "AddressSanitizer: ILL".
+extern "C" const char* __asan_default_options() {
+  return "handle_sigill=1";
+}
 
 // libuv closes files with a system call that the sanitizer does not see (uv__close_nocancel). So it confuses the next
 // file with the same descriptor with the old one, and reports a race when we close a folder. libraft closes the file of
