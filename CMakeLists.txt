@@ -73,6 +73,7 @@ if(CC_SANITIZE STREQUAL "thread")
 endif()
 
 add_custom_target(unit_tests)
+add_custom_target(large_tests)
 foreach(folder IN LISTS CC_FOLDERS)
   add_subdirectory(src/${folder})
 endforeach()

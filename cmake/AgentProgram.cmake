@@ -34,6 +34,6 @@ target_include_directories(config-center-agent PRIVATE src)
 target_compile_definitions(config-center-agent PRIVATE FMT_HEADER_ONLY CC_VERSION="${PROJECT_VERSION}")
 target_compile_options(config-center-agent PRIVATE -USPDLOG_COMPILED_LIB -USPDLOG_SHARED_LIB -Os -ffunction-sections
   -fdata-sections)
-target_link_libraries(config-center-agent PRIVATE cc_warnings ${libraries})
+target_link_libraries(config-center-agent PRIVATE cc_warnings cc_less_inlining ${libraries})
 target_link_options(config-center-agent PRIVATE -static -Wl,--gc-sections -Wl,--strip-all)
 set_target_properties(config-center-agent PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})

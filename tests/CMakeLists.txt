@@ -22,7 +22,7 @@ function(cc_python_tests folder)
       list(APPEND labels program)
     endif()
     set_tests_properties(${name} PROPERTIES LABELS "${labels}" TIMEOUT 2400
-      ENVIRONMENT "CONFIG_CENTER_BINARY=$<TARGET_FILE:config-center>;CONFIG_CENTER_SANITIZER=${CC_SANITIZE};CONFIG_CENTER_TEST_CLOCK=$<TARGET_FILE:shifted_clock>;PYTHONDONTWRITEBYTECODE=1")
+      ENVIRONMENT "CONFIG_CENTER_BINARY=$<TARGET_FILE:config-center>;CONFIG_CENTER_SANITIZER=${CC_SANITIZE};CONFIG_CENTER_TEST_CLOCK=$<TARGET_FILE:shifted_clock>;PYTHONDONTWRITEBYTECODE=1;PYTEST_DISABLE_PLUGIN_AUTOLOAD=1")
   endforeach()
 endfunction()
 
@@ -65,11 +65,16 @@ list(FILTER tests INCLUDE REGEX ^cluster/)
 set_tests_properties(${tests} PROPERTIES COST 500)
 set_tests_properties(cluster/protocol_clients_failover PROPERTIES LABELS "clients;program")
 
+# The log writes to a disk in another way than to memory (O_DIRECT). script/test puts the files of all others in memory.
+set_tests_properties(integration/kill integration/recovery cluster/alone cluster/leader_dies cluster/linearizability
+  PROPERTIES ENVIRONMENT_MODIFICATION TMPDIR=unset:)
+
 # Generated files and steps of deployments.
 cc_python_tests(deploy)
 
 # Rules and dashboards in monitoring/.
 cc_python_tests(monitoring)
 
-add_custom_target(program_tests DEPENDS config-center config-center-agent shifted_clock disk_faults fuzz_replays engine_test)
+add_custom_target(program_tests DEPENDS config-center config-center-agent shifted_clock disk_faults fuzz_replays engine_test
+  large_tests)
 add_custom_target(sanitized_tests DEPENDS config-center unit_tests shifted_clock)
