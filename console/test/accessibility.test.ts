@@ -7,7 +7,7 @@ import type { Page } from "playwright-core";
 import { violations } from "./axe.ts";
 import { useConsole } from "./console.ts";
 import { emptyPages, fill, fullPages } from "./places.ts";
-import { quiet } from "./quiet.ts";
+import { goTo, quiet } from "./quiet.ts";
 
 const console = useConsole({ keepPages: true });
 
@@ -29,8 +29,7 @@ async function visit(path: string, { language, dark, width }: Look): Promise<Pag
   pages.set(language, page);
   await page.emulateMedia({ colorScheme: dark ? "dark" : "light" });
   await page.setViewportSize({ width, height: 800 });
-  await page.goto(`${console.url}/console${path}`);
-  await quiet(page);
+  await goTo(page, path);
   return page;
 }
 
@@ -42,6 +41,8 @@ for (const [turn, path] of emptyPages.entries())
     assert.deepEqual(await violations(await visit(path, lookAt(turn))), []));
 
 test("with data", async (t) => {
+  await console.closePages(); // they may show the empty node for some more seconds
+  pages.clear();
   await fill(console.node);
   for (const [turn, path] of fullPages.entries())
     await t.test(nameOf(path, lookAt(turn + 1)), async () =>

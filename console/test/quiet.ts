@@ -1,4 +1,5 @@
 // When a page is quiet: all that it asked for has come, and is drawn. Only a request that waits for news goes on.
+import type { AnyRouter } from "@tanstack/react-router";
 import type { Page, Request } from "playwright-core";
 
 import { eventually } from "./node.ts";
@@ -34,6 +35,16 @@ const unrest = () =>
       }),
     ),
   );
+
+// As a link does. Loading the console again would take most of the time of a test that visits all pages.
+export async function goTo(page: Page, path: string) {
+  await quiet(page);
+  await page.evaluate(async (href) => {
+    const { __TSR_ROUTER__: router } = window as unknown as { __TSR_ROUTER__: AnyRouter };
+    await router.navigate({ href });
+  }, `/console${path}`);
+  await quiet(page);
+}
 
 export async function quiet(page: Page) {
   const requests = open.get(page) as Set<Request>;

@@ -5,7 +5,7 @@ import type { Page } from "playwright-core";
 
 import { useConsole } from "./console.ts";
 import { emptyPages, fill, fullPages, names } from "./places.ts";
-import { quiet } from "./quiet.ts";
+import { goTo } from "./quiet.ts";
 
 const console = useConsole({ keepPages: true });
 
@@ -42,10 +42,9 @@ const hasEnglish = (text: string) => (text.replace(/(^|\s)\/\S+/g, "").match(/[A
 const pages = new Map<string, Page>();
 
 async function read(path: string, language: "en" | "zh") {
-  const page = pages.get(language) ?? (await console.open(path, { language }));
-  if (pages.has(language)) await page.goto(`${console.url}/console${path}`);
+  const page = pages.get(language) ?? (await console.open("/apps", { language }));
   pages.set(language, page);
-  await quiet(page);
+  await goTo(page, path);
   return said(page);
 }
 
@@ -58,6 +57,8 @@ async function check(path: string) {
 for (const path of emptyPages) test(`${path} of a new node`, () => check(path));
 
 test("with data", async (t) => {
+  await console.closePages(); // they may show the empty node for some more seconds
+  pages.clear();
   await fill(console.node);
   for (const path of fullPages) await t.test(path, () => check(path));
 });
