@@ -1,16 +1,19 @@
 """Programs that use the client libraries of other products, built with the packages that they need."""
 
+import functools
 import os
 import pathlib
 import shutil
 import subprocess
+import sys
+import tempfile
 
 from machine import cannot
 
 TESTS = pathlib.Path(__file__).resolve().parent.parent
 # Clients run for a few seconds. The optimizing compiler and parallel garbage collection would take longer than they
-# save.
-FOR_SHORT_RUNS = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
+# save, and so would the compilation of methods that run only some hundred times.
+FOR_SHORT_RUNS = ["-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=4", "-XX:+UseSerialGC", "-Xmn96m"]
 
 
 def need(*programs):
@@ -26,13 +29,28 @@ def run(*command, **more):
     return done.stdout
 
 
+def python(folder, *packages):
+    """Installs the packages in `folder`, and returns the interpreter that has them. Only what is imported is compiled."""
+    program = str(folder / "venv/bin/python")
+    run(sys.executable, "-m", "venv", "--without-pip", folder / "venv")
+    run(sys.executable, "-m", "pip", "--python", program, "install", "-q", "--disable-pip-version-check", "--no-compile", *packages)
+    return program
+
+
+@functools.cache
+def _class_path(clients, *properties):
+    with tempfile.NamedTemporaryFile() as file:
+        run("mvn", "-B", "-q", "-f", TESTS / f"{clients}_clients/pom.xml", *properties, f"-Dmdep.outputFile={file.name}",
+            "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:build-classpath",
+            env={**os.environ, "MAVEN_OPTS": " ".join(FOR_SHORT_RUNS)})
+        return pathlib.Path(file.name).read_text()
+
+
 def java(folder, clients, source, *properties):
     """Compiles the class of this file in `folder`, with the dependencies of the pom.xml of `clients` ("apollo",
     "spring"). Returns the command line without the class and its arguments."""
     need("javac", "mvn")
-    run("mvn", "-B", "-q", "-f", TESTS / f"{clients}_clients/pom.xml", *properties, f"-Dmdep.outputFile={folder}/classpath",
-        "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:build-classpath",
-        env={**os.environ, "MAVEN_OPTS": " ".join(FOR_SHORT_RUNS)})
-    libraries = (folder / "classpath").read_text()
-    run("javac", *(f"-J{option}" for option in FOR_SHORT_RUNS), "-nowarn", "-encoding", "UTF-8", "-cp", libraries, "-d", folder, source)
+    libraries = _class_path(clients, *properties)
+    run("javac", *(f"-J{option}" for option in FOR_SHORT_RUNS), "-nowarn", "-proc:none", "-encoding", "UTF-8", "-cp", libraries, "-d", folder,
+        source)
     return ["java", *FOR_SHORT_RUNS, "-Xmx256m", "-Dfile.encoding=UTF-8", "-cp", f"{folder}:{libraries}"]

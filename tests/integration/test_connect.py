@@ -6,13 +6,12 @@ import pathlib
 import re
 import shutil
 import subprocess
-import sys
 
 import pytest
 
 from client import log_in
 from node import BINARY, PATIENCE, Node
-from public_clients import java, need, run
+from public_clients import java, need, python, run
 
 ROOT = pathlib.Path(__file__).parents[2]
 PAGE = (ROOT / "docs/connect.md").read_text()
@@ -137,12 +136,10 @@ def test_go(tmp_path, node, admin, environment):
 
 
 def test_python(tmp_path, node, admin, environment):
-    run(sys.executable, "-m", "venv", tmp_path / "venv")
-    python = tmp_path / "venv/bin/python"
-    run(python, "-m", "pip", "install", "-q", "--disable-pip-version-check", "apollo-client-python==0.2.5")
+    interpreter = python(tmp_path, "apollo-client-python==0.2.5")
     (tmp_path / "main.py").write_text("import os, time\nfrom apollo.apollo_client import ApolloClient\n" + pasted(node, "python", "Python")
                                       + "while True:\n    print('greeting:', client.get_value('greeting'), flush=True)\n    time.sleep(0.1)\n")
-    follows(admin, [python, "main.py"], tmp_path, environment)
+    follows(admin, [interpreter, "main.py"], tmp_path, environment)
 
 
 def test_node_js(tmp_path, node, admin, environment):

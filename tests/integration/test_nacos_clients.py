@@ -1,14 +1,11 @@
 """Unchanged clients of each generation of Nacos with a node: Java, Go, Python, and Spring Cloud Alibaba."""
 
-import os
-import sys
-
 import pytest
 
 from client import log_in
 from node import ADMIN_PASSWORD, Node
 from ports import Ports
-from public_clients import TESTS, java, need, run
+from public_clients import TESTS, java, need, python, run
 from test_protocol_clients import hears_a_change
 
 CLIENTS = TESTS / "nacos_clients"
@@ -46,10 +43,8 @@ def test_java(tmp_path, node, app, change, version):
 
 @pytest.mark.parametrize("version, program", [("2.0.11", "http_client.py"), ("3.2.0", "grpc_client.py")])
 def test_python(tmp_path, node, app, change, version, program):
-    python = tmp_path / "venv/bin/python"
-    run(sys.executable, "-m", "venv", tmp_path / "venv")
-    run(python, "-m", "pip", "install", "-q", "--disable-pip-version-check", "-c", CLIENTS / "constraints.txt", f"nacos-sdk-python=={version}")
-    hears_a_change([str(python), str(CLIENTS / program), f"127.0.0.1:{node.port}", app, "admin", ADMIN_PASSWORD], tmp_path, change)
+    interpreter = python(tmp_path, "-c", CLIENTS / "constraints.txt", f"nacos-sdk-python=={version}")
+    hears_a_change([interpreter, str(CLIENTS / program), f"127.0.0.1:{node.port}", app, "admin", ADMIN_PASSWORD], tmp_path, change)
 
 
 def test_go(tmp_path, node, app, change):

@@ -3,14 +3,13 @@
 import os
 import shutil
 import subprocess
-import sys
 
 import pytest
 
 from client import log_in
 from command import Command
 from node import PATIENCE, Node, free_port, wait_until
-from public_clients import TESTS, java, need, run
+from public_clients import TESTS, java, need, python, run
 
 
 @pytest.fixture(scope="module")
@@ -81,10 +80,8 @@ def test_agollo_for_go(tmp_path, node, app, secret, change):
 
 
 def test_apollo_client_for_python(tmp_path, node, app, secret, change):
-    python = tmp_path / "venv" / "bin" / "python"
-    run(sys.executable, "-m", "venv", str(tmp_path / "venv"))
-    run(str(python), "-m", "pip", "install", "-q", "--disable-pip-version-check", "apollo-client-python==0.2.5")
-    hears_a_change([str(python), str(TESTS / "apollo_clients" / "client.py"), f"{node.url}/apollo/dev", app, secret], tmp_path, change)
+    interpreter = python(tmp_path, "apollo-client-python==0.2.5")
+    hears_a_change([interpreter, str(TESTS / "apollo_clients" / "client.py"), f"{node.url}/apollo/dev", app, secret], tmp_path, change)
 
 
 def test_ctrip_apollo_for_node(tmp_path, node, app, change):
