@@ -1,4 +1,7 @@
-"""A failing test shows the end of the log of each node and of each server that it has started."""
+"""A failing test shows the end of the log of each node and of each server that it has started. A passing test leaves
+no files."""
+
+import shutil
 
 import pytest
 
@@ -12,3 +15,7 @@ def pytest_runtest_makereport(item, call):
     if report.failed:
         for node in (*Node.running, *Daemon.running):
             report.sections.append((f"end of the log in {node.folder}", node.log()[-6000:]))
+        item.has_failed = True
+    if call.when == "teardown" and not hasattr(item, "has_failed") and "tmp_path" in (item.funcargs or {}):
+        shutil.rmtree(item.funcargs["tmp_path"], ignore_errors=True)
+        item.funcargs["tmp_path"].mkdir(exist_ok=True)  # otherwise the next test could get the same name
