@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/python3 -IS
 """Replaces systemctl on a machine without systemd, as far as a deployment uses it: services are child processes. It
 comes first in PATH, and stores its state in $STAND_IN. It reads the user, the command and the variables of a unit."""
 

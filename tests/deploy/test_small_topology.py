@@ -109,7 +109,7 @@ def packages_in(folder):
         if name == "broken":
             (tree / "usr/bin/config-center").write_text(
                 '#!/bin/sh\ncase "$1" in version|config) exit 0 ;; esac\necho "this version is broken" >&2; exit 1\n')
-        subprocess.run(["dpkg-deb", "--root-owner-group", "-Zgzip", "-b", tree, folder / f"{name}.deb"], check=True, capture_output=True)
+        subprocess.run(["dpkg-deb", "--root-owner-group", "-Znone", "-b", tree, folder / f"{name}.deb"], check=True, capture_output=True)
     return good, folder / "other.deb", folder / "broken.deb"
 
 

@@ -1,5 +1,6 @@
 """A client that checks every response against the server's OpenAPI document."""
 
+import functools
 import gzip
 import http.client
 import json
@@ -15,11 +16,16 @@ from raw import unzstd
 _contracts = {}  # by node: the document is fetched once
 
 
+@functools.cache
+def _parsed(document):
+    return Contract(json.loads(document))
+
+
 def contract_of(node):
     if id(node) not in _contracts:
         connection = http.client.HTTPConnection(node.host, node.port, timeout=30)
         connection.request("GET", "/openapi.json")
-        _contracts[id(node)] = node, Contract(json.loads(connection.getresponse().read()))
+        _contracts[id(node)] = node, _parsed(connection.getresponse().read()).unused_copy()
         connection.close()
     return _contracts[id(node)][1]
 

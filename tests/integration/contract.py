@@ -31,6 +31,12 @@ class Contract:
         self.patterns = {template: _pattern(template) for template in self.templates}
         self.seen = set()  # (method, template, status)
 
+    def unused_copy(self):
+        """The same contract with nothing in `seen`. Faster than a new one."""
+        other = copy.copy(self)
+        other.seen = set()
+        return other
+
     def resolve(self, node):
         while "$ref" in node:
             _, node = self.resolver.resolve(node["$ref"])

@@ -45,11 +45,12 @@ def environment(home, **more):
 
 def wait_until(true, what, seconds=30):
     """Waits for a condition that must become true. It only fails if the program hangs."""
-    deadline = time.monotonic() + seconds * PATIENCE
+    began = time.monotonic()
     while not (result := true()):
-        if time.monotonic() > deadline:
+        waited = time.monotonic() - began
+        if waited > seconds * PATIENCE:
             raise AssertionError(f"{what}: not within {seconds * PATIENCE} s")
-        time.sleep(0.01)
+        time.sleep(min(0.01 + waited / 10, 0.1))  # many conditions start a process or ask all nodes
     return result
 
 

@@ -14,10 +14,9 @@ read -r _
 left=yes
 while [ "$left" ] || [ -e "$1" ]; do
   left=
-  for process in /proc/[0-9]*; do
-    case "$(readlink "$process/cwd")" in
-      "$1"/*) kill -KILL "${process#/proc/}"; left=yes ;;
-    esac
+  for process in $(find /proc/[0-9]*/cwd -maxdepth 0 -lname "$1/*" -printf '%h '); do
+    kill -KILL "${process#/proc/}"
+    left=yes
   done
   cd "$1" && eval "$2"
   cd /

@@ -14,22 +14,25 @@ from node import ADMIN_PASSWORD, BINARY, PATIENCE, free_port, wait_until
 
 
 def commands_below(command, *path):
-    """All commands, found as a person would: by --help."""
+    """{path: help} of all commands, found as a person would: by --help."""
     text = command(*path, "--help").stdout
     section = re.search(r"^Subcommands:\n((?:  .*\n)+)", text, re.M)
     if not section:
-        return [path]
+        return {path: text}
     names = [line.split()[0] for line in section[1].splitlines() if re.match(r"  \S", line)]
-    return [each for name in names for each in commands_below(command, *path, name)]
+    return {below: text for name in names for below, text in commands_below(command, *path, name).items()}
+
+
+@pytest.fixture(scope="module")
+def every(tmp_path_factory):
+    return commands_below(Command(tmp_path_factory.mktemp("home")))
 
 
 # --- help, usage, exit statuses ---
 
-def test_every_command_has_help_with_examples(command):
-    every = commands_below(command)
+def test_every_command_has_help_with_examples(every):
     assert len(every) > 40
-    for path in every:
-        text = command(*path, "--help").stdout
+    for path, text in every.items():
         examples = text.partition("\nExamples:\n")[2]
         assert re.search(rf"(^|[ (]){re.escape('config-center')} ([^|]* )?{path[0]}\b", examples, re.M), path
     top = {path[0] for path in every}
@@ -37,9 +40,9 @@ def test_every_command_has_help_with_examples(command):
                    "delete", "export", "import", "app", "env", "user", "role", "key", "config", "cluster", "audit", "bench", "completion"}
 
 
-def test_every_command_is_run_by_these_tests(command):
+def test_every_command_is_run_by_these_tests(every):
     source = "".join(path.read_text() for path in pathlib.Path(__file__).parent.glob("test_*.py"))
-    for path in commands_below(command):
+    for path in every:
         words = ", ".join(f'"{word}"' for word in path)
         assert words in source, f"config-center {' '.join(path)} is run nowhere"
 

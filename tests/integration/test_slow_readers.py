@@ -1,5 +1,6 @@
 """Clients that request the largest responses and do not receive them use limited memory of a node."""
 
+import functools
 import io
 import json
 import socket
@@ -17,6 +18,7 @@ CLIENTS = 200
 LARGE = "dev/large/default/0.txt"
 
 
+@functools.cache
 def lines(number):
     """Half a MiB in which nearly every line differs from that of another number, and short lines become long in JSON."""
     return b"".join(b"%d %d\n" % (number, line) for line in range(60_000))
@@ -126,9 +128,10 @@ def test_large_export_is_complete_or_recognisably_interrupted(node):
     with zipfile.ZipFile(io.BytesIO(exported.body)) as archive:
         assert archive.testzip() is None
         assert archive.read("default/7.txt") == lines(7)
-    compared = admin.get(releases(LARGE), query={"diff": "1..2", "output": "json"}, expect=200).json()
+    unchecked = Client(node, admin.token, checked=False)  # the check of 120,000 items would take longer than all else
+    compared = unchecked.get(releases(LARGE), query={"diff": "1..2", "output": "json"}, expect=200).json()
     assert len(compared["lines"]) == 120_000
-    consul = json.loads(Client(node, admin.token, checked=False).get("/v1/kv/dev/large/?recurse&pretty", expect=200).body)
+    consul = json.loads(unchecked.get("/v1/kv/dev/large/?recurse&pretty", expect=200).body)
     assert len(consul) == 21
     raw = Raw(node, receive_buffer=4096)
     raw.send(request("GET", "/v1/export/dev/large", token=admin.token)).head()
