@@ -19,22 +19,20 @@ export function watchRequests(page: Page) {
 }
 
 // What still goes on; nothing: it is drawn. Who waits for an event outside says so as a status.
-const unrest = () =>
-  new Promise<string[]>((tell) =>
-    requestIdleCallback(() =>
-      requestAnimationFrame(() => {
-        const moves = document
-          .getAnimations()
-          .filter(({ playState, effect }) => playState === "running" && effect?.getTiming().iterations !== Infinity);
-        const waits = document.querySelectorAll(".mantine-Loader-root:not([role=status] *), [aria-busy=true]");
-        tell(
-          [...moves.map(({ effect }) => (effect as KeyframeEffect).target), ...waits].map(
-            (element) => element?.outerHTML.slice(0, 200) ?? "",
-          ),
-        );
-      }),
-    ),
+const unrest = async () => {
+  // After all other tasks. Chromium may never call requestIdleCallback() after the window's size has changed.
+  await scheduler.postTask(() => undefined, { priority: "background" });
+  await new Promise(requestAnimationFrame);
+  const moves = document
+    .getAnimations()
+    .filter(({ playState, effect }) => playState === "running" && effect?.getTiming().iterations !== Infinity);
+  const waits = document.querySelectorAll(
+    ".mantine-Loader-root:not([role=status] *), .mantine-Skeleton-root, [aria-busy=true]",
   );
+  return [...moves.map(({ effect }) => (effect as KeyframeEffect).target), ...waits].map(
+    (element) => element?.outerHTML.slice(0, 200) ?? "",
+  );
+};
 
 // As a link does. Loading the console again would take most of the time of a test that visits all pages.
 export async function goTo(page: Page, path: string) {
@@ -48,9 +46,10 @@ export async function goTo(page: Page, path: string) {
 
 export async function quiet(page: Page) {
   const requests = open.get(page) as Set<Request>;
+  const urls = () => [...requests].map((request) => request.url());
   await page.locator("h1, .mantine-EmptyState-root").first().waitFor();
   await eventually("the page is quiet", async () => {
-    const left = [...[...requests].map((request) => request.url()), ...(await page.evaluate(unrest))];
+    const left = [...urls(), ...(await page.evaluate(unrest)), ...urls()];
     if (left.length > 0) throw new Error(`${page.url()} waits for ${left.join(" ")}`);
     return true;
   });
