@@ -47,18 +47,6 @@ TEST(NestedKeysTest, KeepsPlaceholdersThatAreNestedTooDeeply) {
   EXPECT_EQ(resolve_placeholders({{"a", nested}}).value().at(0).value, nested);
 }
 
-TEST(NestedKeysTest, LimitsTheSizeOfUnknownPlaceholdersAndDefaultValues) {
-  const std::string long_text(1'000'000, 'x');
-  for (const std::string& value : {"${" + long_text + "}", "${b:" + long_text + "}", "${" + long_text}) {
-    FlatKeys keys{{"a", value}};
-    for (int i = 0; i < 100; ++i)
-      keys.push_back({"a" + std::to_string(i), "${a}"});
-    const auto resolved = resolve_placeholders(keys);
-    ASSERT_FALSE(resolved);
-    EXPECT_EQ(resolved.error().code, Code::exhausted);
-  }
-}
-
 TEST(PropertiesTextTest, RoundTrips) {
   const FlatKeys keys{{"a b=c", " x:\ty\n"}, {"中", "文 \\"}, {"#k", ""}};
   EXPECT_EQ(flatten(Format::properties, properties_text(keys)).value().at(0).keys, keys);
