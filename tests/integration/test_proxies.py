@@ -23,7 +23,7 @@ ANN, BOB = "127.0.0.7", "127.0.0.8"
 # One health check, at the start. `inter` is also its time limit, and there is no result while a check runs.
 CONFIGURATION = """
 global
-    stats socket {folder}/stats.sock level admin
+    stats socket ipv4@127.0.0.1:{stats}
     max-spread-checks 10
 defaults
     mode {mode}
@@ -46,7 +46,8 @@ class HAProxy(Daemon):
         self._program = shutil.which("haproxy", path=f"{os.environ['PATH']}:/usr/sbin")
         if self._program is None:
             cannot("haproxy is not installed")
-        (folder / "haproxy.cfg").write_text(CONFIGURATION.format(folder=folder, mode=mode, port=self.port, node=node.port,
+        self._stats = self._ports.take()
+        (folder / "haproxy.cfg").write_text(CONFIGURATION.format(stats=self._stats, mode=mode, port=self.port, node=node.port,
                                                                  option=option, server=server))
 
     def _command(self):
@@ -57,8 +58,7 @@ class HAProxy(Daemon):
 
     def check(self):
         """The result of the node's last health check: "L7OK", "L7STS", …; None if there was none."""
-        with contextlib.suppress(OSError), socket.socket(socket.AF_UNIX) as stats:
-            stats.connect(str(self.folder / "stats.sock"))
+        with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", self._stats)) as stats:
             stats.sendall(b"show stat\n")
             text = stats.makefile().read()
             rows = csv.DictReader(io.StringIO(text.lstrip("# ")))
