@@ -19,7 +19,7 @@ endif()
 # For code in which a request spends little time. Inlining only small functions saves a third of the compile time.
 add_library(cc_less_inlining INTERFACE)
 target_compile_options(cc_less_inlining INTERFACE "SHELL:-mllvm -inline-threshold=25" "SHELL:-mllvm -inlinehint-threshold=50")
-set(CC_HOT_FOLDERS base model view state consensus http grpc)
+set(CC_HOT_FOLDERS base model view state consensus identity service http grpc api)
 
 function(cc_check_layer folder)
   if(NOT folder IN_LIST CC_FOLDERS)
