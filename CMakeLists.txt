@@ -81,9 +81,11 @@ endforeach()
 add_executable(config-center src/main.cc ${CC_SANITIZER_SOURCE})
 target_link_libraries(config-center PRIVATE cc_cli cc_warnings)
 # Of a template that several folders instantiate, the linker keeps the first copy. It must be one with full inlining.
-foreach(folder IN LISTS CC_HOT_FOLDERS)
-  target_sources(config-center PRIVATE $<TARGET_OBJECTS:cc_${folder}>)
-endforeach()
+if(NOT CC_SANITIZE)
+  foreach(folder IN LISTS CC_HOT_FOLDERS)
+    target_sources(config-center PRIVATE $<TARGET_OBJECTS:cc_${folder}>)
+  endforeach()
+endif()
 # Most memory of a publish is freed by another thread, which is slow with the system's malloc: jemalloc allows a quarter
 # more publishes. Sanitizers have their own malloc.
 if(NOT CC_SANITIZE)

@@ -12,8 +12,8 @@ from machine import cannot
 
 TESTS = pathlib.Path(__file__).resolve().parent.parent
 # Clients run for a few seconds. The optimizing compiler and parallel garbage collection would take longer than they
-# save, and so would the compilation of methods that run only some hundred times.
-FOR_SHORT_RUNS = ["-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=4", "-XX:+UseSerialGC", "-Xmn96m"]
+# save.
+FOR_SHORT_RUNS = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
 
 
 def need(*programs):
