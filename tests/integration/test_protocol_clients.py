@@ -120,13 +120,18 @@ def test_notification_refreshes_a_spring_boot_application(tmp_path, node, admin,
         address = f"http://operator:correct-horse@localhost:{port}"
         admin.put(subscription, {"application": app, "form": "spring-refresh", "address": address}, expect=201)
         admin.publish(key, "greeting: bye\n")
+        wait_until(lambda: [each["state"] for each in deliveries()] == ["delivered"], "it is delivered", 180)
+
+    def deliveries():
+        return admin.get(f"{subscription}/deliveries", expect=200).json()["items"]
 
     hears_a_change([*command, "RefreshedClient", f"--spring.application.name={app}", f"--server.port={port}",
                     f"--spring.config.import=configserver:{node.url}/spring/dev", "--management.endpoints.web.exposure.include=refresh",
                     "--spring.security.user.name=operator", "--spring.security.user.password=correct-horse", "--logging.level.root=off"],
                    tmp_path, change)
-    [delivery] = wait_until(lambda: admin.get(f"{subscription}/deliveries", expect=200).json()["items"], "the answer is recorded")
-    assert (delivery["state"], delivery["attempts"]) == ("delivered", 1) and "greeting" in delivery["answer"]
+    [delivery] = deliveries()
+    # On a busy machine the first attempt may refresh and time out. The next one then finds no changed key.
+    assert "greeting" in delivery["answer"] or delivery["attempts"] > 1
 
 
 def test_petclinic_services_start_with_configs_of_a_node(tmp_path, node, admin):

@@ -58,8 +58,9 @@ public class RefreshedClient {
       same(greeting.text(), "hello");
       System.out.println("ready");
       if (!refreshed.await(60, TimeUnit.SECONDS)) throw new AssertionError("no refresh");
+      System.in.read(); // the node has its answer
       same(greeting.text(), "bye");
-    } // after the answer to the request
+    }
     System.out.println("done");
   }
 }
