@@ -11,13 +11,10 @@
 // deadline early.
 #pragma once
 
-#include <new>
-#include <stop_token>
+#include <functional>
+#include <optional>
 #include <type_traits>
 #include <utility>
-
-#include <boost/asio/cancellation_state.hpp>
-#include <boost/asio/this_coro.hpp>
 
 #include "base/async/deadline.h"
 #include "base/async/task.h"
@@ -45,33 +42,25 @@ class WorkerSlot {
   unsigned* taken_;
 };
 
-Error deadline_expired();
 Error out_of_memory();
+
+// on_worker() without a result: fails unless `job` has returned. It is no template, so that it is compiled once.
+Task<Result<>> run_on_worker(Context& context, const Call& call, Work kind, std::function<void(const Deadline&)> job);
 
 // `job(deadline)` returns a Result. It may refer to variables of the caller, which waits until it is done.
 template <class Job>
 Task<std::invoke_result_t<Job&, const Deadline&>> on_worker(Context& context, const Call& call, Work kind, Job job) {
-  using Answer = std::invoke_result_t<Job&, const Deadline&>;
-  CO_TRY(const WorkerSlot place, WorkerSlot::take(context, kind));
-  std::stop_source stop;
-  auto cancelled = (co_await asio::this_coro::cancellation_state).slot();
-  if (cancelled.is_connected()) cancelled.assign([stop](auto) mutable { stop.request_stop(); });
-  const Deadline until(context.clock, call.deadline, stop.get_token());
-  co_return co_await offload(context.workers.of(kind), [&]() -> Answer {
-    if (until.passed()) return fail(deadline_expired());
-    try {
-      return job(until);
-    } catch (const std::bad_alloc&) {
-      return fail(out_of_memory());
-    }
-  });
+  std::optional<std::invoke_result_t<Job&, const Deadline&>> answer;
+  CO_TRYV(co_await run_on_worker(context, call, kind, [&](const Deadline& until) { answer.emplace(job(until)); }));
+  co_return std::move(*answer);
 }
 
 template <class Question>
 Task<std::invoke_result_t<Question&, const state::Queries&>> query_state(Context& context, const Call& call, Work kind,
                                                                          Question question) {
-  co_return co_await on_worker(context, call, kind,
-                               [&](const Deadline& until) { return question(context.queries.until(until)); });
+  return on_worker(context, call, kind, [&context, question = std::move(question)](const Deadline& until) mutable {
+    return question(context.queries.until(until));
+  });
 }
 
 }  // namespace cc::service

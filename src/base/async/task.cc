@@ -61,4 +61,17 @@ Task<> TaskGroup::join() {
   }
 }
 
+Task<> run_on(asio::any_io_executor where, std::function<void()> work) {
+  // The handler `caller` owns the frame of this coroutine, so the references stay valid.
+  co_await asio::async_initiate<const asio::use_awaitable_t<>, void()>(
+      [&](auto caller) {
+        asio::post(where, [&work, caller = std::move(caller)]() mutable {
+          work();
+          const auto home = asio::get_associated_executor(caller);
+          asio::post(home, [caller = std::move(caller)]() mutable { std::move(caller)(); });
+        });
+      },
+      asio::use_awaitable);
+}
+
 }  // namespace cc

@@ -4,7 +4,9 @@
 // shared data, across co_await.
 #pragma once
 
+#include <functional>
 #include <list>
+#include <optional>
 #include <string_view>
 #include <type_traits>
 
@@ -46,23 +48,17 @@ class TaskGroup {
   asio::steady_timer empty_;  // cancelled whenever a task ends
 };
 
+// offload() without a result. It is no template, so that the handlers of Asio are compiled once, not for each caller.
+Task<> run_on(asio::any_io_executor where, std::function<void()> work);
+
 // Runs `work` on `where`, a thread pool for blocking work (SQL, password hashing, files) or the io_context of another
 // I/O thread, and resumes on the caller's executor. `work` must not throw. A cancelled caller still waits until `work`
 // is done.
 template <class Where, class Work>
 Task<std::invoke_result_t<Work&>> offload(Where& where, Work work) {
-  using Answer = std::invoke_result_t<Work&>;
-  co_return co_await asio::async_initiate<const asio::use_awaitable_t<>, void(Answer)>(
-      [&where](auto caller, Work job) {
-        asio::post(where, [caller = std::move(caller), job = std::move(job)]() mutable {
-          Answer answer = job();
-          const auto home = asio::get_associated_executor(caller);
-          asio::post(home, [caller = std::move(caller), answer = std::move(answer)]() mutable {
-            std::move(caller)(std::move(answer));
-          });
-        });
-      },
-      asio::use_awaitable, std::move(work));
+  std::optional<std::invoke_result_t<Work&>> answer;
+  co_await run_on(where.get_executor(), [&] { answer.emplace(work()); });
+  co_return std::move(*answer);
 }
 
 }  // namespace cc

@@ -49,7 +49,8 @@ Result<> check_mail_sender(std::string_view text) {
   return fail(Code::invalid_argument, "is no mail address; it looks like config-center@example.com");
 }
 
-#define AT(member) ([](Settings& s) -> auto& { return s.member; })
+// A pointer to a function: the templates of setting_types.h are then compiled for each type, not for each setting.
+#define AT(member) (+[](Settings& s) -> auto& { return s.member; })
 
 std::vector<Setting> make_table() {
   using namespace std::chrono_literals;
