@@ -137,7 +137,7 @@ void Array::add(std::string_view text) {
 
 void Array::add(std::uint64_t number) {
   separate();
-  fmt::format_to(std::back_inserter(text_), "{}", number);
+  text_ += std::to_string(number);
 }
 
 void Array::add_bytes(std::string_view bytes) {

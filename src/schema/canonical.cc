@@ -24,7 +24,7 @@ bool is_whole_text(std::string_view text) {
 void append(std::string& out, const TreeNode& node);
 
 void append_text(std::string& out, std::string_view text) {
-  fmt::format_to(std::back_inserter(out), "{}:", text.size());
+  out += fmt::format("{}:", text.size());
   out += text;
 }
 
@@ -44,11 +44,11 @@ void append_members(std::string& out, const TreeNode& node) {
 void append_number(std::string& out, const TreeNode& node, double number) {
   constexpr double kFits = 9.2e18;  // limit of 64 bits
   if (!is_whole_text(node.text) && is_integer(node, number) && std::abs(number) < kFits) {
-    fmt::format_to(std::back_inserter(out), "n{};", static_cast<std::int64_t>(number));
+    out += fmt::format("n{};", static_cast<std::int64_t>(number));
   } else if (is_whole_text(node.text)) {
     out.append("n").append(node.text == "-0" ? "0" : node.text).append(";");
   } else {
-    fmt::format_to(std::back_inserter(out), "n{};", number);
+    out += fmt::format("n{};", number);
   }
 }
 

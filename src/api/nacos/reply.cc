@@ -1,7 +1,5 @@
 #include "api/nacos/reply.h"
 
-#include <iterator>
-
 #include <boost/json.hpp>
 #include <fmt/compile.h>
 #include <fmt/format.h>
@@ -45,9 +43,8 @@ std::string config_reply(std::string_view request_id, const Release* release) {
   if (release == nullptr)
     return error_reply(kAnswer, request_id, ErrorCode::not_found, kNotThere, R"(,"lastModified":0,"beta":false)");
   std::string members = R"(,"content":)" + json_text(release->content);
-  fmt::format_to(std::back_inserter(members),
-                 R"(,"md5":"{}","contentType":"{}","lastModified":{},"encryptedDataKey":"","beta":false)", release->md5,
-                 type_of(*release), release->time.time_since_epoch().count());
+  members += fmt::format(R"(,"md5":"{}","contentType":"{}","lastModified":{},"encryptedDataKey":"","beta":false)",
+                         release->md5, type_of(*release), release->time.time_since_epoch().count());
   return done_reply(kAnswer, request_id, members);
 }
 

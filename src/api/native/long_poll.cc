@@ -24,9 +24,9 @@ std::string events_of(const std::vector<ReleasePtr>& releases) {
   for (std::size_t i = 0; i < releases.size(); ++i) {
     const Release& release = *releases[i];
     const bool last = i + 1 == releases.size() || releases[i + 1]->revision != release.revision;
-    if (last) fmt::format_to(std::back_inserter(piece), "id: {}\n", release.revision);
-    fmt::format_to(std::back_inserter(piece), "event: {}\ndata: {}\n\n", release.deleted ? "deleted" : "published",
-                   json::serialize(change_json(release)));
+    if (last) piece += fmt::format("id: {}\n", release.revision);
+    piece += fmt::format("event: {}\ndata: {}\n\n", release.deleted ? "deleted" : "published",
+                         json::serialize(change_json(release)));
   }
   return piece;
 }

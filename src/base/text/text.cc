@@ -5,7 +5,6 @@
 #include <charconv>
 #include <cstdint>
 #include <cstring>
-#include <iterator>
 #include <numeric>
 #include <optional>
 
@@ -35,7 +34,7 @@ constexpr std::array<Unit, 7> kSizes = {{{"KiB", 1u << 10},
                                          {"B", 1}}};
 
 constexpr std::uint64_t kMost = 1ull << 62;
-constexpr std::uint64_t kLongest = 36'500ull * 24 * 3600 * 1000;  // longest duration in milliseconds: 100 years
+constexpr std::uint64_t kLongestDuration = 36'500ull * 24 * 3600 * 1000;  // 100 years in milliseconds
 
 // The number at the start of `text`, and the rest.
 std::optional<std::pair<std::uint64_t, std::string_view>> number_and_rest(std::string_view text) {
@@ -64,7 +63,7 @@ Result<milliseconds> parse_duration(std::string_view text) {
   if (parsed) {
     for (const Unit& unit : kDurations) {
       if (parsed->second != unit.suffix) continue;
-      if (parsed->first > kLongest / unit.factor) {
+      if (parsed->first > kLongestDuration / unit.factor) {
         return fail(Code::invalid_argument, fmt::format("\"{}\" is longer than a hundred years", text));
       }
       return milliseconds(static_cast<std::int64_t>(parsed->first * unit.factor));
@@ -188,7 +187,7 @@ std::string printable(std::string_view text, std::size_t longest, std::string_vi
     const std::string_view character = text.substr(i, first.step());
     if (first.bytes == 0 || is_control(first.code)) {
       for (const char c : character)
-        fmt::format_to(std::back_inserter(out), "\\x{:02X}", static_cast<unsigned char>(c));
+        out += fmt::format("\\x{:02X}", static_cast<unsigned char>(c));
     } else {
       if (first.bytes == 1 && escaped.contains(character.front())) out += '\\';
       out += character;

@@ -23,7 +23,7 @@ void append_json_string(std::string& out, std::string_view text) {
     if (first.bytes == 0) {
       out += '?';
     } else if (first.code < 0x20) {
-      fmt::format_to(std::back_inserter(out), "\\u{:04x}", static_cast<unsigned>(first.code));
+      out += fmt::format("\\u{:04x}", static_cast<unsigned>(first.code));
     } else {
       if (first.code == '"' || first.code == '\\') out += '\\';
       out += text.substr(0, first.bytes);

@@ -49,7 +49,7 @@ class KeyPath {
       return;
     }
     path_.resize(around.length);
-    fmt::format_to(std::back_inserter(path_), "[{}]", around.index++);
+    path_ += fmt::format("[{}]", around.index++);
     visit_({.path = path_, .own = around.length, .line = line});
   }
   void open(bool is_map) { open_.push_back({.is_map = is_map, .key_next = is_map, .length = path_.size()}); }

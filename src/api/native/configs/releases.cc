@@ -92,10 +92,10 @@ class DiffText {
  private:
   void add(std::string& out, DiffLine line) {
     if (line.text.ends_with('\n')) line.text.remove_suffix(1);
-    fmt::format_to(std::back_inserter(out), R"({}{{"kind":"{}","text":{})", std::exchange(first_, false) ? "" : ",",
-                   word(line.kind), json::serialize(line.text));
-    if (line.old_line != 0) fmt::format_to(std::back_inserter(out), R"(,"old_line":{})", line.old_line);
-    if (line.new_line != 0) fmt::format_to(std::back_inserter(out), R"(,"new_line":{})", line.new_line);
+    out += fmt::format(R"({}{{"kind":"{}","text":{})", std::exchange(first_, false) ? "" : ",", word(line.kind),
+                       json::serialize(line.text));
+    if (line.old_line != 0) out += fmt::format(R"(,"old_line":{})", line.old_line);
+    if (line.new_line != 0) out += fmt::format(R"(,"new_line":{})", line.new_line);
     out += '}';
   }
 
