@@ -78,7 +78,7 @@ foreach(folder IN LISTS CC_FOLDERS)
   add_subdirectory(src/${folder})
 endforeach()
 
-add_executable(config-center src/main.cc ${CC_SANITIZER_SOURCE})
+add_executable(config-center src/main.cc ${CC_SANITIZER_OBJECT})
 target_link_libraries(config-center PRIVATE cc_cli cc_warnings)
 # Of a template that several folders instantiate, the linker keeps the first copy. It must be one with full inlining.
 if(NOT CC_SANITIZE)

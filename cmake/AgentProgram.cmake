@@ -15,9 +15,13 @@ set(names_cli address agent/agent agent/agent_options agent/run cli complete com
 set(sources ${PROJECT_SOURCE_DIR}/src/agent_main.cc)
 foreach(folder base model agent http cli)
   list(TRANSFORM names_${folder} REPLACE "(.+)" "${PROJECT_SOURCE_DIR}/src/${folder}/\\1.cc" OUTPUT_VARIABLE files)
-  cc_together(files agent_program_${folder})
   list(APPEND sources ${files})
 endforeach()
+list(LENGTH sources count)
+block(PROPAGATE sources)
+  set(CC_TOGETHER ${count})  # each further file would compile fmt and spdlog again
+  cc_together(sources agent_program)
+endblock()
 
 set(libraries "")
 foreach(name boost_json yaml-cpp sodium ssl crypto)

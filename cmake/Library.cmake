@@ -13,7 +13,8 @@ include(Together)
 include(UnitTests)
 
 if(CC_SANITIZE)
-  set(CC_SANITIZER_SOURCE ${PROJECT_SOURCE_DIR}/cmake/sanitizer.cc)
+  add_library(cc_sanitizer OBJECT ${PROJECT_SOURCE_DIR}/cmake/sanitizer.cc)
+  set(CC_SANITIZER_OBJECT $<TARGET_OBJECTS:cc_sanitizer>)
 endif()
 
 # For code in which a request spends little time. Inlining only small functions saves a third of the compile time.
@@ -42,7 +43,7 @@ set(CC_PRECOMPILED <boost/asio/awaitable.hpp> <boost/asio/co_spawn.hpp> <boost/a
 function(cc_test_program target folder)
   cmake_parse_arguments(PARSE_ARGV 2 arg "" "" "FILES;EXTERNAL")
   cc_together(arg_FILES ${target})
-  add_executable(${target} ${arg_FILES} ${CC_SANITIZER_SOURCE})
+  add_executable(${target} ${arg_FILES} ${CC_SANITIZER_OBJECT})
   target_link_libraries(${target} PRIVATE cc_${folder} $<TARGET_NAME_IF_EXISTS:cc_${folder}_testing> cc_warnings
     cc_less_inlining ${arg_EXTERNAL} GTest::gmock GTest::gtest_main)
   target_precompile_headers(${target} REUSE_FROM cc_test_headers)
