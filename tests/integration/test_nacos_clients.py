@@ -42,8 +42,9 @@ def test_java(tmp_path, node, app, change, version):
 
 
 @pytest.mark.parametrize("version, program", [("2.0.11", "http_client.py"), ("3.2.0", "grpc_client.py")])
-def test_python(tmp_path, node, app, change, version, program):
-    interpreter = python(tmp_path, "-c", CLIENTS / "constraints.txt", f"nacos-sdk-python=={version}")
+def test_python(tmp_path, tmp_path_factory, node, app, change, version, program):
+    # One folder for both versions: pip takes 20 s to look up their sixty dependencies.
+    interpreter = python(tmp_path_factory.getbasetemp(), "-c", CLIENTS / "constraints.txt", f"nacos-sdk-python=={version}")
     hears_a_change([interpreter, str(CLIENTS / program), f"127.0.0.1:{node.port}", app, "admin", ADMIN_PASSWORD], tmp_path, change)
 
 

@@ -2,6 +2,7 @@
 with working commands."""
 
 import functools
+import os
 import re
 import shutil
 import subprocess
@@ -32,7 +33,7 @@ def test_prometheus_accepts_them(file):
 
 @pytest.mark.parametrize("file", TESTS, ids=lambda file: file.stem)
 def test_alerts_fire_when_they_should(file):
-    promtool("test", "rules", file.name, cwd=file.parent)
+    promtool("test", "rules", file.name, cwd=file.parent, env={**os.environ, "GOGC": "800"})  # a quarter faster
 
 
 def test_each_alert_has_a_case_that_fires_and_one_that_does_not():

@@ -241,9 +241,11 @@ TEST_F(Lists, AgreeWithASimpleModel) {
         fmt::format("{}/{}/{}/{}", kEnvironments[any(3)], kParts[any(6)], kParts[any(6)],
                     any(3) == 0 ? fmt::format("{}/{}", kParts[any(6)], i) : fmt::format("{}{}", kParts[any(6)], i)));
   }
+  std::vector<std::pair<std::string, ConfigKey>> parsed;
   for (const auto& each : keys) {
     apply(commands.publish(each, "x", "text"));
     apply(commands.save_draft(each, "x", "text"));
+    parsed.emplace_back(each, key(each));
   }
   commit();
   for (int round = 0; round < 300; ++round) {
@@ -254,14 +256,13 @@ TEST_F(Lists, AgreeWithASimpleModel) {
     if (any(2) == 0) filter.prefix = kParts[any(6)];
     if (any(4) == 0) filter.text = kParts[any(6)];
     std::vector<std::string> expected;
-    std::ranges::copy_if(keys, std::back_inserter(expected), [&](const std::string& each) {
-      const ConfigKey parts = key(each);
-      const auto is = [](const std::string& wanted, const std::string& part) {
-        return wanted.empty() || wanted == part;
-      };
-      return is(filter.environment, parts.environment) && is(filter.application, parts.application) &&
-             is(filter.cluster, parts.cluster) && parts.name.starts_with(filter.prefix) && each.contains(filter.text);
-    });
+    const auto is = [](const std::string& wanted, const std::string& part) { return wanted.empty() || wanted == part; };
+    for (const auto& [each, parts] : parsed) {
+      if (is(filter.environment, parts.environment) && is(filter.application, parts.application) &&
+          is(filter.cluster, parts.cluster) && parts.name.starts_with(filter.prefix) && each.contains(filter.text)) {
+        expected.push_back(each);
+      }
+    }
     const std::size_t limit = 1 + any(100);
     ASSERT_EQ(configs(filter, limit), expected) << round;
     ASSERT_EQ(all(limit, [&](const PageRequest& page) { return queries.drafts(filter, page, {}); }), expected) << round;
