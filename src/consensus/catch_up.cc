@@ -1,20 +1,25 @@
 #include "consensus/catch_up.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace cc::consensus {
 namespace {
 
 constexpr std::chrono::seconds kCommitIndexTimeout{10};  // then the leader is asked again
-// Election timeouts after the start in which the node looks for a leader. If all nodes start, one is elected within
-// two.
+// Election timeouts for which a node that has just started looks for a leader, before it serves what it has. If all
+// nodes start, one is elected within two.
 constexpr int kSearchTimeouts = 5;
 
 }  // namespace
 
 void CatchUp::check(const RaftNode& raft, Mono now) {
-  if (!began_ && !raft.empty()) began_ = now;
   const bool silent = raft.stale();
+  // While this thread applies much, or gets no processor, it reads no messages. That does not show that there is no
+  // leader.
+  if (checked_) searched_ += std::min<Mono::duration>(now - *checked_, timeout_);
+  if (!silent) searched_ = {};
+  if (!raft.empty()) checked_ = now;
   // This thread may have been stopped, and then have received a message before this check. A leader may have been
   // replaced in the meantime.
   const Mono heard = raft.role() == Role::leader ? now : raft.leader_heard();
@@ -27,6 +32,11 @@ void CatchUp::check(const RaftNode& raft, Mono now) {
   if (!silent && !found_) found_ = now;
   if (!silent && !done() && (asked_ != contact_ || now >= ask_again_)) ask(now);
   had_clients_ = had_clients_ || !keeps_clients_away(now);
+}
+
+void CatchUp::closed(Mono now) {
+  found_.reset();
+  if (checked_) searched_ += now - std::exchange(*checked_, now);
 }
 
 void CatchUp::ask(Mono now) {
@@ -43,7 +53,7 @@ void CatchUp::ask(Mono now) {
 bool CatchUp::keeps_clients_away(Mono now) const {
   if (done()) return false;
   if (found_) return !had_clients_ || now - *found_ >= timeout_;
-  return !had_clients_ && (!began_ || now - *began_ < kSearchTimeouts * timeout_);
+  return !had_clients_ && searched_ < kSearchTimeouts * timeout_;
 }
 
 }  // namespace cc::consensus

@@ -22,7 +22,7 @@ class CatchUp {
   // In each iteration of the loop while the group is open. When the node finds a leader, also after an interruption of
   // an election timeout, it asks what is committed.
   void check(const RaftNode& raft, Mono now);
-  void closed() { found_.reset(); }  // the group is closed: there is no leader
+  void closed(Mono now);  // the group is closed: there is no leader
 
   // False without a leader, too, unless the group is closed.
   bool done() const { return *reached_ == contact_; }
@@ -40,9 +40,10 @@ class CatchUp {
   std::shared_ptr<std::atomic<std::uint64_t>> reached_ = std::make_shared<std::atomic<std::uint64_t>>(0);
   std::uint64_t asked_ = 0;  // the contact of the last question
   Mono ask_again_{};
-  Mono heard_{};               // the last message of a leader, or the last check of a node that leads
-  std::optional<Mono> began_;  // the first check with a log; a new node has nothing to serve
-  std::optional<Mono> found_;  // when the current contact began
+  Mono heard_{};                 // the last message of a leader, or the last check of a node that leads
+  std::optional<Mono> checked_;  // the last check with a log; a new node has nothing to serve
+  Mono::duration searched_{};    // for how long the node has looked for a leader
+  std::optional<Mono> found_;    // when the current contact began
   bool had_clients_ = false;
 };
 

@@ -1,9 +1,11 @@
 // Nodes that come back, or whose clocks are wrong: what they know about themselves.
 #include <atomic>
 #include <chrono>
+#include <functional>
 #include <future>
 #include <map>
 #include <memory>
+#include <thread>
 
 #include "consensus/group_fixture.h"
 
@@ -14,14 +16,15 @@ using namespace std::chrono_literals;
 
 class CatchUpTest : public GroupTest {
  protected:
-  // Starts the node again. It applies nothing that it has missed until `may_apply` is ready.
-  void start_slowly(Number id, const std::shared_future<void>& may_apply) {
+  // Starts the node again. Its log thread calls `before_apply` with each command.
+  void start_slowly(Number id, std::function<void(std::string_view)> before_apply) {
     Node& node = nodes[id];
     node.machine = std::make_unique<FakeStateMachine>(folder.path() / fmt::format("{}.state", id));
-    node.machine->on_apply = [may_apply](std::string_view command) -> Result<> {
-      if (command == "missed") may_apply.wait();
+    node.machine->on_apply = [before_apply](std::string_view command) -> Result<> {
+      before_apply(command);
       return {};
     };
+    node.options.election_timeout = 2s;  // it has five of these to find the leader, also on a busy machine
     node.log = opened(node.options, *node.machine);
     ASSERT_TRUE(node.log);
   }
@@ -35,7 +38,9 @@ TEST_F(CatchUpTest, ReturningNodeIsStaleUntilItHasWhatItMissed) {
   stop(back);
   ASSERT_TRUE(ask(log(wait_for_leader()), "missed").get());
   std::promise<void> may_apply;
-  start_slowly(back, may_apply.get_future().share());
+  start_slowly(back, [allowed = may_apply.get_future().share()](std::string_view command) {
+    if (command == "missed") allowed.wait();
+  });
   EXPECT_TRUE(eventually([&] { return !log(back).status().leader_id.empty(); }));
   EXPECT_TRUE(is_stale(back)) << "it has found the leader, but does not have its data";
   EXPECT_TRUE(log(back).status().catching_up);
@@ -43,6 +48,30 @@ TEST_F(CatchUpTest, ReturningNodeIsStaleUntilItHasWhatItMissed) {
   EXPECT_TRUE(eventually([&] { return !is_stale(back) && !log(back).status().catching_up; }));
   ASSERT_TRUE(log(back).flush());
   EXPECT_TRUE(commands(back).contains("missed"));
+}
+
+TEST_F(CatchUpTest, ReturningNodeThatAppliesSlowlyDoesNotServeAsIfThereWereNoLeader) {
+  found(3);
+  start_all();
+  const Number back = a_follower();
+  stop(back);
+  ASSERT_TRUE(ask(log(wait_for_leader()), "missed").get());
+  const auto applying = std::make_shared<std::atomic<int>>(0);
+  std::promise<void> may_apply_first, may_apply_second;
+  start_slowly(back, [applying, first = may_apply_first.get_future().share(),
+                      second = may_apply_second.get_future().share()](std::string_view command) {
+    if (command != "missed" && command != "missed too") return;
+    (++*applying == 1 ? first : second).wait();
+  });
+  EXPECT_TRUE(eventually([&] { return *applying == 1; }));
+  EXPECT_TRUE(ask(log(wait_for_leader()), "missed too").get());
+  std::this_thread::sleep_for(6 *
+                              nodes[back].options.election_timeout);  // the fault: longer than it looks for a leader
+  may_apply_first.set_value();
+  EXPECT_TRUE(eventually([&] { return *applying == 2; }));
+  EXPECT_TRUE(log(back).status().catching_up);
+  may_apply_second.set_value();
+  EXPECT_TRUE(eventually([&] { return !is_stale(back) && !log(back).status().catching_up; }));
 }
 
 TEST_F(CatchUpTest, NodeWithoutALeaderServesAfterAWhile) {

@@ -455,7 +455,7 @@ void LogThread::publish() {
     if (options.clock != nullptr && raft_->members_index() != published_members_)
       options.clock->set_members(options.node_id, nodes_of(raft_->members()));
   } else {
-    catch_up_.closed();
+    catch_up_.closed(now);
   }
   const std::lock_guard lock(status_mutex);
   status.node_id = options.node_id;

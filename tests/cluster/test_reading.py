@@ -123,7 +123,8 @@ def test_without_a_majority_reads_continue_and_are_marked_as_stale(group):
 
 
 def test_returning_node_is_ready_and_unmarked_only_with_what_it_missed(make_group):
-    group = make_group()
+    # After five election timeouts without a leader, a node serves what it has.
+    group = make_group(raft_election_timeout="3s", raft_heartbeat_interval="100ms")
     leader = group.wait_leader()
     back, *others = sorted(group.nodes, key=lambda number: number == leader)
     publish(group, back, "old")
