@@ -16,6 +16,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include <boost/json.hpp>
 
@@ -115,10 +116,12 @@ class World {
       http::Socket served(node_.context().io);
       served.assign(asio::ip::tcp::v4(), sockets[0]);
       connections.add(std::move(served), "10.0.0.1");
+      bool sent = false;
       const auto turn = [&] {
         const ssize_t put = ::send(client, message.data(), message.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
         if (put > 0) message.remove_prefix(static_cast<std::size_t>(put));
-        if (message.empty()) ::shutdown(client, SHUT_WR);
+        // Only once: each call wakes the node, which would then never wait.
+        if (message.empty() && !std::exchange(sent, true)) ::shutdown(client, SHUT_WR);
         char buffer[65536];
         for (ssize_t got = 0; (got = ::recv(client, buffer, sizeof buffer, MSG_DONTWAIT)) > 0;)
           answer.append(buffer, static_cast<std::size_t>(got));
