@@ -58,7 +58,7 @@ endforeach()
 cc_python_tests(cluster)
 # A short round of each kind; docs/reliability.md. script/soak --linearizability runs many longer ones.
 add_test(NAME cluster/linearizability COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/linearizability/run -rounds 2 -seconds 12)
-set_tests_properties(cluster/linearizability PROPERTIES LABELS "cluster;program" TIMEOUT 1800
+set_tests_properties(cluster/linearizability PROPERTIES LABELS "cluster;program" TIMEOUT 2400
   ENVIRONMENT "CONFIG_CENTER_BINARY=$<TARGET_FILE:config-center>;CONFIG_CENTER_DISK_FAULTS=$<TARGET_FILE:disk_faults>")
 get_property(tests DIRECTORY PROPERTY TESTS)
 list(FILTER tests INCLUDE REGEX ^cluster/)

@@ -8,10 +8,10 @@ import signal
 
 from client import Client, log_in
 from machine import mounted_disk
-from node import ADMIN_PASSWORD, BINARY, PATIENCE, Node, wait_until
+from node import ADMIN_PASSWORD, BINARY, SLOWNESS, Node, wait_until
 from proxy import Proxy
 
-ELECTION_TIMEOUT = 300 * PATIENCE  # milliseconds
+ELECTION_TIMEOUT = 300 * SLOWNESS  # milliseconds
 CLOCK = os.environ.get("CONFIG_CENTER_TEST_CLOCK") or os.path.join(os.path.dirname(BINARY), "tests/libshifted_clock.so")
 SECRETS = {"raft_secret": "the secret of the nodes of one group, in tests",
            "security_jwt_secret": "signs the tokens of one group, in tests",
@@ -104,7 +104,7 @@ class Group:
         self.folder, self.place = folder, place
         self._delayed, self._recorded, self._clocks, self._disks = delayed, recorded, clocks, disks
         self._settings = {"raft_election_timeout": f"{ELECTION_TIMEOUT}ms", "raft_heartbeat_interval": f"{ELECTION_TIMEOUT // 6}ms",
-                          "server_timeout": f"{10 * PATIENCE}s", **SECRETS, **settings}
+                          "server_timeout": f"{10 * SLOWNESS}s", **SECRETS, **settings}
         if size > 1:
             self._settings = {"server_drain": "0s", **self._settings}
         else:

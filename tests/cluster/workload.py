@@ -10,7 +10,7 @@ import uuid
 
 from client import Client, config, releases
 from history import ABSENT, FAILED, OK, UNKNOWN, Operation, Release, digest
-from node import PATIENCE
+from node import PATIENCE, SLOWNESS
 
 FOLDER = "dev/workload/default/"
 PAUSE = 0.02  # seconds between two calls of one client, on average
@@ -142,7 +142,7 @@ class _Client:
 
     def _run(self):
         try:
-            while not self.workload.stopping.wait(self.dice.uniform(0, 2 * PAUSE * PATIENCE)):
+            while not self.workload.stopping.wait(self.dice.uniform(0, 2 * PAUSE * SLOWNESS)):
                 self.act()
         except BaseException as error:
             self.failure = error
@@ -351,7 +351,7 @@ class Streamer(Watcher):
     def _follow(self, stream, op):
         """Reads events until none has arrived for some time, or the node has stopped."""
         if stream.connection.sock:
-            stream.connection.sock.settimeout(WATCHED * PATIENCE)
+            stream.connection.sock.settimeout(WATCHED * SLOWNESS)
         with contextlib.suppress(OSError, http.client.HTTPException):
             for _ in range(self.dice.randrange(1, 50)):
                 event = stream.next()

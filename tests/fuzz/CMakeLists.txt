@@ -27,7 +27,7 @@ function(cc_fuzz name)
   target_link_libraries(${name}_replay PRIVATE fuzz_replay_main ${arg_LINK} cc_warnings cc_less_inlining)
   add_dependencies(fuzz_replays ${name}_replay)
   add_test(NAME fuzz/${name} COMMAND ${name}_replay ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name} ${arg_MUTATIONS})
-  set_tests_properties(fuzz/${name} PROPERTIES LABELS "fuzz;program" TIMEOUT 300)
+  set_tests_properties(fuzz/${name} PROPERTIES LABELS "fuzz;program" TIMEOUT 2400)
 endfunction()
 
 cc_fuzz(fuzz_format LINK cc_lint)
@@ -48,5 +48,5 @@ add_executable(dies_replay dies.cc)
 target_link_libraries(dies_replay PRIVATE fuzz_replay_main cc_warnings)
 add_dependencies(fuzz_replays dies_replay)
 add_test(NAME fuzz/replay COMMAND /usr/bin/python3 -m pytest -q -p no:cacheprovider ${CMAKE_CURRENT_SOURCE_DIR}/test_replay.py)
-set_tests_properties(fuzz/replay PROPERTIES LABELS "fuzz;program" TIMEOUT 300
+set_tests_properties(fuzz/replay PROPERTIES LABELS "fuzz;program" TIMEOUT 2400
   ENVIRONMENT "DIES_REPLAY=$<TARGET_FILE:dies_replay>;CONFIG_CENTER_SANITIZER=${CC_SANITIZE}")

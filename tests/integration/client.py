@@ -10,7 +10,7 @@ import threading
 import urllib.parse
 
 from contract import Contract
-from node import ADMIN_PASSWORD, PATIENCE
+from node import ADMIN_PASSWORD, PATIENCE, SLOWNESS
 from raw import unzstd
 
 _contracts = {}  # by node: the document is fetched once
@@ -82,7 +82,7 @@ class Client:
     off."""
 
     def __init__(self, node, token=None, checked=True, timeout=60):
-        self.node, self.token, self.timeout = node, token, timeout * PATIENCE
+        self.node, self.token, self.timeout = node, token, timeout * SLOWNESS
         self.contract = contract_of(node) if checked else None
         self._local = threading.local()
 

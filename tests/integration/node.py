@@ -11,7 +11,8 @@ from ports import Ports
 
 BINARY = os.path.abspath(os.environ.get("CONFIG_CENTER_BINARY") or os.path.join(__file__, "../../../build/release/config-center"))
 SANITIZER = os.environ.get("CONFIG_CENTER_SANITIZER", "")  # "", "address" or "thread"
-PATIENCE = 5 if SANITIZER else 1  # waits that only guard against hanging are this much longer
+PATIENCE = 5  # factor of waits that only end a test that hangs: a busy machine is as slow as a sanitizer
+SLOWNESS = 5 if SANITIZER else 1  # factor of times that a test may use up: timeouts of nodes and clients, pauses, durations
 DIES_WITH_THE_TEST = ["setpriv", "--pdeathsig", "KILL", "--"]  # with the thread that starts it, to be exact
 ADMIN_PASSWORD = "correct horse battery staple"
 NOT_DUE = f"TZ=UTC 0 {(time.gmtime().tm_hour + 12) % 24} * * *"  # a daily schedule that is not due while a test runs

@@ -18,7 +18,7 @@ import subprocess
 
 from daemon import Daemon
 from machine import cannot, fill, mounted_disk
-from node import DIES_WITH_THE_TEST, PATIENCE, environment, wait_until
+from node import DIES_WITH_THE_TEST, SLOWNESS, environment, wait_until
 from scratch import Scratch
 
 DATABASE = ROLE = "config_center"
@@ -232,7 +232,7 @@ class Server(Daemon):
         done = subprocess.run([*map(str, [program("psql"), "-X", "-q", "-A", "-t", "-v", "ON_ERROR_STOP=1", "-P", f"null={NULL}", "-F", FIELD,
                                           "-R", RECORD, *who, "-d", database, "-c", text])],
                               env=environment(self.folder, PGPASSWORD=PASSWORD), stdin=subprocess.DEVNULL, capture_output=True, text=True,
-                              timeout=timeout * PATIENCE)
+                              timeout=timeout * SLOWNESS)
         if done.returncode != 0:
             raise Refused(done.stderr)
         if not done.stdout:

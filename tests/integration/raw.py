@@ -5,7 +5,7 @@ import ctypes.util
 import socket
 import ssl
 
-from node import PATIENCE
+from node import SLOWNESS
 
 
 class Closed(Exception):
@@ -17,7 +17,7 @@ class Raw:
         self.socket = socket.socket()
         if receive_buffer:
             self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, receive_buffer)
-        self.socket.settimeout(timeout * PATIENCE)
+        self.socket.settimeout(timeout * SLOWNESS)
         self.socket.connect(("127.0.0.1", node.port))
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         if tls is not None:

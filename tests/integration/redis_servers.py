@@ -15,13 +15,13 @@ from redis.retry import Retry
 
 from daemon import Daemon
 from machine import cannot
-from node import PATIENCE, wait_until
+from node import SLOWNESS, wait_until
 from scratch import Scratch
 
 PASSWORD = "p@ss:w0rd/%25&+=?"  # without blanks and quotes: Sentinel cannot read them from its own file
 NAME = "mymaster"  # the name of the primary for the Sentinels
 SENTINELS, QUORUM = 3, 2
-DOWN_AFTER = 1000 * PATIENCE  # milliseconds
+DOWN_AFTER = 1000 * SLOWNESS  # milliseconds
 
 
 class Redis:
@@ -162,7 +162,7 @@ class _Program(Daemon):
 
     def client(self, **more):
         """A client for text that reconnects, because Sentinels disconnect the clients of a promoted server."""
-        return redis.Redis(self.host, self.own_port, **{"password": self.password, "socket_timeout": 10 * PATIENCE, "decode_responses": True,
+        return redis.Redis(self.host, self.own_port, **{"password": self.password, "socket_timeout": 10 * SLOWNESS, "decode_responses": True,
                                                         "retry": Retry(NoBackoff(), 3), "retry_on_error": [redis.ConnectionError], **more})
 
     def _ready(self):

@@ -9,7 +9,7 @@ import pytest
 from accounts import kept_files, make_key
 from client import Client, config, draft, releases
 from conftest import log_in
-from node import PATIENCE, wait_until
+from node import SLOWNESS, wait_until
 from zip_files import zipped_one
 
 # --- roles ---
@@ -191,7 +191,7 @@ def test_revoked_access_key_is_rejected_immediately(node, admin, key, app):
 
 def test_access_key_expires(node, admin, key, app):
     admin.publish(key, b"a: 1\n")
-    soon = time.strftime("%Y-%m-%dT%H:%M:%S.000Z", time.gmtime(time.time() + 3 * PATIENCE + 1))  # checked when the key is created
+    soon = time.strftime("%Y-%m-%dT%H:%M:%S.000Z", time.gmtime(time.time() + 3 * SLOWNESS + 1))  # checked when the key is created
     client = Client(node, make_key(admin, app, expires_at=soon)["key"])
     later = time.strftime("%Y-%m-%dT%H:%M:%S.000Z", time.gmtime(time.time() + 3600))
     Client(node, make_key(admin, app, expires_at=later)["key"]).get(config(key), expect=200)

@@ -5,12 +5,12 @@ import subprocess
 
 import pytest
 
-from node import BINARY, PATIENCE, wait_until
+from node import BINARY, PATIENCE, SLOWNESS, wait_until
 
 
 @pytest.mark.parametrize("arguments", [
-    ("bench", "read", "--connections", "4", "--duration", f"{PATIENCE}s", "--warmup", "50ms"),
-    ("bench", "publish", "--connections", "4", "--duration", f"{PATIENCE}s", "--warmup", "50ms"),
+    ("bench", "read", "--connections", "4", "--duration", f"{SLOWNESS}s", "--warmup", "50ms"),
+    ("bench", "publish", "--connections", "4", "--duration", f"{SLOWNESS}s", "--warmup", "50ms"),
     ("bench", "watch", "--watchers", "50", "--settle", "200ms", "--rounds", "2")], ids=lambda arguments: arguments[1])
 def test_reports_throughput_and_latencies_and_cleans_up(cli, arguments):
     told = cli.json(*arguments)
@@ -28,7 +28,7 @@ def test_reports_throughput_and_latencies_and_cleans_up(cli, arguments):
 
 def test_keeps_an_existing_application(cli, app):
     cli("app", "add", app)
-    cli("bench", "publish", "--application", app, "--connections", "2", "--duration", f"{PATIENCE}s", "--warmup", "0s")
+    cli("bench", "publish", "--application", app, "--connections", "2", "--duration", f"{SLOWNESS}s", "--warmup", "0s")
     assert cli.json("app", "show", app)["name"] == app
     assert cli.json("list", f"dev/{app}") == []
 
@@ -43,6 +43,6 @@ def test_cleans_up_when_interrupted(cli, app):
 
 
 def test_raises_the_limit_of_open_files_once_for_all_threads(cli):
-    done = subprocess.run(["sh", "-c", f"ulimit -Sn 256 && exec {BINARY} bench read --threads 2 -c 300 --duration {PATIENCE}s --warmup 0s"],
+    done = subprocess.run(["sh", "-c", f"ulimit -Sn 256 && exec {BINARY} bench read --threads 2 -c 300 --duration {SLOWNESS}s --warmup 0s"],
                           env=cli.environment(), capture_output=True, text=True, timeout=60 * PATIENCE)
     assert done.returncode == 0, done.stderr

@@ -8,7 +8,7 @@ import pytest
 
 from client import Client, config
 from conftest import log_in
-from node import PATIENCE, wait_until
+from node import SLOWNESS, wait_until
 from raw import Closed, Raw, request
 
 KEY = "dev/http/default/a.yaml"
@@ -313,7 +313,7 @@ def test_limits_json_bodies(admin):
 
 
 def test_closes_idle_connections_after_their_timeout(make_node):
-    node = make_node(server_idle_timeout=f"{2 * PATIENCE}s")
+    node = make_node(server_idle_timeout=f"{2 * SLOWNESS}s")
     with Raw(node) as fresh, Raw(node) as used:
         assert used.send(request("GET", "/livez")).answer()[0] == 200
         assert fresh.closed() and used.closed()

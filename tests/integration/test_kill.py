@@ -12,7 +12,7 @@ import pytest
 
 from client import Client, config, releases
 from conftest import log_in
-from node import PATIENCE, SANITIZER
+from node import PATIENCE, SANITIZER, SLOWNESS
 from zip_files import zipped
 
 ROUNDS = int(os.environ.get("KILL_ROUNDS", "30" if SANITIZER else "100"))
@@ -143,7 +143,7 @@ def test_kill_9_at_random_moments_loses_nothing(make_node):
         publishers = [Publisher(number, dice.random(), node, admin.token) for number in range(4)]
         for publisher in publishers:
             publisher.start()
-        threading.Event().wait(dice.uniform(0.01, 0.25) * PATIENCE)
+        threading.Event().wait(dice.uniform(0.01, 0.25) * SLOWNESS)
         node.kill()
         for publisher in publishers:
             publisher.join()

@@ -13,7 +13,7 @@ import pytest
 from client import Client, config, releases
 from conftest import log_in
 from machine import fill, mounted_disk
-from node import PATIENCE, SANITIZER, StartFailed, wait_until
+from node import SANITIZER, SLOWNESS, StartFailed, wait_until
 from test_watch import poll
 
 
@@ -270,7 +270,7 @@ def test_killed_first_start_is_completed_by_the_next(make_node):
     for number in range(5 if SANITIZER else 15):
         node = make_node(start=False, name=f"first{number}", admin_password=None)
         node.start(wait=False)
-        time.sleep(dice.uniform(0, 0.3 * PATIENCE))
+        time.sleep(dice.uniform(0, 0.3 * SLOWNESS))
         node.kill()
         node.start()
         password = (node.data / "admin-password").read_text().strip()
