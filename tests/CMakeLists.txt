@@ -27,13 +27,13 @@ function(cc_python_tests folder)
 endfunction()
 
 cc_python_tests(integration)
-# Those that last longest start first. Most of their time they wait for time limits of other software.
+# Those that last longest start first. They wait for most of their time, so more of them at once would leave the
+# processors idle.
 set_tests_properties(integration/kill integration/recovery integration/wrong_clock integration/object_store_faults
-  integration/backup_archive integration/object_stores integration/notifications integration/archive integration/edge
-  integration/cli integration/backup PROPERTIES COST 1000)
+  integration/backup_archive integration/backup PROPERTIES COST 1000)
 # Started last, these would leave a processor idle at the end.
 set_tests_properties(integration/readme integration/servers integration/three_nodes integration/transfer
-  integration/secrets integration/startup integration/maintenance PROPERTIES COST 100)
+  integration/secrets integration/startup integration/cli PROPERTIES COST 100)
 # Public clients of other products. They take long to start, and a sanitizer finds nothing more in a node with them.
 set_tests_properties(integration/protocol_clients integration/nacos_clients integration/connect integration/sso PROPERTIES LABELS "clients;program" COST 900)
 
