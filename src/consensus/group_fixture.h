@@ -2,40 +2,21 @@
 // must not depend on the result of elections: on a busy machine another node may be elected at any time.
 #pragma once
 
-#include <netinet/in.h>
-#include <sys/socket.h>
-#include <unistd.h>
-
 #include <chrono>
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <vector>
 
 #include <fmt/format.h>
 
+#include "base/system/port_fixture.h"
 #include "consensus/log_fixture.h"
 
 namespace cc::consensus {
 
 using std::chrono::milliseconds;
-
-// A free port that was not used before: the system may return the same one again.
-inline std::uint16_t free_port() {
-  static std::set<std::uint16_t> given;
-  const int fd = ::socket(AF_INET, SOCK_STREAM, 0);
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  socklen_t length = sizeof address;
-  EXPECT_EQ(::bind(fd, reinterpret_cast<sockaddr*>(&address), length), 0);
-  ::getsockname(fd, reinterpret_cast<sockaddr*>(&address), &length);
-  ::close(fd);
-  const std::uint16_t port = ntohs(address.sin_port);
-  return given.insert(port).second ? port : free_port();
-}
 
 using Number = int;  // of a node, which is its id
 
@@ -51,7 +32,7 @@ class GroupTest : public LogFixture {
   void found(Number count) {
     std::vector<Peer> peers;
     for (Number id = 1; id <= count; ++id)
-      peers.push_back({.id = id, .address = fmt::format("127.0.0.1:{}", free_port())});
+      peers.push_back({.id = id, .address = free_address()});
     for (const Peer& peer : peers)
       prepare(std::stoi(peer.id.text()), peer.address).peers = peers;
   }

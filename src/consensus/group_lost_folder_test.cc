@@ -170,7 +170,7 @@ TEST_F(GroupTest, FirstNodeOfAGrownGroupJoinsAgain) {
   start(1);
   propose_many(log(wait_for_leader()), 0, 10);
   for (const Number id : {2, 3}) {
-    const std::string address = fmt::format("127.0.0.1:{}", free_port());
+    const std::string address = free_address();
     prepare(id, address).join = true;
     start(id);
     ASSERT_TRUE(change(1, {.kind = Change::Kind::add, .node = id, .address = address}));
@@ -225,7 +225,7 @@ TEST_F(GroupTest, NodeThatJoinedAgainMayFailImmediately) {
 
 // It has received only the first entry, the list of initial members, by which it could lead alone.
 TEST_F(GroupTest, NodeThatLostItsFolderDoesNotLeadWithOldMembers) {
-  Options& options = prepare(1, fmt::format("127.0.0.1:{}", free_port()));
+  Options& options = prepare(1, free_address());
   options.join = true;
   {
     const auto fresh = LogFolder::open(options.directory, options.node_id);
@@ -273,7 +273,7 @@ TEST_F(GroupTest, NodeThatLostItsFolderFetchesASnapshotFromANewerLeader) {
     node.options.trailing_entries = 1;
   start_all();
   propose_many(log(wait_for_leader()), 0, 100);
-  const std::string address = fmt::format("127.0.0.1:{}", free_port());
+  const std::string address = free_address();
   Options& fourth = prepare(4, address);
   fourth.join = true;
   fourth.trailing_entries = 1;

@@ -15,7 +15,7 @@ TEST_F(GroupTest, AddsAndRemovesMembers) {
   start(1);
   propose_many(log(1), 0, 100);
   for (const Number id : {2, 3}) {
-    const std::string address = fmt::format("127.0.0.1:{}", free_port());
+    const std::string address = free_address();
     prepare(id, address).join = true;
     start(id);
     ASSERT_TRUE(change(1, {.kind = Change::Kind::add, .node = id, .address = address}));
@@ -118,7 +118,7 @@ TEST_F(LeadershipTransfer, ToTheCurrentLeaderDoesNothing) {
 }
 
 TEST_F(GroupTest, OnlyVoterCannotTransferLeadership) {
-  prepare(1, fmt::format("127.0.0.1:{}", free_port()));
+  prepare(1, free_address());
   start(1);
   const auto refused = change(1, {.kind = Change::Kind::transfer});
   ASSERT_FALSE(refused);
@@ -141,7 +141,7 @@ TEST_F(GroupTest, FindsAMovedNode) {
   start_all();
   const Number moved = a_follower();
   stop(moved);
-  const std::string address = fmt::format("127.0.0.1:{}", free_port());
+  const std::string address = free_address();
   nodes[moved].options.address = address;
   start(moved);
   const auto is_known = [&](Number to) {
@@ -158,9 +158,9 @@ TEST_F(GroupTest, SingleNodeMovesAndOthersAreAdded) {
   start(1);
   ASSERT_TRUE(ask(log(1), "alone").get());
   stop(1);
-  prepare(1, fmt::format("127.0.0.1:{}", free_port()));
+  prepare(1, free_address());
   start(1);
-  Options& second = prepare(2, fmt::format("127.0.0.1:{}", free_port()));
+  Options& second = prepare(2, free_address());
   second.join = true;
   start(2);
   ASSERT_TRUE(change(1, {.kind = Change::Kind::add, .node = 2, .address = second.address}));
@@ -169,7 +169,7 @@ TEST_F(GroupTest, SingleNodeMovesAndOthersAreAdded) {
 }
 
 TEST_F(GroupTest, OnlyVoterStartsWithoutTheOthers) {
-  prepare(1, fmt::format("127.0.0.1:{}", free_port()));
+  prepare(1, free_address());
   start(1);
   ASSERT_TRUE(change(1, {.kind = Change::Kind::add_observer, .node = 2, .address = "127.0.0.1:1"}));
   ASSERT_TRUE(ask(log(1), "before").get());

@@ -12,6 +12,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/async/wait_fixture.h"
 #include "base/system/file.h"
 #include "consensus/fake_state_machine.h"
 #include "consensus/log.h"
@@ -84,16 +85,6 @@ class LogFixture : public testing::Test {
     EXPECT_TRUE(log.flush());
   }
 
-  // Waits for a condition. The limit only ends tests that have failed.
-  template <class Condition>
-  static bool eventually(Condition condition) {
-    const auto limit = std::chrono::steady_clock::now() + std::chrono::seconds(60);
-    while (!condition()) {
-      if (std::chrono::steady_clock::now() > limit) return false;
-      std::this_thread::sleep_for(std::chrono::milliseconds(1));
-    }
-    return true;
-  }
   static bool accepted_at_last(Log& log, const std::string& command) {
     return eventually([&] { return ask(log, command).get().has_value(); }) && log.flush();
   }

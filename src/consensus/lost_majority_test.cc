@@ -34,7 +34,7 @@ TEST_F(GroupTest, NodeWithOnlyASnapshotContinuesAlone) {
   nodes[1].options.trailing_entries = 1;
   start(1);
   propose_many(log(wait_for_leader()), 0, 50);
-  const std::string address = fmt::format("127.0.0.1:{}", free_port());
+  const std::string address = free_address();
   prepare(2, address).join = true;
   start(2);
   ASSERT_TRUE(change(1, {.kind = Change::Kind::add_observer, .node = 2, .address = address}));

@@ -14,6 +14,7 @@
 #include <boost/asio/use_future.hpp>
 #include <gtest/gtest.h>
 
+#include "base/async/wait_fixture.h"
 #include "base/clock.h"
 #include "grpc/frame.h"
 #include "grpc/hpack.h"
@@ -136,11 +137,7 @@ struct ServerTest : ::testing::Test {
   }
   template <class Condition>
   void wait_until(Condition condition) {
-    const auto give_up = std::chrono::steady_clock::now() + std::chrono::seconds(60);
-    while (!condition()) {
-      if (std::chrono::steady_clock::now() > give_up) throw std::runtime_error("what the test waits for does not come");
-      std::this_thread::sleep_for(std::chrono::microseconds(100));
-    }
+    if (!eventually(condition)) throw std::runtime_error("what the test waits for does not come");
   }
 
   asio::io_context io{1};

@@ -23,6 +23,7 @@
 #include <boost/asio/use_future.hpp>
 #include <gtest/gtest.h>
 
+#include "base/async/wait_fixture.h"
 #include "base/clock.h"
 #include "http/router.h"
 #include "http/server.h"
@@ -217,11 +218,7 @@ struct ServerTest : ::testing::Test {
   // Fails the test after a time limit.
   template <class Condition>
   void wait_until(Condition condition) {
-    const auto give_up = std::chrono::steady_clock::now() + std::chrono::seconds(60);
-    while (!condition()) {
-      if (std::chrono::steady_clock::now() > give_up) throw std::runtime_error("what the test waits for does not come");
-      std::this_thread::sleep_for(std::chrono::microseconds(100));
-    }
+    if (!eventually(condition)) throw std::runtime_error("what the test waits for does not come");
   }
   void add(Method method, std::string pattern, std::function<Response(Request&)> answer) {
     router.add(method, std::move(pattern),

@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/async/wait_fixture.h"
 #include "http/server_test_base.h"
 
 namespace cc::http {
@@ -27,10 +28,7 @@ struct Waiting {
     Waiting& waiting;
   };
   void until(int wanted) {
-    const auto limit = std::chrono::steady_clock::now() + seconds(20);
-    while (now != wanted && std::chrono::steady_clock::now() < limit)
-      std::this_thread::sleep_for(std::chrono::microseconds(100));
-    EXPECT_EQ(now, wanted);
+    EXPECT_TRUE(eventually([&] { return now == wanted; })) << now << " instead of " << wanted;
   }
 };
 

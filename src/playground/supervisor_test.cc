@@ -2,18 +2,14 @@
 
 #include <signal.h>
 
-#include <chrono>
-#include <thread>
-
 #include <gtest/gtest.h>
 
+#include "base/async/wait_fixture.h"
 #include "base/system/file.h"
 #include "base/text/text.h"
 
 namespace cc::playground {
 namespace {
-
-using namespace std::chrono_literals;
 
 // Uses the real clock, because it starts real processes.
 class SupervisorTest : public testing::Test {
@@ -29,12 +25,10 @@ class SupervisorTest : public testing::Test {
             .readiness = PidFileReady{file}};
   }
   static bool step_until(Supervisor& supervisor, const std::function<bool()>& so) {
-    for (int tries = 0; tries < 3000; ++tries) {
+    return eventually([&] {
       supervisor.step();
-      if (so()) return true;
-      std::this_thread::sleep_for(10ms);
-    }
-    return false;
+      return so();
+    });
   }
 
   const std::string good = R"(printf '%s\n\n\n\n\n\n\nready\n' $$ >"$FILE"; exec sleep 1000)";

@@ -4,6 +4,7 @@
 #include <list>
 #include <mutex>
 
+#include "base/async/wait_fixture.h"
 #include "redis/full_sync.h"
 #include "redis/redis_fixture.h"
 #include "state/state_fixture.h"
@@ -11,7 +12,6 @@
 namespace cc::redis {
 namespace {
 
-using namespace std::chrono_literals;
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
@@ -50,12 +50,10 @@ class RedisCopyTest : public state::StateTest {
   MaybePosition position() { return read_position(redis, keys).value(); }
   // Waits until the copy is complete.
   void settle() {
-    wait_until([&] { return position() && position()->revision == revision(); });
-  }
-  static void wait_until(const std::function<bool()>& true_now) {
-    for (int i = 0; i < 6000 && !true_now(); ++i)
-      std::this_thread::sleep_for(5ms);
-    ASSERT_TRUE(true_now());
+    ASSERT_TRUE(eventually([&] {
+      const MaybePosition now = position();  // there is none while the copy is filled again
+      return now && now->revision == revision();
+    }));
   }
 
   // The messages that a subscriber receives, up to the one for `last`.
@@ -183,7 +181,8 @@ TEST_F(RedisCopyTest, IsKeptWhileTheStateIsBehindIt) {
                       .revision = 50});
   ASSERT_TRUE(redis.exchange());
   Leader& leader = lead();
-  wait_until([&] { return leader.status.read().trouble.contains("does not have all committed changes yet"); });
+  ASSERT_TRUE(
+      eventually([&] { return leader.status.read().trouble.contains("does not have all committed changes yet"); }));
   EXPECT_EQ(content(kKey), "of a leader that knew more");
   caught_up = true;
   settle();
@@ -195,7 +194,7 @@ TEST_F(RedisCopyTest, KeepsTheCopyOfAnotherCluster) {
   add_write_position(redis, keys, {.cluster_id = "another", .release = 1, .release_revision = 1, .revision = 1});
   ASSERT_TRUE(redis.exchange());
   Leader& leader = lead();
-  wait_until([&] { return !leader.status.read().trouble.empty(); });
+  ASSERT_TRUE(eventually([&] { return !leader.status.read().trouble.empty(); }));
   EXPECT_THAT(leader.status.read().trouble, HasSubstr("copy of another cluster"));
   EXPECT_EQ(redis.ask({"DBSIZE"})->number, 1);
 }

@@ -2,10 +2,8 @@
 // installed.
 #pragma once
 
-#include <arpa/inet.h>
 #include <signal.h>
 #include <sys/prctl.h>
-#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -18,6 +16,7 @@
 #include <spawn.h>
 
 #include "base/system/file.h"
+#include "base/system/port_fixture.h"
 #include "redis/redis.h"
 
 namespace cc::redis {
@@ -80,19 +79,6 @@ class RedisServer {
   Result<Redis> connect() const { return connect({.clock = clock_}); }
 
  private:
-  static std::uint16_t free_port() {
-    const int socket = ::socket(AF_INET, SOCK_STREAM, 0);
-    sockaddr_in at{};
-    at.sin_family = AF_INET;
-    at.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    socklen_t size = sizeof at;
-    auto* const address = static_cast<sockaddr*>(static_cast<void*>(&at));
-    ::bind(socket, address, size);
-    ::getsockname(socket, address, &size);
-    ::close(socket);
-    return ntohs(at.sin_port);
-  }
-
   SystemClock clock_;
   TempDirectory directory_;
   std::uint16_t port_;

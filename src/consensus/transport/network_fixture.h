@@ -1,9 +1,6 @@
 // Fixture for tests of the network between nodes.
 #pragma once
 
-#include <sys/socket.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <condition_variable>
 #include <future>
@@ -14,12 +11,11 @@
 #include <utility>
 #include <vector>
 
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/ip/tcp.hpp>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "base/system/file.h"
+#include "base/system/port_fixture.h"
 #include "consensus/transport/network.h"
 
 namespace cc::consensus {
@@ -136,23 +132,6 @@ class TestNode final : public Network::Receiver {
 
 class NetworkFixture : public testing::Test {
  protected:
-  // Uses ports below those that the system assigns to connections, so that no connection takes the port before it is
-  // listened on; and other ports than processes with neighbouring ids.
-  static std::string free_address() {
-    static int next = 20000 + ::getpid() * 16 % 12000;
-    for (;; ++next) {
-      if (next >= 32000) next = 20000;
-      boost::asio::io_context io;
-      boost::asio::ip::tcp::acceptor probe(io);
-      const boost::asio::ip::tcp::endpoint at(boost::asio::ip::address_v4::loopback(),
-                                              static_cast<std::uint16_t>(next));
-      boost::system::error_code error;
-      probe.open(at.protocol(), error);
-      probe.bind(at, error);
-      if (error) continue;
-      return "127.0.0.1:" + std::to_string(next++);
-    }
-  }
   NetworkOptions options() const {
     NetworkOptions options;
     options.secret = "the secret of all nodes of the group";

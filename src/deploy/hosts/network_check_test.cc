@@ -10,24 +10,13 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/system/port_fixture.h"
 #include "deploy/hosts/fake_host.h"
 
 namespace cc::deploy {
 namespace {
 
 using testing::HasSubstr;
-
-// A free port. Another process could take it, but the system assigns other ports first.
-Port free_port() {
-  const int fd = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  socklen_t size = sizeof address;
-  EXPECT_EQ(::bind(fd, reinterpret_cast<const sockaddr*>(&address), size), 0);
-  EXPECT_EQ(::getsockname(fd, reinterpret_cast<sockaddr*>(&address), &size), 0);
-  ::close(fd);
-  return ntohs(address.sin_port);
-}
 
 CheckResult find(const std::vector<CheckResult>& findings, std::string_view check) {
   const auto at = std::ranges::find(findings, check, &CheckResult::check);
