@@ -86,6 +86,15 @@ class TestNode final : public Network::Receiver {
     }
     return false;
   }
+  // The same for a large text. It is only repeated if it was lost: a short message that was sent later has arrived.
+  bool hears_large(TestNode& other, const std::string& text) {
+    for (int attempt = 0; attempt < 100; ++attempt) {
+      other->send(id(), text);
+      if (!hears(other, "after attempt " + std::to_string(attempt))) return false;
+      if (look([&] { return has(other.id(), text); })) return true;
+    }
+    return false;
+  }
   // All received messages, except those of connected().
   std::vector<std::string> heard(NodeId from) {
     return look([&] {

@@ -26,7 +26,7 @@ TEST_F(TlsTest, ConnectsNodesWithCertificatesOfOneAuthority) {
   start_and_connect(*one, *two);
   ASSERT_TRUE(connected(*one, *two));
   const std::string large(10u << 20, 'x');
-  EXPECT_TRUE(one->hears(*two, large));
+  EXPECT_TRUE(one->hears_large(*two, large));
   ASSERT_TRUE(write_file(folder.path() / "17", large));
   EXPECT_TRUE(one->fetch(two->peer(), "17", folder.path() / "into"));
   EXPECT_TRUE(read_file(folder.path() / "into") == large);

@@ -1,6 +1,5 @@
 // Tests nodes of different releases during an upgrade of a group.
-#include <thread>
-
+#include "base/async/wait_fixture.h"
 #include "consensus/transport/network_fixture.h"
 #include "consensus/transport/proxy_fixture.h"
 
@@ -38,7 +37,7 @@ TEST_F(VersionTest, SupportsVersion01DuringAnUpgrade) {
   (*two)->connect_to({{1, to_one}});
   ASSERT_TRUE(connected(*one, *two));
   const std::string large(10u << 20, 'x');
-  EXPECT_TRUE(one->hears(*two, large));
+  EXPECT_TRUE(one->hears_large(*two, large));
   ASSERT_TRUE(write_file(folder.path() / "17", large));
   EXPECT_TRUE(one->fetch({2, to_two}, "17", folder.path() / "into"));
   EXPECT_TRUE(read_file(folder.path() / "into") == large);
@@ -52,8 +51,7 @@ TEST_F(VersionTest, RejectsVersion01AfterTheUpgrade) {
   one->start();
   two->start();
   (*one)->connect_to({{2, to_two}});
-  while (between.proxy.connections <= 2)
-    std::this_thread::sleep_for(milliseconds(5));
+  ASSERT_TRUE(eventually([&] { return between.proxy.connections > 2; }));
   EXPECT_TRUE(one->look([&] { return one->mets.empty(); }));
   EXPECT_TRUE(two->look([&] { return two->mets.empty(); }));
 }
