@@ -9,7 +9,7 @@ import threading
 from client import Client, config, log_in
 from load_balancer import LoadBalancer
 from node import DIES_WITH_THE_TEST, wait_until
-from public_clients import TESTS, java, need, run
+from public_clients import TESTS, go, java
 from restoring import go_back, restore_command, start
 
 KEY = "dev/shop/default/application.properties"
@@ -62,8 +62,7 @@ def spring(folder, url, key):
 
 
 def consul(folder, url, key):
-    need("go")
-    run("go", "build", "-buildvcs=false", "-o", folder / "follower", "./follower", cwd=TESTS / "consul_clients")
+    go(TESTS / "consul_clients", folder / "follower", "./follower")
     return Application(folder, folder / "follower", KEY, CONSUL_HTTP_ADDR=url, CONSUL_HTTP_TOKEN=key)
 
 

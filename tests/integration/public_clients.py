@@ -1,5 +1,6 @@
 """Programs that use the client libraries of other products, built with the packages that they need."""
 
+import fcntl
 import functools
 import os
 import pathlib
@@ -27,6 +28,18 @@ def run(*command, **more):
     done = subprocess.run(list(map(str, command)), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, **more)
     assert done.returncode == 0, done.stdout[-4000:]
     return done.stdout
+
+
+def go(source, program, package="."):
+    """Builds a package of the module in the folder `source` as the file `program`. Libraries are not optimized, except
+    the standard library, which all builds share: the lock prevents that two tests compile it at the same time."""
+    need("go")
+    cache = pathlib.Path(run("go", "env", "GOCACHE").splitlines()[-1])
+    cache.mkdir(parents=True, exist_ok=True)
+    with open(cache / "config-center.lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        run("go", "build", "-buildvcs=false", "-gcflags=all=-N -l -dwarf=false", "-gcflags=std=", "-ldflags=-w", "-o", program, package,
+            cwd=source, env={**os.environ, "GOGC": "400"})
 
 
 def python(folder, *packages):

@@ -11,7 +11,7 @@ import pytest
 
 from client import log_in
 from node import BINARY, PATIENCE, Node
-from public_clients import java, need, python, run
+from public_clients import go, java, need, python, run
 
 ROOT = pathlib.Path(__file__).parents[2]
 PAGE = (ROOT / "docs/connect.md").read_text()
@@ -109,7 +109,6 @@ def test_java(tmp_path, node, admin, environment):
 
 
 def test_go(tmp_path, node, admin, environment):
-    need("go")
     for name in ("go.mod", "go.sum"):
         shutil.copy(ROOT / "tests/apollo_clients" / name, tmp_path)
     (tmp_path / "main.go").write_text("""
@@ -131,7 +130,7 @@ def test_go(tmp_path, node, admin, environment):
                 greeting = client.GetStringValue("greeting", "none")
             }
         }""" % pasted(node, "go", "Go"))
-    run("go", "build", "-buildvcs=false", "-o", "client", ".", cwd=tmp_path)
+    go(tmp_path, tmp_path / "client")
     follows(admin, [tmp_path / "client"], tmp_path, environment)
 
 

@@ -3,15 +3,14 @@
 import base64
 import json
 import pathlib
-import shutil
 import subprocess
 import threading
 
 import pytest
 
 from client import Client, log_in
-from machine import cannot
 from node import PATIENCE, wait_until
+from public_clients import go
 
 CLIENTS = pathlib.Path(__file__).resolve().parent.parent / "consul_clients"
 
@@ -154,11 +153,7 @@ def test_can_be_disabled(make_node):
 
 
 def test_go_client_of_consul(tmp_path, node, admin, folder):
-    if shutil.which("go") is None:
-        cannot("go is not installed")
-    built = subprocess.run(["go", "build", "-buildvcs=false", "-o", str(tmp_path / "clients"), "."], cwd=CLIENTS,
-                           capture_output=True, text=True)
-    assert built.returncode == 0, built.stderr
+    go(CLIENTS, tmp_path / "clients")
     ran = subprocess.run([str(tmp_path / "clients"), f"http://127.0.0.1:{node.port}", admin.token, folder],
                          capture_output=True, text=True, timeout=300 * PATIENCE)
     assert ran.returncode == 0, ran.stdout + ran.stderr

@@ -5,7 +5,7 @@ import pytest
 from client import log_in
 from node import ADMIN_PASSWORD, Node
 from ports import Ports
-from public_clients import TESTS, java, need, python, run
+from public_clients import TESTS, go, java, python
 from test_protocol_clients import hears_a_change
 
 CLIENTS = TESTS / "nacos_clients"
@@ -49,8 +49,7 @@ def test_python(tmp_path, tmp_path_factory, node, app, change, version, program)
 
 
 def test_go(tmp_path, node, app, change):
-    need("go")
-    run("go", "build", "-buildvcs=false", "-o", tmp_path / "client", ".", cwd=CLIENTS)
+    go(CLIENTS, tmp_path / "client")
     hears_a_change([str(tmp_path / "client"), "127.0.0.1", str(node.port), app, "admin", ADMIN_PASSWORD], tmp_path, change)
 
 

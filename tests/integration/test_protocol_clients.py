@@ -9,7 +9,7 @@ import pytest
 from client import log_in
 from command import Command
 from node import PATIENCE, Node, free_port, wait_until
-from public_clients import TESTS, java, need, python, run
+from public_clients import TESTS, go, java, need, python, run
 
 
 @pytest.fixture(scope="module")
@@ -74,8 +74,7 @@ def test_apollo_client_for_java(tmp_path, node, app, secret, change):
 
 
 def test_agollo_for_go(tmp_path, node, app, secret, change):
-    need("go")
-    run("go", "build", "-buildvcs=false", "-o", str(tmp_path / "client"), ".", cwd=TESTS / "apollo_clients")
+    go(TESTS / "apollo_clients", tmp_path / "client")
     hears_a_change([str(tmp_path / "client"), f"{node.url}/apollo/dev", app, secret], tmp_path, change)
 
 
