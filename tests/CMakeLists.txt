@@ -33,7 +33,7 @@ set_tests_properties(integration/kill integration/recovery integration/wrong_clo
   integration/backup_archive integration/backup PROPERTIES COST 1000)
 # Started last, these would leave a processor idle at the end.
 set_tests_properties(integration/readme integration/servers integration/three_nodes integration/transfer
-  integration/secrets integration/startup integration/cli PROPERTIES COST 100)
+  integration/secrets integration/startup integration/cli integration/notifications PROPERTIES COST 100)
 # Public clients of other products. They take long to start, and a sanitizer finds nothing more in a node with them.
 set_tests_properties(integration/protocol_clients integration/nacos_clients integration/connect integration/sso PROPERTIES LABELS "clients;program" COST 900)
 
@@ -74,6 +74,7 @@ cc_python_tests(deploy)
 
 # Rules and dashboards in monitoring/.
 cc_python_tests(monitoring)
+set_tests_properties(deploy/small_topology monitoring/rules PROPERTIES COST 100)  # too long to start last
 
 add_custom_target(program_tests DEPENDS config-center config-center-agent shifted_clock disk_faults fuzz_replays engine_test
   large_tests)
