@@ -239,6 +239,14 @@ def test_poll_without_an_id_is_answered_immediately(apollo, publish, app):
     assert (one.json()["namespaceName"], one.json()["notificationId"]) == ("application", revision)
 
 
+def test_client_that_ignores_its_first_answer_gets_a_second(apollo, publish, app):
+    """ctrip-apollo, which starts with the ID 0, would miss a release between its first read and its first poll."""
+    revision = publish("application.properties", "a=1\n")
+    first = apollo.poll(app, {"application": 0}).json()[0]["notificationId"]
+    assert 0 < first < revision
+    assert apollo.poll(app, {"application": first}).json()[0]["notificationId"] == revision
+
+
 def test_publish_answers_waiting_polls(node, apollo, publish, app):
     seen = publish("application.properties", "a=1\n")
     public = f"{app}.common"

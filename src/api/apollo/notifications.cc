@@ -108,8 +108,10 @@ std::optional<http::Response> news_for(const service::Context& context, const ht
       if (source.newest != 0) details[source.label] = source.newest;
     }
     if (newest <= seen || (seen == 0 && !is_published)) continue;
+    // The release may be newer than what the client has read. With an older ID its next poll is answered, too.
+    const Revision id = one.ignores_answer && newest > 1 ? newest - 1 : newest;
     news.push_back({{"namespaceName", one.name.name},
-                    {"notificationId", newest},
+                    {"notificationId", id},
                     {"messages", json::object{{"details", std::move(details)}}}});
   }
   if (news.empty()) return std::nullopt;

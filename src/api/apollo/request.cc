@@ -67,8 +67,10 @@ Result<std::vector<WatchedNamespace>> watched_namespaces(const http::Request& re
   for (const json::value& item : list->get_array()) {
     const json::value* name = item.is_object() ? item.get_object().if_contains("namespaceName") : nullptr;
     if (name == nullptr || !name->is_string() || name->get_string().empty()) continue;
+    const json::value* id = item.get_object().if_contains("notificationId");
     followed.push_back({.name = Namespace::parse(name->get_string()),
-                        .after = id_in(item.get_object().if_contains("notificationId"))});
+                        .after = id_in(id),
+                        .ignores_answer = id != nullptr && *id == json::value(0)});
   }
   if (followed.empty()) return refused();
   return followed;

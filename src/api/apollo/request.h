@@ -24,6 +24,8 @@ struct Namespace {
 struct WatchedNamespace {
   Namespace name;
   Revision after = 0;  // the client's notification ID; 0: none
+  // ctrip-apollo starts with the ID 0 instead of -1. It does not read the namespace again after the first answer.
+  bool ignores_answer = false;
 };
 // ?notifications=[{"namespaceName":"application","notificationId":-1}], or ?namespace=&notificationId= from old
 // clients.
