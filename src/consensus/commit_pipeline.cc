@@ -178,12 +178,11 @@ Result<> Pipeline::apply() {
   batch_began_ = std::chrono::steady_clock::now();
   if (uncommitted_ == 0) transaction_began_ = batch_began_;
   committed_bytes_ = 0;
-  auto batch = std::exchange(committed_, {});
-  for (auto each = batch.begin(); each != batch.end(); ++each) {
+  for (auto each = committed_.begin(); each != committed_.end(); ++each) {
     auto outcome = machine_.apply(each->index, each->command);
     if (!outcome) {
       failed_index_ = each->index;
-      committed_.assign(std::move_iterator(each), std::move_iterator(batch.end()));  // kept for roll_back()
+      committed_.erase(committed_.begin(), each);  // the others are kept for roll_back()
       return std::unexpected(std::move(outcome).error());
     }
     applied_ = each->index;
@@ -192,6 +191,7 @@ Result<> Pipeline::apply() {
     uncommitted_bytes_ += each->command.size();
     if (each->proposal) answered_.push_back({*std::move(each->proposal), *std::move(outcome), each->index});
   }
+  committed_.clear();
   batch_ended_ = std::chrono::steady_clock::now();
   return {};
 }
@@ -223,17 +223,19 @@ Result<> Pipeline::deliver() {
     std::vector<Answered> answers;
     std::vector<Awaiting> awaiting;
   };
-  auto told = std::make_shared<Told>();
-  told->answers = std::exchange(answered_, {});
-  told->awaiting = std::move(due);
   std::vector<Mono> since;
+  since.reserve(answered_.size());
   std::uint64_t bytes = 0;
-  for (const Answered& each : told->answers) {
+  for (const Answered& each : answered_) {
     since.push_back(each.proposal.since);
     bytes += each.proposal.bytes;
   }
+  std::vector<Answered> for_peers = extract_if(answered_, [](const Answered& each) { return each.proposal.from_peer; });
+  auto told = std::make_shared<Told>();
+  told->answers = std::exchange(answered_, {});
+  told->awaiting = std::move(due);
   // Must precede the answers: a caller that has its answer may propose again, or read its own change.
-  proposals_.done(told->answers.size(), bytes);
+  proposals_.done(since.size(), bytes);
   delivered_.store(applied_, std::memory_order_release);
   auto delivered = unless_failed(machine_.deliver([told, deliveries = deliveries_, last = applied_] {
     deliveries->ended(last);
@@ -243,6 +245,7 @@ Result<> Pipeline::deliver() {
       each.then({});
   }));
   if (!delivered) {
+    std::ranges::move(for_peers, std::back_inserter(told->answers));
     proposals_.failed(told->answers.size());
     for (Answered& each : told->answers)
       each.proposal.answer(fail(Code::unavailable, delivered.error().message), 0);
@@ -250,6 +253,10 @@ Result<> Pipeline::deliver() {
                      std::move_iterator(told->awaiting.end()));
     return delivered;
   }
+  // Another node waits for its own delivery, so it need not wait for the end of this one. On a busy machine the replies
+  // then share a packet with the new commit index.
+  for (Answered& each : for_peers)
+    each.proposal.answer(std::move(each.outcome), each.index);
   delivery_pending_ = false;
   last_delivery_ = applied_;
   const auto now = std::chrono::steady_clock::now();

@@ -9,15 +9,16 @@ namespace cc::consensus {
 template <class Container, class Matches>
 std::vector<typename Container::value_type> extract_if(Container& all, Matches matches) {
   std::vector<typename Container::value_type> taken;
-  Container rest;
-  for (auto& each : all) {
-    if (matches(std::as_const(each))) {
-      taken.push_back(std::move(each));
+  auto rest = all.begin();
+  for (auto each = all.begin(); each != all.end(); ++each) {
+    if (matches(std::as_const(*each))) {
+      taken.push_back(std::move(*each));
     } else {
-      rest.push_back(std::move(each));
+      if (rest != each) *rest = std::move(*each);
+      ++rest;
     }
   }
-  all.swap(rest);
+  all.erase(rest, all.end());
   return taken;
 }
 

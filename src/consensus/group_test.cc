@@ -49,7 +49,7 @@ TEST_F(GroupTest, EachNodeAcceptsACommandAndAnswersAfterApplyingIt) {
   expect_agreement();
 }
 
-// The I/O threads of a node may get a batch only when its log has ended.
+// The I/O threads of one node get their batches late.
 class LateIoThreadsTest : public GroupTest {
  protected:
   ~LateIoThreadsTest() override { nodes.clear(); }  // the logs use the following members
@@ -73,18 +73,16 @@ class LateIoThreadsTest : public GroupTest {
   std::vector<std::move_only_function<void()>> waiting;  // guarded by mutex
 };
 
-// AddressSanitizer finds the error.
-TEST_F(LateIoThreadsTest, RepliesToOtherNodesAreDroppedAfterTheEnd) {
+TEST_F(LateIoThreadsTest, FollowerDoesNotWaitForThoseOfTheLeader) {
   found(3);
   start_all_with_late_threads();
   const Number leads = wait_for_leader(), asks = a_follower();
   late = leads;
   Reply answer = ask(log(asks), "asked by a follower");
-  EXPECT_TRUE(eventually([&] { return commands(asks).contains("asked by a follower"); }));
+  EXPECT_TRUE(answer.get());
   stop(leads);
   for (auto& then : waiting)
-    then();
-  EXPECT_TRUE(answer.get());
+    then();  // must not use the log that has ended; AddressSanitizer would find that
 }
 
 TEST_F(GroupTest, KeepsCommandsAfterTheLeaderFails) {

@@ -205,8 +205,8 @@ Log::Timeout LeaderRequests::timeout(Mono until, Mono now) const {
 // --- requests from other nodes ---
 
 void LeaderRequests::handle_request(RaftNode& raft, NodeId from, const Request& request, Mono now) {
-  const auto reply = [send = send_, from, id = request.id](Result<std::string> outcome, Index index) {
-    send(from, encode(Reply{.id = id, .outcome = std::move(outcome), .index = index}));
+  const auto reply = [this, from, id = request.id](Result<std::string> outcome, Index index) {
+    send_(from, encode(Reply{.id = id, .outcome = std::move(outcome), .index = index}));
   };
   if (raft.role() != Role::leader) return reply(std::unexpected(with_outcome(no_leader(), false)), 0);
   const auto done = [reply](Result<Index> index) {

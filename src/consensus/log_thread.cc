@@ -89,7 +89,6 @@ void LogThread::run() {
                                  discovery_.info(raft_.get()), *this);
     if (network) {
       network_ = *std::move(network);
-      message_sender->use(network_.get());
       tick();
     } else {
       opened = std::unexpected(std::move(network).error());
@@ -120,7 +119,7 @@ void LogThread::turn() {
     check_role();
     if (!broken_ && !stopping) {
       if (snapshot_wanted && raft_->take_snapshot()) snapshot_wanted = false;
-      if (refuses_ || (role_ == Role::leader && !proposals.empty())) check_disk();
+      if (refuses_ || (role_ == Role::leader && !proposals.empty() && !raft_->is_writing())) check_disk();
       // First: callers that leader_requests answers expect the current status.
       if (raft_->leader() != status.leader_id || raft_->members_index() != published_members_) publish();
       // While changes are refused, only essential ones wait.
@@ -164,7 +163,6 @@ void LogThread::turn() {
   if (stopping && (phase_ == Phase::closed || phase_ == Phase::waiting)) {
     phase_ = Phase::closed;
     leader_requests.reject_all(shut_down());
-    message_sender->use(nullptr);
     network_.reset();  // first, because the network wakes this loop
     for (auto* handle : {reinterpret_cast<uv_handle_t*>(&woken), reinterpret_cast<uv_handle_t*>(&reopening_),
                          reinterpret_cast<uv_handle_t*>(&watching_), reinterpret_cast<uv_handle_t*>(&committing_),

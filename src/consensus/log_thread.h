@@ -28,23 +28,6 @@
 
 namespace cc::consensus {
 
-// Sends the messages of LeaderRequests. I/O threads send replies, even after the log has ended: then they are dropped.
-class MessageSender {
- public:
-  void use(Network* network) {  // null: messages are dropped from now on
-    const std::lock_guard lock(mutex_);
-    network_ = network;
-  }
-  void send(const NodeId& to, std::string bytes) {
-    const std::lock_guard lock(mutex_);
-    if (network_ != nullptr) network_->send(to, std::move(bytes));
-  }
-
- private:
-  std::mutex mutex_;
-  Network* network_ = nullptr;  // guarded by mutex_
-};
-
 class LogThread final : public RaftNode::Owner, public Network::Receiver {
  public:
   LogThread(Options options_, StateMachine& machine_, Observer observer_, LogFolder folder_)
@@ -55,8 +38,8 @@ class LogThread final : public RaftNode::Owner, public Network::Receiver {
         proposals(options.max_pending_bytes, [this](std::string_view command) { return machine.essential(command); }),
         snapshots(folder.path(), options.min_free_disk, options.stop),
         pipeline(folder.path(), snapshots, machine, proposals, observer),
-        leader_requests(proposals, pipeline, [sender = message_sender](const NodeId& to, std::string bytes) {
-          sender->send(to, std::move(bytes));
+        leader_requests(proposals, pipeline, [this](const NodeId& to, std::string bytes) {
+          if (network_) network_->send(to, std::move(bytes));
         }) {}
   ~LogThread() override = default;
 
@@ -76,7 +59,6 @@ class LogThread final : public RaftNode::Owner, public Network::Receiver {
   Proposals proposals;
   SnapshotFiles snapshots;
   Pipeline pipeline;
-  const std::shared_ptr<MessageSender> message_sender = std::make_shared<MessageSender>();
   LeaderRequests leader_requests;
   std::atomic<bool> stopping = false;
   std::atomic<bool> snapshot_wanted = false;

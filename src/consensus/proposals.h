@@ -19,7 +19,7 @@
 namespace cc::consensus {
 
 struct Proposal {
-  // Receives the outcome and the index of the command in the log.
+  // Receives the outcome and the index of the command in the log. For another node it is called on the log thread.
   using Answer = std::move_only_function<void(Result<std::string>, Index)>;
 
   std::size_t bytes = 0;  // of the command

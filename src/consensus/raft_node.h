@@ -87,6 +87,7 @@ class RaftNode final : public LogFiles::Owner {
   // Writes commands to the log as one batch, and returns the index of the first; 0: not possible now. Owner::apply
   // follows for each, unless this node stops leading before.
   Index append(const std::vector<Proposal>& batch);
+  bool is_writing() const { return writing_ > 0; }
   bool takes_proposals() const;
   // Returns the index of the entry with the change. unavailable while another change is in progress.
   Result<Index> change(const Change& change);
