@@ -9,6 +9,7 @@
 
 #include "base/crypto/crypto.h"
 #include "state/apply/apply.h"
+#include "state/apply/apply_context.h"
 #include "state/apply/apply_cursor.h"
 #include "state/sqlite/checkpoints.h"
 #include "state/sqlite/checksum.h"
@@ -29,6 +30,7 @@ struct State::Impl {
   std::unique_ptr<Database> database;
   std::unique_ptr<Checkpoints> checkpoints;  // of `database`
   std::optional<ApplyCursor> cursor;         // absent after a rollback
+  std::string last_command;                  // of the open transaction; only its checksum is stored
   bool failed = false;                       // only roll_back() is allowed
 
   mutable std::mutex mutex;
@@ -116,7 +118,7 @@ Result<std::string> State::apply(Index index, std::string_view command) {
     }
     TRY(std::string answer, apply_command(*impl_->database, cursor, impl_->options, command));
     cursor.position.applied = index;
-    cursor.position.applied_crc = crc32(command);
+    impl_->last_command = command;
     return answer;
   });
   if (!outcome) impl_->failed = true;
@@ -138,6 +140,8 @@ Result<> State::commit() {
   auto committed = guarded(impl_->file, [&]() -> Result<> {
     if (impl_->failed) return must_be_rolled_back();
     if (!impl_->database || !impl_->database->in_transaction()) return {};
+    delete_oldest_audited_changes(*impl_->database, *impl_->cursor, impl_->options);
+    impl_->cursor->position.applied_crc = crc32(std::exchange(impl_->last_command, {}));
     write_position(*impl_->database, impl_->cursor->position);
     impl_->database->execute("COMMIT");
     impl_->checkpoints->committed();
@@ -153,7 +157,7 @@ void State::roll_back() {
   impl_->failed = false;
   if (!impl_->database) return;
   try {
-    if (impl_->database->in_transaction()) impl_->database->execute("ROLLBACK");
+    impl_->database->roll_back();
     impl_->set_committed(read_position(*impl_->database));  // the failed commit may have succeeded
   } catch (const SQLite::Exception&) {
     impl_->close();  // which rolls back, too

@@ -1,5 +1,8 @@
 #include "state/apply/apply.h"
 
+#include <array>
+
+#include <google/protobuf/arena.h>
 #include <sqlite3.h>
 
 #include "state/apply/apply_context.h"
@@ -115,7 +118,9 @@ Result<> result_of(const log::Outcome& outcome) {
 
 Result<std::string> apply_command(Database& database, ApplyCursor& cursor, const Options& options,
                                   std::string_view bytes) {
-  log::Command command;
+  alignas(8) std::array<char, 2048> memory;  // for the objects of a usual publish
+  google::protobuf::Arena arena(memory.data(), memory.size());
+  log::Command& command = *google::protobuf::Arena::CreateMessage<log::Command>(&arena);
   if (!command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
     return fail(Code::corruption,
                 "an entry of the log is not a valid command: it is damaged, or was written by another program. This "

@@ -4,7 +4,6 @@
 #include <utility>
 #include <vector>
 
-#include <fmt/compile.h>
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
@@ -29,16 +28,9 @@ struct PlannedRelease {
   bool unchanged = false;
 };
 
-std::string describe(const Release& release) {
-  return fmt::format(
-      FMT_COMPILE(R"({{"version":{},"revision":{},"format":"{}"{}{}}})"), release.version, release.revision,
-      to_string(release.format), describe_content(release.secret, release.content.size(), release.md5, release.sha256),
-      release.rolled_back_from.empty() ? "" : fmt::format(R"(,"rolled_back_from":{})", release.rolled_back_from));
-}
-
 void audit_release(ApplyContext& context, const std::string& action, const std::optional<LatestRelease>& before) {
   const Release& release = *context.cursor.changes.events.back().release;
-  context.audit_change(action, release.key_text, describe(before), release.deleted ? "" : describe(release));
+  context.audit_change(action, release.key_text, state::describe(before), state::describe(release));
 }
 
 Result<> fill_from_draft(ApplyContext& context, const log::PublishConfigs::One& one, PlannedRelease& planned) {

@@ -7,9 +7,10 @@
 namespace cc::state {
 namespace {
 
+using namespace std::string_view_literals;
+
 // `object` is a JSON object, or "".
 std::string with_members(const std::string& object, const std::string& members) {
-  if (members.empty()) return object;
   if (object.size() <= 2) return "{" + members + "}";
   return object.substr(0, object.size() - 1) + "," + members + "}";
 }
@@ -63,41 +64,33 @@ void ApplyContext::audit_change(const std::string& before, const std::string& af
 
 void ApplyContext::audit_change(const std::string& action, const std::string& target, const std::string& before,
                                 const std::string& after) {
-  AuditRecord change = record();
-  change.action = action;
-  change.target = target;
-  change.before = before;
   std::string how;
   if (reviewed) how = fmt::format(R"("change_request":{})", reviewed->number);
   if (!command.emergency().empty()) {
     how += fmt::format(R"({}"emergency":true,"reason":{})", how.empty() ? "" : ",",
                        boost::json::serialize(boost::json::string(command.emergency())));
   }
-  change.after = with_members(after, how);
-  change.revision = revision();
-  write_audit(change);
+  db.insert_later("audit", {++cursor.last_audit, command.time_ms(), command.actor(), command.address(),
+                            command.request_id(), action, target, "done"sv, ""sv, before,
+                            how.empty() ? std::string_view(after) : with_members(after, how), revision(),
+                            ++cursor.changes_audited.last});
+  cursor.audit_has_grown = true;
 }
 
 void ApplyContext::audit_unchanged() {
-  write_audit(record());
+  audit_attempt(record());
 }
 
 void ApplyContext::audit_refusal(const Error& error) {
   AuditRecord refusal = record();
   refusal.outcome = to_string(error.code);
   refusal.message = error.message;
-  write_audit(refusal);
+  audit_attempt(refusal);
 }
 
-void ApplyContext::write_audit(const AuditRecord& record) {
+void ApplyContext::audit_attempt(const AuditRecord& record) {
   const std::uint64_t id = ++cursor.last_audit;
-  if (record.revision != 0) {
-    db.run("INSERT INTO audit VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", id, milliseconds(record.time),
-           record.actor, record.address, record.request_id, record.action, record.target, record.outcome,
-           record.message, record.before, record.after, record.revision, ++cursor.changes_audited.last);
-    delete_oldest(db, cursor.changes_audited, options.keep_audited_changes, cursor.archived.forgettable_audit(),
-                  "DELETE FROM audit WHERE id IN (SELECT id FROM audit WHERE id <= ?2 ORDER BY id LIMIT ?1)");
-  } else if (record.actor == "anonymous") {
+  if (record.actor == "anonymous") {
     db.run("INSERT INTO stranger_attempt VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", id, ++cursor.anonymous_audited.last,
            milliseconds(record.time), record.actor, record.address, record.request_id, record.action, record.target,
            record.outcome, record.message, record.count);
@@ -111,6 +104,12 @@ void ApplyContext::write_audit(const AuditRecord& record) {
     delete_oldest(db, cursor.attempts_audited, options.keep_audited_attempts, cursor.archived.forgettable_audit(),
                   "DELETE FROM attempt WHERE id IN (SELECT id FROM attempt WHERE id <= ?2 ORDER BY id LIMIT ?1)");
   }
+}
+
+void delete_oldest_audited_changes(Database& database, ApplyCursor& cursor, const Options& options) {
+  if (!std::exchange(cursor.audit_has_grown, false)) return;
+  delete_oldest(database, cursor.changes_audited, options.keep_audited_changes, cursor.archived.forgettable_audit(),
+                "DELETE FROM audit WHERE id IN (SELECT id FROM audit WHERE id <= ?2 ORDER BY id LIMIT ?1)");
 }
 
 ConfigKey key_of(const log::Key& key) {

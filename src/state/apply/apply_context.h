@@ -61,7 +61,7 @@ class ApplyContext {
                     const std::string& after);
   void audit_unchanged();  // the command was successful, but changed nothing
   void audit_refusal(const Error& error);
-  void write_audit(const AuditRecord& record);  // assigns its id
+  void audit_attempt(const AuditRecord& record);  // of something that changed nothing; assigns its id
 
  private:
   AuditRecord record() const;
@@ -69,6 +69,10 @@ class ApplyContext {
   std::string action_, target_;
   Revision revision_ = 0;
 };
+
+// Enforces Options::keep_audited_changes. Must be called before a commit, and before the progress of the archive
+// changes. Then the rows are the same as if it were called after each record, whenever a node commits.
+void delete_oldest_audited_changes(Database& database, ApplyCursor& cursor, const Options& options);
 
 // Handlers, one per command; in apply_*.cc.
 Result<> apply(ApplyContext& context, const log::InitializeCluster& what);

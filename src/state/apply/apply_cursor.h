@@ -31,6 +31,7 @@ struct ApplyCursor {
   std::uint64_t last_release = 0;  // ids
   std::uint64_t last_audit = 0;
   RowNumbers changes_audited, attempts_audited, anonymous_audited;
+  bool audit_has_grown = false;  // since delete_oldest_audited_changes()
   IdempotencyKeys idempotency_keys;
   LatestReleaseCache configs;
   AllChangeRules change_rules;

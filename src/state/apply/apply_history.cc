@@ -7,6 +7,7 @@
 namespace cc::state {
 
 Result<> apply(ApplyContext& context, const log::ForgetHistory& what) {
+  delete_oldest_audited_changes(context.db, context.cursor, context.options);
   // Deletes only rows that the archive already had at the previous command: since then, every node knows this and reads
   // them from the archive.
   const std::uint64_t releases_until = context.cursor.archived.forgettable_release();

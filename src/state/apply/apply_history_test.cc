@@ -131,5 +131,19 @@ TEST_F(ArchivedHistoryRetention, KeepsMoreThanTheLimitWhileTheArchiveIsBehind) {
   EXPECT_THAT(audit_ids(), SizeIs(5));
 }
 
+// Nodes commit at different times, and must have the same rows.
+TEST_F(ArchivedHistoryRetention, DeletesTheSameRecordsInOneTransactionAsInMany) {
+  for (int i = 5; i <= 8; ++i)
+    apply(commands.publish(kKey, "a: " + std::to_string(i) + "\n"));
+  apply(with_archive(forget({}), 0, 0));
+  commit();
+  EXPECT_THAT(audit_ids(), SizeIs(5)) << "they were deleted before there was an archive";
+
+  apply(commands.publish(kKey, "a: 9\n"));
+  apply(with_archive(forget({}), 100, 100));
+  commit();
+  EXPECT_THAT(audit_ids(), SizeIs(6)) << "only the next record deletes what the archive has now";
+}
+
 }  // namespace
 }  // namespace cc::state

@@ -286,15 +286,15 @@ Result<> apply(ApplyContext& context, const log::RaiseVersion& what) {
 Result<> apply(ApplyContext& context, const log::RecordAudit& what) {
   context.set_action(what.unlocked_user().empty() ? "audit.record" : "user.unlock", what.unlocked_user());
   for (const auto& one : what.records()) {
-    context.write_audit({.time = wall(one.time_ms()),
-                         .actor = one.actor(),
-                         .address = one.address(),
-                         .request_id = one.request_id(),
-                         .action = one.action(),
-                         .target = one.target(),
-                         .outcome = one.outcome(),
-                         .message = one.message(),
-                         .count = std::max<std::uint64_t>(one.count(), 1)});
+    context.audit_attempt({.time = wall(one.time_ms()),
+                           .actor = one.actor(),
+                           .address = one.address(),
+                           .request_id = one.request_id(),
+                           .action = one.action(),
+                           .target = one.target(),
+                           .outcome = one.outcome(),
+                           .message = one.message(),
+                           .count = std::max<std::uint64_t>(one.count(), 1)});
     if (one.action() == "login" && one.outcome() == "done")
       context.cursor.changes.logins.push_back({.user = one.actor(), .address = one.address()});
   }

@@ -85,8 +85,8 @@ void IdempotencyKeys::remember(Database& database, const Options& options, const
   if (idempotency_key_of(command).empty()) return;
   last_clock_ = clock_at(command);
   last_time_ = wall(command.time_ms());
-  database.run("INSERT INTO answered VALUES (?, ?, ?, ?, ?, ?, ?)", ++last_, command.actor(),
-               idempotency_key_of(command), fingerprint, command.time_ms(), Blob{outcome}, last_clock_.count());
+  database.insert_later("answered", {++last_, command.actor(), idempotency_key_of(command), fingerprint,
+                                     command.time_ms(), Blob{outcome}, last_clock_.count()});
   sequences_[hash_of(idempotency_key_of(command), command.actor())] = last_;
   if (last_ % kForgetEvery != 0) return;
 

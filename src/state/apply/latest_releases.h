@@ -4,8 +4,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
-#include <unordered_map>
 #include <utility>
+
+#include <boost/unordered/unordered_flat_map.hpp>
 
 #include "model/types.h"
 
@@ -36,7 +37,7 @@ class LatestReleaseCache {
 
  private:
   static constexpr std::size_t kMost = 2048;
-  std::unordered_map<std::string, LatestRelease> all_;
+  boost::unordered_flat_map<std::string, LatestRelease> all_;
 };
 
 }  // namespace cc::state

@@ -10,6 +10,26 @@
 #include "state/apply/json_text.h"
 
 namespace cc::state {
+namespace {
+
+// Formats and checksums hold nothing to escape.
+std::string describe_release(const auto& release, std::string_view format, std::uint64_t size,
+                             std::string_view rolled_back_from) {
+  fmt::memory_buffer text;
+  const fmt::appender out(text);
+  fmt::format_to(out, FMT_COMPILE(R"({{"version":{},"revision":{},"format":"{}")"), release.version, release.revision,
+                 format);
+  if (release.secret) {
+    fmt::format_to(out, R"(,"secret":true)");
+  } else {
+    fmt::format_to(out, FMT_COMPILE(R"(,"size":{},"md5":"{}","sha256":"{}")"), size, release.md5, release.sha256);
+  }
+  if (!rolled_back_from.empty()) fmt::format_to(out, R"(,"rolled_back_from":{})", rolled_back_from);
+  text.push_back('}');
+  return fmt::to_string(text);
+}
+
+}  // namespace
 
 std::optional<LatestRelease> find_latest_release(ApplyContext& context, const std::string& key) {
   if (const LatestRelease* known = context.cursor.configs.find(key)) return *known;
@@ -91,15 +111,19 @@ void add_release(ApplyContext& context, const std::optional<LatestRelease>& befo
 
   const std::string format(to_string(release.format));
   std::optional<std::int64_t> from;
-  if (const auto version = parse_uint(release.rolled_back_from, "version")) from = static_cast<std::int64_t>(*version);
-  context.db.run("INSERT INTO release VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", id, config,
-                 release.version, release.revision, release.deleted, format, release.secret, release.md5,
-                 release.sha256, release.author, release.comment, milliseconds(release.time), from,
-                 release.content.size(), Blob{release.content}, details.draft_author, details.warnings,
-                 context.reviewed ? context.reviewed->number : 0, context.command.emergency());
+  if (!release.rolled_back_from.empty()) {
+    if (const auto version = parse_uint(release.rolled_back_from, "version"))
+      from = static_cast<std::int64_t>(*version);
+  }
+  context.db.insert_later(
+      "release", {id, config, release.version, release.revision, release.deleted, format, release.secret, release.md5,
+                  release.sha256, release.author, release.comment, milliseconds(release.time), from,
+                  release.content.size(), Blob{release.content}, details.draft_author, details.warnings,
+                  context.reviewed ? context.reviewed->number : 0, context.command.emergency()});
   if (before) {
-    context.db.run("UPDATE config SET version = ?, deleted = ?, release = ?, created = ?, flags = ? WHERE key = ?",
-                   release.version, release.deleted, id, release.created, release.flags, release.key_text);
+    context.db.update_later(
+        "config", "UPDATE config SET version = ?, deleted = ?, release = ?, created = ?, flags = ? WHERE key = ?",
+        release.key_text, {release.version, release.deleted, id, release.created, release.flags});
   } else {
     context.db.run("INSERT INTO config VALUES (?, ?, ?, ?, ?, ?, ?)", release.key_text, config, release.version,
                    release.deleted, id, release.created, release.flags);
@@ -137,21 +161,17 @@ void add_release(ApplyContext& context, const std::optional<LatestRelease>& befo
       {.revision = release.revision, .release = std::make_shared<const Release>(std::move(release))});
 }
 
-std::string describe_content(bool secret, std::uint64_t size, std::string_view md5, std::string_view sha256) {
-  if (secret) return R"(,"secret":true)";
-  return fmt::format(FMT_COMPILE(R"(,"size":{},"md5":"{}","sha256":"{}")"), size, md5, sha256);
-}
-
 bool published(const std::optional<LatestRelease>& current) {
   return current && !current->deleted;
 }
 
 std::string describe(const std::optional<LatestRelease>& current) {
-  if (!published(current)) return "";
-  // Formats and checksums hold nothing to escape.
-  return fmt::format(FMT_COMPILE(R"({{"version":{},"revision":{},"format":"{}"{}}})"), current->version,
-                     current->revision, current->format,
-                     describe_content(current->secret, current->size, current->md5, current->sha256));
+  return published(current) ? describe_release(*current, current->format, current->size, "") : "";
+}
+
+std::string describe(const Release& release) {
+  if (release.deleted) return "";
+  return describe_release(release, to_string(release.format), release.content.size(), release.rolled_back_from);
 }
 
 }  // namespace cc::state

@@ -40,9 +40,9 @@ void add_release(ApplyContext& context, const std::optional<LatestRelease>& befo
 
 bool published(const std::optional<LatestRelease>& current);
 // {"version":…,"revision":…,"format":…,"size":…,"md5":…,"sha256":…}; "" for a config that does not exist.
+// A secret config has "secret":true instead of size and checksums, which would help to guess it.
 std::string describe(const std::optional<LatestRelease>& current);
-// The end of this object: ,"size":…,"md5":…,"sha256":…; for a secret config ,"secret":true, without data that helps to
-// guess it.
-std::string describe_content(bool secret, std::uint64_t size, std::string_view md5, std::string_view sha256);
+// The same for a new release, with "rolled_back_from" after a rollback.
+std::string describe(const Release& release);
 
 }  // namespace cc::state

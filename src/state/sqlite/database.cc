@@ -27,6 +27,7 @@ void configure() {
 int flags(Database::Access access) {
   configure();
   if (access == Database::Access::read) return SQLite::OPEN_READONLY | SQLite::OPEN_NOMUTEX;
+  if (access == Database::Access::checkpoint) return SQLite::OPEN_READWRITE | SQLite::OPEN_NOMUTEX;
   return SQLite::OPEN_READWRITE | SQLite::OPEN_CREATE | SQLite::OPEN_NOMUTEX;
 }
 
@@ -46,17 +47,37 @@ Database::Database(const Path& file, Access access) : database_(file.string(), f
     // The result is checked: without an error, SQLite may keep the old mode.
     if (Rows mode = query("PRAGMA journal_mode = WAL"); !mode.next() || mode.view(0) != "wal")
       throw SQLite::Exception("the file system lacks the shared memory that a write-ahead log needs", SQLITE_CANTOPEN);
-    execute(kWriterPragmas);
-  } else {
-    execute(kReaderPragmas);
   }
+  execute(access == Access::read ? kReaderPragmas : kWriterPragmas);
   execute(kPragmas);
 }
 
 SQLite::Statement& Database::prepared(const char* sql) {
+  deferred_.write_before(sql);
   const auto found = prepared_.find(sql);
   if (found != prepared_.end()) return found->second;
   return prepared_.emplace(sql, SQLite::Statement(database_, sql)).first->second;
+}
+
+// Not on a read-only connection: there a write must fail at once.
+bool Database::is_writing() const {
+  return sqlite3_txn_state(handle(), nullptr) == SQLITE_TXN_WRITE;
+}
+
+void Database::insert_later(std::string_view table, std::initializer_list<ColumnValue> row) {
+  deferred_.insert(table, row);
+  if (!is_writing()) deferred_.write_all();
+}
+
+void Database::update_later(std::string_view table, std::string_view sql, const std::string& key,
+                            std::initializer_list<std::uint64_t> numbers) {
+  deferred_.update(table, sql, key, numbers);
+  if (!is_writing()) deferred_.write_all();
+}
+
+void Database::roll_back() {
+  deferred_.discard();
+  if (in_transaction()) execute("ROLLBACK");
 }
 
 bool Database::in_transaction() const {

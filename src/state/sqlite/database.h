@@ -17,13 +17,9 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "base/system/file.h"
+#include "state/sqlite/deferred_writes.h"
 
 namespace cc::state {
-
-// Bytes that are bound as a BLOB; a std::string is bound as text.
-struct Blob {
-  std::string_view bytes;
-};
 
 inline std::int64_t milliseconds(Wall time) {
   return time.time_since_epoch().count();
@@ -63,7 +59,11 @@ class Rows {
 
 class Database {
  public:
-  enum class Access { write, read };  // write creates the file when there is none
+  enum class Access {
+    write,       // creates the file when there is none
+    checkpoint,  // only copies the write-ahead log, and does not wait for the writer's transaction when it is opened
+    read,
+  };
   Database(const Path& file, Access access);
 
   // Runs a query. `sql` must be a literal, because its address identifies the prepared statement. Each literal can only
@@ -92,13 +92,25 @@ class Database {
     return statement.exec();
   }
   // Runs any number of statements without values.
-  void execute(const std::string& sql) { database_.exec(sql); }
+  void execute(const std::string& sql) {
+    deferred_.write_all();
+    database_.exec(sql);
+  }
+
+  // In a transaction, these two writes are deferred until a statement names the table, or until execute(), which
+  // includes COMMIT. Then their errors are thrown. The parameters are those of DeferredWrites.
+  void insert_later(std::string_view table, std::initializer_list<ColumnValue> row);
+  void update_later(std::string_view table, std::string_view sql, const std::string& key,
+                    std::initializer_list<std::uint64_t> numbers);
+  // Undoes the transaction, if there is one, including its deferred writes.
+  void roll_back();
 
   bool in_transaction() const;
   sqlite3* handle() const { return database_.getHandle(); }
 
  private:
   SQLite::Statement& prepared(const char* sql);
+  bool is_writing() const;
 
   template <std::integral Number>
   static void bind_copy(SQLite::Statement& statement, int at, Number value) {
@@ -126,6 +138,7 @@ class Database {
 
   SQLite::Database database_;
   std::unordered_map<const char*, SQLite::Statement> prepared_;
+  DeferredWrites deferred_{handle()};
 };
 
 // Converts an error of SQLite to one of our codes, with advice.

@@ -49,7 +49,7 @@ Result<> migrate(Database& database, const Path& file) {
       database.execute(
           fmt::format("PRAGMA application_id = {}; PRAGMA user_version = {}; COMMIT", kApplicationId, number));
     } catch (const SQLite::Exception&) {
-      if (database.in_transaction()) database.execute("ROLLBACK");
+      database.roll_back();
       throw;
     }
   }

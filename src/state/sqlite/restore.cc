@@ -151,6 +151,7 @@ void restore(Database& database, ApplyCursor& cursor, const RestoreOptions& how,
   pause_gray_steps(context);
   audit_restored_configs(context, since, how.what);
   context.audit_change("", json_text({{"from_revision", since.from}, {"configs", since.configs.size()}}));
+  delete_oldest_audited_changes(database, cursor, options);
 }
 
 Result<> must_include_all_changes(const ChangesSince& since, const RestoreOptions& how) {

@@ -1,0 +1,99 @@
+// Writes that are kept in memory and executed together. Every publish adds a row to three tables and updates one. One
+// statement for many rows takes a fraction of the time, and no response has to wait for it.
+//
+// Part of Database, which executes them before any statement that could notice the difference.
+#pragma once
+
+#include <concepts>
+#include <cstddef>
+#include <cstdint>
+#include <initializer_list>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <boost/unordered/unordered_flat_map.hpp>
+
+struct sqlite3;
+struct sqlite3_stmt;
+
+namespace cc::state {
+
+// Bytes that are bound as a BLOB; a std::string is bound as text.
+struct Blob {
+  std::string_view bytes;
+};
+
+// The value of a column. Does not own its bytes.
+struct ColumnValue {
+  enum class Type : std::uint8_t { null, integer, text, blob };
+
+  ColumnValue(std::integral auto value) : type(Type::integer), integer(static_cast<std::int64_t>(value)) {}
+  ColumnValue(std::optional<std::int64_t> value)
+      : type(value ? Type::integer : Type::null), integer(value.value_or(0)) {}
+  ColumnValue(std::string_view text) : type(Type::text), bytes(text) {}
+  ColumnValue(const std::string& text) : type(Type::text), bytes(text) {}
+  ColumnValue(Blob blob) : type(Type::blob), bytes(blob.bytes) {}
+
+  Type type;
+  std::int64_t integer = 0;
+  std::string_view bytes{};
+};
+
+// Names of tables and SQL texts must be literals. Errors are thrown as SQLite::Exception; then some rows may be written
+// and others dropped, so the transaction must be rolled back.
+class DeferredWrites {
+ public:
+  explicit DeferredWrites(sqlite3* connection) : connection_(connection) {}
+
+  // Adds a row with all columns of the table.
+  void insert(std::string_view table, std::initializer_list<ColumnValue> row);
+  // `sql` updates one row of the table. Its parameters are `numbers`, then `key`. Replaces a deferred update with the
+  // same key. requires: all deferred writes of this table use this statement
+  void update(std::string_view table, std::string_view sql, const std::string& key,
+              std::initializer_list<std::uint64_t> numbers);
+
+  // Executes the writes of each table whose name occurs in `sql`.
+  void write_before(std::string_view sql);
+  void write_all();
+  void discard();
+
+ private:
+  struct Finalize {
+    void operator()(sqlite3_stmt* statement) const;
+  };
+  using Statement = std::unique_ptr<sqlite3_stmt, Finalize>;
+
+  struct StoredValue {
+    ColumnValue::Type type;
+    std::uint32_t size;   // of a text or blob
+    std::int64_t number;  // an integer, or the offset of the bytes
+  };
+  struct Inserts {
+    std::string_view table;
+    std::size_t columns = 0;
+    Statement one_row{}, many_rows{};
+    std::vector<StoredValue> values{};  // row after row
+    std::string bytes{};
+  };
+  struct Updates {
+    std::string_view table;
+    Statement statement;
+    boost::unordered_flat_map<std::string, std::vector<std::uint64_t>> by_key{};
+  };
+
+  Statement prepare(std::string_view sql);
+  Statement prepare_insert(const Inserts& inserts, std::size_t rows);
+  void execute(sqlite3_stmt* statement);
+  void check(int code);  // of SQLite; after an error, discards everything and throws
+  void write(Inserts& inserts);
+  void write(Updates& updates);
+
+  sqlite3* const connection_;
+  std::vector<Inserts> inserts_;
+  std::vector<Updates> updates_;
+};
+
+}  // namespace cc::state
