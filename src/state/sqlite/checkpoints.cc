@@ -3,7 +3,9 @@
 #include <pthread.h>
 #include <signal.h>
 
+#include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include <sqlite3.h>
 
@@ -16,6 +18,7 @@ const Logger kLog{"state"};
 
 // A long-running reader of an old state prevents the reuse of the log, whichever thread copies.
 constexpr auto kCheckpointPatience = std::chrono::milliseconds(100);
+constexpr int kTransactions = 6;  // for which the write-ahead log has room
 
 }  // namespace
 
@@ -41,11 +44,14 @@ Checkpoints::~Checkpoints() {
 }
 
 void Checkpoints::committed() {
-  if (frames_ < wanted_at_) wanted_at_ = 0;  // the write-ahead log was restarted from the beginning
-  const bool nearly = frames_ >= limits_.too_many - limits_.copied_from / 2;
+  const bool restarted = frames_ < frames_before_;  // the write-ahead log is written from the beginning again
+  if (restarted) frames_before_ = largest_transaction_ = wanted_at_ = 0;
+  largest_transaction_ = std::max(largest_transaction_, frames_ - std::exchange(frames_before_, frames_));
+  const int too_many = std::max(limits_.too_many, kTransactions * std::min(largest_transaction_, limits_.too_many));
+  const bool nearly = frames_ >= too_many - std::max(limits_.copied_from / 2, largest_transaction_);
   if (frames_ - wanted_at_ < limits_.copied_from && !nearly) return;
   wanted_at_ = frames_;
-  if (frames_ >= limits_.too_many) {
+  if (frames_ >= too_many) {
     if (const std::unique_lock alone(copying_, kCheckpointPatience); alone) copy(writer_.handle());
     return;
   }
@@ -63,7 +69,7 @@ void Checkpoints::run() {
   pthread_sigmask(SIG_BLOCK, &all, nullptr);
   pthread_setname_np(pthread_self(), "cc-checkpoint");
   try {
-    const Database database(file_, Database::Access::write);
+    const Database database(file_, Database::Access::checkpoint);
     for (std::unique_lock lock(mutex_);;) {
       wanted_or_over_.wait(lock, [&] { return wanted_ || over_; });
       if (over_) return;
