@@ -9,6 +9,9 @@ namespace {
 
 using namespace std::string_view_literals;
 
+// Audit records. Deleting those of a whole transaction at its end would delay many responses.
+constexpr std::uint64_t kDeleteEvery = 256;
+
 // `object` is a JSON object, or "".
 std::string with_members(const std::string& object, const std::string& members) {
   if (object.size() <= 2) return "{" + members + "}";
@@ -75,6 +78,7 @@ void ApplyContext::audit_change(const std::string& action, const std::string& ta
                             how.empty() ? std::string_view(after) : with_members(after, how), revision(),
                             ++cursor.changes_audited.last});
   cursor.audit_has_grown = true;
+  if (cursor.changes_audited.last % kDeleteEvery == 0) delete_oldest_audited_changes(db, cursor, options);
 }
 
 void ApplyContext::audit_unchanged() {
