@@ -55,7 +55,7 @@ Result<> check_host(const service::Context& context, const http::Request& reques
         return fail(Code::unauthenticated,
                     fmt::format("reading without a login is not allowed under the host name {}: log in, or add the "
                                 "name to the setting security.anonymous_hosts",
-                                quoted(trim(host))));
+                                quote(trim(host))));
       }
     }
   }

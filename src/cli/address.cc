@@ -96,7 +96,7 @@ Result<Wall> parse_time_or_ago(std::string_view text, Wall now) {
   return time;
 }
 
-std::string quoted(std::uint64_t revision) {
+std::string etag_of(std::uint64_t revision) {
   return fmt::format("\"{}\"", revision);
 }
 

@@ -41,6 +41,6 @@ Result<VersionRange> parse_range(std::string_view text);
 Result<Wall> parse_time_or_ago(std::string_view text, Wall now);
 
 // A revision as an ETag for If-Match: `"17"`.
-std::string quoted(std::uint64_t revision);
+std::string etag_of(std::uint64_t revision);
 
 }  // namespace cc::cli

@@ -70,7 +70,7 @@ const Handler* Connection::route() {
   } else if (match.status == 400) {
     answer(error_response(400, std::string(match.reason), id));
   } else {
-    answer(error_response(404, fmt::format("no resource at {}; see /openapi.json", cc::quoted(request_->path())), id));
+    answer(error_response(404, fmt::format("no resource at {}; see /openapi.json", quote(request_->path())), id));
   }
   return nullptr;
 }

@@ -74,7 +74,7 @@ Result<> check_address_range(std::string_view range) {
   const auto parsed = parse_range(range);
   if (!parsed) {
     return fail(Code::invalid_argument,
-                fmt::format("{} is not an address or range; write 192.168.1.7, 10.0.0.0/8 or fd00::/8", quoted(range)));
+                fmt::format("{} is not an address or range; write 192.168.1.7, 10.0.0.0/8 or fd00::/8", quote(range)));
   }
   for (unsigned i = parsed->prefix; i < 128; ++i) {
     if (bit(parsed->base, i)) {

@@ -53,7 +53,7 @@ Result<std::vector<std::string>> parse_allowed_hosts(std::string_view list) {
     if (!is_host_name(name)) {
       return fail(Code::invalid_argument,
                   fmt::format("{} is not a host name: write config.example.com, or .example.com for all names below it",
-                              quoted(name)));
+                              quote(name)));
     }
     names.emplace_back(name);
   }

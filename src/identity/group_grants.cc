@@ -18,7 +18,7 @@ Result<GroupGrants> parse_group_grants(std::string_view text) {
     if (equals == std::string_view::npos || group.empty()) {
       return fail(Code::invalid_argument,
                   fmt::format("{} is not GROUP=ROLE, GROUP=ROLE@ENVIRONMENT or GROUP=ROLE@ENVIRONMENT/APPLICATION",
-                              cc::quoted(one)));
+                              quote(one)));
     }
     const std::string_view given = trim(one.substr(equals + 1));
     const std::size_t at = given.find('@');

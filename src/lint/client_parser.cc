@@ -72,7 +72,7 @@ Result<ClientParser> client_parser(std::string_view text) {
   }
   if (newest == nullptr) {
     return fail(Code::invalid_argument,
-                fmt::format("unknown reader {}; known are {}", quoted(name), fmt::join(names, ", ")));
+                fmt::format("unknown reader {}; known are {}", quote(name), fmt::join(names, ", ")));
   }
   ClientParser reader = *newest;
   reader.is_named = true;
@@ -85,7 +85,7 @@ Result<ClientParser> client_parser(std::string_view text) {
     minor = version_number(version.substr(dot + 1, version.find('.', dot + 1) - dot - 1));
   if (!major || (dot != std::string_view::npos && !minor)) {
     return fail(Code::invalid_argument,
-                fmt::format("version {} of reader {} is invalid: use the form 3.5", quoted(version), name));
+                fmt::format("version {} of reader {} is invalid: use the form 3.5", quote(version), name));
   }
   for (const ClientParser& each : known_parsers()) {
     if (each.name == name && each.version.major == *major) {

@@ -61,7 +61,7 @@ Result<WeeklyRange> parse_weekly(std::string_view text) {
   const auto until = dash == std::string_view::npos ? std::nullopt : minute_of_week(trim(text.substr(dash + 1)));
   if (!from || !until || *from == *until) {
     return fail(Code::invalid_argument,
-                fmt::format("{} is not a weekly time: use the form Fri 16:00-Mon 08:00", cc::quoted(text)));
+                fmt::format("{} is not a weekly time: use the form Fri 16:00-Mon 08:00", quote(text)));
   }
   return WeeklyRange{.from = *from, .until = *until, .zone = {}};
 }

@@ -210,8 +210,8 @@ Result<> check_rule(const GrayRule& rule) {
     if (label.empty() || label.size() > kLongestLabel || label.contains(',') || trim(label) != label ||
         find_invalid_utf8(label) != std::string_view::npos) {
       return fail(Code::invalid_argument,
-                  fmt::format("{} is no label: write blue or zone=a, without commas, at most {} bytes",
-                              cc::quoted(label), kLongestLabel));
+                  fmt::format("{} is no label: write blue or zone=a, without commas, at most {} bytes", quote(label),
+                              kLongestLabel));
     }
   }
   for (const std::string& address : rule.addresses) {
@@ -219,7 +219,7 @@ Result<> check_rule(const GrayRule& rule) {
       return fail(Code::invalid_argument,
                   fmt::format("{} is no address or range: write 10.0.0.7, 10.0.0.0/24 (the first address of it) or "
                               "10.0.0.10-10.0.0.20",
-                              cc::quoted(address)));
+                              quote(address)));
     }
   }
   return {};

@@ -35,7 +35,7 @@ Result<> check_gray_name(std::string_view name) {
       Code::invalid_argument,
       fmt::format("{} cannot name a gray release: use 1 to {} letters, digits, '.', '_' and '-'; main is what is "
                   "published",
-                  cc::quoted(name), kLongest));
+                  quote(name), kLongest));
 }
 
 }  // namespace cc

@@ -12,7 +12,7 @@ Result<> check_nfc(std::string_view name, std::string_view what) {
   return fail(Code::invalid_argument,
               fmt::format("{} {} has letters with separate marks, as macOS writes them; write it in Unicode's composed "
                           "form (NFC), which looks the same: {}",
-                          what, quoted(name), quoted(to_nfc(name))));
+                          what, quote(name), quote(to_nfc(name))));
 }
 
 Result<> check_new_name(std::string_view name, std::string_view what, std::size_t limit) {

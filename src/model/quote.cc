@@ -4,7 +4,7 @@
 
 namespace cc {
 
-std::string quoted(std::string_view text) {
+std::string quote(std::string_view text) {
   constexpr std::size_t kLongest = 80;
   return '"' + printable(text, kLongest, "\"\\") + '"';
 }

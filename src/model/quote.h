@@ -7,6 +7,6 @@
 namespace cc {
 
 // printable() in quotation marks, cut after 80 bytes.
-std::string quoted(std::string_view text);
+std::string quote(std::string_view text);
 
 }  // namespace cc

@@ -32,7 +32,7 @@ Result<Role> parse_role(std::string_view text) {
   }
   return fail(
       Code::invalid_argument,
-      fmt::format("no role {}; there are: admin, developer, publisher, operator, viewer, emergency", cc::quoted(text)));
+      fmt::format("no role {}; there are: admin, developer, publisher, operator, viewer, emergency", quote(text)));
 }
 
 std::string_view to_string(Permission permission) noexcept {

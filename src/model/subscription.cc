@@ -44,7 +44,7 @@ Result<T> value_in(const std::array<Named<T>, N>& all, std::string_view text, st
   std::string names;
   for (const Named<T>& each : all)
     names += (names.empty() ? "" : ", ") + std::string(each.name);
-  return fail(Code::invalid_argument, fmt::format("there is no {} {}; there are: {}", what, cc::quoted(text), names));
+  return fail(Code::invalid_argument, fmt::format("there is no {} {}; there are: {}", what, quote(text), names));
 }
 
 }  // namespace

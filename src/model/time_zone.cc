@@ -14,7 +14,7 @@ Result<std::vector<UtcOffset>> utc_offsets(const std::string& zone, Wall since) 
     return fail(Code::invalid_argument,
                 fmt::format("the time zone {} is unknown on this node: use one of /usr/share/zoneinfo, "
                             "such as Europe/Berlin or UTC (package tzdata)",
-                            cc::quoted(zone)));
+                            quote(zone)));
   }
   const absl::Time begin = absl::FromUnixMillis(since.time_since_epoch().count());
   const auto offset_at = [&](absl::Time time) {

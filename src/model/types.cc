@@ -49,7 +49,7 @@ Result<Format> parse_format(std::string_view text) {
     if (name == text) return format;
   }
   return fail(Code::invalid_argument,
-              fmt::format("no format {}; there are: properties, yaml, json, toml, xml, text", quoted(text)));
+              fmt::format("no format {}; there are: properties, yaml, json, toml, xml, text", quote(text)));
 }
 
 Format format_of_name(std::string_view config_name) noexcept {
@@ -83,13 +83,13 @@ std::string_view media_type(Format format) noexcept {
 
 Result<> check_label(std::string_view text, std::string_view what) {
   if (const std::size_t at = find_invalid_utf8(text); at != std::string_view::npos) {
-    return fail(Code::invalid_argument, fmt::format("{} {} is not valid UTF-8 at byte {}", what, quoted(text), at + 1));
+    return fail(Code::invalid_argument, fmt::format("{} {} is not valid UTF-8 at byte {}", what, quote(text), at + 1));
   }
   for (std::size_t at = 0; at < text.size();) {
     const auto [c, bytes] = first_character(text.substr(at));
     if (is_control(c) || is_invisible(c)) {
       return fail(Code::invalid_argument,
-                  fmt::format("{} {} holds the {} character U+{:04X} at byte {}; remove it", what, quoted(text),
+                  fmt::format("{} {} holds the {} character U+{:04X} at byte {}; remove it", what, quote(text),
                               is_control(c) ? "control" : "invisible", static_cast<std::uint32_t>(c), at + 1));
     }
     at += bytes;
@@ -101,24 +101,24 @@ Result<> check_name(std::string_view name, std::string_view what, std::size_t li
   if (name.empty()) return fail(Code::invalid_argument, fmt::format("{} is empty; give it a name", what));
   if (name.size() > limit) {
     return fail(Code::invalid_argument,
-                fmt::format("{} {} is {} bytes long; at most {} are allowed", what, quoted(name), name.size(), limit));
+                fmt::format("{} {} is {} bytes long; at most {} are allowed", what, quote(name), name.size(), limit));
   }
   if (name == "." || name == "..") {
-    return fail(Code::invalid_argument, fmt::format("{} may not be {}", what, quoted(name)));
+    return fail(Code::invalid_argument, fmt::format("{} may not be {}", what, quote(name)));
   }
   TRYV(check_label(name, what));
   char32_t last = 0;
   for (std::size_t at = 0; at < name.size();) {
     const auto [c, bytes] = first_character(name.substr(at));
-    if (c == '/') return fail(Code::invalid_argument, fmt::format("{} {} must not contain '/'", what, quoted(name)));
+    if (c == '/') return fail(Code::invalid_argument, fmt::format("{} {} must not contain '/'", what, quote(name)));
     if (at == 0 && is_blank_character(c)) {
-      return fail(Code::invalid_argument, fmt::format("{} {} begins with a blank; remove it", what, quoted(name)));
+      return fail(Code::invalid_argument, fmt::format("{} {} begins with a blank; remove it", what, quote(name)));
     }
     last = c;
     at += bytes;
   }
   if (is_blank_character(last)) {
-    return fail(Code::invalid_argument, fmt::format("{} {} ends with a blank; remove it", what, quoted(name)));
+    return fail(Code::invalid_argument, fmt::format("{} {} ends with a blank; remove it", what, quote(name)));
   }
   return {};
 }
@@ -127,7 +127,7 @@ Result<> check_config_name(std::string_view name) {
   if (name.empty()) return fail(Code::invalid_argument, "config name is empty; give it one, such as application.yaml");
   if (const std::size_t limit = Limits{}.config_name; name.size() > limit) {
     return fail(Code::invalid_argument, fmt::format("config name {} is {} bytes long; at most {} are allowed",
-                                                    quoted(name), name.size(), limit));
+                                                    quote(name), name.size(), limit));
   }
   for (std::size_t from = 0; from <= name.size();) {
     const std::size_t to = std::min(name.find('/', from), name.size());
@@ -137,7 +137,7 @@ Result<> check_config_name(std::string_view name) {
       return fail(
           Code::invalid_argument,
           fmt::format("config name {} has an empty segment; write one '/' between segments and none at the ends",
-                      quoted(name)));
+                      quote(name)));
     }
     TRYV(check_name(segment, "segment of the config name", kLongestSegment));
   }
@@ -168,7 +168,7 @@ Result<ConfigKey> ConfigKey::parse(std::string_view text) {
     return fail(Code::invalid_argument,
                 fmt::format("{} is not a config key; write environment/application/cluster/name, such as "
                             "prod/order-service/default/application.yaml",
-                            quoted(text)));
+                            quote(text)));
   }
   ConfigKey key = of(parts_of(text));
   TRYV(check(key));

@@ -27,7 +27,7 @@ Result<AddressPolicy> parse_address_policy(std::string_view text) {
   if (text == "public") return AddressPolicy::internet;
   if (text == "private") return AddressPolicy::private_networks;
   if (text == "any") return AddressPolicy::everywhere;
-  return fail(Code::invalid_argument, fmt::format("{} is invalid: use public, private or any", cc::quoted(text)));
+  return fail(Code::invalid_argument, fmt::format("{} is invalid: use public, private or any", quote(text)));
 }
 
 Result<> check_address(AddressPolicy policy, std::string_view address) {

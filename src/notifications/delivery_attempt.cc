@@ -26,7 +26,7 @@ Result<> check_mail_address(std::string_view address) {
   if (at != std::string_view::npos && at != 0 && at + 1 < address.size() && !std::ranges::any_of(address, is_wrong))
     return {};
   return fail(Code::invalid_argument,
-              fmt::format("{} is not a valid mail address, such as ops@example.com", cc::quoted(address)));
+              fmt::format("{} is not a valid mail address, such as ops@example.com", quote(address)));
 }
 
 std::vector<std::string> recipients_in(std::string_view list) {

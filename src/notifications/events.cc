@@ -168,8 +168,7 @@ Result<> check_events(std::span<const std::string> events) {
   if (events.empty()) return fail(Code::invalid_argument, fmt::format("events: give at least one of {}", names));
   for (const std::string& event : events) {
     if (std::ranges::find(kGroups, event, &EventGroup::name) == kGroups.end())
-      return fail(Code::invalid_argument,
-                  fmt::format("events: there is no {}; there are: {}", cc::quoted(event), names));
+      return fail(Code::invalid_argument, fmt::format("events: there is no {}; there are: {}", quote(event), names));
   }
   return {};
 }

@@ -48,7 +48,7 @@ Result<bool> ref_stands_alone(const json::value& root) {
   return fail(Code::invalid_argument,
               fmt::format("$schema is {}; known are the drafts 4, 6, 7, 2019-09 and 2020-12 of JSON Schema, such as "
                           "\"https://json-schema.org/draft/2020-12/schema\"",
-                          quoted(draft)));
+                          quote(draft)));
 }
 
 std::uint8_t type_named(std::string_view name) {

@@ -29,7 +29,7 @@ std::uint8_t types_of(const TreeNode& node) {
 std::string describe(const TreeNode& node) {
   switch (node.kind) {
     case TreeKind::text:
-      return quoted(node.text);
+      return quote(node.text);
     case TreeKind::null:
       return "null";
     case TreeKind::list:

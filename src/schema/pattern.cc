@@ -49,7 +49,7 @@ Result<Pattern> Pattern::parse(std::string_view text) {
   return fail(Code::invalid_argument,
               fmt::format("the pattern {} cannot be used: {}. Look-ahead, look-behind and back references are not "
                           "supported",
-                          quoted(text), expression->error()));
+                          quote(text), expression->error()));
 }
 
 bool Pattern::is_in(std::string_view text) const {

@@ -96,7 +96,7 @@ Result<Part> References::find(std::string_view reference, const json::value& res
   if (target == resources_.end()) {
     return fail(Code::invalid_argument,
                 fmt::format("refers to {}, which is not in this document. Nothing is fetched: copy it into $defs",
-                            quoted(reference)));
+                            quote(reference)));
   }
   Part found{target->second, target->second};
   if (fragment.starts_with('/')) {
@@ -106,7 +106,7 @@ Result<Part> References::find(std::string_view reference, const json::value& res
     found = anchor == anchors_.end() ? Part() : anchor->second;
   }
   if (found.value == nullptr)
-    return fail(Code::invalid_argument, fmt::format("refers to {}, which does not exist", quoted(reference)));
+    return fail(Code::invalid_argument, fmt::format("refers to {}, which does not exist", quote(reference)));
   return found;
 }
 

@@ -307,7 +307,7 @@ Result<> check_still_sealed(const ConfigKey& place, Document before, Document no
         fmt::format(
             "{} was sealed, but the new value is in plain text: create a sealed value with config-center seal {}; "
             "to publish it in plain text, use force",
-            quoted(each.key), scope_of(place)));
+            quote(each.key), scope_of(place)));
   }
   return {};
 }

@@ -22,7 +22,7 @@ Result<> check_interest(const view::Interest& interest, const Limits& limits) {
     TRYV(ConfigKey::parse(interest.text));
   } else if (interest.text.size() > limits.key()) {
     return fail(Code::invalid_argument, fmt::format("the prefix {} is {} bytes long; no config key is longer than {}",
-                                                    cc::quoted(interest.text), interest.text.size(), limits.key()));
+                                                    quote(interest.text), interest.text.size(), limits.key()));
   }
   return {};
 }

@@ -61,7 +61,7 @@ http::Response page_response(const http::Request& request, const std::string& in
 http::Response no_asset(const http::Request& request) {
   const Error error{
       .code = Code::not_found,
-      .message = fmt::format("{} is not part of this version of the console; reload the page", quoted(request.path()))};
+      .message = fmt::format("{} is not part of this version of the console; reload the page", quote(request.path()))};
   http::Response response = http::Response::error(error, request.request_id);
   response.header("Cache-Control", "no-store");  // during an upgrade another node may have a different version
   return response;

@@ -22,7 +22,7 @@ bool is_allowed(char c) {
 Result<> check_sent(std::string_view name, std::string_view what) {
   if (std::ranges::all_of(name, is_allowed)) return {};
   return fail(Code::invalid_argument,
-              fmt::format("{} {} is invalid: letters, digits and _ - . : are allowed", what, quoted(name)));
+              fmt::format("{} {} is invalid: letters, digits and _ - . : are allowed", what, quote(name)));
 }
 
 const std::string& renamed(const NameMapping::List& list, const std::string& name) {
@@ -42,10 +42,10 @@ Result<NameMapping::List> NameMapping::parse_list(std::string_view text) {
     if (theirs.empty() || ours.empty()) {
       return fail(Code::invalid_argument,
                   fmt::format("{} is invalid; write the name in Nacos, '=' and the name here, such as public=dev",
-                              quoted(trim(one))));
+                              quote(trim(one))));
     }
     if (!list.emplace(theirs, ours).second)
-      return fail(Code::invalid_argument, fmt::format("{} is there twice", quoted(theirs)));
+      return fail(Code::invalid_argument, fmt::format("{} is there twice", quote(theirs)));
   }
   return list;
 }

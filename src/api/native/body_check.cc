@@ -39,7 +39,7 @@ std::unexpected<Error> not_the_content(std::string_view type) {
   return fail(Code::invalid_argument,
               fmt::format("the body is sent as {}, which is not the content itself: send the file as it is, with "
                           "another Content-Type, such as text/plain; curl does so with: -T FILE",
-                          cc::quoted(type)));
+                          quote(type)));
 }
 
 // Many clients send any file with the content type of a form: `curl --data-binary`, Python's urllib. A real form, and a
@@ -52,7 +52,7 @@ Result<> check_coding(const http::Request& request) {
   const std::string coding = in_small_letters(request.header("Content-Encoding"));
   if (coding.empty() || coding == "identity") return {};
   return fail(Code::invalid_argument,
-              fmt::format("the body is compressed (Content-Encoding: {}): send it as it is", cc::quoted(coding)));
+              fmt::format("the body is compressed (Content-Encoding: {}): send it as it is", quote(coding)));
 }
 
 }  // namespace
@@ -70,7 +70,7 @@ Result<> check_document(const http::Request& request) {
     return {};
   }
   return fail(Code::invalid_argument,
-              fmt::format("the body is sent as text in {}; configs are UTF-8: convert it first", cc::quoted(charset)));
+              fmt::format("the body is sent as text in {}; configs are UTF-8: convert it first", quote(charset)));
 }
 
 Result<> check_zip(const http::Request& request) {

@@ -62,7 +62,7 @@ Result<Revision> revision_of(std::string_view if_match) {
   const auto etags = http::parse_etags(if_match);
   if (!etags || etags->tags.size() != 1) {
     return fail(Code::invalid_argument,
-                fmt::format("If-Match is {}: give one revision in quotation marks, as in ETag", cc::quoted(if_match)));
+                fmt::format("If-Match is {}: give one revision in quotation marks, as in ETag", quote(if_match)));
   }
   std::string_view revision = etags->tags.front().opaque;
   for (const std::string_view tag : {service::kMaskedTag, kTagOfValues})
@@ -83,7 +83,7 @@ Result<> json_is_sent(const http::Request& request) {
   if (undeclared && request.header("Origin").empty()) return {};
   return fail(Code::invalid_argument,
               fmt::format("the body is sent as {}; this resource requires JSON: send Content-Type: application/json",
-                          media.empty() ? "no type" : cc::quoted(media)));
+                          media.empty() ? "no type" : quote(media)));
 }
 
 Result<> check_query(const http::Request& request, std::span<const std::string_view> known) {
@@ -93,13 +93,13 @@ Result<> check_query(const http::Request& request, std::span<const std::string_v
     const auto repeated = request.target.contains('&') ? request.repeated_query() : std::nullopt;
     if (!repeated) return {};
     return fail(Code::invalid_argument,
-                fmt::format("the query parameter {} is given twice: give it once", cc::quoted(*repeated)));
+                fmt::format("the query parameter {} is given twice: give it once", quote(*repeated)));
   }
   const std::string_view near = closest_match(*unknown, {known.begin(), known.end()});
   std::string advice = known.empty()  ? "this resource has none"
                        : near.empty() ? fmt::format("there are: {}", fmt::join(known, ", "))
                                       : fmt::format("did you mean \"{}\"?", near);
-  return fail(Code::invalid_argument, fmt::format("unknown query parameter {}: {}", cc::quoted(*unknown), advice));
+  return fail(Code::invalid_argument, fmt::format("unknown query parameter {}: {}", quote(*unknown), advice));
 }
 
 // The console sends the name of its user: another user may have logged in in the same browser since, which replaces the
@@ -110,7 +110,7 @@ Result<> is_made_by(const http::Request& request, std::string_view caller) {
   TRY(const std::string user, percent_decode(given));
   if (user == caller) return {};
   return fail(Code::unauthenticated, fmt::format("{} is {}, but this login is that of {}: log in again", kUserHeader,
-                                                 cc::quoted(user), cc::quoted(caller)));
+                                                 quote(user), quote(caller)));
 }
 
 }  // namespace
@@ -179,8 +179,8 @@ Result<json::object> object_of(const http::Request& request, std::initializer_li
   for (const auto& member : value.get_object()) {
     const std::string_view name = member.key();
     if (std::ranges::find(known, name) == known.end()) {
-      return fail(Code::invalid_argument, fmt::format("the body has an unknown member {}; there are: {}",
-                                                      cc::quoted(name), fmt::join(known, ", ")));
+      return fail(Code::invalid_argument,
+                  fmt::format("the body has an unknown member {}; there are: {}", quote(name), fmt::join(known, ", ")));
     }
   }
   return std::move(value.get_object());
@@ -216,7 +216,7 @@ Result<std::optional<bool>> flag_of(const http::Request& request, std::string_vi
   const auto given = request.query(name);
   if (!given) return std::nullopt;
   if (*given != "true" && *given != "false")
-    return fail(Code::invalid_argument, fmt::format("{} is {}: give true or false", name, cc::quoted(*given)));
+    return fail(Code::invalid_argument, fmt::format("{} is {}: give true or false", name, quote(*given)));
   return *given == "true";
 }
 
@@ -237,7 +237,7 @@ Result<service::ReadConsistency> consistency_of(const http::Request& request) {
     if (*consistency != "strong") {
       return fail(Code::invalid_argument, fmt::format("consistency is {}: give strong for all data that any node has "
                                                       "acknowledged, or omit it for the data of this node",
-                                                      cc::quoted(*consistency)));
+                                                      quote(*consistency)));
     }
     wanted.strong = true;
   }

@@ -47,7 +47,7 @@ Task<Result<>> check_label(service::Context& context, const service::Call& call,
       co_return Result<>{};
   }
   co_return fail(Code::not_found,
-                 fmt::format("No cluster {} in {}/{}. The label of a client names a cluster", cc::quoted(asked.cluster),
+                 fmt::format("No cluster {} in {}/{}. The label of a client names a cluster", quote(asked.cluster),
                              asked.environment, fmt::join(asked.applications, ",")));
 }
 

@@ -93,7 +93,7 @@ http::ClientRequest request_of(std::string_view method, std::string target, cons
                               .target = std::move(target),
                               .headers = {{"Content-Type", "application/json"}},
                               .body = json::serialize(body)};
-  if (if_match) request.headers.emplace_back("If-Match", quoted(*if_match));
+  if (if_match) request.headers.emplace_back("If-Match", etag_of(*if_match));
   return request;
 }
 

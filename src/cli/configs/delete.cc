@@ -21,7 +21,7 @@ Result<> delete_config(Session& session, const DeleteOptions& options) {
   const std::string what = translated("delete {}", options.key);
   http::ClientRequest request{.method = "DELETE",
                               .target = with_query(path_of("/v1/configs", key), {{"comment", options.message}})};
-  if (options.if_match) request.headers.emplace_back("If-Match", quoted(*options.if_match));
+  if (options.if_match) request.headers.emplace_back("If-Match", etag_of(*options.if_match));
   if (session.dry_run) {
     TRYV(session.check_change(std::move(request)));
     return session.print_dry_run(what);

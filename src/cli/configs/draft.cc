@@ -69,7 +69,7 @@ Result<> save(Session& session, const DraftOptions& options) {
                                                         {"force", options.force ? "true" : ""}}),
       .headers = {},
       .body = std::move(content)};
-  if (options.if_match) request.headers.emplace_back("If-Match", quoted(*options.if_match));
+  if (options.if_match) request.headers.emplace_back("If-Match", etag_of(*options.if_match));
   TRY(const boost::json::value outcome, with_way_out(session.call_json(std::move(request))));
   if (const auto* problem = outcome.as_object().if_contains("problem"))
     session.notice =
@@ -107,7 +107,7 @@ Result<> discard(Session& session, const DraftOptions& options) {
   TRYV(session.confirm(what));
   http::ClientRequest request{
       .method = "DELETE", .target = with_query(path_of("/v1/drafts", key), {{"force", options.force ? "true" : ""}})};
-  if (options.if_match) request.headers.emplace_back("If-Match", quoted(*options.if_match));
+  if (options.if_match) request.headers.emplace_back("If-Match", etag_of(*options.if_match));
   TRY(const boost::json::value outcome, with_way_out(session.call_json(std::move(request))));
   return session.print(outcome, [&] { return translated("discarded the draft of {}\n", options.key); });
 }
@@ -135,7 +135,7 @@ Result<> publish_draft(Session& session, const DraftOptions& options) {
                                                          {"comment", options.message},
                                                          {"draft_revision", option_text(options.draft_revision)},
                                                          {"force", options.force ? "true" : ""}})};
-  if (options.if_match) request.headers.emplace_back("If-Match", quoted(*options.if_match));
+  if (options.if_match) request.headers.emplace_back("If-Match", etag_of(*options.if_match));
   if (session.dry_run) {
     TRY(const http::ClientResponse draft, session.call({.target = path_of("/v1/drafts", key)}));
     TRYV(session.check_change(std::move(request)));

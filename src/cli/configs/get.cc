@@ -59,7 +59,7 @@ Result<> get(Session& session, const GetOptions& options) {
           path_of("/v1/configs", key),
           with_consistency({{"version", options.version}, {"gray", options.gray}}, options.read_consistency))};
   if (options.sealed) request.headers.emplace_back("X-Config-Values", "sealed");
-  if (options.if_none_match) request.headers.emplace_back("If-None-Match", quoted(*options.if_none_match));
+  if (options.if_none_match) request.headers.emplace_back("If-None-Match", etag_of(*options.if_none_match));
   TRY(const http::ClientResponse answer, session.call(std::move(request)));
   const bool for_person = session.output == Output::table;
   if (answer.status == 304) {

@@ -134,7 +134,7 @@ Result<> change_gray(Session& session, const GrayOptions& options, bool starts) 
   if (!options.file.empty()) body["content"] = content;
   http::ClientRequest request = json_request("PUT", target_of(options, key), body);
   if (options.if_match) {
-    request.headers.emplace_back("If-Match", quoted(*options.if_match));
+    request.headers.emplace_back("If-Match", etag_of(*options.if_match));
   } else if (starts) {
     request.headers.emplace_back("If-None-Match", "*");
   } else {
@@ -180,7 +180,7 @@ Result<> list_gray(Session& session, const GrayOptions& options) {
 Result<> promote_gray(Session& session, const GrayOptions& options) {
   TRY(const ConfigKey key, parse_key(options.key));
   http::ClientRequest request{.method = "POST", .target = target_of(options, key, true)};
-  if (options.if_match) request.headers.emplace_back("If-Match", quoted(*options.if_match));
+  if (options.if_match) request.headers.emplace_back("If-Match", etag_of(*options.if_match));
   if (session.dry_run) {
     TRYV(session.check_change(std::move(request)));
     TRYV(note_other_configs(session, key, options.name));
@@ -201,7 +201,7 @@ Result<> promote_gray(Session& session, const GrayOptions& options) {
 Result<> abandon_gray(Session& session, const GrayOptions& options) {
   TRY(const ConfigKey key, parse_key(options.key));
   http::ClientRequest request{.method = "DELETE", .target = target_of(options, key, true)};
-  if (options.if_match) request.headers.emplace_back("If-Match", quoted(*options.if_match));
+  if (options.if_match) request.headers.emplace_back("If-Match", etag_of(*options.if_match));
   if (session.dry_run) {
     TRYV(session.check_change(std::move(request)));
     TRYV(note_other_configs(session, key, options.name));

@@ -23,7 +23,7 @@ Result<double> percent_of(std::string text) {
   const double percent = std::strtod(text.c_str(), &end);
   if (text.empty() || *end != '\0' || !(percent > 0 && percent <= 100))
     return wrong_usage(
-        translated("{} is not a valid percentage: use a number up to 100, such as 20 or 12.5", cc::quoted(text)));
+        translated("{} is not a valid percentage: use a number up to 100, such as 20 or 12.5", quote(text)));
   return percent;
 }
 

@@ -21,14 +21,14 @@ http::ClientRequest proposing_request(const ProposedRequest& planned) {
   if (planned.number == 0) return json_request("POST", std::string(kChangeRequests), planned.body);
   http::ClientRequest request =
       json_request("PUT", fmt::format("{}/{}", kChangeRequests, planned.number), planned.body);
-  request.headers.emplace_back("If-Match", quoted(planned.revision));
+  request.headers.emplace_back("If-Match", etag_of(planned.revision));
   return request;
 }
 
 Result<> withdraw_request(Session& session, const ProposedRequest& planned) {
   http::ClientRequest review = json_request("POST", fmt::format("{}/{}/reviews", kChangeRequests, planned.number),
                                             {{"verdict", "withdraw"}, {"text", "nothing is left to change"}});
-  review.headers.emplace_back("If-Match", quoted(planned.revision));
+  review.headers.emplace_back("If-Match", etag_of(planned.revision));
   TRY(const boost::json::value request, session.call_json(std::move(review)));
   return session.print(
       request, [&] { return translated("withdrew {}, because nothing is left to change\n", summary_of(request)); });

@@ -69,7 +69,7 @@ Result<> publish_config(Session& session, const PublishOptions& options) {
                                                          {"force", options.force ? "true" : ""}}),
       .headers = {},
       .body = std::move(content)};
-  if (options.if_match) request.headers.emplace_back("If-Match", quoted(*options.if_match));
+  if (options.if_match) request.headers.emplace_back("If-Match", etag_of(*options.if_match));
   if (options.only_new) request.headers.emplace_back("If-None-Match", "*");
   if (session.dry_run) return show_only(session, options, key, std::move(request));
   TRY(const boost::json::value outcome, session.call_json(std::move(request)));

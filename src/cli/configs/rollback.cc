@@ -28,7 +28,7 @@ Result<> roll_back_config(Session& session, const RollbackOptions& options) {
   http::ClientRequest request{
       .method = "POST",
       .target = with_query(path_of("/v1/releases", key), {{"rollback", version}, {"comment", options.message}})};
-  if (options.if_match) request.headers.emplace_back("If-Match", quoted(*options.if_match));
+  if (options.if_match) request.headers.emplace_back("If-Match", etag_of(*options.if_match));
   if (session.dry_run) {
     TRYV(session.check_change(std::move(request)));
     TRY(const auto before, published(session, key));

@@ -24,7 +24,7 @@ struct SchemaOptions {
 
 std::vector<std::pair<std::string, std::string>> if_match_headers(const SchemaOptions& options) {
   std::vector<std::pair<std::string, std::string>> headers;
-  if (options.if_match) headers.emplace_back("If-Match", quoted(*options.if_match));
+  if (options.if_match) headers.emplace_back("If-Match", etag_of(*options.if_match));
   return headers;
 }
 

@@ -24,7 +24,7 @@ Position position_of(std::string_view content, std::size_t offset) {
 }
 
 std::string duplicate_key(std::string_view content, std::string_view key, std::size_t first_offset) {
-  return fmt::format("duplicate key {} (first on line {})", quoted(key), position_of(content, first_offset).line);
+  return fmt::format("duplicate key {} (first on line {})", quote(key), position_of(content, first_offset).line);
 }
 
 std::string too_deep() {

@@ -105,7 +105,7 @@ std::string reason(std::string_view content, std::size_t at, const json::error_c
   std::size_t end = std::min(at + 1, content.size());
   while (end < content.size() && (static_cast<unsigned char>(content[end]) & 0xC0) == 0x80)
     ++end;
-  return fmt::format("{} at {}", error.message(), quoted(content.substr(at, end - at)));
+  return fmt::format("{} at {}", error.message(), quote(content.substr(at, end - at)));
 }
 
 }  // namespace

@@ -92,7 +92,7 @@ class Walk {
       }
     }
     if (!refusal_ && !open_.empty()) {
-      refuse(open_.back().offset, fmt::format("element {} is not closed", quoted(open_.back().name)));
+      refuse(open_.back().offset, fmt::format("element {} is not closed", quote(open_.back().name)));
     }
     if (!refusal_ && !has_root_) refuse(content_.size(), "no root element");
     return std::move(refusal_);
@@ -173,7 +173,7 @@ class Walk {
         return refuse(at_ + i,
                       fmt::format("entity {} is not known; only amp, lt, gt, quot and apos are, and characters "
                                   "by number",
-                                  quoted(reference)));
+                                  quote(reference)));
       }
     }
   }
@@ -239,7 +239,7 @@ class Walk {
                                                      equal_ignoring_case(encoding.substr(0, 3), "UCS"));
     // An encoding that extends ASCII reads plain ASCII correctly; with any other, clients would read a different text.
     if (!equal_ignoring_case(encoding, "UTF-8") && (is_unicode || !is_ascii)) {
-      refuse(start, fmt::format("declares the encoding {}, but content is UTF-8", quoted(encoding)));
+      refuse(start, fmt::format("declares the encoding {}, but content is UTF-8", quote(encoding)));
     }
   }
 
@@ -251,10 +251,10 @@ class Walk {
     if (!refusal_ && !at('>')) refuse(at_, "expected \">\"");
     if (refusal_) return;
     ++at_;
-    if (open_.empty()) return refuse(start, fmt::format("end tag {} without a start tag", quoted(closed)));
+    if (open_.empty()) return refuse(start, fmt::format("end tag {} without a start tag", quote(closed)));
     if (open_.back().name != closed) {
-      return refuse(start, fmt::format("end tag {} where {} is open (from line {})", quoted(closed),
-                                       quoted(open_.back().name), position_of(content_, open_.back().offset).line));
+      return refuse(start, fmt::format("end tag {} where {} is open (from line {})", quote(closed),
+                                       quote(open_.back().name), position_of(content_, open_.back().offset).line));
     }
     open_.pop_back();
   }
@@ -274,7 +274,7 @@ class Walk {
     } else if (at('>')) {
       open_.push_back({opened, start});
     } else {
-      return refuse(start, fmt::format("start tag {} is not closed", quoted(opened)));
+      return refuse(start, fmt::format("start tag {} is not closed", quote(opened)));
     }
     ++at_;
   }
@@ -288,10 +288,9 @@ class Walk {
       const std::string_view attribute = name("an attribute");
       if (refusal_) return;
       if (!apart) return refuse(start, "expected a blank before the attribute");
-      if (!seen.insert(attribute).second)
-        return refuse(start, fmt::format("duplicate attribute {}", quoted(attribute)));
+      if (!seen.insert(attribute).second) return refuse(start, fmt::format("duplicate attribute {}", quote(attribute)));
       pass_blanks();
-      if (!at('=')) return refuse(at_, fmt::format("attribute {} has no value", quoted(attribute)));
+      if (!at('=')) return refuse(at_, fmt::format("attribute {} has no value", quote(attribute)));
       ++at_;
       pass_blanks();
       if (!at('"') && !at('\'')) return refuse(at_, "the value of an attribute must be in quotation marks");

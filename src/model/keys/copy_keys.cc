@@ -68,7 +68,7 @@ std::unexpected<Error> cannot_be_changed(std::string_view key) {
   return fail(Code::invalid_argument,
               fmt::format("{} cannot be changed in this text by itself: write it and the map around it on lines of "
                           "their own, without aliases",
-                          cc::quoted(key)));
+                          quote(key)));
 }
 
 // Refuses changes that would also change another key, because of an anchor or a merge key.
@@ -218,7 +218,7 @@ Result<std::string> notation_of_list(const OutlinedText& text, std::size_t list,
     if (item.kind != KeyText::Kind::scalar) {
       return fail(Code::invalid_argument,
                   fmt::format("{} is a list of maps, which cannot be given as one value: write it in the draft",
-                              cc::quoted(text.keys[list].key)));
+                              quote(text.keys[list].key)));
     }
     has_numbers = has_numbers && item.value && plain_node(text.raw(*item.value))->kind == TreeKind::value;
   }

@@ -135,7 +135,7 @@ class MergedText {
       return fail(Code::invalid_argument,
                   fmt::format("{} belongs to its environment, and stands there in a document that the source lacks "
                               "(profile {}): add that document to the source, or promote single keys",
-                              cc::quoted(key), document.on_profile.empty() ? "none" : document.on_profile.front()));
+                              quote(key), document.on_profile.empty() ? "none" : document.on_profile.front()));
     }
     return {};
   }
@@ -167,7 +167,7 @@ Result<std::string> with_chosen_keys(Format format, std::string_view merged, std
       if (document == kNoDocument || key.empty()) {
         return fail(Code::invalid_argument,
                     fmt::format("the target lacks the {} around {}: promote all of it",
-                                document == kNoDocument ? "document" : "item of the list", cc::quoted(unit.key)));
+                                document == kNoDocument ? "document" : "item of the list", quote(unit.key)));
       }
       copied.push_back({.document = document, .key = std::move(key), .from_document = i, .from = unit.key});
     }

@@ -78,7 +78,7 @@ Result<> check_key_patterns(std::span<const std::string> patterns) {
         std::ranges::any_of(each, [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7F; })) {
       return fail(Code::invalid_argument,
                   fmt::format("{} is not a valid pattern: use one such as *.password, with at most {} bytes",
-                              cc::quoted(each), kLongestPattern));
+                              quote(each), kLongestPattern));
     }
   }
   return {};

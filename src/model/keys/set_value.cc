@@ -310,11 +310,10 @@ Result<std::string> set_value(Format format, std::string_view content, std::stri
   }
   if (places.empty()) {
     if (may_add && format == Format::properties) return with_property(content, key, value);
-    return fail(Code::not_found, fmt::format("there is no {}", cc::quoted(key)));
+    return fail(Code::not_found, fmt::format("there is no {}", quote(key)));
   }
   const auto by_itself = [&] {
-    return fail(Code::invalid_argument,
-                fmt::format("{} cannot be changed alone: change it in an editor", cc::quoted(key)));
+    return fail(Code::invalid_argument, fmt::format("{} cannot be changed alone: change it in an editor", quote(key)));
   };
   if (places.size() > 1) return by_itself();  // in several documents
   if (places.front()->value == value) return std::string(content);
@@ -352,9 +351,9 @@ Result<std::string> change_texts(Format format, std::string_view content, const 
     }
   });
   if (!several_lines.empty()) {
-    return fail(Code::invalid_argument,
-                fmt::format("the text that begins with {} is on separate lines: write it after its key",
-                            cc::quoted(several_lines)));
+    return fail(
+        Code::invalid_argument,
+        fmt::format("the text that begins with {} is on separate lines: write it after its key", quote(several_lines)));
   }
   std::string out;
   std::size_t from = 0;

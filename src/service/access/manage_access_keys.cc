@@ -117,9 +117,8 @@ Task<Result<RevokedKey>> revoke_key(Context& context, const Call& call, std::str
   CO_TRYV(authorise(context, call, Permission::manage_keys, "key.revoke", id, key != nullptr ? key->environment : "",
                     key != nullptr ? key->application : ""));
   if (key == nullptr) {
-    co_return fail(
-        Code::not_found,
-        fmt::format("there is no access key {}; see GET /v1/keys, or config-center key list", cc::quoted(id)));
+    co_return fail(Code::not_found,
+                   fmt::format("there is no access key {}; see GET /v1/keys, or config-center key list", quote(id)));
   }
   AccessKey revoked = *key;
   log::Command command;

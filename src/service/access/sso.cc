@@ -39,11 +39,11 @@ Result<> check_owner(const User& user, const std::string& binding) {
     return fail(Code::permission_denied,
                 fmt::format("there is another user {} here: an administrator can rename or delete that one, or change "
                             "the setting sso.user_claim",
-                            cc::quoted(user.name)));
+                            quote(user.name)));
   }
   if (user.disabled) {
     return fail(Code::permission_denied,
-                fmt::format("the user {} is disabled; an administrator can enable it", cc::quoted(user.name)));
+                fmt::format("the user {} is disabled; an administrator can enable it", quote(user.name)));
   }
   return {};
 }

@@ -40,7 +40,7 @@ Result<User> read_user(Context& context, const Call& call, const std::string& na
   const bool oneself = call.caller->kind == identity::Caller::Kind::user && call.caller->name == name;
   if (!oneself) TRYV(authorise_seeing(context, call, "user.read", name));
   if (const User* user = context.directory->find_user(name)) return *user;
-  return fail(Code::not_found, fmt::format("there is no user {}", cc::quoted(name)));
+  return fail(Code::not_found, fmt::format("there is no user {}", quote(name)));
 }
 
 Task<Result<CommitResult>> put_user(Context& context, const Call& call, UserChange change) {
@@ -59,7 +59,7 @@ Task<Result<CommitResult>> put_user(Context& context, const Call& call, UserChan
   }
   if (there == nullptr && !change.password) {
     co_return fail(Code::invalid_argument,
-                   fmt::format("there is no user {}; to create it, give a password", cc::quoted(change.name)));
+                   fmt::format("there is no user {}; to create it, give a password", quote(change.name)));
   }
   log::Command command;
   auto& what = *command.mutable_put_user();

@@ -174,7 +174,7 @@ Result<> check_refused_warnings(const std::vector<std::string>& codes) {
     if (code == kAll && codes.size() == 1) continue;
     if (std::ranges::find(lint::warning_codes(), code) != lint::warning_codes().end()) continue;
     return fail(Code::invalid_argument, fmt::format("{} is not the code of a warning: give all, or some of {}",
-                                                    cc::quoted(code), fmt::join(lint::warning_codes(), ", ")));
+                                                    quote(code), fmt::join(lint::warning_codes(), ", ")));
   }
   return {};
 }

@@ -53,7 +53,7 @@ Result<> check(const GroupChange& change) {
   return fail(
       Code::invalid_argument,
       fmt::format("the address {} is not host:port: give the node's raft.address, at which the other nodes reach it",
-                  cc::quoted(change.address)));
+                  quote(change.address)));
 }
 
 // Whether the group is already in the requested state.

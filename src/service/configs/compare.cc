@@ -159,7 +159,7 @@ Result<> check_place_exists(const state::Queries& queries, const std::string& pl
   const ConfigKey parts = ConfigKey::of(parts_of(is_config(place) ? place : place + '/'));
   TRY(const auto environments, queries.environments());
   if (std::ranges::find(environments, parts.environment, &Environment::name) == environments.end())
-    return fail(Code::not_found, fmt::format("there is no environment {}", cc::quoted(parts.environment)));
+    return fail(Code::not_found, fmt::format("there is no environment {}", quote(parts.environment)));
   if (has_configs || parts.application.empty()) return {};
   TRYV(queries.application(parts.application));
   if (other_has_configs || parts.cluster.empty()) return {};
@@ -219,7 +219,7 @@ Task<Result<Comparison>> compare(Context& context, const Call& call, ComparedPla
     co_return fail(Code::invalid_argument,
                    fmt::format("{} and {} are of different kinds: compare two environments, two "
                                "applications, two clusters or two configs",
-                               cc::quoted(left.place), cc::quoted(right.place)));
+                               quote(left.place), quote(right.place)));
   }
   const bool in_clear = left.at.index() == 0 && right.at.index() == 0;
   const Configs before = configs_in(context, call, left.place, in_clear);

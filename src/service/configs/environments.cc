@@ -42,7 +42,7 @@ Result<> check_look(const EnvironmentChange& change) {
                 fmt::format("the order is {}: give 1 to {}, or 0 for none", *change.order, kLastOrder));
   if (change.color && !change.color->empty() && !is_environment_color(*change.color)) {
     return fail(Code::invalid_argument, fmt::format("the color is {}: give one of {}, or \"\" for none",
-                                                    cc::quoted(*change.color), fmt::join(kEnvironmentColors, ", ")));
+                                                    quote(*change.color), fmt::join(kEnvironmentColors, ", ")));
   }
   return {};
 }
@@ -150,7 +150,7 @@ Task<Result<>> authorise_new_application(Context& context, const Call& call, con
   co_return fail(Code::permission_denied,
                  fmt::format("there was another application {}, and its history would become readable: choose another "
                              "name, or ask an administrator of all applications to create it",
-                             cc::quoted(what.name())));
+                             quote(what.name())));
 }
 
 // Every logged-in user may list them: the result contains only items that the caller may read. Anonymous callers need
@@ -175,7 +175,7 @@ Task<Result<Environment>> read_environment(Context& context, const Call& call, s
   if (!call.caller->may_somewhere(Permission::read, name))
     CO_TRYV(authorise(context, call, Permission::read, "environment.read", name, name));
   CO_TRY(const auto found, co_await find_environment(context, call, name));
-  if (!found) co_return fail(Code::not_found, fmt::format("there is no environment {}", cc::quoted(name)));
+  if (!found) co_return fail(Code::not_found, fmt::format("there is no environment {}", quote(name)));
   co_return *found;
 }
 
@@ -239,7 +239,7 @@ Task<Result<Application>> read_application(Context& context, const Call& call, s
   if (!call.caller->may_somewhere(Permission::read, "", name))
     CO_TRYV(authorise(context, call, Permission::read, "application.read", name, "", name));
   CO_TRY(const auto found, co_await find_application(context, call, name));
-  if (!found) co_return fail(Code::not_found, fmt::format("there is no application {}", cc::quoted(name)));
+  if (!found) co_return fail(Code::not_found, fmt::format("there is no application {}", quote(name)));
   co_return *found;
 }
 

@@ -63,7 +63,7 @@ Task<Result<Subscription>> require_subscription(Context& context, const Call& ca
   CO_TRY(auto found, co_await find_subscription(context, call, name));
   if (!found) {
     co_return fail(Code::not_found,
-                   fmt::format("there is no subscription {}; there are: config-center notify list", cc::quoted(name)));
+                   fmt::format("there is no subscription {}; there are: config-center notify list", quote(name)));
   }
   CO_TRYV(authorise_subscription(context, call, *found, action));
   co_return *std::move(found);

@@ -26,12 +26,12 @@ namespace {
 Result<> check_promotion(const Context& context, const PlaceToPromote& from, const PromotionRequest& request) {
   if (from.parts.environment == request.to) {
     return fail(Code::invalid_argument,
-                fmt::format("{} is the environment of the source: give another one", cc::quoted(request.to)));
+                fmt::format("{} is the environment of the source: give another one", quote(request.to)));
   }
   TRYV(check_key_patterns(request.keys));
   for (const auto& [key, value] : request.values) {
     if (value && find_invalid_utf8(*value) != std::string_view::npos)
-      return fail(Code::invalid_argument, fmt::format("the value of {} is not UTF-8", cc::quoted(key)));
+      return fail(Code::invalid_argument, fmt::format("the value of {} is not UTF-8", quote(key)));
   }
   return needs_version(context, state::kWithPromotion, "promoting configs");
 }
@@ -74,7 +74,7 @@ Result<> check_complete(const Promotion& promotion, const PromotionRequest& requ
   std::string first;
   for (const PromotedConfig& config : promotion.configs) {
     for (const std::string& key : config.missing) {
-      if (first.empty()) first = fmt::format("{} of {}", cc::quoted(key), config.key.to_string());
+      if (first.empty()) first = fmt::format("{} of {}", quote(key), config.key.to_string());
       missing.push_back({{"config", config.key.to_string()}, {"key", key}});
     }
   }

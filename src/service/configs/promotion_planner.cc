@@ -81,14 +81,14 @@ Result<> PromotionPlanner::check_all_found() const {
   for (std::size_t i = 0; i < request_.keys.size(); ++i) {
     if (found_.contains(i) || request_.keys[i].starts_with('!')) continue;
     const std::string& key = request_.keys[i];
-    if (key.contains('*')) return fail(Code::not_found, fmt::format("no config has a key {}", cc::quoted(key)));
-    return fail(Code::not_found, fmt::format("no config has the key {}; for all keys below it, use {}", cc::quoted(key),
-                                             cc::quoted(key + ".*")));
+    if (key.contains('*')) return fail(Code::not_found, fmt::format("no config has a key {}", quote(key)));
+    return fail(Code::not_found,
+                fmt::format("no config has the key {}; for all keys below it, use {}", quote(key), quote(key + ".*")));
   }
   for (const auto& [key, unused] : request_.values) {
     if (!given_.contains(key))
       return fail(Code::not_found,
-                  fmt::format("there is a value for {}, but no promoted config has this key", cc::quoted(key)));
+                  fmt::format("there is a value for {}, but no promoted config has this key", quote(key)));
   }
   return {};
 }
@@ -204,7 +204,7 @@ Result<> PromotionPlanner::check_other_format(const Release& source, const Targe
       fmt::format("its format is {} in the target and {} in the source, so single keys cannot be promoted{}: use the "
                   "same format",
                   to_string(there.format), to_string(source.format),
-                  stays.empty() ? "" : fmt::format(", and {} is specific to its environment", cc::quoted(stays))));
+                  stays.empty() ? "" : fmt::format(", and {} is specific to its environment", quote(stays))));
 }
 
 void PromotionPlanner::compare_with_target(const ReleasePtr& target, const PlannedContent& planned,

@@ -42,9 +42,8 @@ Result<PlaceToPromote> parse_promoted(const std::string& place, const Limits& li
     return parsed;
   }
   if (parts.size() < 2) {
-    return fail(
-        Code::invalid_argument,
-        fmt::format("{} is not an application: give environment/application[/cluster[/name]]", cc::quoted(place)));
+    return fail(Code::invalid_argument,
+                fmt::format("{} is not an application: give environment/application[/cluster[/name]]", quote(place)));
   }
   parsed.parts.environment = parts[0];
   parsed.parts.application = parts[1];
@@ -66,7 +65,7 @@ Result<KnownOfTarget> look_up_target(const state::Queries& queries, const PlaceT
   TRY(const auto environments, queries.environments());
   for (const std::string& name : {from.parts.environment, to}) {
     if (std::ranges::find(environments, name, &Environment::name) == environments.end())
-      return fail(Code::not_found, fmt::format("there is no environment {}", cc::quoted(name)));
+      return fail(Code::not_found, fmt::format("there is no environment {}", quote(name)));
   }
   TRYV(queries.application(from.parts.application));
   KnownOfTarget known;

@@ -273,7 +273,7 @@ Task<Result<ChangeRequestDone>> review_change_request(Context& context, const Ca
   } else if (review.verdict != "comment" && review.verdict != "withdraw") {
     co_return fail(
         Code::invalid_argument,
-        fmt::format("the verdict is {}: give comment, approve, send_back or withdraw", cc::quoted(review.verdict)));
+        fmt::format("the verdict is {}: give comment, approve, send_back or withdraw", quote(review.verdict)));
   }
   CO_TRYV(check_text(context.limits, review.text, "comment"));
   if (trim(review.text).empty() && (review.verdict == "comment" || review.verdict == "send_back"))
@@ -284,8 +284,7 @@ Task<Result<ChangeRequestDone>> review_change_request(Context& context, const Ca
   }
   const auto is_meant = [&](const ProposedConfig& config) { return config.key.to_string() == review.key; };
   if (!review.key.empty() && std::ranges::none_of(request.configs, is_meant))
-    co_return fail(Code::invalid_argument,
-                   fmt::format("{} is not in change request {}", cc::quoted(review.key), number));
+    co_return fail(Code::invalid_argument, fmt::format("{} is not in change request {}", quote(review.key), number));
   CO_TRYV(check_commented_line(context, call, request, review));
   log::Command command;
   log::ReviewChangeRequest& what = *command.mutable_review_change_request();

@@ -33,7 +33,7 @@ Result<> apply(ApplyContext& context, const log::PutEnvironmentKeys& what) {
   context.set_action("environment_keys.update", what.application().empty() ? "*" : what.application());
   if (!what.application().empty() &&
       !context.db.query("SELECT 1 FROM application WHERE name = ?", what.application()).next())
-    return fail(Code::not_found, fmt::format("there is no application {}", cc::quoted(what.application())));
+    return fail(Code::not_found, fmt::format("there is no application {}", quote(what.application())));
   std::optional<std::string> before;
   if (Rows rows = context.db.query("SELECT patterns FROM environment_keys WHERE application = ?", what.application());
       rows.next())

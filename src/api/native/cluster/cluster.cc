@@ -119,8 +119,7 @@ Task<Result<http::Response>> change_member(service::Context& context, service::C
   CO_TRY(changing.node, NodeId::parse(request.captures[0], "the node"));
   CO_TRY(const std::string membership, required_string(body, "membership"));
   if (membership != "voter" && membership != "observer") {
-    co_return fail(Code::invalid_argument,
-                   fmt::format("membership is {}: give voter or observer", cc::quoted(membership)));
+    co_return fail(Code::invalid_argument, fmt::format("membership is {}: give voter or observer", quote(membership)));
   }
   changing.kind = membership == "voter" ? Kind::promote : Kind::demote;
   co_return co_await change(context, std::move(call), std::move(changing));
@@ -154,7 +153,7 @@ Task<Result<http::Response>> ready_for(service::Context& context, service::Call,
   CO_TRYV(only_query(request, {"for"}));
   const std::string what = request.query("for").value_or("reads");
   if (what != "reads" && what != "writes") {
-    co_return fail(Code::invalid_argument, fmt::format("for is {}: give reads or writes", cc::quoted(what)));
+    co_return fail(Code::invalid_argument, fmt::format("for is {}: give reads or writes", quote(what)));
   }
   const service::Health health = service::health(context);
   if (what == "writes" ? health.takes_changes : health.serves_reads) co_return http::Response::text(200, "ok\n");

@@ -238,7 +238,7 @@ Result<state::ConfigFilter::In> search_in(const http::Request& request) {
   if (*in == "content") return In::content;
   if (*in == "keys") return In::keys;
   if (*in == "all") return In::all;
-  return fail(Code::invalid_argument, fmt::format("in is {}: give content, keys or all", cc::quoted(*in)));
+  return fail(Code::invalid_argument, fmt::format("in is {}: give content, keys or all", quote(*in)));
 }
 
 Task<Result<http::Response>> list_configs(service::Context& context, service::Call call, http::Request& request) {

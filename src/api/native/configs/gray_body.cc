@@ -39,7 +39,7 @@ Result<GraySteps> steps_in(const json::value& value) {
                                                     "webhook",  "on_failure", "then_promote"};
   for (const auto& member : object) {
     if (!kKnown.contains(member.key()))
-      return fail(Code::invalid_argument, fmt::format("steps has an unknown member {}", cc::quoted(member.key())));
+      return fail(Code::invalid_argument, fmt::format("steps has an unknown member {}", quote(member.key())));
   }
   if (const json::value* const percents = object.if_contains("percents")) {
     if (!percents->is_array()) return fail(Code::invalid_argument, "percents must be a list, such as [25, 100]");

@@ -29,7 +29,7 @@ Result<view::Interest> interest_of(const json::value& item, Revision at_least) {
     if (member.key() != place && member.key() != "revision") {
       return fail(Code::invalid_argument,
                   fmt::format("an item has the unknown member {}; it can have key or prefix, and revision",
-                              cc::quoted(member.key())));
+                              quote(member.key())));
     }
   }
   const json::value* text = object.if_contains(place);
@@ -42,7 +42,7 @@ Result<view::Interest> interest_of(const json::value& item, Revision at_least) {
     interest.after = revision->is_number() ? revision->to_number<Revision>(none) : 0;
     if (none || !revision->is_number()) {
       return fail(Code::invalid_argument,
-                  fmt::format("the revision of {} must be a whole number, 0 for none", cc::quoted(interest.text)));
+                  fmt::format("the revision of {} must be a whole number, 0 for none", quote(interest.text)));
     }
   }
   interest.after = std::max(interest.after, at_least);
