@@ -2,9 +2,9 @@ cmake_minimum_required(VERSION 3.25)
 file(STRINGS VERSION CC_VERSION LIMIT_COUNT 1)
 project(config-center VERSION ${CC_VERSION} LANGUAGES C CXX)
 
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
-  message(FATAL_ERROR "GCC before 13 silently miscompiles coroutines (if (!co_await f()) takes the wrong branch). "
-    "Use a preset (cmake --preset release), which takes clang++-19.")
+if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang" OR CMAKE_CXX_COMPILER_VERSION VERSION_LESS 19)
+  message(FATAL_ERROR "Clang 19 or later is required. script/bootstrap installs it, and the presets use it: "
+    "cmake --preset release")
 endif()
 
 set(CMAKE_CXX_STANDARD 23)
