@@ -45,7 +45,7 @@ class GroupClock final : public Clock {
   // How the clock of another node is read: it answers the content of ping() with that of pong().
   std::string ping() const;
   std::string pong(std::string_view request) const;
-  // Ignores an empty pong, which is that of an older release, and one that took too long to be exact.
+  // Ignores an empty pong, which is that of a node without a GroupClock, and one that took too long to be exact.
   void pong_received(const NodeId& from, std::string_view response);
 
  private:

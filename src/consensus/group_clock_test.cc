@@ -112,7 +112,7 @@ TEST_F(GroupClockTest, IgnoresResponsesThatSayNothing) {
   const std::string response = nodes.at(2).clock.pong(request);
   nodes.at(1).own.mono += GroupClock::kTolerance;
   for (const int other : {2, 3}) {
-    clock.pong_received(other, "");        // of an older release
+    clock.pong_received(other, "");        // of a node that compares no clocks
     clock.pong_received(other, response);  // it was under way for too long
     clock.pong_received(other, std::string(16, '\xff'));
   }

@@ -55,27 +55,15 @@ Task<Result<tcp::endpoint>> Dialer::look_up(DialTarget& whom) {
   co_return whom.endpoints.front();
 }
 
-Task<Result<std::unique_ptr<NodeSocket>>> Dialer::connect(DialTarget& whom, tcp::endpoint to, Purpose purpose,
-                                                          TlsContextPtr tls) {
-  auto node_socket = std::make_unique<NodeSocket>(io_, node_sockets_, std::move(tls));
+Task<Channel> Dialer::try_to(DialTarget& whom, Purpose purpose, Hello self) {
+  CO_TRY(const tcp::endpoint to, co_await look_up(whom));
+  auto node_socket = std::make_unique<NodeSocket>(io_, node_sockets_, tls_);
   whom.node_socket = node_socket.get();
   node_socket->limit(Mono::clock::now() + timeout_);
   CO_TRYV(co_await node_socket->connect(to));
   node_socket->set_tcp_timeout(purpose == Purpose::file ? 4 * timeout_ : timeout_);
   node_socket->limit(Mono::clock::now() + kHandshake + 2 * timeout_);
-  co_return node_socket;
-}
-
-Task<Channel> Dialer::try_to(DialTarget& whom, Purpose purpose, Hello self) {
-  CO_TRY(const tcp::endpoint to, co_await look_up(whom));
-  CO_TRY(auto node_socket, co_await connect(whom, to, purpose, tls_));
-  auto channel = co_await SecureChannel::dial(std::move(node_socket), secret_, purpose, self);
-  // A node of an older release without a certificate closes the connection when it receives TLS.
-  if (!channel && channel.error().code == Code::unavailable && self.info.may_speak_protocol_3() &&
-      !has_certificate(*tls_)) {
-    CO_TRY(node_socket, co_await connect(whom, to, purpose, nullptr));
-    channel = co_await SecureChannel::dial(std::move(node_socket), secret_, purpose, std::move(self));
-  }
+  auto channel = co_await SecureChannel::dial(std::move(node_socket), secret_, purpose, std::move(self));
   if (channel) {
     (*channel)->node_socket().limit(std::nullopt);
     whom.next -= std::min<std::size_t>(whom.next, 1);  // the next attempt begins with this address

@@ -38,8 +38,6 @@ class Dialer {
  private:
   Task<Result<asio::ip::tcp::endpoint>> look_up(DialTarget& whom);
   Task<Result<std::unique_ptr<SecureChannel>>> try_to(DialTarget& whom, Purpose purpose, Hello self);
-  Task<Result<std::unique_ptr<NodeSocket>>> connect(DialTarget& whom, asio::ip::tcp::endpoint to, Purpose purpose,
-                                                    TlsContextPtr tls);
 
   asio::io_context& io_;
   NodeSockets& node_sockets_;

@@ -109,13 +109,9 @@ Result<Hello> decode_hello(std::string_view text) try {
   info.formed = value.at("formed").as_bool();
   info.founders = json::value_to<std::string>(value.at("founders"));
   info.founder_ids = json::value_to<std::vector<MemberId>>(value.at("founder_ids"));
-  // Older releases report no version.
-  info.versions.known = std::max(value.at("version").to_number<std::uint64_t>(), NodeInfo::kProtocol3);
-  info.versions.used = NodeInfo::kProtocol3;
-  if (const auto* used = value.as_object().if_contains("version_used"))
-    info.versions.used = used->to_number<std::uint64_t>();
-  if (const auto* settings = value.as_object().if_contains("settings"))
-    info.settings_id = json::value_to<std::string>(*settings);
+  info.versions.known = value.at("version").to_number<std::uint64_t>();
+  info.versions.used = value.at("version_used").to_number<std::uint64_t>();
+  info.settings_id = json::value_to<std::string>(value.at("settings"));
   hello.instance = json::value_to<std::string>(value.at("instance"));
   hello.wanted = value.at("wanted").as_bool();
   if (const auto* restored = value.as_object().if_contains("restored"))
@@ -123,7 +119,7 @@ Result<Hello> decode_hello(std::string_view text) try {
   if (const auto* refusal = value.as_object().if_contains("refusal")) hello.refusal = error_from(*refusal);
   return hello;
 } catch (const std::exception&) {
-  return not_understood("an hello");
+  return not_understood("a hello");
 }
 
 std::string encode(const Error& error) {

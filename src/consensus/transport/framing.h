@@ -1,5 +1,4 @@
-// Records: the data that authenticated nodes send to each other, one stream in each direction. The boundaries of
-// records are independent of those of the encrypted pieces.
+// Records: the data that authenticated nodes send to each other, one stream in each direction.
 //
 //   type (1 byte)  length (4 bytes, little-endian)  content
 #pragma once
@@ -18,7 +17,7 @@ enum class RecordType : std::uint8_t {
   hello = 1,    // JSON, see Hello
   refusal = 2,  // JSON, see encode(Error); the connection ends
   message = 3,
-  ping = 4,  // is answered by pong. Their contents compare the clocks (GroupClock); older releases send none
+  ping = 4,  // is answered by pong. Their contents compare the clocks (GroupClock)
   pong = 5,
   // For file transfers:
   name = 6,   // of the requested file
@@ -41,7 +40,7 @@ void append_record(RecordType type, std::string_view content, std::string& to);
 
 class RecordReader {
  public:
-  // Append received data here after its decryption.
+  // Append received data here.
   std::string& input() { return input_; }
   // The next complete record; corruption when the stream is invalid or a record is too long.
   Result<std::optional<Record>> next();

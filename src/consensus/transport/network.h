@@ -43,12 +43,8 @@ struct NodeInfo {
   // Before a group is formed: its initial members, and the ids of their data folders as far as known to this node.
   std::string founders;
   std::vector<MemberId> founder_ids;
-  StateMachine::Versions versions;  // for older releases: kProtocol3
-  std::string settings_id;          // Options::settings_id
-
-  static constexpr std::uint64_t kProtocol3 = 3;
-  // Connections with nodes of older releases are accepted only until the group uses newer commands.
-  bool may_speak_protocol_3() const { return versions.used <= kProtocol3; }
+  StateMachine::Versions versions;
+  std::string settings_id;  // Options::settings_id
 };
 
 class Network {

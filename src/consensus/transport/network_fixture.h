@@ -27,7 +27,7 @@ class TestNode final : public Network::Receiver {
  public:
   TestNode(NodeId id, std::string address, NetworkOptions options) : options_(std::move(options)) {
     options_.listen = address;
-    info = {.node = id, .address = std::move(address), .versions = {.known = 4, .used = 4}};
+    info = {.node = id, .address = std::move(address), .versions = {.known = 1, .used = 1}};
   }
   ~TestNode() override { stop(); }
 

@@ -1,7 +1,5 @@
 #include "base/crypto/test_certificate.h"
 #include "consensus/transport/network_fixture.h"
-#include "consensus/transport/protocol_3/handshake.h"
-#include "consensus/transport/proxy_fixture.h"
 
 namespace cc::consensus {
 namespace {
@@ -49,9 +47,7 @@ TEST_F(TlsTest, RejectsACertificateOfAnotherAuthority) {
 TEST_F(TlsTest, RejectsANodeWithoutACertificate) {
   const auto one = node(1, with(authority, "one")), two = node(2);
   start_and_connect(*one, *two);
-  Intruder stranger(one->peer().address);
-  stranger.say(Handshake(Side::dialer, options().secret).hello());
-  EXPECT_LT(stranger.hear().size(), Handshake::kHelloSize);  // an alert of TLS
+  EXPECT_EQ(two->refusal().second.code, Code::permission_denied);
   EXPECT_TRUE(one->look([&] { return one->mets.empty(); }));
   EXPECT_TRUE(two->look([&] { return two->mets.empty(); }));
 }

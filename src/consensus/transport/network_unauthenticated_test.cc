@@ -1,7 +1,6 @@
 // Tests clients that do not know the secret, or intercept a connection.
 #include "base/crypto/crypto.h"
 #include "consensus/transport/network_fixture.h"
-#include "consensus/transport/protocol_3/handshake.h"
 #include "consensus/transport/proxy_fixture.h"
 
 namespace cc::consensus {
@@ -9,14 +8,7 @@ namespace {
 
 using ::testing::HasSubstr;
 
-struct UnauthenticatedTest : NetworkFixture {
-  // A node that still accepts the protocol of older releases, because its group may contain such nodes.
-  std::unique_ptr<TestNode> node_among_older_ones(NodeId id) {
-    auto made = node(std::move(id));
-    made->info.versions.used = NodeInfo::kProtocol3;
-    return made;
-  }
-};
+struct UnauthenticatedTest : NetworkFixture {};
 
 TEST_F(UnauthenticatedTest, DisconnectsOtherProtocolsWithoutAResponse) {
   const auto one = node(1), two = node(2);
@@ -33,28 +25,26 @@ TEST_F(UnauthenticatedTest, DisconnectsOtherProtocolsWithoutAResponse) {
   EXPECT_TRUE(connected(*one, *two));
 }
 
-TEST_F(UnauthenticatedTest, SendsNothingThatDependsOnTheSecret) {
-  const auto one = node_among_older_ones(1);
+TEST_F(UnauthenticatedTest, EndsTheHandshakeOfAClientWithAnotherSecret) {
+  const auto one = node(1);
   one->start();
-  Handshake handshake(Side::dialer, "guessed");
+  const TlsContextPtr guessed = load_tls({}, {}, {}, "guessed").value();
   Intruder stranger(one->peer().address);
-  stranger.say(handshake.hello());
-  ASSERT_TRUE(handshake.take(stranger.hear(Handshake::kHelloSize)));
-  stranger.say(handshake.proof() + std::string(1000, 'x'));
-  EXPECT_EQ(stranger.hear(), "");
+  EXPECT_TRUE(stranger.shake_hands(*guessed, "cc-messages/1"));
   EXPECT_TRUE(one->look([&] { return one->mets.empty(); }));
 }
 
 TEST_F(UnauthenticatedTest, DisconnectsSilentClientsAfterATimeout) {
-  const auto one = node_among_older_ones(1);
+  const auto one = node(1);
   one->start();
-  Intruder silent(one->peer().address), half(one->peer().address), without_proof(one->peer().address);
-  const Handshake handshake(Side::dialer, one->options().secret);
-  half.say(handshake.hello().substr(0, 20));
-  without_proof.say(handshake.hello());
+  const TlsContextPtr tls = load_tls({}, {}, {}, one->options().secret).value();
+  Intruder without_proof(one->peer().address);
+  ASSERT_FALSE(without_proof.shake_hands(*tls, "cc-messages/1"));
+  Intruder silent(one->peer().address), half(one->peer().address);
+  half.say("\x16\x03\x01");
   EXPECT_EQ(silent.hear(), "");
   EXPECT_EQ(half.hear(), "");
-  EXPECT_EQ(without_proof.hear().size(), Handshake::kHelloSize);
+  EXPECT_EQ(without_proof.hear(), "");
 }
 
 TEST_F(UnauthenticatedTest, KeepsConnectionsOfNodesDuringAFlood) {
@@ -68,14 +58,6 @@ TEST_F(UnauthenticatedTest, KeepsConnectionsOfNodesDuringAFlood) {
   EXPECT_TRUE(one->hears(*two, "here"));
   // The first connections are already closed, before their time limit.
   EXPECT_EQ(flood.front().hear(), "");
-}
-
-TEST_F(UnauthenticatedTest, TellsVersion01ThatANewerOneRuns) {
-  const auto one = node(1);
-  one->start();
-  Intruder older(one->peer().address);
-  older.say(Handshake(Side::dialer, one->options().secret).hello());
-  EXPECT_EQ(older.hear(), Handshake::newer_prefix());
 }
 
 TEST_F(UnauthenticatedTest, TellsANodeThatItsSecretIsWrong) {

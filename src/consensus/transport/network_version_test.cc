@@ -1,5 +1,7 @@
-// Tests nodes of different releases during an upgrade of a group.
-#include "base/async/wait_fixture.h"
+// Tests nodes with different versions of the protocol or of the commands.
+#include <boost/asio/write.hpp>
+
+#include "consensus/transport/framing.h"
 #include "consensus/transport/network_fixture.h"
 #include "consensus/transport/proxy_fixture.h"
 
@@ -16,44 +18,50 @@ struct VersionTest : NetworkFixture {
   }
 };
 
-// A proxy that closes the connection when it receives TLS, like a node of an older release.
-struct BehindOlderWords {
-  explicit BehindOlderWords(const std::string& address, const std::string& to)
-      : proxy(address, to,
-              [](bool from_dialer, const std::string& bytes) { return !from_dialer || !bytes.starts_with('\x16'); }) {}
-  Proxy proxy;
-};
-
-TEST_F(VersionTest, SupportsVersion01DuringAnUpgrade) {
-  constexpr StateMachine::Versions kBoth{.known = 4, .used = 3};
-  const auto one = node_of(1, kBoth), two = node_of(2, kBoth);
-  const std::string to_one = free_address(), to_two = free_address();
-  const BehindOlderWords first(to_one, one->peer().address), second(to_two, two->peer().address);
-  one->info.address = to_one;
-  two->info.address = to_two;
+// Versions of commands can be compared only within one version of the protocol.
+TEST_F(VersionTest, RejectsADialerWithAnotherProtocol) {
+  const auto one = node(1);
   one->start();
-  two->start();
-  (*one)->connect_to({{2, to_two}});
-  (*two)->connect_to({{1, to_one}});
-  ASSERT_TRUE(connected(*one, *two));
-  const std::string large(10u << 20, 'x');
-  EXPECT_TRUE(one->hears_large(*two, large));
-  ASSERT_TRUE(write_file(folder.path() / "17", large));
-  EXPECT_TRUE(one->fetch({2, to_two}, "17", folder.path() / "into"));
-  EXPECT_TRUE(read_file(folder.path() / "into") == large);
+  const std::string secret = one->options().secret;
+  const TlsContextPtr tls = load_tls({}, {}, {}, secret).value();
+  const auto is_answered = [&](std::string_view protocol) {
+    Intruder other(one->peer().address);
+    if (other.shake_hands(*tls, protocol)) return false;
+    std::string said = proof_of_secret(other.tls().native_handle(), secret, Side::dialer);
+    const Hello hello{.info = {.node = 2, .versions = {.known = 10, .used = 1}}, .instance = "other"};
+    append_record(RecordType::hello, encode(hello), said);
+    boost::system::error_code error;
+    asio::write(other.tls(), asio::buffer(said), error);
+    char answer = 0;
+    return other.tls().read_some(asio::buffer(&answer, 1), error) == 1;
+  };
+  for (const std::string_view protocol : {"cc-messages", "cc-file", "cc-messages/2", ""})
+    EXPECT_FALSE(is_answered(protocol)) << protocol;
+  EXPECT_TRUE(one->look([&] { return one->mets.empty(); }));
+  EXPECT_TRUE(is_answered("cc-messages/1"));
 }
 
-TEST_F(VersionTest, RejectsVersion01AfterTheUpgrade) {
-  constexpr StateMachine::Versions kNewer{.known = 4, .used = 4};
-  const auto one = node_of(1, kNewer), two = node_of(2, kNewer);
-  const std::string to_two = free_address();
-  const BehindOlderWords between(to_two, two->peer().address);
+TEST_F(VersionTest, ReportsAnAcceptorWithAnotherProtocol) {
+  const TlsContextPtr tls = load_tls({}, {}, {}, options().secret).value();
+  SSL_CTX_set_alpn_select_cb(
+      tls->native_handle(),
+      [](SSL*, const unsigned char**, unsigned char*, const unsigned char*, unsigned, void*) {
+        return SSL_TLSEXT_ERR_ALERT_FATAL;
+      },
+      nullptr);
+  const std::string address = free_address();
+  const HostAndPort at = parse_host_and_port(address).value();
+  asio::io_context io;
+  asio::ip::tcp::acceptor acceptor(io, {asio::ip::make_address(at.host), at.port});
+  const auto one = node(1);
   one->start();
-  two->start();
-  (*one)->connect_to({{2, to_two}});
-  ASSERT_TRUE(eventually([&] { return between.proxy.connections > 2; }));
-  EXPECT_TRUE(one->look([&] { return one->mets.empty(); }));
-  EXPECT_TRUE(two->look([&] { return two->mets.empty(); }));
+  (*one)->connect_to({{2, address}});
+  asio::ssl::stream<asio::ip::tcp::socket> other(acceptor.accept(), *tls);
+  boost::system::error_code ignored;
+  other.handshake(asio::ssl::stream_base::server, ignored);
+  const Error why = one->refusal().second;
+  EXPECT_EQ(why.code, Code::invalid_argument);
+  EXPECT_THAT(why.message, HasSubstr("another version of the protocol"));
 }
 
 TEST_F(VersionTest, TellsAnOldNodeWhichVersionItNeeds) {

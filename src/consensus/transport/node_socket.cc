@@ -34,6 +34,17 @@ bool is_refused_certificate(const error_code& error) {
          reason == SSL_R_TLSV1_ALERT_UNKNOWN_CA || reason == SSL_R_TLSV1_ALERT_DECRYPT_ERROR;
 }
 
+// This side or the other one has found no common ALPN name.
+bool is_other_protocol(const error_code& error) {
+  const int reason = ERR_GET_REASON(static_cast<unsigned long>(error.value()));
+  return reason == SSL_R_NO_APPLICATION_PROTOCOL || reason == SSL_R_TLSV1_ALERT_NO_APPLICATION_PROTOCOL;
+}
+
+Error other_protocol() {
+  return {Code::invalid_argument,
+          "it uses another version of the protocol between nodes: run the same release of config-center on both"};
+}
+
 }  // namespace
 
 // --- all connections ---
@@ -71,7 +82,7 @@ NodeSocket::NodeSocket(asio::io_context& io, NodeSockets& all, TlsContextPtr tls
 NodeSocket::NodeSocket(Socket socket, NodeSockets& all, TlsContextPtr tls)
     : socket_(std::move(socket)),
       context_(std::move(tls)),
-      tls_(context_ ? std::make_unique<ssl::stream<Socket&>>(socket_, *context_) : nullptr),
+      tls_(socket_, *context_),
       all_(all),
       place_(all.node_sockets_.insert(all.node_sockets_.end(), this)) {
   if (all_.closed_) close();
@@ -101,16 +112,17 @@ void NodeSocket::set_tcp_timeout(std::chrono::milliseconds after) {
   ::setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_USER_TIMEOUT, &milliseconds, sizeof milliseconds);
 }
 
-Error NodeSocket::failure(const error_code& error) const {
+Error NodeSocket::failure(const error_code& error) {
   if (expired_) return {Code::timeout, "it did not answer in time"};
-  if (tls_ && error.category() == asio::error::get_ssl_category()) {
+  if (error.category() == asio::error::get_ssl_category()) {
+    if (is_other_protocol(error)) return other_protocol();
     if (!handshake_done_ && !has_certificate(*context_)) {
       return {Code::permission_denied,
               "it has another raft.secret, or certificates where this node has none. Use the same on all nodes"};
     }
     if (handshake_done_ && !is_alert(error)) return {Code::corruption, "the received data was altered"};
   }
-  if (const long verified = tls_ ? SSL_get_verify_result(tls_->native_handle()) : X509_V_OK;
+  if (const long verified = SSL_get_verify_result(tls_.native_handle());
       verified != X509_V_OK && has_certificate(*context_)) {
     return {Code::permission_denied,
             fmt::format("its certificate is not trusted: {}", X509_verify_cert_error_string(verified))};
@@ -147,26 +159,27 @@ Task<Result<bool>> NodeSocket::is_tls() {
 }
 
 Task<Result<>> NodeSocket::handshake(Side side, Purpose purpose) {
-  if (!tls_) co_return Result<>{};
-  if (side == Side::dialer) ask_for(purpose, tls_->native_handle());
+  if (side == Side::dialer) ask_for(purpose, tls_.native_handle());
   const Operation operation(*this);
   error_code error;
-  co_await tls_->async_handshake(side == Side::dialer ? ssl::stream_base::client : ssl::stream_base::server,
-                                 into(error));
+  co_await tls_.async_handshake(side == Side::dialer ? ssl::stream_base::client : ssl::stream_base::server,
+                                into(error));
   if (error) co_return fail(failure(error));
   handshake_done_ = true;
+  const std::optional<Purpose> agreed = agreed_purpose(tls_.native_handle());
+  if (!agreed) co_return fail(other_protocol());
+  purpose_ = *agreed;
   co_return Result<>{};
 }
 
-std::string NodeSocket::proof_of_secret(std::string_view secret, Side side) const {
-  return consensus::proof_of_secret(tls_->native_handle(), secret, side);
+std::string NodeSocket::proof_of_secret(std::string_view secret, Side side) {
+  return consensus::proof_of_secret(tls_.native_handle(), secret, side);
 }
 
 Task<Result<std::size_t>> NodeSocket::read_some(char* to, std::size_t size) {
   const Operation operation(*this);
   error_code error;
-  const std::size_t got = tls_ ? co_await tls_->async_read_some(asio::buffer(to, size), into(error))
-                               : co_await socket_.async_read_some(asio::buffer(to, size), into(error));
+  const std::size_t got = co_await tls_.async_read_some(asio::buffer(to, size), into(error));
   if (error) co_return fail(failure(error));
   co_return got;
 }
@@ -186,8 +199,7 @@ Task<Result<>> NodeSocket::write(std::string_view bytes) {
   while (!bytes.empty()) {
     error_code error;
     const auto buffer = asio::buffer(bytes.data(), bytes.size());
-    const std::size_t put = tls_ ? co_await tls_->async_write_some(buffer, into(error))
-                                 : co_await socket_.async_write_some(buffer, into(error));
+    const std::size_t put = co_await tls_.async_write_some(buffer, into(error));
     if (error) co_return fail(failure(error));
     bytes.remove_prefix(put);
     moved_ = Mono::clock::now();

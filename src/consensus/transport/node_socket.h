@@ -1,9 +1,8 @@
-// One connection between nodes: TLS, or plain TCP with older releases. Network thread only.
+// One TLS connection between nodes. Network thread only.
 #pragma once
 
 #include <chrono>
 #include <list>
-#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -38,7 +37,7 @@ class NodeSockets {
 
 class NodeSocket {
  public:
-  // `tls` null: without TLS. `io` and `all` must outlive it.
+  // `io` and `all` must outlive it.
   NodeSocket(asio::io_context& io, NodeSockets& all, TlsContextPtr tls);
   NodeSocket(Socket socket, NodeSockets& all, TlsContextPtr tls);
   ~NodeSocket();
@@ -49,15 +48,12 @@ class NodeSocket {
   Task<Result<>> connect(asio::ip::tcp::endpoint to);
   // Whether the other side begins with TLS. Does not consume the data.
   Task<Result<bool>> is_tls();
-  // Continues without TLS. requires: there was no TLS handshake
-  void disable_tls() { tls_.reset(); }
   // The dialer chooses `purpose`. permission_denied: the other side has another secret, or one side does not trust the
-  // certificate of the other.
+  // certificate of the other. invalid_argument: it uses another version of the protocol.
   Task<Result<>> handshake(Side side, Purpose purpose = Purpose::messages);
-  // The negotiated purpose; nullopt without TLS, or with a node of an older release.
-  std::optional<Purpose> purpose() const { return tls_ ? agreed_purpose(tls_->native_handle()) : std::nullopt; }
-  bool needs_certificate() const { return context_ && has_certificate(*context_); }
-  std::string proof_of_secret(std::string_view secret, Side side) const;  // requires: TLS
+  // After handshake() has succeeded:
+  Purpose purpose() const { return purpose_; }
+  std::string proof_of_secret(std::string_view secret, Side side);
   Task<Result<std::size_t>> read_some(char* to, std::size_t size);
   Task<Result<>> read(std::string& to, std::size_t size);  // exactly `size` bytes, appended
   Task<Result<>> write(std::string_view bytes);
@@ -79,11 +75,12 @@ class NodeSocket {
   friend class NodeSockets;
   class Operation;
   void check(Mono now);
-  Error failure(const boost::system::error_code& error) const;
+  Error failure(const boost::system::error_code& error);
 
   Socket socket_;
   const TlsContextPtr context_;
-  std::unique_ptr<asio::ssl::stream<Socket&>> tls_;
+  asio::ssl::stream<Socket&> tls_;
+  Purpose purpose_ = Purpose::messages;
   NodeSockets& all_;
   std::list<NodeSocket*>::iterator place_;
   std::optional<Mono> limit_;

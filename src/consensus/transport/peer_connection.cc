@@ -90,46 +90,26 @@ Task<> PeerConnection::run_send(std::shared_ptr<PeerConnection> self) {
 }
 
 Task<Result<>> PeerConnection::send(std::vector<std::string>& messages) {
-  seal(std::exchange(to_say_, {}));
+  unsent_ += std::exchange(to_say_, {});
   for (std::string& message : messages) {
-    std::string header;
-    append_record_header(RecordType::message, message.size(), header);
-    seal(header);
+    append_record_header(RecordType::message, message.size(), unsent_);
     for (std::string_view rest = message; !rest.empty();) {
       const std::string_view part = rest.substr(0, kOneWrite);
-      seal(part);
+      unsent_ += part;
       rest.remove_prefix(part.size());
-      if (sealed_.size() >= kOneWrite) CO_TRYV(co_await write());
+      if (unsent_.size() >= kOneWrite) CO_TRYV(co_await write());
     }
     sent_bytes_ += message.size();
     ++sent_messages_;
     std::string().swap(message);
   }
   messages.clear();
-  if (!piece_.empty()) channel_->seal(piece_, sealed_);
-  piece_.clear();
   co_return co_await write();
 }
 
-// Encrypts complete pieces; the rest stays in piece_.
-void PeerConnection::seal(std::string_view bytes) {
-  while (!bytes.empty()) {
-    const std::string_view part = bytes.substr(0, kLargestPiece - piece_.size());
-    bytes.remove_prefix(part.size());
-    if (part.size() == kLargestPiece) {
-      channel_->seal(part, sealed_);
-      continue;
-    }
-    piece_ += part;
-    if (piece_.size() < kLargestPiece) continue;
-    channel_->seal(piece_, sealed_);
-    piece_.clear();
-  }
-}
-
 Task<Result<>> PeerConnection::write() {
-  auto written = co_await channel_->node_socket().write(sealed_);
-  sealed_.clear();
+  auto written = co_await channel_->node_socket().write(unsent_);
+  unsent_.clear();
   if (queue_) queues_.sent(*queue_, std::exchange(sent_bytes_, 0), std::exchange(sent_messages_, 0));
   co_return written;
 }

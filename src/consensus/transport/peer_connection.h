@@ -55,7 +55,6 @@ class PeerConnection {
  private:
   Result<> take(Record record);
   Task<Result<>> send(std::vector<std::string>& messages);
-  void seal(std::string_view bytes);
   Task<Result<>> write();
   void say(RecordType type, std::string_view content);
   void end(const Error& why);
@@ -68,8 +67,8 @@ class PeerConnection {
   GroupClock* const clock_;
   asio::steady_timer something_to_say_;             // cancelled when there is data to send
   std::string to_say_;                              // records that are sent before the next message
-  std::string piece_, sealed_;                      // data being sent
-  std::size_t sent_bytes_ = 0, sent_messages_ = 0;  // number of bytes and messages of the queue that are in sealed_
+  std::string unsent_;                              // data being sent
+  std::size_t sent_bytes_ = 0, sent_messages_ = 0;  // number of bytes and messages of the queue that are in unsent_
   std::string why_;
   bool silent_ = false;
   bool refusing_ = false, was_refused_ = false, ended_ = false;

@@ -35,7 +35,6 @@ class PeerConnections final : public PeerConnection::Owner {
   // Serves an authenticated incoming connection until it ends.
   Task<> accepted(std::unique_ptr<SecureChannel> channel, std::string address);
 
-  bool may_speak_protocol_3() const { return self_.may_speak_protocol_3(); }
   // The hello for that node, which may contain a refusal.
   Hello hello_to(const NodeId& node) const;
   Result<> accepts(const Hello& other) const;

@@ -9,6 +9,7 @@
 #include <functional>
 #include <list>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <thread>
 #include <utility>
@@ -16,13 +17,15 @@
 #include <boost/asio/connect.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/ssl/stream.hpp>
 #include <gtest/gtest.h>
 
 #include "base/system/host_port.h"
+#include "consensus/transport/tls.h"
 
 namespace cc::consensus {
 
-// A plain TCP connection to a node, from a client that is not a node.
+// A connection to a node, from a client that is not a node.
 class Intruder {
  public:
   using tcp = boost::asio::ip::tcp;
@@ -43,16 +46,24 @@ class Intruder {
       all.append(piece, static_cast<std::size_t>(got));
     }
   }
-  std::string hear(std::size_t size) {
-    std::string bytes(size, '\0');
-    const ssize_t got = ::recv(socket_.native_handle(), bytes.data(), size, MSG_WAITALL);
-    bytes.resize(got > 0 ? static_cast<std::size_t>(got) : 0);
-    return bytes;
+  // Begins TLS on this connection, and asks for `protocol` by ALPN; empty: without ALPN.
+  boost::system::error_code shake_hands(TlsContext& context, std::string_view protocol) {
+    tls_.emplace(socket_, context);
+    const std::string list = static_cast<char>(protocol.size()) + std::string(protocol);
+    if (!protocol.empty()) {
+      SSL_set_alpn_protos(tls_->native_handle(), reinterpret_cast<const unsigned char*>(list.data()),
+                          static_cast<unsigned>(list.size()));
+    }
+    boost::system::error_code error;
+    tls_->handshake(boost::asio::ssl::stream_base::client, error);
+    return error;
   }
+  boost::asio::ssl::stream<tcp::socket&>& tls() { return *tls_; }  // requires: shake_hands()
 
  private:
   boost::asio::io_context io_;
   tcp::socket socket_{io_};
+  std::optional<boost::asio::ssl::stream<tcp::socket&>> tls_;
 };
 
 class Proxy {

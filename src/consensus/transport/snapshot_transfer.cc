@@ -19,14 +19,9 @@ Result<OpenFile> open_offered(const Path& folder, std::string_view name) {
   return OpenFile::open(path);
 }
 
-void seal_record(SecureChannel& channel, std::string_view record, std::string& to) {
-  for (; !record.empty(); record.remove_prefix(std::min(record.size(), kLargestPiece)))
-    channel.seal(record.substr(0, kLargestPiece), to);
-}
-
 class Sending {
  public:
-  Sending(OpenFile file, SecureChannel& channel) : file_(std::move(file)), channel_(channel) {}
+  explicit Sending(OpenFile file) : file_(std::move(file)) {}
 
   // The next bytes for the connection; at the end of the file, its total size.
   Result<std::string> next() {
@@ -48,16 +43,12 @@ class Sending {
       record.replace(0, kRecordHeader, header);
       record.resize(kRecordHeader + size);
     }
-    std::string sealed;
-    sealed.reserve(record.size() + 10 * (kLargestSealed - kLargestPiece));
-    seal_record(channel_, record, sealed);
-    return sealed;
+    return record;
   }
   bool at_end() const { return at_end_; }
 
  private:
   OpenFile file_;
-  SecureChannel& channel_;
   std::uint64_t total_ = 0;
   bool at_end_ = false;
 };
@@ -69,7 +60,7 @@ class Receiving {
   // Writes the received data. True at the end: then the file is synced.
   Result<bool> take() {
     for (;;) {
-      TRY(const auto record, channel_.opened());
+      TRY(const auto record, channel_.received());
       if (!record) return false;
       if (record->type == RecordType::chunk) {
         TRYV(file_.write(record->content));
@@ -106,11 +97,11 @@ Task<Result<>> offer_file(SecureChannel& channel, const Path& folder, asio::thre
   auto file = co_await offload(workers, [&] { return open_offered(folder, wanted.content); });
   std::optional<Error> trouble;
   if (file) {
-    Sending sending(*std::move(file), channel);
+    Sending sending(*std::move(file));
     while (!sending.at_end() && !trouble) {
-      const auto sealed = co_await offload(workers, [&] { return sending.next(); });
-      if (sealed) CO_TRYV(co_await channel.node_socket().write(*sealed));
-      if (!sealed) trouble = sealed.error();
+      const auto record = co_await offload(workers, [&] { return sending.next(); });
+      if (record) CO_TRYV(co_await channel.node_socket().write(*record));
+      if (!record) trouble = record.error();
     }
   } else {
     trouble = std::move(file).error();

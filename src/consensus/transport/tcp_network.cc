@@ -236,8 +236,7 @@ Task<> TcpNetwork::serve(Socket socket, std::string address) {
   std::optional<UnauthenticatedConnections::Place> place(std::in_place, unauthenticated_, *node_socket, address);
   node_socket->set_tcp_timeout(options_.timeout);
   node_socket->limit(mono_now() + kAuthenticationTimeout);
-  auto channel =
-      co_await SecureChannel::accept(std::move(node_socket), options_.secret, connections_.may_speak_protocol_3());
+  auto channel = co_await SecureChannel::accept(std::move(node_socket), options_.secret);
   place.reset();
   if (stopping_) co_return;
   if (!channel) {

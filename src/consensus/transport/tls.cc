@@ -13,7 +13,8 @@ namespace {
 using boost::system::error_code;
 
 constexpr std::string_view kIdentity = "config-center";  // name of the only key
-constexpr std::string_view kMessages = "cc-messages", kFile = "cc-file";
+// The names for ALPN. Their number is the version of the protocol: nodes with different numbers cannot connect.
+constexpr std::string_view kMessages = "cc-messages/1", kFile = "cc-file/1";
 // Both use the hash function of the key.
 constexpr const char* kCiphers = "TLS_AES_128_GCM_SHA256:TLS_CHACHA20_POLY1305_SHA256";
 constexpr std::array<unsigned char, 2> kAes128GcmSha256{0x13, 0x01};

@@ -25,9 +25,10 @@ Result<TlsContextPtr> load_tls(const Path& certificate_file, const Path& key_fil
                                std::string_view secret);
 bool has_certificate(const TlsContext& context);
 
-// The dialer states the purpose of the connection by ALPN (RFC 7301).
+// The dialer states the purpose of the connection and the version of the protocol by ALPN (RFC 7301). The handshake
+// fails if the acceptor has another version.
 void ask_for(Purpose purpose, SSL* tls);
-// The negotiated purpose, after the handshake; nullopt for a node of an older release.
+// The negotiated purpose, after the handshake; nullopt if the other side does not use ALPN.
 std::optional<Purpose> agreed_purpose(const SSL* tls);
 
 // Proves knowledge of the secret for this connection only: the proof is invalid in any other one (RFC 8446, 7.5).
