@@ -17,6 +17,19 @@ std::string take(cc_bytes bytes) {
   return copy;
 }
 
+// The reverse of to_disk(). The result refers to the bytes of `entry`.
+Result<cc_entry> from_disk(const Entry& entry, Index index) {
+  cc_entry out{.index = index, .term = entry.term, .kind = CC_COMMAND, .data = {}, .members = {}};
+  if (entry.kind == EntryKind::barrier) return out;
+  out.data = view_of(entry.bytes);
+  if (frame_of(entry.bytes) == Frame::change) {
+    TRY(const std::string_view change, unframe(entry.bytes));
+    out.kind = CC_MEMBERS;
+    out.data = view_of(change);
+  }
+  return out;
+}
+
 }  // namespace
 
 Entry to_disk(const cc_entry& entry) {
@@ -24,7 +37,6 @@ Entry to_disk(const cc_entry& entry) {
   if (entry.kind == CC_MEMBERS) {
     Entry framed = entry_of(data, Frame::change);
     framed.term = entry.term;
-    framed.kind = EntryKind::members;
     return framed;
   }
   if (data.empty()) return {.term = entry.term, .kind = EntryKind::barrier, .bytes = kBarrier, .owner = nullptr};
@@ -33,11 +45,13 @@ Entry to_disk(const cc_entry& entry) {
 
 Result<std::optional<Members>> members_after(const Entry& entry) {
   if (entry.kind == EntryKind::barrier) return std::nullopt;
-  const Frame frame = frame_of(entry.bytes);
-  if (entry.kind == EntryKind::command && frame != Frame::members) return std::nullopt;
-  std::string list(entry.bytes);
-  if (frame != Frame::none) {
+  std::string list;
+  if (entry.kind == EntryKind::members) {
+    list = entry.bytes;
+  } else {
     TRY(const std::string_view content, unframe(entry.bytes));
+    const std::optional<Frame> frame = frame_of(entry.bytes);
+    if (frame == Frame::command) return std::nullopt;
     list = frame == Frame::change ? take(cc_change_context(view_of(content))) : std::string(content);
   }
   TRY(Members members, Members::decode(list));
@@ -83,40 +97,19 @@ Result<RestartPoint> restart_point(const LogFiles::Stored& log, MemberId self, I
       .term = log.snapshot.term, .members = log.snapshot.members, .members_index = log.snapshot.members_index};
   const Index last = log.entries.empty() ? log.snapshot.index : log.first + log.entries.size() - 1;
   std::vector<std::pair<Index, Members>> lists{{log.snapshot.members_index, log.snapshot.members}};
-  out.changes.reserve(log.entries.size());  // so that views of them stay valid
   for (Index index = log.first; const Entry& entry : log.entries) {
-    cc_entry& raft = out.entries.emplace_back(
-        cc_entry{.index = index, .term = entry.term, .kind = CC_COMMAND, .data = {}, .members = {}});
-    if (entry.kind != EntryKind::barrier) raft.data = view_of(entry.bytes);
-    TRY(auto members, members_after(entry));
-    if (members) {
-      const Frame frame = frame_of(entry.bytes);
-      if (frame == Frame::change) {
-        TRY(const std::string_view change, unframe(entry.bytes));
-        raft.kind = CC_MEMBERS;
-        raft.data = view_of(change);
-      } else if (frame == Frame::none) {
-        const std::vector<cc_change> changes = difference(lists.back().second, *members);
-        const std::string list = members->encode();
-        if (index <= log.snapshot.index) {
-          out.entries.clear();  // the members before it are unknown: nodes that lack this entry get the snapshot
-        } else if (changes.size() == 1) {
-          raft.kind = CC_MEMBERS;
-          raft.data = view_of(out.changes.emplace_back(take(cc_change_data(changes.data(), 1, view_of(list)))));
-        } else if (changes.empty()) {
-          raft.data = view_of(out.changes.emplace_back(entry_of(list, Frame::members).bytes));
-        } else {
-          // The initial members, or the members after a recovery: committed, but not a change that raft-rs knows. Nodes
-          // that lack this entry get a snapshot.
-          out.entries.clear();
-          committed = std::max(committed, index);
-        }
-      }
-      if (index > lists.back().first) lists.emplace_back(index, *std::move(members));
+    if (entry.kind == EntryKind::members) {
+      // Committed, but not a change that raft-rs knows. Nodes that lack this entry get a snapshot.
+      out.entries.clear();
+      committed = std::max(committed, index);
+    } else {
+      TRY(const cc_entry converted, from_disk(entry, index));
+      out.entries.push_back(converted);
     }
+    TRY(auto members, members_after(entry));
+    if (members && index > lists.back().first) lists.emplace_back(index, *std::move(members));
     ++index;
   }
-  if (log.first == 1 && last > 0) committed = std::max<Index>(committed, 1);  // the initial members
   const Members& newest = lists.back().second;
   if (newest.voters() == 1 && newest.votes(self)) committed = last;
   out.committed = std::clamp(committed, log.snapshot.index, std::max(last, log.snapshot.index));

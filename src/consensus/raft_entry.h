@@ -36,14 +36,13 @@ std::vector<cc_change> difference(const Members& from, const Members& to);
 // contradict the snapshot.
 void forget_replaced(LogFiles::Stored& log);
 
-// The state of a log on disk, written by version 0.1 or this one, for cc_raft_new().
+// The state of a log on disk, for cc_raft_new().
 struct RestartPoint {
   Index committed = 0;  // everything up to here is known to be committed
   Term term = 0;        // of that entry
   Members members;      // after entry `committed`
   Index members_index = 0;
-  std::vector<cc_entry> entries;     // of the log, also from before `committed`
-  std::vector<std::string> changes;  // data of converted entries; that of the others is in the log
+  std::vector<cc_entry> entries;  // also from before `committed`; they refer to the bytes in the log
 };
 // `committed`: an index that is known to be committed from elsewhere, such as the state machine. If this node is the
 // only voter in the last list of members, its whole log is committed: no entry can have been committed without it.

@@ -1,4 +1,4 @@
-// Tests the conversion of logs of version 0.1 and of this version for raft-rs.
+// Tests the conversion of a log on disk for raft-rs.
 #include "consensus/raft_entry.h"
 
 #include <gmock/gmock.h>
@@ -28,9 +28,16 @@ Entry owned(Entry entry, std::string bytes) {
   entry.owner = owner;
   return entry;
 }
-// A list of members in the format of version 0.1.
+// The initial members, or those after a recovery.
 Entry list(const Members& members, Term term = 1) {
   return owned({.term = term, .kind = EntryKind::members}, members.encode());
+}
+Entry change_of(const Members& from, const Members& to) {
+  const std::vector<cc_change> changes = difference(from, to);
+  const cc_bytes data = cc_change_data(changes.data(), changes.size(), view_of(to.encode()));
+  Entry entry = to_disk({.index = 0, .term = 1, .kind = CC_MEMBERS, .data = data, .members = {}});
+  cc_bytes_free(data);
+  return entry;
 }
 Entry command(std::string_view text, Term term = 1) {
   Entry entry = entry_of(text);
@@ -60,12 +67,13 @@ TEST(RestartPoint, InitialMembersKnowOnlyAppliedEntriesAsCommitted) {
 TEST(RestartPoint, OnlyVoterKnowsAllEntriesAsCommitted) {
   Members members = group_of({1, 2});
   members.all[1].membership = Membership::observer;
-  const LogFiles::Stored log{.entries = {list(group_of({1})), command("a"), list(members), command("b")}};
+  const LogFiles::Stored log{
+      .entries = {list(group_of({1})), command("a"), change_of(group_of({1}), members), command("b")}};
   const auto start = restart_point(log, 1, kNothing);
   ASSERT_TRUE(start);
   EXPECT_EQ(start->committed, 4u);
   EXPECT_EQ(start->members, members);
-  EXPECT_THAT(kinds_of(*start), ElementsAre(CC_MEMBERS, CC_COMMAND, CC_MEMBERS, CC_COMMAND));
+  EXPECT_THAT(kinds_of(*start), ElementsAre(CC_COMMAND, CC_MEMBERS, CC_COMMAND));
   EXPECT_EQ(restart_point(log, 2, kNothing)->committed, 1u) << "the observer knows nothing of the kind";
 }
 
@@ -81,11 +89,18 @@ TEST(RestartPoint, BeginsAfterTheMemberListOfARecovery) {
 TEST(RestartPoint, IgnoresACorrectedAddress) {
   Members moved = group_of({1, 2, 3});
   moved.all[2].address = "10.0.0.33:7848";
-  const LogFiles::Stored log{.entries = {list(group_of({1, 2, 3})), list(moved)}};
+  const LogFiles::Stored log{.entries = {list(group_of({1, 2, 3})), entry_of(moved.encode(), Frame::members)}};
   const auto start = restart_point(log, 1, 2);
   ASSERT_TRUE(start);
   EXPECT_THAT(kinds_of(*start), ElementsAre(CC_COMMAND));
   EXPECT_EQ(start->members, moved);
+}
+
+TEST(RestartPoint, RejectsACommandWithoutAFrame) {
+  const LogFiles::Stored log{.entries = {list(group_of({1})), owned({.term = 1}, std::string(16, '\0'))}};
+  const auto start = restart_point(log, 1, kNothing);
+  ASSERT_FALSE(start);
+  EXPECT_EQ(start.error().code, Code::corruption);
 }
 
 TEST(RestartPoint, IsTheSnapshotWithoutALog) {

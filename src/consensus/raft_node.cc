@@ -288,7 +288,6 @@ void RaftNode::write() {
       for (const cc_entry& entry : std::span(ready->entries, ready->entries_n)) {
         entries.push_back(to_disk(entry));
         if (entry.kind == CC_MEMBERS) changes_.insert(entry.index);
-        if (frame_of(entries.back().bytes) > Frame::command) require(folder_.end_compatibility_with_0_1());
       }
       on_disk_ = first + ready->entries_n - 1;
     }

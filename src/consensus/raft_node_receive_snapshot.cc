@@ -109,7 +109,6 @@ void RaftNode::put_fetched(const cc_snapshot& snapshot) {
     return require(fail(Code::internal, "raft-rs wants a snapshot that was not fetched"));
   remote_snapshot_->point = {
       .index = snapshot.index, .term = snapshot.term, .members = offer->members, .members_index = offer->members_index};
-  require(folder_.end_compatibility_with_0_1());
   if (!remote_snapshot_->beside.empty())
     require(move_file(remote_snapshot_->beside, snapshots_.file(remote_snapshot_->reference)));
   if (!broken_) require(storage_->put_snapshot(*remote_snapshot_->point, remote_snapshot_->reference.encode(), 0));

@@ -105,9 +105,7 @@ Result<> roll_back_deployment(Session& session, const DeploymentOptions& options
     TRY(target, now.records.last_good(newest.state));
   }
   TRY(std::string text, read_file(now.records.topology_of(target.number)));
-  TRY(Installation then, with_text(now, now.records.topology_of(target.number).string(), std::move(text)));
-  // Release 0.1 has no settings for TLS to Redis, nor for plain HTTP in addition to TLS.
-  if (target.release.starts_with("0.1.")) then.topology.security.tls.enabled = then.topology.app.knows_proxies = false;
+  TRY(const Installation then, with_text(now, now.records.topology_of(target.number).string(), std::move(text)));
   Deployment deployment{
       .name = fmt::format("rollback to {}", target.number), .release = target.release, .undo = !options.no_undo};
   std::string data = translated("the data stay unchanged");

@@ -66,7 +66,6 @@ Result<> RaftNode::continue_as_only_voter(const Members& next) {
   }
   const Term term = status_.term + 1;  // no other node can lead in it
   TRYV(storage_->store(term, folder_.member()));
-  TRYV(folder_.end_compatibility_with_0_1());
   const auto list = std::make_shared<const std::string>(next.encode());
   after_writing_ = Error{
       Code::unavailable,

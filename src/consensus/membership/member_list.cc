@@ -10,7 +10,7 @@ namespace cc::consensus {
 namespace {
 
 constexpr char kFormat = 1;
-constexpr MemberId kPlaceholder = MemberId{1} << 61;  // below the ids of folders, above those of version 0.1
+constexpr MemberId kPlaceholder = MemberId{1} << 61;  // below the ids of folders
 constexpr char kVoter = 1, kObserver = 0, kJoining = 2;
 
 char letter_of(Membership membership) {
@@ -115,13 +115,12 @@ Result<Members> Members::with_new_folder(const NodeId& node, MemberId id) const 
 }
 
 std::string address_with_node(const Member& member) {
-  if (member.node.empty() || member.node.text() == std::to_string(member.id)) return member.address;
   return fmt::format("{}@{}", member.node, member.address);
 }
 
 void set_address_and_node(Member& member, std::string_view text) {
   const std::size_t at = text.find('@');
-  member.node = NodeId::of(at == std::string_view::npos ? std::to_string(member.id) : std::string(text.substr(0, at)));
+  member.node = at == std::string_view::npos ? NodeId() : NodeId::of(std::string(text.substr(0, at)));
   member.address = at == std::string_view::npos ? text : text.substr(at + 1);
 }
 
@@ -163,7 +162,7 @@ Result<Members> Members::decode(std::string_view bytes) {
                         : code == kObserver ? Membership::observer
                                             : Membership::joining;
     bytes.remove_prefix(end + 2);
-    if (member.id == 0 || members.find(member.id) != nullptr) return damaged();
+    if (member.id == 0 || member.node.empty() || members.find(member.id) != nullptr) return damaged();
     members.all.push_back(std::move(member));
   }
   return members;

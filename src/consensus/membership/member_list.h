@@ -48,9 +48,8 @@ struct Members {
 };
 
 // A member's node id and address in one string, for fields that have room for an address only: "node-a@10.0.0.1:7848".
-// Only the address when the node id is the member id, as in version 0.1.
 std::string address_with_node(const Member& member);
-// The reverse. requires: member.id is set
+// The reverse. The node id is empty if `text` has none.
 void set_address_and_node(Member& member, std::string_view text);
 
 }  // namespace cc::consensus

@@ -13,7 +13,7 @@ namespace cc::consensus {
 namespace {
 
 constexpr std::string_view kSnapshotMagic = "CCSNAP02";
-constexpr std::string_view kMagicInPlace = "CCSNAP03";  // older versions refuse a log with this
+constexpr std::string_view kMagicInPlace = "CCSNAP03";  // the snapshot has no file
 constexpr std::string_view kUnfinished = ".unfinished";
 constexpr std::size_t kSha256 = 32;
 // Magic, index, CRC of the command, CRC of the reference, bytes; the SHA-256 follows.

@@ -11,7 +11,11 @@
 namespace cc::consensus {
 
 // The numbers are used on disk.
-enum class EntryKind : std::uint16_t { command = 1, barrier = 2, members = 3 };
+enum class EntryKind : std::uint16_t {
+  command = 1,  // has a frame: entry_frame.h
+  barrier = 2,  // the empty entry of a new leader
+  members = 3,  // Members::encode(), written without raft-rs: the initial members, or those after a recovery
+};
 
 // Copies share the bytes.
 struct Entry {

@@ -24,13 +24,15 @@ Entry entry_of(std::string_view content, Frame frame) {
   return {.term = 0, .kind = EntryKind::command, .bytes = {base.get(), length}, .owner = base};
 }
 
-Frame frame_of(std::string_view entry) {
-  return entry.size() < kFrameHeader ? Frame::none
-                                     : static_cast<Frame>(get_little_endian<std::uint32_t>(entry.substr(4)));
+std::optional<Frame> frame_of(std::string_view entry) {
+  if (entry.size() < kFrameHeader) return std::nullopt;
+  const auto frame = static_cast<Frame>(get_little_endian<std::uint32_t>(entry.substr(4)));
+  if (frame < Frame::command || frame > Frame::change) return std::nullopt;
+  return frame;
 }
 
 Result<std::string_view> unframe(std::string_view entry) {
-  if (frame_of(entry) == Frame::none || frame_of(entry) > Frame::change) {
+  if (!frame_of(entry)) {
     return fail(Code::corruption,
                 "an entry of the log was not written by config-center, or was written by a newer version");
   }

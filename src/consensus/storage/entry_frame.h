@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -17,16 +18,15 @@ namespace cc::consensus {
 inline constexpr std::size_t kLargestCommand = 128u << 20;
 
 enum class Frame : std::uint32_t {
-  none = 0,     // a list of members as version 0.1 wrote it, which has no frame
   command = 1,  // a command for the state machine
   members = 2,  // Members::encode(); voters and learners stay the same
-  change = 3,   // cc_change_data(), whose context is Members::encode()
+  change = 3,   // the data of a CC_MEMBERS entry, whose context is Members::encode()
 };
 
 // An entry without a term. requires: content.size() <= kLargestCommand
 Entry entry_of(std::string_view content, Frame frame = Frame::command);
 
-Frame frame_of(std::string_view entry);
+std::optional<Frame> frame_of(std::string_view entry);  // nullopt: it has none that this version knows
 // The content of the frame; corruption when there is none.
 Result<std::string_view> unframe(std::string_view entry);
 

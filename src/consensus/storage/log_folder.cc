@@ -21,14 +21,13 @@
 namespace cc::consensus {
 namespace {
 
-constexpr std::string_view kFolderFormat = "config-center log 2";
-constexpr std::string_view kFormatWithoutMember = "config-center log 1";  // of version 0.1
+constexpr std::string_view kFolderFormat = "config-center log 3";
 
 std::string content_of(const NodeId& node, MemberId member) {
   return fmt::format("{}\nnode {}\nmember {}\n", kFolderFormat, node, member);
 }
 
-// Member ids in version 0.1 are the numbers of the nodes, below 2^32. New ids are greater.
+// Greater than every placeholder().
 MemberId new_member() {
   return get_little_endian<std::uint64_t>(random_bytes(sizeof(MemberId))) | MemberId{1} << 62;
 }
@@ -44,10 +43,9 @@ std::optional<Owner> owner_in(std::string_view content) {
     const bool there = line < lines.size() && lines[line].starts_with(name);
     return there ? std::string(lines[line].substr(name.size())) : std::string();
   };
-  const bool has_member = !lines.empty() && lines[0] == kFolderFormat;
-  if (lines.empty() || (!has_member && lines[0] != kFormatWithoutMember)) return std::nullopt;
+  if (lines.empty() || lines[0] != kFolderFormat) return std::nullopt;
   Owner owner{.node = after(1, "node ")};
-  const auto member = parse_uint(has_member ? after(2, "member ") : owner.node, "a member");
+  const auto member = parse_uint(after(2, "member "), "a member");
   if (owner.node.empty() || !member || *member == 0) return std::nullopt;
   owner.member = *member;
   return owner;
@@ -117,7 +115,7 @@ Result<LogFolder> LogFolder::open(const Path& path, const NodeId& node, MemberId
   if (!content && content.error().code == Code::not_found) {
     if (member == 0) member = new_member();
     TRYV(write_file(path / "node", content_of(node, member)));
-    return LogFolder(path, node, member);
+    return LogFolder(path, member);
   }
   if (!content) return fail(content.error());
   const auto owner = owner_in(*content);
@@ -132,13 +130,7 @@ Result<LogFolder> LogFolder::open(const Path& path, const NodeId& node, MemberId
                                             "another folder",
                                             path.string(), owner->node, node));
   }
-  return LogFolder(path, node, owner->member);
-}
-
-Result<> LogFolder::end_compatibility_with_0_1() const {
-  const std::string content = content_of(node_, member_);
-  TRY(const std::string now, read_file(path_ / "node"));
-  return now == content ? Result<>() : write_file(path_ / "node", content);
+  return LogFolder(path, owner->member);
 }
 
 Result<bool> LogFolder::prepare() const {

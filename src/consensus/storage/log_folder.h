@@ -17,9 +17,6 @@ class LogFolder {
   // Creates the folder if needed, and assigns it to `node` permanently. `member`: the member id of a new folder; 0: a
   // random one. conflict when the folder belongs to another node.
   static Result<LogFolder> open(const Path& path, const NodeId& node, MemberId member = 0);
-  // Called before the first write that version 0.1 could not read: from now on 0.1 refuses the folder. Before that, an
-  // upgrade can be reverted.
-  Result<> end_compatibility_with_0_1() const;
 
   const Path& path() const { return path_; }
   MemberId member() const { return member_; }
@@ -34,10 +31,8 @@ class LogFolder {
   std::uint64_t log_bytes() const noexcept;  // on disk, without the snapshots
 
  private:
-  LogFolder(Path path, NodeId node, MemberId member)
-      : path_(std::move(path)), node_(std::move(node)), member_(member) {}
+  LogFolder(Path path, MemberId member) : path_(std::move(path)), member_(member) {}
   Path path_;
-  NodeId node_;
   MemberId member_;
 };
 

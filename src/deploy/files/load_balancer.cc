@@ -238,7 +238,7 @@ std::string keepalived_restarts() {
 
 bool uses_proxy_protocol(const Topology& topology) {
   const auto& balancer = topology.load_balancer;
-  return balancer && topology.app.knows_proxies && std::ranges::all_of(balancer->hosts, [&](const std::string& host) {
+  return balancer && std::ranges::all_of(balancer->hosts, [&](const std::string& host) {
            return is_ip_address(topology.host(host).address);
          });
 }

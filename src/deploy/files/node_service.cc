@@ -161,7 +161,7 @@ NodeSettings derived_settings(const Topology& topology, const Secrets& secrets, 
 // Clients without a token use the host names of the load balancers, which are not in the nodes' certificates.
 void add_anonymous_hosts(NodeSettings& settings, const Topology& topology) {
   const auto open = settings.find("security.anonymous_read");
-  if (open == settings.end() || open->second != "true" || !topology.app.knows_proxies) return;
+  if (open == settings.end() || open->second != "true") return;
   std::string names;
   for (const std::string& name : topology.security.tls.names)
     if (!is_ip_address(name)) names += (names.empty() ? "" : ",") + name;

@@ -59,7 +59,6 @@ struct NodeService {
   std::vector<std::string> joined;                // hosts that joined an existing cluster
   std::map<std::uint64_t, std::string> founders;  // host:port of the initial members, including removed ones
   std::map<std::string, std::uint64_t> left;      // numbers of removed nodes, by host
-  bool knows_proxies = true;                      // false: release 0.1, which has no setting server.trusted_proxies
 };
 
 // PostgreSQL, which stores the archive.
