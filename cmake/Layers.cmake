@@ -38,7 +38,7 @@ set(CC_EXTERNAL_base spdlog/ sodium openssl/ boost/asio/ssl archive.h archive_en
 set(CC_EXTERNAL_model yaml-cpp/ toml++/ pugixml absl/)
 set(CC_EXTERNAL_schema re2/)
 set(CC_EXTERNAL_state SQLiteCpp/ sqlite3)
-set(CC_EXTERNAL_consensus raft uv openssl/ boost/asio/ssl)
+set(CC_EXTERNAL_consensus uv openssl/ boost/asio/ssl)
 set(CC_EXTERNAL_view absl/)
 set(CC_EXTERNAL_sealing sodium)
 set(CC_EXTERNAL_identity sodium openssl/ cjose/ zxcvbn)

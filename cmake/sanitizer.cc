@@ -15,16 +15,14 @@ extern "C" const char* __asan_default_options() {
 }
 
 // libuv closes files with a system call that the sanitizer does not see (uv__close_nocancel). So it confuses the next
-// file with the same descriptor with the old one, and reports a race when we close a folder. libraft closes the file of
-// an event before it stops polling it (UvWriterClose), so libuv removes a descriptor from its poll set that another
-// thread may already use: it is not in that set, so this has no effect. libarchive reads file times with mktime(),
-// whose lock in libc is not visible either.
+// file with the same descriptor with the old one, and reports a race when we close a folder. libarchive reads file
+// times with mktime(), whose lock in libc is not visible either.
 extern "C" const char* __tsan_default_suppressions() {
-  return "race:closedir\nrace:epoll_ctl\nrace:tzset_internal\n";
+  return "race:closedir\nrace:tzset_internal\n";
 }
 
-// libraft leaks the list of segments when it rejects a damaged one. libpqxx 6 leaks the result of a statement whose
+// libpqxx 6 leaks the result of a statement whose
 // connection has failed.
 extern "C" const char* __lsan_default_suppressions() {
-  return "leak:libraft.so\nleak:libpqxx\n";
+  return "leak:libpqxx\n";
 }

@@ -5,6 +5,7 @@
 #include <fstream>
 
 #include "consensus/log_fixture.h"
+#include "consensus/storage/metadata_files.h"
 
 namespace cc::consensus {
 namespace {
@@ -155,35 +156,9 @@ TEST_F(RecoveryTest, RejectsADamagedSegmentAndKeepsIt) {
   EXPECT_TRUE(std::filesystem::exists(segment));
 }
 
-// The disk was full when libraft closed this segment, and had space again when it closed the next one.
-TEST_F(RecoveryTest, ReadsAnUnclosedSegmentAtItsPosition) {
-  FakeStateMachine machine(state());
-  for (int run = 0; run < 3; ++run) {
-    auto log = opened(options(), machine);
-    ASSERT_TRUE(log);
-    propose_many(*log, run * 10, 10);
-  }
-  std::vector<Path> closed;
-  for (const auto& each : std::filesystem::directory_iterator(raft())) {
-    if (each.path().filename().string().starts_with("00000000")) closed.push_back(each.path());
-  }
-  std::ranges::sort(closed);
-  ASSERT_GE(closed.size(), 4U);
-  std::filesystem::rename(closed[closed.size() - 2], raft() / "open-7");
-
-  FakeStateMachine again;
-  auto log = opened(options(), again);
-  ASSERT_TRUE(log);
-  ASSERT_EQ(again.commands().size(), 30U);
-  EXPECT_EQ(texts(again).back(), "command 29");
-}
-
 TEST_F(RecoveryTest, RecoversFromACrashDuringCreation) {
-  // The first file that libraft writes: format 1, version 1, term 1, no vote.
-  std::string metadata(32, '\0');
-  metadata[0] = metadata[8] = metadata[16] = 1;
   ASSERT_TRUE(make_directories(raft(), 0700));
-  ASSERT_TRUE(write_file(raft() / "metadata1", metadata));
+  ASSERT_TRUE(write_vote(raft(), {.term = 1}));  // the first file of a new log
   FakeStateMachine machine;
   auto log = opened(options(), machine);
   ASSERT_TRUE(log);

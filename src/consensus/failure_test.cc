@@ -195,7 +195,7 @@ TEST_F(FailureTest, RecoversWhenAFileCanGrowAgain) {
     return result;
   };
   ASSERT_TRUE(propose(0));
-  ASSERT_TRUE(eventually([&] { return std::filesystem::exists(raft() / "open-3"); }));
+  ASSERT_TRUE(eventually([&] { return std::filesystem::exists(raft() / "open-2"); }));
   {
     const FileSizeLimit limit(2u << 20);
     int next = 1;
@@ -257,7 +257,7 @@ TEST_F(FullDiskTest, RecoversWhenThereIsSpaceAgain) {
   };
   int next = 0;
   ASSERT_TRUE(propose(next++));
-  ASSERT_TRUE(eventually([&] { return std::filesystem::exists(options_on_disk().directory / "open-3"); }));
+  ASSERT_TRUE(eventually([&] { return std::filesystem::exists(options_on_disk().directory / "open-2"); }));
   fill(0);
   while (propose(next))
     ASSERT_LT(next++, 1000);
@@ -285,7 +285,7 @@ TEST_F(FullDiskTest, RejectsAndAcceptsProposalsAsFreeSpaceChanges) {
   auto log = opened(guarded, machine);
   ASSERT_TRUE(log);
   EXPECT_TRUE(ask(*log, "before").get());
-  ASSERT_TRUE(eventually([&] { return std::filesystem::exists(guarded.directory / "open-3"); }));
+  ASSERT_TRUE(eventually([&] { return std::filesystem::exists(guarded.directory / "open-2"); }));
   fill(2u << 20);
   expect_unavailable(ask(*log, "full").get(), "make room");
   std::filesystem::remove(disk / "ballast");

@@ -230,8 +230,8 @@ TEST_F(GroupTest, NodeThatLostItsFolderDoesNotLeadWithOldMembers) {
   {
     const auto fresh = LogFolder::open(options.directory, options.node_id);
     ASSERT_TRUE(fresh && fresh->prepare());
-    OfflineStorage storage(*fresh);
-    ASSERT_TRUE(storage.open(options));
+    OfflineStorage storage;
+    ASSERT_TRUE(storage.open(*fresh));
     const Member itself_once{.id = 1, .address = options.address, .node = 1};
     ASSERT_TRUE((*storage).bootstrap({.all = {itself_once}}));
   }

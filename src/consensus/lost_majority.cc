@@ -30,16 +30,16 @@ Log::LastEntry end_of(const LogFiles::Stored& stored) {
 
 Result<Log::LastEntry> Log::last_entry_on_disk(const Options& options) {
   TRY(const LogFolder folder, open_existing(options));
-  OfflineStorage storage(folder);
-  TRYV(storage.open(options));
+  OfflineStorage storage;
+  TRYV(storage.open(folder));
   TRY(const auto loaded, (*storage).load());
   return end_of(loaded.stored);
 }
 
 Result<Log::LastEntry> Log::recover(const Options& options) {
   TRY(const LogFolder folder, open_existing(options));
-  OfflineStorage storage(folder);
-  TRYV(storage.open(options));
+  OfflineStorage storage;
+  TRYV(storage.open(folder));
   TRY(const auto loaded, (*storage).load());
   Members alone;
   alone.all.push_back({.id = folder.member(), .address = options.address, .node = options.node_id});

@@ -80,18 +80,6 @@ std::vector<cc_change> difference(const Members& from, const Members& to) {
   return changes;
 }
 
-void forget_replaced(LogFiles::Stored& log) {
-  const SnapshotPoint& snapshot = log.snapshot;
-  if (log.entries.empty() || snapshot.index == 0) return;
-  const Index last = log.first + log.entries.size() - 1;
-  const bool has_its_entry = log.first <= snapshot.index && snapshot.index <= last;
-  const Entry& at = has_its_entry ? log.entries[snapshot.index - log.first] : log.entries.back();
-  if (last > snapshot.index && (has_its_entry ? at.term == snapshot.term : at.term >= snapshot.term)) return;
-  if (last == snapshot.index && at.term == snapshot.term) return;
-  log.entries.clear();
-  log.first = snapshot.index + 1;
-}
-
 Result<RestartPoint> restart_point(const LogFiles::Stored& log, MemberId self, Index committed) {
   RestartPoint out{
       .term = log.snapshot.term, .members = log.snapshot.members, .members_index = log.snapshot.members_index};

@@ -32,10 +32,6 @@ std::string encode_for_raft(const Members& members);
 // The changes from one list of members to another, removals first.
 std::vector<cc_change> difference(const Members& from, const Members& to);
 
-// If the process is killed while a leader's snapshot replaces the log, both are on disk: removes the entries that
-// contradict the snapshot.
-void forget_replaced(LogFiles::Stored& log);
-
 // The state of a log on disk, for cc_raft_new().
 struct RestartPoint {
   Index committed = 0;  // everything up to here is known to be committed

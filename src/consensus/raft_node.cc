@@ -39,7 +39,6 @@ Result<> RaftNode::open(Index applied) {
                             folder_.path().string()));
   }
   storage_ = std::make_unique<LogFiles>(loop_, folder_, *this);
-  TRYV(storage_->open(options_.address));
   return load(applied);
 }
 
@@ -61,9 +60,7 @@ Result<> RaftNode::load(Index applied) {
       snapshot_size_ = reference.bytes;
     }
   }
-  on_disk_ = loaded.stored.entries.empty() ? loaded.stored.snapshot.index
-                                           : loaded.stored.first + loaded.stored.entries.size() - 1;
-  forget_replaced(loaded.stored);
+  on_disk_ = loaded.stored.first + loaded.stored.entries.size() - 1;
   TRY(const Index known, folder_.committed());
   TRY(RestartPoint start, restart_point(loaded.stored, folder_.member(), std::max(applied, known)));
   snapshot_ = loaded.stored.snapshot;
@@ -282,8 +279,7 @@ void RaftNode::write() {
         // Truncating the log and writing a snapshot must not overlap.
         if (!entries.empty() || storage_->putting()) break;
         changes_.erase(changes_.lower_bound(first), changes_.end());
-        require(storage_->truncate(first));
-        if (broken_) return;
+        storage_->truncate(first);
       }
       for (const cc_entry& entry : std::span(ready->entries, ready->entries_n)) {
         entries.push_back(to_disk(entry));
@@ -300,7 +296,7 @@ void RaftNode::write() {
     return write();
   }
   writing_ = readies;
-  require(storage_->append(std::move(entries)));
+  storage_->append(std::move(entries));
 }
 
 void RaftNode::appended(Result<> how, std::chrono::nanoseconds took) {

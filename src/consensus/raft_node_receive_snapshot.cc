@@ -111,7 +111,7 @@ void RaftNode::put_fetched(const cc_snapshot& snapshot) {
       .index = snapshot.index, .term = snapshot.term, .members = offer->members, .members_index = offer->members_index};
   if (!remote_snapshot_->beside.empty())
     require(move_file(remote_snapshot_->beside, snapshots_.file(remote_snapshot_->reference)));
-  if (!broken_) require(storage_->put_snapshot(*remote_snapshot_->point, remote_snapshot_->reference.encode(), 0));
+  if (!broken_) storage_->put_snapshot(*remote_snapshot_->point, remote_snapshot_->reference.encode(), 0);
 }
 
 Result<> RaftNode::installed() {

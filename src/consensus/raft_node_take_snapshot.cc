@@ -104,9 +104,7 @@ void RaftNode::snapshot_written() {
   local_snapshot_->source.reset();
   if (closing_) return local_snapshot_.reset();
   if (!*local_snapshot_->written) return end_snapshot(std::unexpected(local_snapshot_->written->error()));
-  auto begun =
-      storage_->put_snapshot(local_snapshot_->point, (**local_snapshot_->written).encode(), local_snapshot_->keep);
-  if (!begun) end_snapshot(std::move(begun));
+  storage_->put_snapshot(local_snapshot_->point, (**local_snapshot_->written).encode(), local_snapshot_->keep);
 }
 
 void RaftNode::snapshot_put(Result<> how) {
@@ -158,7 +156,7 @@ unsigned RaftNode::entries_worth_keeping() const {
     bytes += *size;
     ++count;
   }
-  return std::max(1u, count);  // 0 would make libraft remove the whole log
+  return std::max(1u, count);  // 0 would remove the whole log
 }
 
 }  // namespace cc::consensus

@@ -14,6 +14,7 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "base/system/descriptor.h"
 #include "base/text/text.h"
 #include "identity/password.h"
 #include "node/leader/wait_for_log.h"
@@ -28,22 +29,6 @@ constexpr std::string_view kResetPassword = "reset-password";
 constexpr std::string_view kFlush = "flush";
 constexpr std::size_t kLongestMessage = 64u << 10;
 constexpr std::chrono::seconds kToCommit{30}, kToSend{5};
-
-// Closes the file descriptor when it is destroyed.
-class Descriptor {
- public:
-  explicit Descriptor(int fd) : fd_(fd) {}
-  ~Descriptor() {
-    if (fd_ >= 0) ::close(fd_);
-  }
-  Descriptor(Descriptor&& other) noexcept : fd_(std::exchange(other.fd_, -1)) {}
-  Descriptor& operator=(Descriptor&&) = delete;
-  int get() const { return fd_; }
-  int release() { return std::exchange(fd_, -1); }
-
- private:
-  int fd_;
-};
 
 std::unexpected<Error> socket_failure(std::string_view doing, const Path& data_dir) {
   return fail(Code::unavailable, fmt::format("cannot {} {}: {}", doing, (data_dir / kSocketName).string(),

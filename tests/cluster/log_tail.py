@@ -1,13 +1,11 @@
-"""The end of a node's log: finds the batches of entries in libraft's file, and damages them.
+"""The end of a node's log: finds the batches of entries in its open segment, and damages them.
 
-A segment consists of its format (8 bytes) and batches. A batch has the checksums of header and data (4 bytes each), the
-header (the number of entries in 8 bytes; for each entry the term in 8, its type in 4, its size in 4), and the data.
-Unwritten parts are zero. All numbers are little endian."""
+src/consensus/storage/segment_format.h has the format."""
 
 import contextlib
 import dataclasses
-import functools
 import struct
+from zlib import crc32
 
 
 @dataclasses.dataclass
@@ -33,29 +31,11 @@ def _number(segment):
 
 
 def batches(content):
-    at = 8
+    at = 16
     while at + 16 <= len(content) and (count := struct.unpack_from("<Q", content, at + 8)[0]):
         header = content[at + 8:at + 16 + 16 * count]
         size = sum(struct.unpack_from("<I", header, 8 + 16 * entry + 12)[0] for entry in range(count))
         data = content[at + 8 + len(header):][:size]
         end = at + 8 + len(header) + size
-        yield Batch(at, end, end <= len(content) and content[at:at + 8] == struct.pack("<II", crc(header), crc(data)))
+        yield Batch(at, end, end <= len(content) and content[at:at + 8] == struct.pack("<II", crc32(header), crc32(data)))
         at = end
-
-
-@functools.cache
-def _table():
-    table = []
-    for byte in range(256):
-        rest = byte << 24
-        for _ in range(8):
-            rest = (rest << 1 ^ 0x04C11DB7 if rest & 0x80000000 else rest << 1) & 0xFFFFFFFF
-        table.append(rest)
-    return table
-
-
-def crc(data):
-    table, rest = _table(), 0
-    for byte in data:
-        rest = (rest << 8 & 0xFFFFFFFF) ^ table[rest >> 24 ^ byte]
-    return rest

@@ -152,7 +152,7 @@ def test_installed_settings_are_valid(installed, tmp_path):
 def test_debian_package_declares_dependencies_and_configuration_files(debian, installed):
     fields = run("dpkg-deb", "--field", debian)
     assert f"Version: {VERSION}\n" in fields and "Package: config-center\n" in fields
-    assert re.search(r"^Depends: adduser, .*\blibc6 \(>= ", fields, re.M) and "libraft" in fields
+    assert re.search(r"^Depends: adduser, .*\blibc6 \(>= ", fields, re.M) and "libsqlite3" in fields
     control = installed.parent / "control"
     run("dpkg-deb", "--control", debian, control)
     assert (control / "conffiles").read_text() == "/etc/config-center/config.yaml\n"

@@ -16,6 +16,7 @@
 
 #include "base/async/check_stop.h"
 #include "base/crypto/crypto.h"
+#include "base/system/descriptor.h"
 
 namespace cc {
 namespace {
@@ -30,20 +31,6 @@ std::unexpected<Error> system_failure(std::string_view doing, const Path& path, 
   }
   return fail(code, fmt::format("{} {}: {}", doing, path.string(), std::system_category().message(error)));
 }
-
-class Descriptor {
- public:
-  explicit Descriptor(int fd) : fd_(fd) {}
-  ~Descriptor() {
-    if (fd_ >= 0) ::close(fd_);
-  }
-  Descriptor(const Descriptor&) = delete;
-  Descriptor& operator=(const Descriptor&) = delete;
-  int get() const { return fd_; }
-
- private:
-  int fd_;
-};
 
 // Returns 0, or the errno of the failed write.
 int write_all(int fd, std::string_view rest) {

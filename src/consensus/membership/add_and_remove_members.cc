@@ -70,7 +70,8 @@ Result<> RaftNode::continue_as_only_voter(const Members& next) {
   after_writing_ = Error{
       Code::unavailable,
       "the other of two voters lost its data folder; this node has all acknowledged changes, and continues alone"};
-  return storage_->append({{.term = term, .kind = EntryKind::members, .bytes = *list, .owner = list}});
+  storage_->append({{.term = term, .kind = EntryKind::members, .bytes = *list, .owner = list}});
+  return {};
 }
 
 std::vector<NodeId> RaftNode::transfer_candidates() const {

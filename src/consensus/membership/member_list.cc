@@ -114,16 +114,6 @@ Result<Members> Members::with_new_folder(const NodeId& node, MemberId id) const 
   return next;
 }
 
-std::string address_with_node(const Member& member) {
-  return fmt::format("{}@{}", member.node, member.address);
-}
-
-void set_address_and_node(Member& member, std::string_view text) {
-  const std::size_t at = text.find('@');
-  member.node = at == std::string_view::npos ? NodeId() : NodeId::of(std::string(text.substr(0, at)));
-  member.address = at == std::string_view::npos ? text : text.substr(at + 1);
-}
-
 std::string Members::encode() const {
   const auto put_number = [](std::string& into, std::uint64_t number) {
     char bytes[sizeof number];
@@ -134,7 +124,7 @@ std::string Members::encode() const {
   put_number(out, all.size());
   for (const Member& member : all) {
     put_number(out, member.id);
-    out += address_with_node(member);
+    out += fmt::format("{}@{}", member.node, member.address);
     out += '\0';
     out += letter_of(member.membership);
   }
@@ -155,7 +145,10 @@ Result<Members> Members::decode(std::string_view bytes) {
     bytes.remove_prefix(kNumber);
     const std::size_t end = bytes.find('\0');
     if (end == std::string_view::npos || end + 1 >= bytes.size()) return damaged();
-    set_address_and_node(member, bytes.substr(0, end));
+    const std::size_t at = bytes.find('@');
+    if (at >= end) return damaged();
+    member.node = NodeId::of(std::string(bytes.substr(0, at)));
+    member.address = bytes.substr(at + 1, end - at - 1);
     const char code = bytes[end + 1];
     if (code != kVoter && code != kObserver && code != kJoining) return damaged();
     member.membership = code == kVoter      ? Membership::voter

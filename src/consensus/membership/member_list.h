@@ -41,15 +41,10 @@ struct Members {
   // invalid_argument if no voter would be left.
   Result<Members> with_new_folder(const NodeId& node, MemberId id) const;
 
-  // In libraft's encoding of a configuration, because libraft itself writes the first entry of a log.
+  // A multiple of eight bytes, so that it can be an entry of the log.
   std::string encode() const;
   // corruption when it is not what encode() made.
   static Result<Members> decode(std::string_view bytes);
 };
-
-// A member's node id and address in one string, for fields that have room for an address only: "node-a@10.0.0.1:7848".
-std::string address_with_node(const Member& member);
-// The reverse. The node id is empty if `text` has none.
-void set_address_and_node(Member& member, std::string_view text);
 
 }  // namespace cc::consensus

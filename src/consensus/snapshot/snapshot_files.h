@@ -1,6 +1,5 @@
 // Snapshots of the state machine. Each is a file beside the log, written and read in pieces whatever its size.
-// libraft stores only a short reference to the file, loads it at start and sends it to other nodes: it would hold a
-// whole snapshot in memory, twice, and cannot handle 2 GiB.
+// The log stores only a short reference to the file, loads it at start and sends it to other nodes.
 #pragma once
 
 #include <chrono>
@@ -50,9 +49,9 @@ class SnapshotFiles {
   static Result<SnapshotReference> leave_in_place(StateMachine::Snapshot& snapshot);  // the same without a copy
   void failed(const Error& why);  // waits before the next attempt, longer each time
   void reset_delay() { not_before_ = {}; }
-  // libraft has stored the reference: removes all files except this one and the previous one; in place: all files.
+  // The log has stored the reference: removes all files except this one and the previous one; in place: all files.
   void done(const SnapshotReference& reference);
-  // Called when the log is opened, with the reference that libraft has.
+  // Called when the log is opened, with the reference that the log has.
   void found(const SnapshotReference& reference) { last_ = reference.applied.index; }
 
   // corruption when the file is missing or its content has changed. Any thread.
@@ -70,7 +69,7 @@ class SnapshotFiles {
   const Path folder_;
   const std::uint64_t min_free_disk_;
   const std::stop_token stop_;
-  Index last_ = 0;             // of the newest snapshot that libraft has
+  Index last_ = 0;             // of the newest snapshot that the log has
   std::uint64_t fetches_ = 0;  // number of fetched files
   std::chrono::steady_clock::time_point not_before_{};
   std::chrono::seconds delay_;

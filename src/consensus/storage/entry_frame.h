@@ -1,5 +1,5 @@
-// The format of commands and lists of members in the log: libraft requires entries with a multiple of eight bytes and
-// does not pad them, so each is stored after its length.
+// The format of commands and lists of members in the log. An entry has a multiple of eight bytes, so its content is
+// stored after its length.
 #pragma once
 
 #include <cstddef>
@@ -14,7 +14,7 @@
 
 namespace cc::consensus {
 
-// The largest command that fits; far below the limit of libraft.
+// The largest command that fits.
 inline constexpr std::size_t kLargestCommand = 128u << 20;
 
 enum class Frame : std::uint32_t {

@@ -3,20 +3,16 @@
 #include <sys/stat.h>
 #include <system_error>
 
-#include <algorithm>
-#include <cstdio>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
-#include <vector>
 
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
 #include "base/little_endian.h"
 #include "base/text/text.h"
-#include "consensus/storage/segment_repair.h"
+#include "consensus/storage/metadata_files.h"
+#include "consensus/storage/segment_files.h"
 
 namespace cc::consensus {
 namespace {
@@ -51,60 +47,6 @@ std::optional<Owner> owner_in(std::string_view content) {
   return owner;
 }
 
-struct Files {
-  std::map<unsigned long long, Path> open_segments;         // by their numbers
-  std::map<unsigned long long, unsigned long long> closed;  // last entry of each closed segment, by its first
-  std::optional<Index> snapshot;                            // the newest
-};
-
-// The names that libraft gives its files.
-Result<Files> look(const Path& folder) {
-  Files found;
-  std::set<std::string> names;
-  std::error_code error;
-  for (std::filesystem::directory_iterator at(folder, error), end; !error && at != end; at.increment(error)) {
-    names.insert(at->path().filename().string());
-  }
-  if (error) return fail(Code::unavailable, fmt::format("cannot read {}: {}", folder.string(), error.message()));
-  for (const std::string& name : names) {
-    unsigned long long first = 0;
-    unsigned long long second = 0;
-    unsigned long long third = 0;
-    int used = 0;
-    const int length = static_cast<int>(name.size());
-    if (std::sscanf(name.c_str(), "%016llu-%016llu%n", &first, &second, &used) == 2 && used == length) {
-      found.closed.emplace(first, second);
-    } else if (std::sscanf(name.c_str(), "open-%llu%n", &first, &used) == 1 && used == length) {
-      found.open_segments.emplace(first, folder / name);
-    } else if (std::sscanf(name.c_str(), "snapshot-%llu-%llu-%llu%n", &first, &second, &third, &used) == 3 &&
-               used == length && names.contains(name + ".meta")) {
-      found.snapshot = std::max<Index>(found.snapshot.value_or(0), second);
-    }
-  }
-  return found;
-}
-
-// A crash during the creation of the first log leaves a first term and no entry. Nothing was acknowledged yet, and
-// libraft would neither create the log again nor start. The file of a node that has voted is kept.
-Result<> remove_incomplete_log(const Path& folder) {
-  std::error_code error;
-  if (std::filesystem::exists(folder / "metadata2", error)) return {};
-  const auto metadata = read_file(folder / "metadata1");
-  if (!metadata || metadata->size() < 16 ||
-      get_little_endian<std::uint64_t>(std::string_view(*metadata).substr(8)) != 1) {
-    return {};
-  }
-  constexpr std::size_t kVoteAt = 24;
-  if (metadata->size() >= kVoteAt + 8 &&
-      get_little_endian<std::uint64_t>(std::string_view(*metadata).substr(kVoteAt)) != 0)
-    return {};
-  std::filesystem::remove(folder / "metadata1", error);
-  if (error)
-    return fail(Code::unavailable,
-                fmt::format("cannot remove {}: {}", (folder / "metadata1").string(), error.message()));
-  return {};
-}
-
 }  // namespace
 
 Result<LogFolder> LogFolder::open(const Path& path, const NodeId& node, MemberId member) {
@@ -134,36 +76,9 @@ Result<LogFolder> LogFolder::open(const Path& path, const NodeId& node, MemberId
 }
 
 Result<bool> LogFolder::prepare() const {
-  TRY(Files found, look(path_));
-  if (!found.open_segments.empty()) {
-    std::vector<Path> segments;
-    segments.reserve(found.open_segments.size());
-    for (const auto& [number, path] : found.open_segments)
-      segments.push_back(path);
-    TRYV(repair_open_segments(segments));
-    TRY(found, look(path_));
-    segments.clear();
-    for (const auto& [number, path] : found.open_segments)
-      segments.push_back(path);
-    TRYV(close_overtaken_segments(segments, found.closed, found.snapshot.value_or(0)));
-    TRY(found, look(path_));
-  }
-  if (!found.snapshot && found.closed.empty() && found.open_segments.empty()) {
-    TRYV(remove_incomplete_log(path_));
-    return false;
-  }
-  // Without a snapshot there is a segment: otherwise the function has returned above.
-  const auto begins = [&] {
-    return found.closed.empty() ? begins_a_log(found.open_segments.begin()->second) : found.closed.begin()->first == 1;
-  };
-  if (!found.snapshot && !begins()) {
-    return fail(
-        Code::corruption,
-        fmt::format("the log in {} lacks its beginning and has no snapshot: files were removed from it. Put them "
-                    "back, or move the folder and the state away and restore a backup",
-                    path_.string()));
-  }
-  return true;
+  TRY(const bool has_entries, close_open_segments(path_));
+  TRY(const auto snapshot, read_snapshot_record(path_));
+  return has_entries || snapshot.has_value();
 }
 
 Result<Index> LogFolder::committed() const {

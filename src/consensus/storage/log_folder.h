@@ -1,4 +1,4 @@
-// The folder of the log: the node and the member that it belongs to, its files, and the checks before libraft opens it.
+// The folder of the log: the node and the member that it belongs to, and its repair after a crash.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +21,7 @@ class LogFolder {
   const Path& path() const { return path_; }
   MemberId member() const { return member_; }
 
-  // Repairs what a crash left. Returns whether there is a log; corruption when its beginning is missing.
+  // Repairs what a crash left. Returns whether there is a log; corruption when its end is damaged.
   Result<bool> prepare() const;
 
   // An entry that is known to be committed, stored beside the log at the last change of members. 0: none.
