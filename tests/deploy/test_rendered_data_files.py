@@ -40,7 +40,7 @@ def output_of(*command, cwd="/"):
 
 def need(program):
     if program.startswith("/usr/lib/postgresql/"):
-        return program if os.path.exists(program) else cannot(f"{program} is not installed: script/bootstrap")
+        return postgres.program(os.path.basename(program))  # of this machine's release of Debian
     return shutil.which(program) or cannot(f"{PROGRAMS[program]} is not installed: script/bootstrap")
 
 
