@@ -149,7 +149,7 @@ void LeaderRequests::answer_changes(RaftNode& raft) {
 std::optional<Result<Index>> LeaderRequests::outcome_of(const RaftNode& raft, Changing& changing) {
   const bool leads = raft.role() == Role::leader;
   if (!is_of_leadership(changing.change)) {
-    if (changing.index == 0 || !leads || raft.applied() < changing.index) return std::nullopt;
+    if (changing.index == 0 || !leads || raft.members_index() < changing.index) return std::nullopt;
     return changing.index;
   }
   if (changing.change.kind == Change::Kind::step_down && !leads) return 1;

@@ -147,7 +147,7 @@ struct Change {
     demote,
     remove,
     readdress,  // the leader does this itself when a node reports a new address
-    transfer,   // leadership to `node`, or to the voter with the longest log
+    transfer,   // leadership to `node`, or to the voter with the longest log; never to one that has lost its state
     step_down,  // this node transfers leadership to the voter with the longest log; no effect on a follower
   };
   Kind kind = Kind::add;

@@ -480,7 +480,8 @@ void LogThread::publish() {
   status.snapshot_bytes = snapshot_bytes_;
   status.elections = elections_;
   status.snapshots_taken = snapshots_taken_;
-  if (status.trouble != trouble_) status.trouble = trouble_;
+  const std::string_view trouble = trouble_.empty() && phase_ == Phase::open ? raft_->trouble() : trouble_;
+  if (status.trouble != trouble) status.trouble = trouble;
 }
 
 }  // namespace cc::consensus

@@ -93,6 +93,10 @@ class LogThread final : public RaftNode::Owner, public Network::Receiver {
     return info == nullptr ? 0 : info->member;
   }
   NodeId node_of(MemberId member) const override { return discovery_.node_of(member); }
+  std::optional<Index> first_entry_without_state(MemberId member) const override {
+    const NodeInfo* const info = discovery_.info_of(discovery_.node_of(member));
+    return info != nullptr && info->lacks_state ? std::optional(info->first_entry) : std::nullopt;
+  }
   void fetch(const Peer& from, const SnapshotReference& reference, const Path& into) override;
 
   // Network::Receiver; on the network's thread

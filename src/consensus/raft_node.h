@@ -11,7 +11,7 @@
 //
 // Besides raft_node.cc: add_and_remove_members.cc (changes of the members and of the leader),
 // raft_node_take_snapshot.cc (of this node's state, and truncating the log), raft_node_receive_snapshot.cc (snapshots
-// from the leader).
+// from the leader), raft_node_lost_state.cc (a node that has its log, but not its state).
 #pragma once
 
 #include <cstddef>
@@ -52,6 +52,8 @@ class RaftNode final : public LogFiles::Owner {
     // From the last NodeInfo of that node; 0 or empty when there was none.
     virtual MemberId member_of(const NodeId& node) const = 0;
     virtual NodeId node_of(MemberId member) const = 0;
+    // If the member has reported that it lacks the state: the first entry of its log.
+    virtual std::optional<Index> first_entry_without_state(MemberId member) const = 0;
     // Fetches the snapshot's file from a node; answers by RaftNode::fetched().
     virtual void fetch(const Peer& from, const SnapshotReference& reference, const Path& into) = 0;
     virtual void closed() = 0;  // after close(): this may be destroyed in the next iteration of the loop
@@ -89,12 +91,15 @@ class RaftNode final : public LogFiles::Owner {
   Index append(const std::vector<Proposal>& batch);
   bool is_writing() const { return writing_ > 0; }
   bool takes_proposals() const;
-  // Returns the index of the entry with the change. unavailable while another change is in progress.
+  // Returns the index of the entry with the change. unavailable while another change is in progress, or while no
+  // voter with a state would be left.
   Result<Index> change(const Change& change);
   // A node came back with a new data folder. It becomes a voter again when it has caught up.
   Result<> replace_folder(const NodeId& node, MemberId by);
-  std::vector<NodeId> transfer_candidates() const;  // voters that can lead, the one with the longest log first
-  Result<> transfer(const NodeId& to);              // empty: to the first of transfer_candidates()
+  // Reachable voters that have a state, the one with the longest log first.
+  std::vector<NodeId> transfer_candidates() const;
+  // Empty `to`: to the first of transfer_candidates(). unavailable while that node lacks the state.
+  Result<> transfer(const NodeId& to);
   bool transferring() const { return status_.transferee != 0; }
 
   // --- linearizable reads, on any node ---
@@ -117,6 +122,7 @@ class RaftNode final : public LogFiles::Owner {
   Mono leader_heard() const { return leader_heard_; }  // the last message from any leader
   NodeId leader() const { return node_of(status_.leader); }
   Term term() const { return status_.term; }
+  Index first() const { return status_.first; }
   Index last() const { return status_.last; }
   Index commit() const { return status_.commit; }
   Index applied() const { return lacks_state_ ? 0 : applied_.index; }           // passed to the owner
@@ -125,6 +131,11 @@ class RaftNode final : public LogFiles::Owner {
   Index members_index() const { return members_index_; }
   bool change_pending() const;
   bool is_reachable(const NodeId& node) const;  // as known to the leader
+  // The machine's state is older than the beginning of the log: its file was lost, or replaced by an old one. Nothing
+  // is applied until another node has sent the state.
+  bool lacks_state() const { return lacks_state_; }
+  // What an operator must do, if this node leads without a state and no other can take over. Otherwise empty.
+  std::string_view trouble() const;
   void fill(Status& status) const;
 
  private:
@@ -179,7 +190,12 @@ class RaftNode final : public LogFiles::Owner {
   void correct_voters();
   Result<> continue_as_only_voter(const Members& next);
 
+  bool has_state(MemberId member) const;  // true for a member that has not reported anything
   void ask_for_state();
+  MemberId successor();
+  std::string why_no_successor() const;
+  void report_no_successor();
+
   void begin_snapshot();
   void snapshot_written();
   void end_snapshot(Result<> how);
@@ -234,10 +250,13 @@ class RaftNode final : public LogFiles::Owner {
     Mono since{};
   };
   std::optional<Wanted> copy_wanted_;
-  // The machine's state is older than the beginning of the log: its file was lost, or replaced by an old one. Nothing
-  // is applied until another node has sent the state.
   bool lacks_state_ = false;
-  std::size_t asked_to_lead_ = 0;     // number of leadership transfers because of the missing state
+  std::size_t asked_to_lead_ = 0;  // number of leadership transfers because of the missing state
+  struct NoSuccessor {             // this node leads without a state
+    Term term = 0;
+    Mono since{};
+    std::string why;  // empty in the first election timeout
+  } no_successor_;
   bool in_place_ = false;             // the newest snapshot has no file
   SnapshotPoint snapshot_;            // the newest
   std::map<MemberId, Mono> offered_;  // when a snapshot was offered, by member

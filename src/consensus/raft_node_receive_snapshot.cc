@@ -19,19 +19,6 @@ void remove_quietly(const Path& file) {
 
 }  // namespace
 
-// The log is complete, but the state is not. A leader transfers leadership to the other voters in turn: one of them may
-// have the state.
-void RaftNode::ask_for_state() {
-  if (!runs()) return;
-  if (role() != Role::leader) {
-    static_cast<void>(cc_raft_request_snapshot(raft_.get()));  // if this fails, it is repeated at the next tick
-  } else if (const std::vector<NodeId> others = transfer_candidates(); !others.empty() && !transferring()) {
-    static_cast<void>(
-        transfer(others[asked_to_lead_++ % others.size()]));  // if this fails, the next node is tried at the next tick
-  }
-  process_ready();
-}
-
 void RaftNode::receive_snapshot(MemberId from, std::string message) {
   if (!runs() || remote_snapshot_) return;  // the leader offers it again
   heard_[from] = mono_now();

@@ -104,8 +104,9 @@ void RaftNode::snapshot_written() {
   local_snapshot_->source.reset();
   if (closing_) return local_snapshot_.reset();
   if (!*local_snapshot_->written) return end_snapshot(std::unexpected(local_snapshot_->written->error()));
-  auto begun =
-      storage_->put_snapshot(local_snapshot_->point, (**local_snapshot_->written).encode(), local_snapshot_->keep);
+  // One more entry than in memory: after a restart the first one cannot be sent, it only provides its term.
+  const unsigned keep = local_snapshot_->keep + 1;
+  auto begun = storage_->put_snapshot(local_snapshot_->point, (**local_snapshot_->written).encode(), keep);
   if (!begun) end_snapshot(std::move(begun));
 }
 

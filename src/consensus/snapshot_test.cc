@@ -1,5 +1,7 @@
 #include <atomic>
 #include <fstream>
+#include <limits>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -342,6 +344,51 @@ class LargeStateGroup : public GroupTest {
       propose_many(log(wait_for_leader()), first + i, 50);
   }
   void lose_state(Number id) { std::filesystem::remove(folder.path() / fmt::format("{}.state", id)); }
+  // The leader last, so that no election adds an entry.
+  void stop_all() {
+    const Number leads = leader();
+    for (auto& [id, node] : nodes)
+      if (id != leads) stop(id);
+    if (leads != 0) stop(leads);
+  }
+  void stop_all_and_lose_states_except(const std::set<Number>& kept) {
+    stop_all();
+    for (auto& [id, node] : nodes)
+      if (!kept.contains(id)) lose_state(id);
+  }
+  // All running nodes apply the same entries, and truncate their logs there.
+  void truncate_logs() {
+    expect_agreement();
+    EXPECT_TRUE(eventually([&] {
+      std::set<Index> indexes;
+      for (auto& [id, node] : nodes) {
+        if (!node.log) continue;
+        node.log->snapshot_now();
+        const Status status = node.log->status();
+        indexes.insert({status.snapshot, status.last});
+      }
+      return indexes.size() == 1;
+    }));
+  }
+  // Only a node that has led for an election timeout without interruption reports this trouble.
+  bool leader_reports(std::string_view text) {
+    return eventually([&] {
+      const Number leads = leader();
+      return leads != 0 && log(leads).status().trouble.contains(text);
+    });
+  }
+  // Waits until these nodes have fetched a state, and expects all commands on all nodes.
+  void expect_recovery(const std::set<Number>& lost, int count) {
+    for (const Number id : lost) {
+      ASSERT_TRUE(eventually([&] { return nodes[id].machine->restores >= 1; }))
+          << "node " << id << " has no state in term " << log(id).status().term;
+    }
+    expect_agreement();
+    for (auto& [id, node] : nodes) {
+      expect_all(id, count);
+      EXPECT_EQ(log(id).status().trouble, "");
+    }
+  }
   void expect_all(Number id, int count) {
     const auto all = commands(id);
     for (int i = 0; i < count; ++i)
@@ -408,22 +455,142 @@ TEST_F(LargeStateGroup, NodeThatLostItsStateFetchesItFromAnother) {
   }
 }
 
-// The last acknowledged commands may be only in the logs of these two nodes.
+// The last acknowledged commands are only in the logs of these two nodes.
 TEST_F(LargeStateGroup, TwoOfThreeNodesThatLostTheirStateFetchItFromTheThird) {
   found_large(3);
   start_all();
   write(0);
-  const Number behind = a_follower();
-  stop(behind);
+  expect_agreement();  // a write needs only two nodes
+  stop(3);
   propose_many(log(wait_for_leader()), 1000, 20);
-  for (Number id = 1; id <= 3; ++id) {
-    stop(id);
-    if (id != behind) lose_state(id);
-  }
+  stop_all_and_lose_states_except({3});
+  start_all();
+  expect_recovery({1, 2}, 1020);
+}
+
+// The node with the state needs the very first entry that the others have kept, and they have restarted since.
+TEST_F(LargeStateGroup, NodeWithTheOnlyStateCatchesUpFromTheFirstEntryThatWasKept) {
+  found_large(3);
+  start_all();
+  write(0, 50);
+  truncate_logs();
+  stop_all();  // the following entries are in new files
+  start(1);
+  start(2);
+  for (int i = 50; i < 160; i += 10)  // enough for one truncation, which keeps the entries after the last one
+    propose_many(log(wait_for_leader()), i, 10);
+  for (const Number id : {1, 2})
+    ASSERT_TRUE(eventually([&] { return log(id).status().snapshots_taken == 1; }));
+  stop_all_and_lose_states_except({3});
+  start_all();
+  expect_recovery({1, 2}, 160);
+}
+
+TEST_F(LargeStateGroup, NodeWithTheOnlyStateCatchesUpFromTheLogThatBeginsEarliest) {
+  found_large(3);
+  nodes[2].options.snapshot_after_entries = 0;
+  start_all();
+  write(0, 50);
+  truncate_logs();
+  stop_all();
+  start(1);
+  start(2);
+  write(50, 500);
+  expect_agreement();
+  stop_all_and_lose_states_except({3});
+  nodes[2].options.election_timeout *= 10;  // node 1 is elected, and no longer has the entries that node 3 needs
+  start_all();
+  expect_recovery({1, 2}, 550);
+}
+
+// The commands between that state and the logs are lost. Other leaders would not help.
+TEST_F(LargeStateGroup, LeaderStaysAndReportsThatTheOnlyStateIsTooOld) {
+  found_large(3);
   start_all();
   expect_agreement();
-  for (Number id = 1; id <= 3; ++id)
-    expect_all(id, 1020);
+  stop_all();
+  start(1);
+  start(2);
+  write(0, 500);
+  truncate_logs();
+  stop_all_and_lose_states_except({3});
+  start_all();
+  EXPECT_TRUE(leader_reports("that of node 3 is older than the beginning of the log"))
+      << "in term " << log(1).status().term;
+}
+
+TEST_F(LargeStateGroup, LeaderStaysUntilTheNodeWithTheOnlyStateIsBack) {
+  found_large(3);
+  start_all();
+  write(0, 50);
+  truncate_logs();
+  stop_all_and_lose_states_except({3});
+  start(1);
+  start(2);
+  ASSERT_TRUE(leader_reports("start a node that has one")) << "in term " << log(1).status().term;
+  start(3);
+  expect_recovery({1, 2}, 50);
+}
+
+TEST_F(LargeStateGroup, ObserverWithTheOnlyStateCanBePromoted) {
+  found_large(3);
+  start_all();
+  ASSERT_TRUE(eventually([&] {
+    return change(3, {.kind = Change::Kind::demote, .node = 3}) ||
+           (!log(3).status().servers.empty() && membership(3, 3) == Membership::observer);
+  }));
+  write(0, 50);
+  truncate_logs();
+  stop_all_and_lose_states_except({3});
+  start_all();
+  ASSERT_TRUE(leader_reports("cluster promote 3")) << "in term " << log(1).status().term;
+  // After a change of the leader, the outcome of a request is unknown.
+  ASSERT_TRUE(eventually([&] {
+    return change(3, {.kind = Change::Kind::promote, .node = 3}) || membership(3, 3) != Membership::observer;
+  }));
+  expect_recovery({1, 2}, 50);
+}
+
+TEST_F(LargeStateGroup, ThreeOrFourOfFiveNodesThatLostTheirStateFetchIt) {
+  found_large(5);
+  start_all();
+  int written = 0;
+  const auto lose = [&](const std::set<Number>& lost, const std::set<Number>& kept) {
+    write(written, 50);
+    truncate_logs();
+    for (const Number id : kept)
+      stop(id);
+    propose_many(log(wait_for_leader()), written + 50, 20);
+    written += 70;
+    stop_all_and_lose_states_except(kept);
+    start_all();
+    expect_recovery(lost, written);
+  };
+  ASSERT_NO_FATAL_FAILURE(lose({1, 2, 3}, {4, 5}));
+  lose({2, 3, 4, 5}, {1});
+}
+
+// Nodes 1 and 2 have no room for a snapshot, so they stay without a state.
+TEST_F(LargeStateGroup, NodeWithTheOnlyStateKeepsLeadershipAndVote) {
+  found_large(3);
+  start_all();
+  write(0, 50);
+  truncate_logs();
+  stop_all_and_lose_states_except({3});
+  for (const Number id : {1, 2})
+    nodes[id].options.min_free_disk = std::numeric_limits<std::uint64_t>::max() / 2;
+  start_all();
+  const auto is_refused = [&](const Change& what, std::string_view why) {
+    return eventually([&] {
+      if (leader() != 3) return false;
+      const auto done = change(3, what, milliseconds(100));
+      return !done && done.error().message.contains(why);
+    });
+  };
+  EXPECT_TRUE(is_refused({.kind = Change::Kind::transfer, .node = 1}, "node 1 has lost its state"));
+  EXPECT_TRUE(is_refused({.kind = Change::Kind::step_down}, "no other voter is reachable and has a state"));
+  EXPECT_TRUE(is_refused({.kind = Change::Kind::remove, .node = 3}, "the only voter with a state"));
+  EXPECT_TRUE(is_refused({.kind = Change::Kind::demote, .node = 3}, "the only voter with a state"));
 }
 
 }  // namespace

@@ -15,6 +15,12 @@ Result<Index> RaftNode::change(const Change& change) {
   MemberId id = owner_.member_of(change.node);
   if (id == 0) id = placeholder(hash64(fmt::format("{} {}", last(), change.node)));
   TRY(const Members next, members_.changed(change, id));
+  const auto can_serve = [this](const Member& one) { return one.membership == Membership::voter && has_state(one.id); };
+  if (std::ranges::any_of(members_.all, can_serve) && std::ranges::none_of(next.all, can_serve)) {
+    return fail(
+        Code::unavailable,
+        fmt::format("node {} is the only voter with a state: wait until another one has fetched it", change.node));
+  }
   return propose_members(next);
 }
 
@@ -78,7 +84,8 @@ std::vector<NodeId> RaftNode::transfer_candidates() const {
   for (const Member& member : members_.all) {
     cc_member known{};
     const bool votes = member.membership == Membership::voter && member.id != folder_.member();
-    if (votes && was_heard_recently(member.id) && cc_raft_member(raft_.get(), member.id, &known))
+    if (votes && has_state(member.id) && was_heard_recently(member.id) &&
+        cc_raft_member(raft_.get(), member.id, &known))
       found.emplace_back(known.match, member.node);
   }
   std::ranges::sort(found, std::greater());
@@ -99,7 +106,7 @@ Result<> RaftNode::transfer(const NodeId& to) {
           fmt::format("node {} is the only voter, and no other can lead: add or promote one first", options_.node_id));
     }
     const std::vector<NodeId> all = transfer_candidates();
-    if (all.empty()) return fail(Code::unavailable, "no other voter is reachable");
+    if (all.empty()) return fail(Code::unavailable, "no other voter is reachable and has a state");
     member = members_.find_node(all.front());
   }
   if (member == nullptr) return fail(Code::not_found, fmt::format("node {} is not in the group", to));
@@ -107,6 +114,8 @@ Result<> RaftNode::transfer(const NodeId& to) {
   if (member->membership != Membership::voter) {
     return fail(Code::invalid_argument, fmt::format("node {} has no vote, and cannot lead: promote it first", to));
   }
+  if (!has_state(member->id))
+    return fail(Code::unavailable, fmt::format("node {} has lost its state: wait until it has fetched one", to));
   require(cc_raft_transfer(raft_.get(), member->id));
   process_ready();
   return {};

@@ -113,7 +113,8 @@ void PeerDiscovery::refuse_removed(Network& network, const RaftNode& raft) {
 void PeerDiscovery::connect(Network& network, const RaftNode& raft) {
   NodeInfo now = info(&raft);
   if (now.formed != sent_info_.formed || now.group != sent_info_.group || now.founder_ids != sent_info_.founder_ids ||
-      now.versions != sent_info_.versions) {
+      now.versions != sent_info_.versions || now.lacks_state != sent_info_.lacks_state ||
+      now.first_entry != sent_info_.first_entry) {
     sent_info_ = now;
     network.set_info(std::move(now));
   }
@@ -176,6 +177,8 @@ NodeInfo PeerDiscovery::info(const RaftNode* raft) {
                .group = machine_.group(),
                .versions = machine_.versions(),
                .settings_id = options_.settings_id};
+  out.lacks_state = raft != nullptr && raft->lacks_state();
+  if (out.lacks_state) out.first_entry = raft->first();
   out.formed = raft != nullptr && raft->formed();
   if (out.formed) return out;
   const Members founders = check_bootstrap(options_, self_, met_).members;

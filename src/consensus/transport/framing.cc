@@ -91,6 +91,8 @@ std::string encode(const Hello& hello) {
                       {"version", info.versions.known},
                       {"version_used", info.versions.used},
                       {"settings", info.settings_id},
+                      {"lacks_state", info.lacks_state},
+                      {"first_entry", info.first_entry},
                       {"instance", hello.instance},
                       {"wanted", hello.wanted}};
   if (info.restored != 0) object["restored"] = info.restored;
@@ -112,6 +114,8 @@ Result<Hello> decode_hello(std::string_view text) try {
   info.versions.known = value.at("version").to_number<std::uint64_t>();
   info.versions.used = value.at("version_used").to_number<std::uint64_t>();
   info.settings_id = json::value_to<std::string>(value.at("settings"));
+  info.lacks_state = value.at("lacks_state").as_bool();
+  info.first_entry = value.at("first_entry").to_number<Index>();
   hello.instance = json::value_to<std::string>(value.at("instance"));
   hello.wanted = value.at("wanted").as_bool();
   if (const auto* restored = value.as_object().if_contains("restored"))

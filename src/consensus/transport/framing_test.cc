@@ -61,7 +61,9 @@ TEST(Hello, RoundTripsAllNodeInformation) {
                             .address = "[::1]:7848",
                             .group = "g\"\n",
                             .formed = true,
-                            .versions = {.known = 7, .used = 5}},
+                            .versions = {.known = 7, .used = 5},
+                            .lacks_state = true,
+                            .first_entry = 17},
                    .instance = "abc",
                    .wanted = true,
                    .refusal = Error{Code::conflict, "node 2 is taken"}};
@@ -73,6 +75,8 @@ TEST(Hello, RoundTripsAllNodeInformation) {
   EXPECT_EQ(heard->info.group, said.info.group);
   EXPECT_TRUE(heard->info.formed);
   EXPECT_EQ(heard->info.versions, (StateMachine::Versions{.known = 7, .used = 5}));
+  EXPECT_TRUE(heard->info.lacks_state);
+  EXPECT_EQ(heard->info.first_entry, 17u);
   EXPECT_EQ(heard->instance, "abc");
   EXPECT_TRUE(heard->wanted);
   ASSERT_TRUE(heard->refusal);

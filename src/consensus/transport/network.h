@@ -44,7 +44,9 @@ struct NodeInfo {
   std::string founders;
   std::vector<MemberId> founder_ids;
   StateMachine::Versions versions;
-  std::string settings_id;  // Options::settings_id
+  std::string settings_id;   // Options::settings_id
+  bool lacks_state = false;  // RaftNode::lacks_state()
+  Index first_entry = 0;     // of its log, while it lacks the state; otherwise 0
 };
 
 class Network {

@@ -91,11 +91,9 @@ class Proxy {
   }
 
   std::atomic<bool> silent = false;  // forwards and receives nothing
-  std::atomic<int> connections = 0;
 
  private:
   void pass(tcp::socket& dialer, std::stop_token stop) {
-    ++connections;
     const auto at = parse_host_and_port(to_).value();
     boost::asio::io_context io;
     tcp::socket node(io);
