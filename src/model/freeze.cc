@@ -75,6 +75,9 @@ std::optional<Wall> end_of_freeze(const Freeze& freeze, Wall now) {
   return now >= freeze.from && now < freeze.until ? std::optional(freeze.until) : std::nullopt;
 }
 
+namespace {
+
+// The active freeze time that ends last.
 std::optional<Frozen> longest_freeze_at(const std::vector<Freeze>& freezes, Wall now) {
   std::optional<Frozen> longest;
   for (const Freeze& freeze : freezes) {
@@ -83,6 +86,8 @@ std::optional<Frozen> longest_freeze_at(const std::vector<Freeze>& freezes, Wall
   }
   return longest;
 }
+
+}  // namespace
 
 std::optional<Frozen> frozen_at(const std::vector<Freeze>& freezes, Wall now) {
   constexpr auto kFarthest = std::chrono::days(366);

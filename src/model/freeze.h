@@ -39,10 +39,8 @@ struct Frozen {
   Wall until{};
   std::string reason;
 };
-// The active freeze time that ends last.
-std::optional<Frozen> longest_freeze_at(const std::vector<Freeze>& freezes, Wall now);
-// The same, but `until` is the first time without any freeze: others may begin before it ends. If there is no such time
-// within a year, `until` is a later one.
+// The reason is that of the active freeze time that ends last. `until` is the first time without any freeze: others may
+// begin before that one ends. If there is no such time within a year, `until` is a later one.
 std::optional<Frozen> frozen_at(const std::vector<Freeze>& freezes, Wall now);
 
 }  // namespace cc

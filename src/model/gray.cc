@@ -225,14 +225,12 @@ Result<> check_rule(const GrayRule& rule) {
   return {};
 }
 
-Result<> allot(GrayRule& rule, std::uint32_t share, std::span<const GrayRule> others, SameInstances same) {
+Result<> allot(GrayRule& rule, std::uint32_t share, std::span<const GrayRule> others) {
   enum class Slot : unsigned char { free, shared, taken, own };
   std::array<Slot, kSlots> slots{};
   const Audience audience = audience_of(rule);
   for (const GrayRule& other : others) {
-    const bool is_same = same == SameInstances::by_meaning
-                             ? audience_of(other) == audience
-                             : other.labels == rule.labels && other.addresses == rule.addresses;
+    const bool is_same = audience_of(other) == audience;
     for (const SlotRange& range : other.slots) {
       for (std::uint32_t slot = range.begin; slot < range.end; ++slot)
         slots.at(slot) = is_same ? Slot::taken : std::max(slots.at(slot), Slot::shared);

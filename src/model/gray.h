@@ -71,16 +71,11 @@ struct GrayRule {
 // without commas and without blanks at its ends.
 Result<> check_rule(const GrayRule& rule);
 
-// How allot() recognises rules for the same instances.
-enum class SameInstances : unsigned char {
-  by_meaning,  // the order and the notation of labels and addresses do not matter
-  by_text,     // for commands of older releases
-};
 // Gives the rule this number of slots. It keeps its current slots as far as possible; if there are too many, the last
 // ones are removed. Rules for the same instances never share a slot. Other rules of the config share slots only if
-// none is free. conflict if there are not enough slots.
-Result<> allot(GrayRule& rule, std::uint32_t share, std::span<const GrayRule> others,
-               SameInstances same = SameInstances::by_meaning);
+// none is free. The order and the notation of labels and addresses do not matter. conflict if there are not enough
+// slots.
+Result<> allot(GrayRule& rule, std::uint32_t share, std::span<const GrayRule> others);
 
 // Which instances got which content, and since which revision. Keeps the last 32 changes. Of earlier ones only the
 // revision is known: it then applies to all instances.

@@ -206,7 +206,6 @@ TEST(GrayReleases, RecogniseTheSameInstancesInAnyOrderAndNotation) {
   for (auto [first, second] : same) {
     ASSERT_TRUE(allot(first, 80 * kPercent, {}));
     EXPECT_FALSE(allot(second, 80 * kPercent, std::span(&first, 1)));
-    EXPECT_TRUE(allot(second, 80 * kPercent, std::span(&first, 1), SameInstances::by_text)) << "as older releases did";
   }
   GrayRule blue{.labels = {"blue"}}, both{.labels = {"blue", "red"}};
   ASSERT_TRUE(allot(blue, 80 * kPercent, {}));

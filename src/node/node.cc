@@ -42,6 +42,7 @@
 #include "node/state_machine.h"
 #include "node/waiting_for_cluster.h"
 #include "service/cluster/audit_writer.h"
+#include "state/command_version.h"
 
 namespace cc::node {
 namespace {
@@ -52,6 +53,11 @@ std::uint64_t transfer_memory(const Settings& settings) {
   constexpr std::uint64_t kLeast = 16u << 20, kMost = 256u << 20;
   if (settings.server.transfer_memory != 0) return settings.server.transfer_memory;
   return std::clamp(memory_size() / 8, kLeast, kMost);
+}
+
+// Tests of upgrades set the variable to run this program as the next release: tests/cluster/test_upgrade.py.
+std::uint32_t known_version() {
+  return std::getenv("CC_TEST_NEXT_RELEASE") != nullptr ? state::kTestVersion : state::kNewestVersion;
 }
 
 constexpr std::size_t kKnownLogins = 10'000;  // logins from before the start that are remembered
@@ -162,7 +168,7 @@ Result<> Node::Impl::open(const std::stop_token& stop) {
   TRYV(finish_restore(folder));
   TRY(auto peers, parse_peers(settings.raft.peers, settings.raft.node_id));
   const Path state_file = folder.path() / "state.db";
-  TRY(state, state::State::open(state_file, {}, stop));
+  TRY(state, state::State::open(state_file, {.known_version = known_version()}, stop));
   machine = std::make_unique<StateMachine>(*state, counters, committed, policy_of(settings), encryption_keys(settings));
   machine->read_ahead();
   TRY(log, consensus::Log::open({.directory = folder.path() / "raft",

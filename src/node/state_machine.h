@@ -65,7 +65,7 @@ class StateMachine final : public consensus::StateMachine {
 
   Applied applied() const override;
   std::string group() const override { return state_.position().cluster_id; }
-  Versions versions() const override { return {.known = state::kNewestVersion, .used = state_.position().version}; }
+  Versions versions() const override { return {.known = state_.known_version(), .used = state_.position().version}; }
   Result<std::string> apply(consensus::Index index, std::string_view command) override;
   bool essential(std::string_view command) const override { return state::is_essential(command); }
   std::optional<std::string> with_leader_time(std::string_view command, Wall now) const override {

@@ -95,8 +95,7 @@ Place place_of(const AuditRecord& record, std::string_view group) {
   return place;
 }
 
-// The applications whose configs a change request contains. Empty for some records of older releases, which list
-// neither configs nor applications: their texts can be about any application.
+// The applications whose configs a change request contains.
 std::set<std::string> applications_of(const AuditRecord& record) {
   const json::object details = object_in(record.after);
   std::set<std::string> names;

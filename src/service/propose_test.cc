@@ -48,6 +48,20 @@ TEST(Propose, ReturnsARejectionAsAnError) {
   EXPECT_THAT(outcome.error().message, HasSubstr("dev"));
 }
 
+TEST(NeedsVersion, RefusesAFeatureOfTheNextReleaseUntilTheGroupHasRaisedItsVersion) {
+  TestNode node;
+  EXPECT_TRUE(needs_version(node.context(), state::kNewestVersion, "drafts"));
+  const auto refused = needs_version(node.context(), state::kTestVersion, "time travel");
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, Code::unavailable);
+  EXPECT_THAT(refused.error().message, HasSubstr("older release, which does not know time travel"));
+
+  log::Command raise;
+  raise.mutable_raise_version()->set_version(state::kTestVersion);
+  ASSERT_TRUE(node.run(propose(node.context(), node.admin(), raise)));
+  EXPECT_TRUE(needs_version(node.context(), state::kTestVersion, "time travel"));
+}
+
 TEST(Propose, TreatsARequestIdNotAsAnIdempotencyKey) {
   TestNode node;
   Call first = node.admin(), second = node.admin();

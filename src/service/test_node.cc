@@ -99,7 +99,7 @@ void TestGroup::change(consensus::Change change, consensus::Log::Timeout, consen
 
 TestNode::TestNode() {
   set_log_level(LogLevel::warn);
-  state_ = state::State::open(directory_.path() / "state.db").value();
+  state_ = state::State::open(directory_.path() / "state.db", {.known_version = state::kTestVersion}).value();
   machine_ = std::make_unique<TestMachine>(*state_, io_);
   log_ = consensus::Log::open({.directory = directory_.path() / "raft", .min_free_disk = 0}, *machine_).value();
   queries_ = std::make_unique<state::Queries>(directory_.path() / "state.db", Workers::kQueries + Workers::kScans,

@@ -12,19 +12,13 @@ namespace cc::state {
 
 class ChangeRequests : public StateTest {
  protected:
-  explicit ChangeRequests(std::uint32_t version = kNewestVersion) {
-    done(raise_version(version));
+  ChangeRequests() {
     for (const char* user : {"li", "zhang"}) {
       done(commands.put_user(user));
       done(commands.grant(user, "publisher"));
     }
     done(commands.publish(kKey, "a: 1\n"));
     done(ask_for(1));
-  }
-  log::Command raise_version(std::uint32_t version) {
-    log::Command command = commands.make();
-    command.mutable_raise_version()->set_version(version);
-    return command;
   }
   log::Command ask_for(std::uint32_t approvals) {
     log::Command command = commands.make();

@@ -72,7 +72,7 @@ Result<> State::Impl::open() {
   TRYV(finish_replacement(file));
   return guarded(file, [&]() -> Result<> {
     auto opened = std::make_unique<Database>(file, Database::Access::write);
-    TRYV(migrate(*opened, file));
+    TRYV(migrate(*opened, file, options.known_version));
     check_structure(*opened, file);
     cursor = read_cursor(*opened);
     set_committed(cursor->position);
@@ -105,6 +105,10 @@ Result<std::unique_ptr<State>> State::open(const Path& file, Options options, co
 Position State::position() const {
   const std::lock_guard lock(impl_->mutex);
   return impl_->committed;
+}
+
+std::uint32_t State::known_version() const {
+  return impl_->options.known_version;
 }
 
 Result<std::string> State::apply(Index index, std::string_view command) {
@@ -169,7 +173,7 @@ Result<std::unique_ptr<State::Snapshot>> State::begin_snapshot() {
 }
 
 Result<> State::restore(const Path& snapshot) {
-  TRYV(prepare_replacement(impl_->file, snapshot, impl_->stop));
+  TRYV(prepare_replacement(impl_->file, snapshot, impl_->options.known_version, impl_->stop));
   impl_->close();
   TRYV(put_replacement_in_place(impl_->file));
   return impl_->open();

@@ -50,16 +50,16 @@ struct Changes {
   std::vector<LoginAddress> logins;          // successful logins that the nodes have recorded
   // Users with a new password, and users who were enabled or unlocked: their earlier failed logins no longer count.
   std::vector<std::string> unlocked_users;
-  Revision revision = 0;                  // newest revision after the batch
-  std::uint32_t version = kFirstVersion;  // command version that the group may use from now on
+  Revision revision = 0;      // newest revision after the batch
+  std::uint32_t version = 0;  // command version that the group may use from now on
 };
 
 struct Position {
   Index applied = 0;              // Raft index of the newest command in the file
   std::uint32_t applied_crc = 0;  // CRC-32 of that command's bytes: detects a state of another log
   Revision revision = 0;
-  std::string cluster_id;                 // empty before InitializeCluster
-  std::uint32_t version = kFirstVersion;  // command version that the group may use
+  std::string cluster_id;     // empty before InitializeCluster
+  std::uint32_t version = 0;  // command version that the group may use
 };
 
 // Everything that is needed to check permissions; completely reloaded after a change.
@@ -71,8 +71,12 @@ struct Identity {
   std::vector<Environment> environments;  // needed for the warnings that they refuse
 };
 
-// Must be equal on all nodes, because the limits affect the state.
 struct Options {
+  // The newest version of the commands that this node knows. States, snapshots and commands of a newer one are refused.
+  std::uint32_t known_version = kNewestVersion;
+
+  // The limits below affect the state, so they must be equal on all nodes.
+
   // Outcomes of requests are kept for this time, by a clock that does not jump (state/apply/idempotency_keys.h) …
   std::chrono::milliseconds remember_requests = std::chrono::hours(24);
   // … and up to this number, but each at least for this time.
@@ -94,6 +98,7 @@ class State {
   ~State();
 
   Position position() const;
+  std::uint32_t known_version() const;  // Options::known_version
 
   // --- apply: log thread only ---
 
@@ -141,7 +146,7 @@ class State {
   using EachRelease = std::function<Result<>(std::size_t part, Release& release)>;
   Result<> load_releases(std::size_t parts, const EachRelease& each) const;
 
-  // SHA-256 over the logical content of all tables: equal on all nodes at the same applied index.
+  // SHA-256 over the replicated content of all tables (README.md): equal on all nodes at the same applied index.
   Result<std::string> checksum() const;
 
  private:

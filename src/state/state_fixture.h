@@ -43,10 +43,16 @@ class Commands {
     log::Command command = make();
     auto& what = *command.mutable_initialize_cluster();
     what.set_cluster_id("01J0000000000000000000CLUS");
+    what.set_version(kNewestVersion);
     for (const char* name : {"dev", "staging", "prod"})
       what.add_environments(name);
     what.set_admin_name("admin");
     what.set_admin_password_hash("$argon2id$of-admin");
+    return command;
+  }
+  log::Command raise_version(std::uint32_t version) {
+    log::Command command = make();
+    command.mutable_raise_version()->set_version(version);
     return command;
   }
   log::Command publish(const std::string& key, const std::string& content, const std::string& format = "yaml") {
@@ -81,6 +87,12 @@ class Commands {
     what.set_format(format);
     what.set_content(content);
     what.set_md5(md5_hex(content));
+    return command;
+  }
+  // `base`: the version of the release on which the content is based.
+  log::Command save_draft(const std::string& key, const std::string& content, Version base) {
+    log::Command command = save_draft(key, content);
+    command.mutable_save_draft()->set_base_version(base);
     return command;
   }
   log::Command discard_draft(const std::string& key) {

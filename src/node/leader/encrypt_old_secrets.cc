@@ -9,7 +9,6 @@
 #include "node/logger.h"
 #include "proto/command.pb.h"
 #include "sealing/keyring.h"
-#include "state/command_version.h"
 
 namespace cc::node {
 namespace {
@@ -55,7 +54,6 @@ Result<> encrypt_archive(const Encryption& encryption, const sealing::Keyring& k
 
 // Returns whether there is more to encrypt.
 Result<bool> encrypt_some(const Encryption& encryption, const std::stop_token& stop) {
-  if (encryption.log.status().versions.used < state::kWithSealedSecrets) return true;  // old nodes cannot decrypt
   LogFuture<void> delivered;  // waits for the commands of earlier leaders
   encryption.log.read_barrier(kSealingTimeout, delivered.callback());
   TRYV(delivered.get(stop));

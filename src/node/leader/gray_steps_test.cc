@@ -175,9 +175,6 @@ TEST_F(GrayStepperTest, IsNotDelayedByAnotherGuardThatDoesNotRespond) {
 
 TEST_F(GrayStepperTest, AsksOnceForAllConfigsOfAChangeRequest) {
   propose(commands_.publish(state::kOther, "a: 1\n"));
-  log::Command raise = commands_.make();
-  raise.mutable_raise_version()->set_version(state::kNewestVersion);
-  propose(raise);
   log::Command open = commands_.make(), publish = commands_.make();
   log::PublishChangeRequest& what = *publish.mutable_publish_change_request();
   for (const char* const key : {state::kKey, state::kOther}) {

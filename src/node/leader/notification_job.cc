@@ -5,7 +5,6 @@
 #include "base/crypto/crypto.h"
 #include "node/leader/wait_for_log.h"
 #include "proto/command.pb.h"
-#include "state/command_version.h"
 
 namespace cc::node {
 namespace {
@@ -31,8 +30,7 @@ void put(log::RecordDeliveries::Delivery& to, const Delivery& from) {
   to.set_answer(from.answer);
 }
 
-// `version`: the command version of the group.
-log::Command command_of(const std::vector<notifications::Progress>& progress, std::uint64_t version, Wall now) {
+log::Command command_of(const std::vector<notifications::Progress>& progress, Wall now) {
   log::Command command;
   command.set_request_id(random_id());
   command.set_time_ms(now.time_since_epoch().count());
@@ -45,11 +43,8 @@ log::Command command_of(const std::vector<notifications::Progress>& progress, st
     one.set_attempts(each.failure.attempts);
     one.set_failing_since_ms(each.failure.since.time_since_epoch().count());
     one.set_failure(each.failure.reason);
-    for (const Delivery& delivery : each.deliveries) {
-      // An older leader would take the message that is failing now for a requested retry.
-      if (delivery.state != Delivery::State::waiting || version >= state::kFailingDeliveries)
-        put(*one.add_deliveries(), delivery);
-    }
+    for (const Delivery& delivery : each.deliveries)
+      put(*one.add_deliveries(), delivery);
   }
   return command;
 }
@@ -101,7 +96,7 @@ std::unique_ptr<notifications::RetryingSender> make_retrying_sender(const Settin
       .record = [&log, &clock](const std::vector<notifications::Progress>& progress, milliseconds patience,
                                const std::stop_token& stop) -> Result<> {
         LogFuture<std::string> answer;
-        std::string command = command_of(progress, log.status().versions.used, clock.wall()).SerializeAsString();
+        std::string command = command_of(progress, clock.wall()).SerializeAsString();
         log.propose(std::move(command), patience, answer.callback());
         TRYV(answer.get(stop));
         return {};

@@ -78,12 +78,7 @@ Task<Result<CreatedKey>> create_key(Context& context, const Call& call, KeyReque
   CO_TRYV(authorise(context, call, Permission::manage_keys, "key.create", request.application, request.environment,
                     request.application));
   CO_TRYV(check(request, context.limits, context.clock.wall()));
-  if (request.role != Role::viewer) {
-    CO_TRYV(authorise_role(context, call, request));
-    CO_TRYV(needs_version(context, state::kRolesOfAccessKeys, "access keys with a role"));
-  }
-  // An older node would lose the encrypted text of the key, and could not verify signatures with it.
-  CO_TRYV(needs_version(context, state::kSealedAccessKeys, "encrypted access keys"));
+  if (request.role != Role::viewer) CO_TRYV(authorise_role(context, call, request));
   CO_TRY(const std::string secret, co_await secret_for_access_keys(context, call));
   const auto made = identity::make_access_key(secret);
   log::Command command;

@@ -77,7 +77,6 @@ Task<Result<>> set_grants(Context& context, const Call& call, const std::string&
   for (const Grant& grant : all) {
     const bool is_granted = std::ranges::find(has, grant) != has.end();
     if (is_granted == wanted.contains(grant)) continue;
-    if (grant.role == Role::emergency && context.version < state::kWithChangeRequests) continue;  // at a later login
     log::Command command;
     log::ChangeGrant& what = *command.mutable_change_grant();
     what.set_user(user);

@@ -9,8 +9,7 @@ namespace cc::service {
 
 Result<> check_user_name(const std::string& name, const Limits& limits) {
   TRYV(check_name(name, "user name", limits.name));
-  // Older versions used "deleted:li" for a deleted user: state/apply/change_request_rows.cc
-  if (name != "anonymous" && name != "system" && !name.starts_with("key:") && !name.starts_with("deleted:")) return {};
+  if (name != "anonymous" && name != "system" && !name.starts_with("key:")) return {};
   return fail(Code::invalid_argument, fmt::format("a user cannot be named {}: the name is reserved", cc::quoted(name)));
 }
 

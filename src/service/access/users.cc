@@ -16,12 +16,6 @@
 namespace cc::service {
 namespace {
 
-// Users of older versions may have names that are reserved now: they can be changed and deleted.
-Result<> check_user(const Context& context, const std::string& name) {
-  if (context.directory->find_user(name) != nullptr) return {};
-  return check_user_name(name, context.limits);
-}
-
 Result<> authorise_seeing(Context& context, const Call& call, std::string_view action, std::string_view target) {
   if (call.caller->may_somewhere(Permission::manage_users)) return {};
   return authorise(context, call, Permission::manage_users, action, target);
@@ -47,7 +41,7 @@ Task<Result<CommitResult>> put_user(Context& context, const Call& call, UserChan
   const User* there = context.directory->find_user(change.name);
   const std::string_view action = there != nullptr ? "user.update" : "user.create";
   CO_TRYV(authorise(context, call, Permission::manage_users, action, change.name));
-  CO_TRYV(check_user(context, change.name));
+  CO_TRYV(check_user_name(change.name, context.limits));
   if (there == nullptr) CO_TRYV(check_nfc(change.name, "user name"));
   if (change.display_name) CO_TRYV(check_text(context.limits, *change.display_name, "display name"));
   if (change.display_name) CO_TRYV(check_label(*change.display_name, "display name"));
@@ -76,7 +70,7 @@ Task<Result<CommitResult>> put_user(Context& context, const Call& call, UserChan
 
 Task<Result<CommitResult>> unlock_user(Context& context, const Call& call, std::string name) {
   CO_TRYV(authorise(context, call, Permission::manage_users, "user.unlock", name));
-  CO_TRYV(check_user(context, name));
+  CO_TRYV(check_user_name(name, context.limits));
   log::Command command;
   command.mutable_record_audit()->set_unlocked_user(name);
   co_return co_await propose_done(context, call, std::move(command));
@@ -84,7 +78,7 @@ Task<Result<CommitResult>> unlock_user(Context& context, const Call& call, std::
 
 Task<Result<CommitResult>> delete_user(Context& context, const Call& call, std::string name) {
   CO_TRYV(authorise(context, call, Permission::manage_users, "user.delete", name));
-  CO_TRYV(check_user(context, name));
+  CO_TRYV(check_user_name(name, context.limits));
   log::Command command;
   command.mutable_delete_user()->set_name(name);
   co_return co_await propose_done(context, call, std::move(command));
@@ -97,7 +91,7 @@ Task<Result<CommitResult>> change_grant(Context& context, const Call& call, std:
     CO_TRYV(authorise(context, call, Permission::manage_users, revoke ? "grant.revoke" : "grant.add", user,
                       scope.environment, scope.application));
   }
-  CO_TRYV(check_user(context, user));
+  CO_TRYV(check_user_name(user, context.limits));
   for (const auto& [name, what] :
        {std::pair(&scope.environment, "environment"), std::pair(&scope.application, "application"),
         std::pair(&scope.department, "department")}) {
@@ -107,7 +101,6 @@ Task<Result<CommitResult>> change_grant(Context& context, const Call& call, std:
   if (!scope.department.empty() && !scope.application.empty()) {
     co_return fail(Code::invalid_argument, "a grant is for an application or for a department; give only one of them");
   }
-  if (grant.role == Role::emergency) CO_TRYV(needs_version(context, state::kWithChangeRequests, "the role emergency"));
   log::Command command;
   auto& what = *command.mutable_change_grant();
   what.set_user(user);

@@ -59,7 +59,7 @@ log::Command command_of(const Context& context, const Call& call, const NewRelea
   one.set_format_given(release.format.has_value());
   if (is_secret(context, key)) mark_same_as_published(context.view.find(key.to_string()), sums, one);
   const bool secret = release.secret.value_or(is_secret(context, key));
-  put_warnings(context, secret, sums.warnings, one);
+  put_warnings(secret, sums.warnings, one);
   put_content(context.keyring.get(), key, secret, release.content, sums, one);
   if (release.secret) one.set_secret(*release.secret);
   if (release.expected) put(*release.expected, *one.mutable_expected());
@@ -120,14 +120,13 @@ Task<Result<>> put_draft(Context& context, const Call& call, const ConfigKey& ke
                      fmt::format("the draft of {} is invalid: contact {}, who saved it", name, draft->author));
     }
     CO_TRY(sums, std::move(checked));
-    put_warnings(context, secret, sums.warnings, into);
+    put_warnings(secret, sums.warnings, into);
     if (!hidden) warnings[key.to_string()] = sums.warnings;
   } else if (draft.error().code != Code::not_found) {
     co_return fail(std::move(draft).error());
   }
   put(key, *into.mutable_key());
   into.set_from_draft(true);
-  into.set_keep_draft_author(context.version >= state::kDetailsOfEnvironments);
   into.set_only_on_base(!force);
   into.set_format(std::string(to_string(format)));
   if (sums.schemas != 0) into.set_schemas(sums.schemas);

@@ -54,7 +54,6 @@ Task<Result<AllEnvironmentKeys>> put_environment_keys(Context& context, const Ca
                     application.empty() ? "*" : application, "", application));
   if (patterns) CO_TRYV(check_key_patterns(*patterns));
   if (!application.empty()) CO_TRYV(check_name(application, "application", context.limits.name));
-  CO_TRYV(needs_version(context, state::kWithPromotion, "environment-specific keys"));
   log::Command command;
   auto& what = *command.mutable_put_environment_keys();
   what.set_application(std::move(application));

@@ -68,7 +68,6 @@ Result<> put_freeze(Context& context, Freeze freeze, log::Freeze& into) {
 Result<> put_rules(Context& context, const EnvironmentChange& change, log::PutEnvironment& into) {
   constexpr std::uint64_t kMostApprovals = 10;
   if (!change.approvals && !change.freezes && change.more_freezes.empty()) return {};
-  TRYV(needs_version(context, state::kWithChangeRequests, "approvals and freeze times"));
   if (change.approvals) {
     if (*change.approvals > kMostApprovals)
       return fail(Code::invalid_argument,
@@ -187,13 +186,7 @@ Task<Result<PutResult<Environment>>> put_environment(Context& context, const Cal
   CO_TRYV(check_new_name(change.name, "environment", context.limits.name));
   if (change.description) CO_TRYV(check_text(context.limits, *change.description, "description"));
   CO_TRYV(check_look(change));
-  if (change.order || change.color || change.production) {
-    CO_TRYV(needs_version(context, state::kDetailsOfEnvironments, "order, colour and production of environments"));
-  }
-  if (change.refuse_warnings) {
-    CO_TRYV(check_refused_warnings(*change.refuse_warnings));
-    CO_TRYV(needs_version(context, state::kWithWarnings, "refusing warnings"));
-  }
+  if (change.refuse_warnings) CO_TRYV(check_refused_warnings(*change.refuse_warnings));
   log::Command command;
   auto& what = *command.mutable_put_environment();
   what.set_name(change.name);
@@ -262,7 +255,6 @@ Task<Result<PutResult<Application>>> put_application(Context& context, const Cal
   if (change.readers) {
     for (const std::string& reader : *change.readers)
       CO_TRYV(lint::client_parser(reader));
-    CO_TRYV(needs_version(context, state::kWithWarnings, "readers of applications"));
     what.set_readers(fmt::format("{}", fmt::join(*change.readers, ",")));
   }
   const Application given{.name = change.name,

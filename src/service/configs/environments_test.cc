@@ -60,15 +60,6 @@ TEST_F(EnvironmentsTest, CreatesChangesReadsAndDeletesAnEnvironment) {
             Code::invalid_argument);
 }
 
-TEST_F(EnvironmentsTest, RejectsNewFieldsUntilAllNodesSupportThem) {
-  node.context().version = state::kFirstVersion;
-  const auto refused = put_env(node.admin(), {.name = "dev", .description = {}, .order = 3});
-  ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.error().code, Code::unavailable);
-  EXPECT_THAT(refused.error().message, testing::HasSubstr("older release"));
-  EXPECT_TRUE(put_env(node.admin(), {.name = "dev", .description = "for trying out"}));
-}
-
 TEST_F(EnvironmentsTest, ListsEnvironmentsByOrderThenByName) {
   EXPECT_TRUE(
       put_env(node.admin(), {.name = "prod", .description = {}, .order = 3, .color = "red", .production = true}));

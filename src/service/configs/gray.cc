@@ -18,8 +18,6 @@
 namespace cc::service {
 namespace {
 
-constexpr std::string_view kNeeded = "gray releases";
-
 std::unexpected<Error> no_gray_release(const ConfigKey& key, std::string_view name) {
   return fail(Code::not_found, fmt::format("{} has no gray release {}", key.to_string(), name));
 }
@@ -222,7 +220,6 @@ void show_sums(const Context& context, const identity::Caller& caller, GrayRelea
 Task<Result<ChangedGray>> put_gray_release(Context& context, const Call& call, GrayChange change) {
   const ConfigKey& key = change.key;
   CO_TRYV(authorise(context, call, Permission::publish, "gray.change", key));
-  CO_TRYV(needs_version(context, state::kWithGrayReleases, kNeeded));
   CO_TRYV(check_gray_name(change.name));
   CO_TRYV(check_text(context.limits, change.comment.value_or(""), "comment"));
   if (change.content) CO_TRYV(check_size(context.limits, *change.content, key.name));
@@ -257,7 +254,6 @@ Task<Result<ChangedGray>> put_gray_release(Context& context, const Call& call, G
 Task<Result<Change>> promote_gray_release(Context& context, const Call& call, const ConfigKey& key, std::string name,
                                           std::string comment, std::optional<Expected> expected) {
   CO_TRYV(authorise(context, call, Permission::publish, "gray.promote", key));
-  CO_TRYV(needs_version(context, state::kWithGrayReleases, kNeeded));
   CO_TRYV(check_text(context.limits, comment, "comment"));
   Warnings warnings;
   const log::EndGrayRelease end = end_of(key, std::move(name), std::move(comment), expected, true);
@@ -268,7 +264,6 @@ Task<Result<Change>> promote_gray_release(Context& context, const Call& call, co
 Task<Result<Change>> abandon_gray_release(Context& context, const Call& call, const ConfigKey& key, std::string name,
                                           std::string comment, std::optional<Expected> expected) {
   CO_TRYV(authorise(context, call, Permission::publish, "gray.abandon", key));
-  CO_TRYV(needs_version(context, state::kWithGrayReleases, kNeeded));
   CO_TRYV(check_text(context.limits, comment, "comment"));
   Warnings none;
   const log::EndGrayRelease end = end_of(key, std::move(name), std::move(comment), expected, false);

@@ -317,7 +317,7 @@ log::Command command_of(const Context& context, const Call& call, Import& import
     }
     one.set_format(std::string(to_string(file.format)));
     mark_same_as_published(file.published, file.sums, one);
-    put_warnings(context, file.is_secret(), file.sums.warnings, one);
+    put_warnings(file.is_secret(), file.sums.warnings, one);
     put_content(context.keyring.get(), file.key, file.is_secret(), std::move(file.content), std::move(file.sums), one);
     if (file.secret) one.set_secret(true);
   }

@@ -139,7 +139,7 @@ log::Command put_command(const sealing::Keyring& keyring, const Planned& planned
 // After the receiver has accepted a test, the leader sends the message that is failing now, and does not wait for the
 // next attempt.
 Task<> repeat_failing(Context& context, Call call, const Subscription& subscription) {
-  if (subscription.failure.attempts == 0 || context.version < state::kFailingDeliveries) co_return;
+  if (subscription.failure.attempts == 0) co_return;
   const auto waiting = co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
     return queries.deliveries(subscription.name, Delivery::State::waiting, {.limit = 1, .cursor = {}});
   });
@@ -172,7 +172,6 @@ Task<Result<ShownSubscription>> read_subscription(Context& context, const Call& 
 
 Task<Result<ChangedSubscription>> put_subscription(Context& context, const Call& call, SubscriptionChange change) {
   CO_TRYV(authorise_somewhere(context, call, Permission::manage_applications, "subscription.put"));
-  CO_TRYV(needs_version(context, state::kWithNotifications, "subscriptions to notifications"));
   if (!context.keyring) co_return fail(no_encryption_yet());
   Result<log::Outcome> outcome;
   ProposalRetry retry;

@@ -33,7 +33,7 @@ Result<> check_promotion(const Context& context, const PlaceToPromote& from, con
     if (value && find_invalid_utf8(*value) != std::string_view::npos)
       return fail(Code::invalid_argument, fmt::format("the value of {} is not UTF-8", cc::quoted(key)));
   }
-  return needs_version(context, state::kWithPromotion, "promoting configs");
+  return {};
 }
 
 std::string text_of_request(const PromotionRequest& request) {

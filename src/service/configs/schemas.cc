@@ -95,7 +95,6 @@ Task<Result<SavedSchema>> put_schema(Context& context, const Call& call, NewSche
   CO_TRYV(authorise_schema(context, call, "schema.put", wanted.pattern));
   CO_TRYV(check(wanted.pattern));
   CO_TRYV(check_nfc(pattern, "pattern"));
-  CO_TRYV(needs_version(context, state::kWithSchemas, "schemas"));
   if (format_of_name(wanted.pattern.name) == Format::xml)
     co_return fail(Code::invalid_argument,
                    "XML configs cannot have a JSON Schema: schemas are available for YAML, JSON, TOML and properties");
@@ -122,7 +121,6 @@ Task<Result<SavedSchema>> put_schema(Context& context, const Call& call, NewSche
 Task<Result<CommitResult>> delete_schema(Context& context, const Call& call, const ConfigKey& pattern,
                                          std::optional<Expected> expected) {
   CO_TRYV(authorise_schema(context, call, "schema.delete", pattern));
-  CO_TRYV(needs_version(context, state::kWithSchemas, "schemas"));
   log::Command command;
   command.mutable_delete_schema()->set_pattern(pattern.to_string());
   if (expected) put(*expected, *command.mutable_delete_schema()->mutable_expected());

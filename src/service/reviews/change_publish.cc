@@ -71,7 +71,7 @@ Task<Result<log::PublishConfigs::One>> one_of(Context& context, const Call& call
   one.set_format(std::string(to_string(config.format)));
   if (config.secret) one.set_secret(*config.secret);
   if (is_secret(context, key)) mark_same_as_published(context.view.find(name), sums, one);
-  put_warnings(context, secret, sums.warnings, one);
+  put_warnings(secret, sums.warnings, one);
   put_content(context.keyring.get(), key, secret, *std::move(content), std::move(sums), one);
   co_return one;
 }
@@ -79,7 +79,6 @@ Task<Result<log::PublishConfigs::One>> one_of(Context& context, const Call& call
 // Publishes for all instances, or with `gray` for some instances.
 Task<Result<log::Outcome>> propose_publishing(Context& context, const Call& call, const ChangeRequestToPublish& wanted,
                                               const GrayChange* gray, Warnings& warnings) {
-  CO_TRYV(needs_version(context, state::kWithChangeRequests, "change requests"));
   CO_TRYV(check_text(context.limits, wanted.comment, "comment"));
   Result<log::Outcome> outcome;
   ProposalRetry retry;
@@ -151,7 +150,6 @@ Task<Result<Change>> publish_change_request(Context& context, const Call& call, 
 
 Task<Result<ChangeRequestDone>> start_gray_change_request(Context& context, const Call& call,
                                                           ChangeRequestToPublish wanted, GrayChange gray) {
-  CO_TRYV(needs_version(context, state::kGrayChangeRequests, "gray releases of change requests"));
   CO_TRYV(check_gray_name(gray.name));
   if (gray.rule) CO_TRYV(check_rule(*gray.rule));
   if (gray.steps) CO_TRYV(check_steps(*gray.steps, context.limits));
@@ -162,7 +160,6 @@ Task<Result<ChangeRequestDone>> start_gray_change_request(Context& context, cons
 
 Task<Result<ChangeRequestDone>> schedule_change_request(Context& context, const Call& call, std::uint64_t number,
                                                         std::optional<Wall> at, std::optional<Revision> revision) {
-  CO_TRYV(needs_version(context, state::kWithChangeRequests, "change requests"));
   if (!call.emergency.empty())
     co_return fail(Code::invalid_argument, "an emergency change cannot be scheduled: publish it now, without a time");
   const Wall now = context.clock.wall();

@@ -122,13 +122,6 @@ Result<> check_wanted(Context& context, const Call& call, const ChangeRequestCha
   return {};
 }
 
-// Contents that the change request keeps need a newer version of the commands.
-Result<> check_kept(const Context& context, const ChangeRequestChange& change) {
-  if (std::ranges::none_of(change.configs, &WantedConfig::keep)) return {};
-  if (change.number == 0) return fail(Code::invalid_argument, "a new change request has no configs that could be kept");
-  return needs_version(context, state::kKeptContents, "keeping configs of a change request");
-}
-
 // Bytes of the contents that stay in the change request.
 std::uint64_t kept_size(const std::vector<WantedConfig>& configs, const ChangeRequest& there) {
   std::set<ConfigKey> kept;
@@ -234,12 +227,12 @@ std::uint32_t needed_in(const std::vector<Environment>& environments, const std:
 Task<Result<ChangeRequestDone>> put_change_request(Context& context, const Call& call, ChangeRequestChange change) {
   const bool is_new = change.number == 0;
   const std::string_view action = is_new ? "change_request.open" : "change_request.update";
-  CO_TRYV(needs_version(context, state::kWithChangeRequests, "change requests"));
   if (is_new && change.configs.empty()) co_return fail(Code::invalid_argument, "a change request needs a config");
   if (is_new || change.title) CO_TRYV(check_title(change.title.value_or("")));
   if (change.description) CO_TRYV(check_text(context.limits, *change.description, "description"));
   CO_TRYV(check_wanted(context, call, change, action));
-  CO_TRYV(check_kept(context, change));
+  if (is_new && std::ranges::any_of(change.configs, &WantedConfig::keep))
+    co_return fail(Code::invalid_argument, "a new change request has no configs that could be kept");
   std::uint64_t kept = 0;
   if (!is_new) {
     CO_TRY(const ChangeRequest there, co_await find_request(context, call, change.number));
@@ -264,7 +257,6 @@ Task<Result<ChangeRequestDone>> put_change_request(Context& context, const Call&
 
 Task<Result<ChangeRequestDone>> review_change_request(Context& context, const Call& call, std::uint64_t number,
                                                       Review review) {
-  CO_TRYV(needs_version(context, state::kWithChangeRequests, "change requests"));
   const std::string action = "change_request." + review.verdict;
   CO_TRY(const ChangeRequest request, co_await find_request(context, call, number));
   const bool own = request.author == call.caller->name;

@@ -55,7 +55,6 @@ Result<> put_emergency(Context& context, const Call& call, log::Command& command
   // A change request that is closed, or has other contents than the user has seen, has no configs here. The log refuses
   // it, or recognises a repeated request, which includes the reason.
   if (keys.empty() && !command.has_publish_change_request()) return {};
-  TRYV(needs_version(context, state::kWithChangeRequests, "emergencies"));
   if (trim(call.emergency).empty()) return fail(Code::invalid_argument, "the reason of the emergency is missing");
   TRYV(check_text(context.limits, call.emergency, "reason of the emergency"));
   std::set<std::pair<std::string, std::string>> places;

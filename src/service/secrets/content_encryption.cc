@@ -6,10 +6,8 @@
 
 namespace cc::service {
 
-void put_warnings(const Context& context, bool secret, const std::vector<lint::Problem>& warnings,
-                  log::PublishConfigs::One& into) {
-  if (!secret && !warnings.empty() && context.version >= state::kWithWarnings)
-    into.set_warnings(warnings_text(warnings));
+void put_warnings(bool secret, const std::vector<lint::Problem>& warnings, log::PublishConfigs::One& into) {
+  if (!secret && !warnings.empty()) into.set_warnings(warnings_text(warnings));
 }
 
 void put_content(const sealing::Keyring* keyring, const ConfigKey& key, bool secret, std::string content,
@@ -27,20 +25,16 @@ void put_content(const sealing::Keyring* keyring, const ConfigKey& key, bool sec
 }
 
 void skip_unchanged(const Context& context, const Call& call, log::PublishConfigs& publishing) {
-  bool any_hidden = false;
   for (log::PublishConfigs::One& one : *publishing.mutable_configs()) {
     const log::Key& key = one.key();
-    if (may_skip_unchanged(context, call,
-                           {.environment = key.environment(),
-                            .application = key.application(),
-                            .cluster = key.cluster(),
-                            .name = key.name()}))
-      continue;
-    one.set_always(true);
-    any_hidden = true;
+    if (!may_skip_unchanged(context, call,
+                            {.environment = key.environment(),
+                             .application = key.application(),
+                             .cluster = key.cluster(),
+                             .name = key.name()}))
+      one.set_always(true);
   }
-  // Older nodes do not know `always`.
-  publishing.set_skip_unchanged(!any_hidden || context.version >= state::kWithWarnings);
+  publishing.set_skip_unchanged(true);
 }
 
 void mark_same_as_published(const ReleasePtr& published, const CheckedContent& sums, log::PublishConfigs::One& into) {

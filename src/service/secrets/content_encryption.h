@@ -21,8 +21,7 @@ void put_content(const sealing::Keyring* keyring, const ConfigKey& key, bool sec
 void put_content(const sealing::Keyring* keyring, const ConfigKey& key, std::string content, std::string md5,
                  log::SaveDraft& into);
 // Adds the warnings to the history, except for secret configs.
-void put_warnings(const Context& context, bool secret, const std::vector<lint::Problem>& warnings,
-                  log::PublishConfigs::One& into);
+void put_warnings(bool secret, const std::vector<lint::Problem>& warnings, log::PublishConfigs::One& into);
 // Lets the log skip configs whose content is published already, except those whose content the caller may not see
 // (may_skip_unchanged). requires: `publishing` has all its configs
 void skip_unchanged(const Context& context, const Call& call, log::PublishConfigs& publishing);

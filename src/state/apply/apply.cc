@@ -1,5 +1,6 @@
 #include "state/apply/apply.h"
 
+#include <algorithm>
 #include <array>
 
 #include <google/protobuf/arena.h>
@@ -98,6 +99,11 @@ Result<> dispatch(ApplyContext& context) {
   return fail(Code::internal, "a command without a type");
 }
 
+// The version that the group uses after this command; 0 if the command does not set it.
+std::uint32_t version_set_by(const log::Command& command) {
+  return std::max(command.initialize_cluster().version(), command.raise_version().version());
+}
+
 void refuse(ApplyContext& context, Error error) {
   context.outcome.Clear();
   context.outcome.set_code(1 + static_cast<int>(error.code));
@@ -126,13 +132,13 @@ Result<std::string> apply_command(Database& database, ApplyCursor& cursor, const
                 "an entry of the log is not a valid command: it is damaged, or was written by another program. This "
                 "node cannot continue: restore its data folder from a backup");
   // Ignoring it would make this node's state differ from that of the others.
-  if (command.what_case() == log::Command::WHAT_NOT_SET) {
+  if (command.what_case() == log::Command::WHAT_NOT_SET || version_set_by(command) > options.known_version) {
     return fail(Code::internal,
                 "the log has a command that this version does not know: install the version that the other nodes run");
   }
 
   ApplyContext context(database, cursor, options, command);
-  const std::uint64_t fingerprint = fingerprint_of(command, cursor.position.version);
+  const std::uint64_t fingerprint = fingerprint_of(command);
   auto earlier = cursor.idempotency_keys.find(database, options, command, fingerprint);
   if (earlier && *earlier) {
     log::Outcome& outcome = **earlier;
@@ -163,8 +169,7 @@ Result<> check_command(Database& database, std::string_view bytes) {
   ApplyContext context(database, cursor, options, command);
   if (!command.idempotency_key().empty()) {
     cursor.idempotency_keys.read_for(database, command);
-    TRY(const auto earlier,
-        cursor.idempotency_keys.find(database, options, command, fingerprint_of(command, cursor.position.version)));
+    TRY(const auto earlier, cursor.idempotency_keys.find(database, options, command, fingerprint_of(command)));
     if (earlier) return result_of(*earlier);
   }
   try {

@@ -22,7 +22,7 @@ namespace cc::state {
 namespace {
 
 constexpr std::uint64_t kKeptRequests = 10'000;  // the newest closed change requests
-constexpr int kMostEvents = 1000;                // for each change request; a comment has up to 4 KiB
+constexpr int kMostComments = 1000;              // for each change request; a comment has up to 4 KiB
 
 constexpr std::string_view kOpen = "open", kSentBack = "sent_back", kPublished = "published", kWithdrawn = "withdrawn";
 
@@ -92,8 +92,7 @@ Result<> plan_item(ApplyContext& context, const std::string& environment, log::C
   if (item.remove() && !published(current)) return fail(Code::not_found, fmt::format("there is no config {}", key));
   if (item.has_expected()) TRYV(check_expected(context, item.expected(), key, current));
   item.set_author(context.command.actor());
-  item.set_hidden(!item.remove() && (item.secret() || (current && current->secret)) &&
-                  context.has_version(kStrictReviews));
+  item.set_hidden(!item.remove() && (item.secret() || (current && current->secret)));
   if (item.draft() != 0) {
     const auto draft = find_draft(context.db, key);
     log::Expected seen;
@@ -150,7 +149,7 @@ void put_items(ApplyContext& context, StoredChangeRequest& request, std::vector<
     return is_unchanged(context, item, old);
   };
   if (std::ranges::equal(items, request.body.items(), unchanged)) {
-    if (context.has_version(kKeptContents)) put_drafts(request, items);
+    put_drafts(request, items);
     return;
   }
   log::ChangeContents contents;
@@ -213,29 +212,22 @@ Result<> check_approval(ApplyContext& context, const StoredChangeRequest& reques
                 fmt::format("{} may not publish all configs of change request {}: who may do that approves it", user,
                             request.number));
   }
-  if (reviewer.hidden.empty() || !context.has_version(kStrictReviews)) return {};
+  if (reviewer.hidden.empty()) return {};
   return fail(Code::permission_denied,
               fmt::format("{} cannot see the new content of {}, which is secret: a user with the permission reveal "
                           "approves change request {}",
                           user, reviewer.hidden, request.number));
 }
 
-// Comments have a limit, and reviews have none. Before kStrictReviews all events had one.
-Result<> check_room_for_event(const ApplyContext& context, const StoredChangeRequest& request,
-                              const std::string& verdict) {
+// Comments have a limit, and reviews have none.
+Result<> check_room_for_event(const StoredChangeRequest& request, const std::string& verdict) {
   const auto& events = request.body.events();
-  if (!context.has_version(kStrictReviews)) {
-    if (events.size() < kMostEvents || verdict == "withdraw") return {};
-    return fail(Code::exhausted, fmt::format("change request {} has {} comments and reviews, which are the most: open "
-                                             "another one",
-                                             request.number, kMostEvents));
-  }
   if (verdict != "comment" ||
-      std::ranges::count_if(events, [](const auto& event) { return event.what() == "comment"; }) < kMostEvents)
+      std::ranges::count_if(events, [](const auto& event) { return event.what() == "comment"; }) < kMostComments)
     return {};
   return fail(Code::exhausted, fmt::format("change request {} has {} comments, which are the most. It can still be "
                                            "reviewed",
-                                           request.number, kMostEvents));
+                                           request.number, kMostComments));
 }
 
 // Publishes the contents for some instances first. requires: context.reviewed
@@ -244,9 +236,8 @@ Result<> publish_for_some(ApplyContext& context, StoredChangeRequest& request, c
   TRY(const std::vector<PlannedGrayRelease> all, start_gray_releases(context, request, what));
   const std::string percent = percent_text(all.front().release.rule.share());
   add_event(context, request, "gray", fmt::format("{}, {} %", gray.name(), percent));
-  finish(
-      context, request, "gray", "",
-      event_details(context, request, {{"title", request.body.title()}, {"gray", gray.name()}, {"percent", percent}}));
+  finish(context, request, "gray", "",
+         event_details(request, {{"title", request.body.title()}, {"gray", gray.name()}, {"percent", percent}}));
   return {};
 }
 
@@ -346,7 +337,7 @@ Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& what) {
   context.set_action("change_request." + verdict, request.target());
   TRYV(require_not_closed(request));
   if (what.revision() != 0 && verdict != "comment") TRYV(require_contents(request, what.revision()));
-  TRYV(check_room_for_event(context, request, verdict));
+  TRYV(check_room_for_event(request, verdict));
   if (verdict == "approve") {
     TRYV(require_not_sent_back(request));
     TRYV(check_approval(context, request));
@@ -374,7 +365,7 @@ Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& what) {
   boost::json::object review{{"title", request.body.title()}, {"text", what.text()}};
   if (!what.key().empty()) review["key"] = what.key();
   if (what.line() != 0) review["line"] = what.line();
-  finish(context, request, verdict, "", event_details(context, request, std::move(review)));
+  finish(context, request, verdict, "", event_details(request, std::move(review)));
   return {};
 }
 
@@ -437,7 +428,7 @@ Result<> apply(ApplyContext& context, const log::ScheduleChangeRequest& what) {
   boost::json::object after{{"title", request.body.title()}};
   if (!when.empty()) after["publish_at"] = when;
   if (!what.failure().empty()) after["why"] = what.failure();
-  finish(context, request, action, "", event_details(context, request, std::move(after)));
+  finish(context, request, action, "", event_details(request, std::move(after)));
   return {};
 }
 

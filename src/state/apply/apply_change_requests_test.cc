@@ -152,16 +152,6 @@ TEST_F(ChangeRequests, DoNotPassToANewUserWithTheNameOfADeletedOne) {
   EXPECT_EQ(queries.draft(key(kOther)).value().author, "deleted/zhang");
 }
 
-// Version 0.1 allowed such a user name.
-TEST_F(ChangeRequests, DoNotPassToAUserNamedLikeADeletedOne) {
-  done(commands.put_user("deleted:zhang"));
-  done(commands.grant("deleted:zhang", "publisher"));
-  done(put("zhang", "a: 2\n"));
-  replace_user("zhang");
-  EXPECT_NE(request().author, "deleted:zhang");
-  done(review("deleted:zhang", "approve"));
-}
-
 TEST_F(ChangeRequests, AcceptReviewsAfterManyComments) {
   done(put("li", "a: 2\n"));
   log::Command comment = review("li", "comment");
@@ -270,57 +260,6 @@ TEST_F(ChangeRequests, DeleteAConfigForAllInstances) {
   done(open);
   done(review("zhang", "approve"));
   EXPECT_THAT(run(publish_gray("li", 20)), IsRefused(Code::invalid_argument));
-}
-
-// Commands in the log of the previous release.
-class OldChangeRequests : public ChangeRequests {
- protected:
-  OldChangeRequests() : ChangeRequests(kStrictReviews - 1) {}
-};
-
-TEST_F(OldChangeRequests, KeepTheirOldBehaviourInOldCommands) {
-  auto open = put("li", "a: 2\n");
-  open.mutable_put_change_request()->mutable_items(0)->set_secret(true);
-  done(open);
-  done(review("zhang", "approve"));
-  replace_user("zhang");
-  EXPECT_THAT(request().approvals, ElementsAre("zhang"));
-  EXPECT_FALSE(request().configs.at(0).hidden);
-  done(raise_version(kStrictReviews));
-  EXPECT_TRUE(request().configs.at(0).hidden);
-  EXPECT_THAT(request().approvals, IsEmpty()) << "zhang cannot see what they have approved";
-}
-
-TEST_F(OldChangeRequests, AndDraftsOfSecretConfigsStayHiddenAfterAnUpgrade) {
-  done(publish_as(true, "a: 5\n"));
-  done(commands.save_draft(kKey, "a: 6\n"));
-  done(put("li", "a: 6\n"));
-  done(publish_as(false, "a: 7\n"));
-  done(commands.save_draft(kOther, "b: 1\n"));
-  EXPECT_FALSE(queries.draft(key(kKey)).value().secret);
-  done(raise_version(kNewestVersion));
-  EXPECT_TRUE(queries.draft(key(kKey)).value().secret);
-  EXPECT_TRUE(request().configs.at(0).hidden);
-  EXPECT_FALSE(queries.draft(key(kOther)).value().secret);
-}
-
-// Commands in the log of a build that marked the names of deleted users in another way.
-class ChangeRequestsOfDeletedUsers : public ChangeRequests {
- protected:
-  ChangeRequestsOfDeletedUsers() : ChangeRequests(kDeletedUserNames - 1) {}
-};
-
-TEST_F(ChangeRequestsOfDeletedUsers, GetTheNewMarkerInAnUpgrade) {
-  auto save = commands.save_draft(kOther, "b: 1\n");
-  save.set_actor("zhang");
-  done(save);
-  done(put("zhang", "a: 2\n"));
-  replace_user("zhang");
-  EXPECT_EQ(request().author, "deleted:zhang");
-  done(raise_version(kDeletedUserNames));
-  EXPECT_EQ(request().author, "deleted/zhang");
-  EXPECT_EQ(request().configs.at(0).author, "deleted/zhang");
-  EXPECT_EQ(queries.draft(key(kOther)).value().author, "deleted/zhang");
 }
 
 TEST_F(ChangeRequests, NameTheirApplicationsInEachAuditRecord) {

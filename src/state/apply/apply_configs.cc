@@ -49,7 +49,7 @@ Result<> fill_from_draft(ApplyContext& context, const log::PublishConfigs::One& 
   release.content = one.opened() ? one.content() : std::exchange(draft->content, {});
   release.md5 = one.opened() ? md5_hex(release.content) : draft->md5;
   release.sha256 = sha256_hex(release.content);
-  if (one.keep_draft_author() && draft->author != context.command.actor()) planned.draft_author = draft->author;
+  if (draft->author != context.command.actor()) planned.draft_author = draft->author;
   planned.draft = std::move(draft);
   return {};
 }

@@ -239,20 +239,18 @@ TEST_F(Configs, PublishingADraftUsesItsContentAndDeletesIt) {
 }
 
 TEST_F(Configs, ReleaseNamesTheAuthorOfItsDraft) {
-  const auto publish_draft = [&](const std::string& writer, const std::string& content, bool keep) {
+  const auto publish_draft = [&](const std::string& writer, const std::string& content) {
     auto saving = commands.save_draft(kKey, content);
     saving.set_actor(writer);
     done(saving);
     auto publishing = commands.publish_draft(kKey, content);
     publishing.set_actor("lin");
-    publishing.mutable_publish_configs()->mutable_configs(0)->set_keep_draft_author(keep);
     done(publishing);
     return queries.history(key(kKey), {}).value().items.front();
   };
-  EXPECT_EQ(publish_draft("wang", "a: 1\n", true).draft_author, "wang");
-  EXPECT_EQ(publish_draft("wang", "a: 2\n", true).author, "lin");
-  EXPECT_EQ(publish_draft("lin", "a: 3\n", true).draft_author, "");
-  EXPECT_EQ(publish_draft("wang", "a: 4\n", false).draft_author, "") << "as nodes of 0.1 have applied it";
+  EXPECT_EQ(publish_draft("wang", "a: 1\n").draft_author, "wang");
+  EXPECT_EQ(publish_draft("wang", "a: 2\n").author, "lin");
+  EXPECT_EQ(publish_draft("lin", "a: 3\n").draft_author, "");
 }
 
 TEST_F(Configs, PublishingADraftRejectsUncheckedContent) {
@@ -408,11 +406,11 @@ class Drafts : public StateTest {};
 
 TEST_F(Drafts, AreStoredWithTheirBaseVersion) {
   done(commands.publish(kKey, "a: 1\n"));
-  const auto saved = done(commands.save_draft(kKey, "a: 2\n"));
+  const auto saved = done(commands.save_draft(kKey, "a: 2\n", 1));
   EXPECT_EQ(saved.published(0).key(), kKey);
   EXPECT_EQ(saved.published(0).revision(), revision());
   done(commands.publish(kKey, "a: other\n"));
-  done(commands.save_draft(kKey, "a: 3\n"));
+  done(commands.save_draft(kKey, "a: 3\n", 1));
 
   const Draft draft = queries.draft(key(kKey)).value();
   EXPECT_EQ(draft.content, "a: 3\n");

@@ -43,8 +43,8 @@ class ApplyContext {
   std::optional<ReviewedChange> reviewed;
 
   Wall now() const { return wall(command.time_ms()); }
-  // Whether the group has raised the version of its commands to this one (command_version.h). Logs from before that,
-  // and groups that are being upgraded, apply commands as the older release did.
+  // Whether the group has raised the version of its commands to this one (command_version.h). Until then, commands
+  // must be applied as the previous release did.
   bool has_version(std::uint32_t version) const { return cursor.position.version >= version; }
   // The revision of this command; the first call assigns it.
   Revision revision();

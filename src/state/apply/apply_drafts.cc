@@ -67,7 +67,7 @@ Result<PlannedDraft> plan_draft(ApplyContext& context, const log::SaveDraft& wha
 
   const auto current = find_latest_release(context, draft.key);
   const Version newest = published(current) ? current->version : 0;
-  draft.base_version = what.has_base_version() ? what.base_version() : before ? before->base_version : newest;
+  draft.base_version = what.base_version();
   if (draft.base_version > newest) {
     return fail(Code::invalid_argument, fmt::format("a draft of {} cannot be made from version {}: the newest is {}",
                                                     draft.key, draft.base_version, newest));
@@ -78,9 +78,7 @@ Result<PlannedDraft> plan_draft(ApplyContext& context, const log::SaveDraft& wha
   draft.md5 = what.md5();
   draft.author = context.command.actor();
   // A draft that was written for a secret config stays secret, even if the config is not secret any more.
-  draft.secret =
-      secret || (before && before->secret) || (current && current->secret && context.has_version(kStrictReviews));
-  planned.is_secret = draft.secret || (current && current->secret);
+  draft.secret = secret || (before && before->secret) || (current && current->secret);
   return planned;
 }
 
@@ -100,11 +98,11 @@ void store(ApplyContext& context, PlannedDraft& planned) {
 }
 
 std::string describe_before(const ApplyContext& context, const PlannedDraft& planned) {
-  return describe(context, planned.before, planned.is_secret);
+  return describe(context, planned.before, planned.draft.secret);
 }
 
 std::string describe_after(const ApplyContext& context, const PlannedDraft& planned) {
-  return describe(context, planned.draft, planned.is_secret);
+  return describe(context, planned.draft, planned.draft.secret);
 }
 
 Result<> apply(ApplyContext& context, const log::SaveDraft& what) {

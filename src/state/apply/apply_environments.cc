@@ -39,7 +39,7 @@ boost::json::array describe_freezes(const std::string& freezes) {
   return all;
 }
 
-// Fields without a value are left out, so that records of version 0.1 stay the same.
+// Fields without a value are left out.
 std::string describe(const StoredEnvironment& environment) {
   boost::json::object object{{"description", environment.description}};
   if (environment.order != 0) object["order"] = environment.order;

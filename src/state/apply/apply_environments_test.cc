@@ -89,7 +89,7 @@ TEST_F(ApplyEnvironments, KeepOmittedFieldsOfAnEnvironment) {
   EXPECT_TRUE(prod.production);
   EXPECT_EQ(audit().front().before, R"({"description":"","order":3,"color":"red","production":true})");
   run(put_environment("dev", "x"));
-  EXPECT_EQ(audit().front().after, R"({"description":"x"})") << "as nodes of 0.1 have written it";
+  EXPECT_EQ(audit().front().after, R"({"description":"x"})") << "fields without a value are left out";
 }
 
 TEST_F(ApplyEnvironments, InitializeTheAppearanceOfEnvironments) {
@@ -118,18 +118,6 @@ TEST_F(ApplyEnvironments, InitializeEnvironmentsAndTheAdministrator) {
   EXPECT_EQ(identity.users[0].password_hash, "$argon2id$of-admin");
   EXPECT_THAT(identity.users[0].grants, ElementsAre(Grant{Role::admin, {}}));
   EXPECT_THAT(run(commands.initialize()), IsRefused(Code::already_exists));
-}
-
-TEST_F(ApplyEnvironments, RaiseButNeverLowerTheClusterVersion) {
-  EXPECT_EQ(state->take_changes().version, kFirstVersion) << "the first command was of version 0.1";
-  for (const std::uint32_t version : {5u, 4u}) {
-    log::Command command = commands.make();
-    command.mutable_raise_version()->set_version(version);
-    done(command);
-    EXPECT_EQ(state->take_changes().version, 5u);
-  }
-  ASSERT_TRUE(state->commit());
-  EXPECT_EQ(state->position().version, 5u);
 }
 
 TEST_F(ApplyEnvironments, CreateChangeAndDeleteAnEnvironment) {

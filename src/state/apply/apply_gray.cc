@@ -50,9 +50,8 @@ void write(ApplyContext& context, const GrayRelease& gray, const std::string& co
 }
 
 // The number of slots of the gray release. `before`: the number that it has; 0: none yet.
-Result<std::uint32_t> share_of(const ApplyContext& context, const log::PutGrayRelease& what, const GraySteps& steps,
-                               std::uint32_t before) {
-  const bool has_steps = !steps.shares.empty() && context.has_version(kGrayGroups);
+Result<std::uint32_t> share_of(const log::PutGrayRelease& what, const GraySteps& steps, std::uint32_t before) {
+  const bool has_steps = !steps.shares.empty();
   if (what.has_share()) {
     if (!has_steps || steps.shares.front() > what.share()) return what.share();
     return fail(Code::invalid_argument,
@@ -90,8 +89,7 @@ void take_steps(ApplyContext& context, const log::PutGrayRelease& what, GrayRele
 }
 
 // Removes steps that would change nothing.
-void drop_reached_steps(const ApplyContext& context, GrayRelease& gray) {
-  if (!context.has_version(kGrayGroups)) return;
+void drop_reached_steps(GrayRelease& gray) {
   std::erase_if(gray.steps.shares, [&](std::uint32_t share) { return share <= gray.rule.share(); });
   if (!goes_on(gray.steps)) gray.due = Wall{};
 }
@@ -101,7 +99,7 @@ void drop_reached_steps(const ApplyContext& context, GrayRelease& gray) {
 // continue: the steps are paused until a change request with this content is published for the gray release.
 void adjust_steps(const ApplyContext& context, const std::string& environment, bool has_new_content,
                   GrayRelease& gray) {
-  if (!context.has_version(kStepsAfterChanges) || !goes_on(gray.steps)) return;
+  if (!goes_on(gray.steps)) return;
   gray.due = context.now() + gray.steps.every;
   if (!has_new_content) return;
   const bool is_approved = context.reviewed || !lacks_approvals(context, environment);
@@ -163,14 +161,14 @@ Result<PlannedGrayRelease> plan_gray_release(ApplyContext& context, const log::P
   if (group.joined) common_part(gray) = common_part(*group.joined);
   gray.rule.change_request = group.change_request;
   TRY(GraySteps steps, parse_steps(what.steps()));
-  TRY(const std::uint32_t share, share_of(context, what, steps, gray.rule.share()));
+  TRY(const std::uint32_t share, share_of(what, steps, gray.rule.share()));
   const bool reaches_more = what.has_rule() || share > gray.rule.share();
   if (content == nullptr && reaches_more) TRYV(check_may_reach_more(context, of.key, gray, of.current));
   if (what.has_rule()) {
     gray.rule.labels.assign(what.rule().labels().begin(), what.rule().labels().end());
     gray.rule.addresses.assign(what.rule().addresses().begin(), what.rule().addresses().end());
   }
-  if (starts || what.has_rule() || what.has_share() || group.joined) TRYV(allot_in_group(context, gray, share, group));
+  if (starts || what.has_rule() || what.has_share() || group.joined) TRYV(allot(gray.rule, share, group.others));
   if (content != nullptr) {
     TRYV(take_content(context, *content, of, gray));
     gray.author = context.command.actor();
@@ -182,7 +180,7 @@ Result<PlannedGrayRelease> plan_gray_release(ApplyContext& context, const log::P
     }
   }
   take_steps(context, what, gray, std::move(steps));
-  drop_reached_steps(context, gray);
+  drop_reached_steps(gray);
   if (content != nullptr || reaches_more) adjust_steps(context, environment, content != nullptr, gray);
   if (what.has_comment()) gray.comment = what.comment();
   return planned;

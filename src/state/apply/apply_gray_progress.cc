@@ -113,7 +113,7 @@ void take_next_step(const ApplyContext& context, const GrayGroup& group, GrayRel
   auto& shares = gray.steps.shares;
   std::erase_if(shares, [&](std::uint32_t share) { return share <= gray.rule.share(); });  // already reached
   if (!shares.empty()) {
-    const auto allotted = allot_in_group(context, gray, shares.front(), group);
+    const auto allotted = allot(gray.rule, shares.front(), group.others);
     gray.held = !allotted;
     if (allotted) {
       shares.erase(shares.begin());

@@ -41,11 +41,6 @@ class ApplyGray : public StateTest {
     what.set_revision(gray.revision);
     return command;
   }
-  void raise_version(std::uint32_t version) {
-    log::Command raise = commands.make();
-    raise.mutable_raise_version()->set_version(version);
-    done(raise);
-  }
   // The revisions with which 100 instances got their content.
   std::vector<Revision> revisions() const {
     const ReleasePtr main = release(kKey);
@@ -175,7 +170,6 @@ TEST_F(ApplyGray, TakesEachStepOnce) {
 }
 
 TEST_F(ApplyGray, RestartsTheWaitingTimeAfterAManualChange) {
-  raise_version(kStepsAfterChanges);
   log::Command command = put("canary", 5, "a: 2\n");
   command.mutable_put_gray_release()->set_steps(
       to_text(GraySteps{.shares = {2500, 10'000}, .every = std::chrono::minutes(30)}));
@@ -203,7 +197,6 @@ TEST_F(ApplyGray, WaitsIfTooFewInstancesRemainForTheNextStep) {
 }
 
 TEST_F(ApplyGray, StartsWithTheFirstStep) {
-  raise_version(kNewestVersion);
   const std::string steps = to_text(GraySteps{.shares = {500, 2500, 10'000}, .every = std::chrono::minutes(30)});
   log::Command command = put("canary", 30, "a: 2\n");
   command.mutable_put_gray_release()->set_steps(steps);
@@ -222,7 +215,6 @@ TEST_F(ApplyGray, StartsWithTheFirstStep) {
 
 // For example after a publish, so that the gray release can be extended again.
 TEST_F(ApplyGray, DoesNotNotifyInstancesWhenItGetsTheSameContentAgain) {
-  raise_version(kNewestVersion);
   done(put("canary", 20, "a: 2\n"));
   done(commands.publish(kKey, "a: 3\n"));
   const auto before = revisions();
@@ -236,7 +228,6 @@ TEST_F(ApplyGray, DoesNotNotifyInstancesWhenItGetsTheSameContentAgain) {
 }
 
 TEST_F(ApplyGray, DoesNotNotifyInstancesThatGetTheSameContentFromAnotherOne) {
-  raise_version(kNewestVersion);
   done(put("canary", 20, "a: 2\n"));
   log::Command blue = put("blue", 100, "a: 2\n");
   blue.mutable_put_gray_release()->mutable_rule()->add_addresses("10.0.0.0/8");
@@ -256,7 +247,6 @@ TEST_F(ApplyGray, DoesNotNotifyInstancesThatGetTheSameContentFromAnotherOne) {
 }
 
 TEST_F(ApplyGray, DoesNotNotifyInstancesWhenItEndsWithThePublishedContent) {
-  raise_version(kNewestVersion);
   done(put("canary", 20, "a: 2\n"));
   done(commands.publish(kKey, "a: 2\n"));
   const auto before = revisions();

@@ -156,7 +156,7 @@ Result<> apply(ApplyContext& context, const log::DeleteUser& what) {
   context.db.run("DELETE FROM revoked_token WHERE user = ?", what.name());
   context.cursor.changes.identity = true;
   context.audit_change(describe(before.display_name, before.disabled, false), "");
-  if (context.has_version(kStrictReviews)) release_user_name(context, what.name());
+  release_user_name(context, what.name());
   return {};
 }
 
@@ -274,12 +274,7 @@ Result<> apply(ApplyContext& context, const log::RevokeToken& what) {
 }
 
 Result<> apply(ApplyContext& context, const log::RaiseVersion& what) {
-  const std::uint32_t before = context.cursor.position.version;
-  context.cursor.position.version = std::max(before, what.version());
-  const auto reaches = [&](std::uint32_t version) { return before < version && context.has_version(version); };
-  if (reaches(kStrictReviews)) hide_contents_of_secret_configs(context);
-  if (reaches(kHiddenOldContents)) hide_contents_of_former_secret_configs(context);
-  if (reaches(kDeletedUserNames) && before >= kStrictReviews) rename_deleted_users(context);
+  context.cursor.position.version = std::max(context.cursor.position.version, what.version());
   return {};
 }
 

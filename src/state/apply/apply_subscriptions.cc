@@ -160,7 +160,7 @@ Result<> apply(ApplyContext& context, const log::RepeatDeliveries& what) {
     repeated = context.db.run("UPDATE delivery SET state = 'waiting' WHERE subscription = ? AND state = 'failed'",
                               what.name());
     // The leader sends the message that is failing now as soon as the revision of the subscription changes.
-    if (subscription.failure.attempts != 0 && context.has_version(kFailingDeliveries)) ++repeated;
+    if (subscription.failure.attempts != 0) ++repeated;
   }
   if (repeated == 0) {
     context.audit_unchanged();
@@ -174,7 +174,7 @@ Result<> apply(ApplyContext& context, const log::RepeatDeliveries& what) {
 Result<> apply(ApplyContext& context, const log::RecordDeliveries& what) {
   for (const auto& one : what.progress()) {
     const std::string& name = one.subscription();
-    if (context.has_version(kFailingDeliveries)) forget_failing(context.db, one);
+    forget_failing(context.db, one);
     const int known = context.db.run(
         "UPDATE subscription SET position = max(position, ?), attempts = ?, failing_since = ?, failure = ? WHERE name "
         "= ? AND made = ?",

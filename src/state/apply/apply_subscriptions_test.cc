@@ -110,9 +110,6 @@ TEST_F(Subscriptions, RetryFailedDeliveries) {
 }
 
 TEST_F(Subscriptions, ListAndRetryTheMessageThatIsFailingNow) {
-  auto raise = commands.make();
-  raise.mutable_raise_version()->set_version(kFailingDeliveries);
-  done(raise);
   done(put("a"));
   const std::uint64_t position = only().position, failing = position + 1;
   auto refused = record(only(), position, {{failing, "waiting"}});

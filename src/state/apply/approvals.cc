@@ -68,20 +68,20 @@ Reviewer find_reviewer(Database& database, const std::string& user, const log::C
   return reviewer;
 }
 
-std::vector<std::string> valid_approvals(Database& database, const log::ChangeRequest& request, std::uint32_t version) {
+std::vector<std::string> valid_approvals(Database& database, const log::ChangeRequest& request) {
   std::vector<std::string> valid;
   const auto& authors = request.authors();
   for (const std::string& user : request.approvals()) {
     if (std::ranges::find(authors, user) != authors.end()) continue;
     const Reviewer reviewer = find_reviewer(database, user, request);
-    if (reviewer.may_publish && (reviewer.hidden.empty() || version < kStrictReviews)) valid.push_back(user);
+    if (reviewer.may_publish && reviewer.hidden.empty()) valid.push_back(user);
   }
   return valid;
 }
 
 bool may_compare(const ApplyContext& context, const ConfigKey& key, const std::string& author,
                  const std::string& other_author) {
-  if (author == other_author || !context.has_version(kHiddenContentsNotCompared)) return true;
+  if (author == other_author) return true;
   return is_granted(grants_of(context.db, context.command.actor()), Permission::reveal,
                     {.environment = key.environment,
                      .application = key.application,
@@ -89,7 +89,7 @@ bool may_compare(const ApplyContext& context, const ConfigKey& key, const std::s
 }
 
 ReviewedChange review_of(ApplyContext& context, const StoredChangeRequest& request) {
-  const auto approvals = valid_approvals(context.db, request.body, context.cursor.position.version);
+  const auto approvals = valid_approvals(context.db, request.body);
   ReviewedChange reviewed{.number = request.number,
                           .contents = request.revision,
                           .approvals = static_cast<std::uint32_t>(approvals.size()),

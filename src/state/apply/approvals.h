@@ -1,7 +1,6 @@
 // Approvals of change requests, and which of them count according to the current grants.
 #pragma once
 
-#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -20,9 +19,7 @@ struct Reviewer {
 Reviewer find_reviewer(Database& database, const std::string& user, const log::ChangeRequest& request);
 
 // The approvals by users who may publish all configs, may see all contents, and have not changed any of them.
-// `version`: the command version of the group. Before kStrictReviews, approvals also count if the user may not see the
-// contents.
-std::vector<std::string> valid_approvals(Database& database, const log::ChangeRequest& request, std::uint32_t version);
+std::vector<std::string> valid_approvals(Database& database, const log::ChangeRequest& request);
 
 // Whether the command may depend on whether two hidden contents of the config are equal: they have the same author, or
 // its user may see them. Otherwise, the user could find out a secret by guessing. An access key may see none.

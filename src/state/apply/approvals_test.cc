@@ -23,7 +23,7 @@ class ComparedContents : public ChangeRequests {
 
 TEST_F(ComparedContents, DoNotConfirmAGuessOfADraft) {
   done(publish_as(true, "pin: 1\n"));
-  log::Command save = commands.save_draft(kKey, "pin: 4711\n");
+  log::Command save = commands.save_draft(kKey, "pin: 4711\n", release(kKey)->version);
   save.set_actor("admin");
   done(save);
   const auto put_draft = [&](std::uint64_t number) {

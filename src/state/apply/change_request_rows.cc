@@ -66,8 +66,6 @@ void write_without_contents(Database& database, const StoredChangeRequest& reque
 
 // Stands before the name of a deleted user. Names of users cannot contain '/'.
 constexpr std::string_view kDeletedUser = "deleted/";
-// The same before kDeletedUserNames. Users of version 0.1 can have such a name.
-constexpr std::string_view kDeletedUserBefore = "deleted:";
 
 // Replaces the user's name, and removes the user's approvals. Returns false if the change request does not contain the
 // name.
@@ -95,24 +93,8 @@ bool release_name_in(ApplyContext& context, StoredChangeRequest& request, const 
   const std::string why = user + ", who scheduled it, was deleted";
   add_event(context, request, "unschedule", why);
   context.audit_change("change_request.unschedule", request.target(), "",
-                       event_details(context, request, {{"title", request.body.title()}, {"why", why}}));
+                       event_details(request, {{"title", request.body.title()}, {"why", why}}));
   return true;
-}
-
-// After contents were hidden: some users cannot see any more what they have approved.
-void remove_invalid_approvals(Database& database, StoredChangeRequest& request) {
-  const auto valid = valid_approvals(database, request.body, kStrictReviews);
-  request.body.mutable_approvals()->Assign(valid.begin(), valid.end());
-}
-
-// Whether the config was secret in the release on which the content is based, or later until `revision`.
-bool was_secret(Database& database, const log::ChangeItem& item, Revision revision) {
-  return database
-      .query(
-          "SELECT 1 FROM config c JOIN release r ON r.config = c.number WHERE c.key = ? AND r.version >= ? AND "
-          "r.revision < ? AND r.secret = 1 LIMIT 1",
-          key_of(item.key()).to_string(), item.base_version(), revision)
-      .next();
 }
 
 }  // namespace
@@ -142,7 +124,7 @@ void add_event(const ApplyContext& context, StoredChangeRequest& request, std::s
                const std::string& text) {
   // Reviews are always possible: if the list is full, the oldest event that is not a comment is removed.
   auto& events = *request.body.mutable_events();
-  if (events.size() >= kMostKeptEvents && context.has_version(kStrictReviews)) {
+  if (events.size() >= kMostKeptEvents) {
     const auto oldest =
         std::find_if(events.begin() + 1, events.end(), [](const auto& event) { return event.what() != "comment"; });
     if (oldest != events.end()) events.erase(oldest);
@@ -156,9 +138,7 @@ void add_event(const ApplyContext& context, StoredChangeRequest& request, std::s
   request.updated = context.command.time_ms();
 }
 
-std::string event_details(const ApplyContext& context, const StoredChangeRequest& request,
-                          boost::json::object details) {
-  if (!context.has_version(kApplicationsInReviews)) return json_text(details);
+std::string event_details(const StoredChangeRequest& request, boost::json::object details) {
   std::set<std::string> names;
   for (const log::ChangeItem& item : request.body.items())
     names.insert(item.key().application());
@@ -170,8 +150,7 @@ std::string event_details(const ApplyContext& context, const StoredChangeRequest
 }
 
 void release_user_name(ApplyContext& context, const std::string& user) {
-  const bool is_unique = context.has_version(kDeletedUserNames);
-  const std::string released = std::string(is_unique ? kDeletedUser : kDeletedUserBefore) + user;
+  const std::string released = std::string(kDeletedUser) + user;
   context.db.run("UPDATE draft SET author = ? WHERE author = ?", released, user);
   context.db.run("UPDATE access_key SET created_by = ? WHERE created_by = ?", released, user);
   for (StoredChangeRequest& request : find_open_requests(context.db)) {
@@ -221,56 +200,6 @@ void renew_bases(ApplyContext& context, const CurrentContents& contents) {
   }
 }
 
-void rename_deleted_users(ApplyContext& context) {
-  context.db.run("UPDATE draft SET author = 'deleted/' || substr(author, 9) WHERE substr(author, 1, 8) = 'deleted:'");
-  for (StoredChangeRequest& request : find_open_requests(context.db)) {
-    bool changed = false;
-    const auto rename = [&](std::string& name) {
-      if (!name.starts_with(kDeletedUserBefore)) return;
-      name.replace(0, kDeletedUserBefore.size(), kDeletedUser);
-      changed = true;
-    };
-    rename(request.author);
-    for (log::ChangeItem& item : *request.body.mutable_items())
-      rename(*item.mutable_author());
-    if (changed) write_without_contents(context.db, request);
-  }
-}
-
-void hide_contents_of_secret_configs(ApplyContext& context) {
-  context.db.run(
-      "UPDATE draft SET secret = 1 WHERE secret = 0 AND key IN "
-      "(SELECT c.key FROM config c JOIN release r ON r.id = c.release WHERE r.secret = 1)");
-  for (StoredChangeRequest& request : find_open_requests(context.db)) {
-    for (log::ChangeItem& item : *request.body.mutable_items()) {
-      const auto current = find_latest_release(context, key_of(item.key()).to_string());
-      item.set_hidden(!item.remove() && (item.secret() || (current && current->secret)));
-    }
-    const auto& items = request.body.items();
-    if (std::ranges::any_of(items, [](const auto& item) { return item.hidden(); }))
-      remove_invalid_approvals(context.db, request);
-    write_without_contents(context.db, request);
-  }
-}
-
-void hide_contents_of_former_secret_configs(ApplyContext& context) {
-  context.db.run(
-      "UPDATE draft SET secret = 1 WHERE secret = 0 AND EXISTS (SELECT 1 FROM config c JOIN release r ON r.config = "
-      "c.number WHERE c.key = draft.key AND r.version >= draft.base_version AND r.revision < draft.revision AND "
-      "r.secret = 1)");
-  for (StoredChangeRequest& request : find_open_requests(context.db)) {
-    bool changed = false;
-    for (log::ChangeItem& item : *request.body.mutable_items()) {
-      if (item.hidden() || item.remove() || !was_secret(context.db, item, request.revision)) continue;
-      item.set_hidden(true);
-      changed = true;
-    }
-    if (!changed) continue;
-    remove_invalid_approvals(context.db, request);
-    write_without_contents(context.db, request);
-  }
-}
-
 ChangeRequest read_change_request(const Rows& rows) {
   log::ChangeRequest body;
   parse_body(rows.view(8), body);
@@ -309,7 +238,7 @@ void put_review(Database& database, const Rows& rows, ChangeRequest& into) {
   if (into.is_closed()) return;
   log::ChangeRequest body;
   parse_body(rows.view(8), body);
-  std::vector<std::string> valid = valid_approvals(database, body, read_position(database).version);
+  std::vector<std::string> valid = valid_approvals(database, body);
   for (std::string& user : into.approvals) {
     if (std::ranges::find(valid, user) == valid.end()) into.ignored_approvals.push_back(std::move(user));
   }

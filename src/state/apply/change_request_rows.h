@@ -41,7 +41,7 @@ void add_event(const ApplyContext& context, StoredChangeRequest& request, std::s
                const std::string& text = {});
 
 // `details` for the audit record of an event, with the applications of the configs.
-std::string event_details(const ApplyContext& context, const StoredChangeRequest& request, boost::json::object details);
+std::string event_details(const StoredChangeRequest& request, boost::json::object details);
 
 // Called when a gray release with contents of a change request was promoted: the config then needs no other publish.
 // After the last config, the change request is closed.
@@ -58,16 +58,6 @@ void cancel_scheduled_publishes(ApplyContext& context, const std::string& why);
 using CurrentContents = std::set<std::pair<std::uint64_t, std::string>>;  // number of the change request, and key
 CurrentContents find_current_contents(ApplyContext& context);
 void renew_bases(ApplyContext& context, const CurrentContents& contents);
-
-// Called when the group raises its command version.
-//
-// Replaces the names of deleted users from before kDeletedUserNames, which an existing user can have: that user would
-// see the drafts and contents. Lists that only prevent approvals stay as they are.
-void rename_deleted_users(ApplyContext& context);
-// Marks drafts and contents that were written before kStrictReviews and belong to secret configs.
-void hide_contents_of_secret_configs(ApplyContext& context);
-// The same for configs that were secret when the drafts and contents were written.
-void hide_contents_of_former_secret_configs(ApplyContext& context);
 
 #define CC_CHANGE_REQUEST_COLUMNS "number, environment, status, author, created, updated, revision, due, body"
 // Reads a change request without contents, with all approvals.

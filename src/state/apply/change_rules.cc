@@ -60,10 +60,7 @@ AllChangeRules read_change_rules(Database& database) {
 Result<> check_change_allowed(const ApplyContext& context, const std::string& environment, std::optional<Wall> when) {
   const auto rules = context.cursor.change_rules.find(environment);
   if (rules == context.cursor.change_rules.end() || !context.command.emergency().empty()) return {};
-  const std::vector<Freeze>& freezes = rules->second.freezes;
-  const Wall at = when.value_or(context.now());
-  const auto freeze =
-      context.has_version(kOverlappingFreezes) ? frozen_at(freezes, at) : longest_freeze_at(freezes, at);
+  const auto freeze = frozen_at(rules->second.freezes, when.value_or(context.now()));
   if (freeze) return frozen(environment, *freeze);
   const std::uint32_t approvals = context.reviewed ? context.reviewed->approvals : 0;
   if (approvals < rules->second.approvals) return not_approved(context, environment, rules->second.approvals);

@@ -21,7 +21,6 @@ struct PlannedDraft {
   ConfigKey key;
   std::optional<Draft> before;
   Draft draft;
-  bool is_secret = false;  // it belongs to a secret config, or makes its config secret
 };
 // Checks a draft without changing anything. `secret`: it makes its config secret.
 Result<PlannedDraft> plan_draft(ApplyContext& context, const log::SaveDraft& what, bool secret);

@@ -45,7 +45,7 @@ Result<> check_gray_item(ApplyContext& context, const StoredChangeRequest& reque
   }
   for (const GrayRelease& gray : find_gray_releases(context.db, key)) {
     if (gray.name != name || gray.change_request == request.number) continue;
-    if (context.has_version(kStepsAfterChanges) && has_content_of(context, what.configs(), item, gray)) continue;
+    if (has_content_of(context, what.configs(), item, gray)) continue;
     return fail(Code::conflict,
                 fmt::format("{} has a gray release {} already, which is not of change request {}: choose another name",
                             key, name, request.number));
@@ -102,14 +102,9 @@ Result<std::vector<PlannedGrayRelease>> start_gray_releases(ApplyContext& contex
   const log::PutGrayRelease& gray = what.gray();
   for (const log::ChangeItem& item : request.body.items())
     TRYV(check_gray_item(context, request, item, what));
-  const bool together = context.has_version(kGrayGroups);
-  GrayGroup group;
-  if (together) {
-    TRY(group, group_to_start(context, request, gray.name()));
-  }
+  TRY(const GrayGroup group, group_to_start(context, request, gray.name()));
   std::vector<PlannedGrayRelease> all;
   for (const auto& one : what.configs().configs()) {
-    if (!together) group = find_gray_group(context.db, key_of(one.key()).to_string(), gray.name());
     TRY(PlannedGrayRelease planned, plan_gray_release(context, gray, one.key(), &one, group));
     all.push_back(std::move(planned));
   }

@@ -99,11 +99,6 @@ bool goes_on(const GraySteps& steps) {
   return !steps.shares.empty() || steps.promote;
 }
 
-Result<> allot_in_group(const ApplyContext& context, GrayRelease& gray, std::uint32_t share, const GrayGroup& group) {
-  return allot(gray.rule, share, group.others,
-               context.has_version(kGrayGroups) ? SameInstances::by_meaning : SameInstances::by_text);
-}
-
 void write_without_content(ApplyContext& context, const GrayRelease& gray) {
   context.db.run(
       "UPDATE gray_release SET revision = ?, rule = ?, steps = ?, due = ?, held = ?, problem = ?, comment = ?, "

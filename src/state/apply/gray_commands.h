@@ -46,9 +46,6 @@ Result<> check_may_reach_more(ApplyContext& context, const std::string& key, con
 // Whether automatic steps or a promotion follow.
 bool goes_on(const GraySteps& steps);
 
-// Assigns the share to instances that match the rule.
-Result<> allot_in_group(const ApplyContext& context, GrayRelease& gray, std::uint32_t share, const GrayGroup& group);
-
 // Writes everything except the content.
 void write_without_content(ApplyContext& context, const GrayRelease& gray);
 

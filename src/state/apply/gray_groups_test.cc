@@ -158,23 +158,5 @@ TEST_F(GrayGroups, AreNotDividedByAChangeRequestWithFewerConfigs) {
   EXPECT_THAT(outcome.message(), HasSubstr(kOther));
 }
 
-// Commands in the log of the previous release.
-class OldGrayGroups : public ChangeRequests {
- protected:
-  OldGrayGroups() : ChangeRequests(kGrayGroups - 1) {}
-};
-
-TEST_F(OldGrayGroups, ChangeSeparately) {
-  open_for_two_configs();
-  done(publish_both_gray(20));
-  done(raise_version(kNewestVersion));
-  EXPECT_THAT(gray_releases().at(0).together_with, IsEmpty());
-  done(end_gray(kKey, true));
-  EXPECT_EQ(request().status, "open");
-  EXPECT_EQ(gray_releases(kOther).size(), 1u);
-  done(end_gray(kOther, true));
-  EXPECT_EQ(request().status, "published");
-}
-
 }  // namespace
 }  // namespace cc::state

@@ -197,7 +197,6 @@ std::shared_ptr<const GrayReleases> load_gray_releases(Database& database, const
 }
 
 Revision content_id_of(ApplyContext& context, const GrayRelease& gray) {
-  if (!context.has_version(kGrayGroups)) return gray.content_revision;
   const ConfigKey key = ConfigKey::of(parts_of(gray.key));
   for (const GrayRelease& each : find_gray_releases(context.db, gray.key)) {
     if (each.sha256 == gray.sha256 && each.format == gray.format &&
@@ -250,7 +249,7 @@ std::shared_ptr<const GrayReleases> gray_releases_after(ApplyContext& context, c
   }
   auto history = find_history(context.db, key);
   if (!history) return nullptr;
-  if (promoted == 0 && context.has_version(kGrayGroups)) {
+  if (promoted == 0) {
     const auto same =
         std::ranges::find_if(left, [&](const GrayRelease& each) { return has_same_content(context, each, release); });
     // A second publish of the same content notifies the instances that have it.

@@ -43,7 +43,7 @@ std::optional<Wall> time_in(std::string_view command) {
 std::optional<std::string> with_leader_time(std::string_view command, Wall now) {
   const auto time = time_in(command);
   if (!time || (*time >= now - kRightTime && *time <= now + kRightTime)) return std::nullopt;
-  // If a field occurs twice, the last one counts, also for older releases.
+  // If a field occurs twice, the last one counts.
   log::Command correction;
   correction.set_time_ms(now.time_since_epoch().count());
   return std::string(command) + correction.SerializeAsString();

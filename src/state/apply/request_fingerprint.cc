@@ -167,7 +167,6 @@ void add(Fields& to, const log::PublishConfigs::One& one, bool guarded_by_client
   } else {
     to.add("content").add(one.sha256().empty() ? sha256_hex(one.content()) : one.sha256());
   }
-  // Nothing is added when the field is absent, so that fingerprints from before it existed stay the same.
   if (one.has_secret()) to.add("secret").add(std::uint64_t{one.secret()});
   if (one.only_on_base()) to.add("only on its base");
   if (one.has_flags()) to.add("flags").add(one.flags());
@@ -221,11 +220,10 @@ void add(Fields& to, const log::PutGrayRelease& what) {
 
 }  // namespace
 
-std::uint64_t fingerprint_of(const log::Command& command, std::uint32_t version) {
-  const bool is_complete = version >= kCompleteFingerprints;
+std::uint64_t fingerprint_of(const log::Command& command) {
   Fields fields;
   fields.add(static_cast<std::uint64_t>(command.what_case()));
-  if (is_complete && !command.emergency().empty()) fields.add("emergency").add(command.emergency());
+  if (!command.emergency().empty()) fields.add("emergency").add(command.emergency());
   switch (command.what_case()) {
     case log::Command::kPutEnvironment: {
       const auto& what = command.put_environment();
@@ -323,7 +321,7 @@ std::uint64_t fingerprint_of(const log::Command& command, std::uint32_t version)
     case log::Command::kReviewChangeRequest: {
       const auto& what = command.review_change_request();
       fields.add(what.number()).add(what.verdict()).add(what.text()).add(what.key()).add(std::uint64_t{what.line()});
-      if (is_complete && what.revision() != 0) fields.add("revision").add(what.revision());
+      if (what.revision() != 0) fields.add("revision").add(what.revision());
       break;
     }
     case log::Command::kScheduleChangeRequest: {

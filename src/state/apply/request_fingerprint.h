@@ -14,7 +14,7 @@ std::string target_of(const log::Command& command);
 // 64 bits of a hash of everything that the client has sent: equal when a request is repeated, different for another
 // request with the same id. Values that the proposing node adds or infers are not included, because they may differ in
 // a repeated request: times, password hashes, ids of keys, an inferred format. Stored in the state: must be equal on
-// all nodes. `version`: that of the group (command_version.h); before kCompleteFingerprints, some fields are missing.
-std::uint64_t fingerprint_of(const log::Command& command, std::uint32_t version);
+// all nodes.
+std::uint64_t fingerprint_of(const log::Command& command);
 
 }  // namespace cc::state

@@ -10,18 +10,13 @@ namespace {
 
 using Change = std::function<void(log::Command&)>;
 
-std::uint64_t newest_fingerprint(const log::Command& command) {
-  return fingerprint_of(command, kNewestVersion);
-}
-
 // Expects that each of `changes` creates a different request.
 void expect_others(const log::Command& command, const std::vector<Change>& changes) {
-  std::set<std::uint64_t> seen{newest_fingerprint(command)};
+  std::set<std::uint64_t> seen{fingerprint_of(command)};
   for (std::size_t i = 0; i < changes.size(); ++i) {
     log::Command changed = command;
     changes[i](changed);
-    EXPECT_TRUE(seen.insert(newest_fingerprint(changed)).second)
-        << "change " << i << " of " << command.ShortDebugString();
+    EXPECT_TRUE(seen.insert(fingerprint_of(changed)).second) << "change " << i << " of " << command.ShortDebugString();
   }
 }
 
@@ -30,7 +25,7 @@ void expect_the_same(const log::Command& command, const std::vector<Change>& cha
   for (std::size_t i = 0; i < changes.size(); ++i) {
     log::Command changed = command;
     changes[i](changed);
-    EXPECT_EQ(newest_fingerprint(changed), newest_fingerprint(command)) << "change " << i;
+    EXPECT_EQ(fingerprint_of(changed), fingerprint_of(command)) << "change " << i;
   }
 }
 
@@ -141,14 +136,10 @@ TEST(Fingerprint, IncludesTheEmergencyAndTheReviewedRevision) {
                          [](auto& c) { c.mutable_review_change_request()->set_revision(4); }});
 }
 
-TEST(Fingerprint, IsTheSameInAllVersions) {
-  for (const std::uint32_t version : {kFirstVersion, kNewestVersion}) {
-    EXPECT_EQ(fingerprint_of(Commands().publish(kKey, "a: 1\n"), version), 0xd83d6520a9396196u);
-    EXPECT_EQ(fingerprint_of(Commands().remove(kKey), version), 0x7433b544210c4d8cu);
-  }
-  log::Command urgent = Commands().publish(kKey, "a: 1\n");
-  urgent.set_emergency("the shop is down");
-  EXPECT_EQ(fingerprint_of(urgent, kCompleteFingerprints - 1), 0xd83d6520a9396196u);
+// Fingerprints are stored, so nodes of two releases must compute the same ones.
+TEST(Fingerprint, IsTheSameInAllReleases) {
+  EXPECT_EQ(fingerprint_of(Commands().publish(kKey, "a: 1\n")), 0xd83d6520a9396196u);
+  EXPECT_EQ(fingerprint_of(Commands().remove(kKey)), 0x7433b544210c4d8cu);
 }
 
 TEST(Target, IsTheNameOfTheChangedObject) {

@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 
 #include "embedded/state_migrations.h"
-#include "state/command_version.h"
 #include "state/sqlite/schema_version.h"
 
 namespace cc::state {
@@ -25,7 +24,7 @@ std::int64_t newest_schema_version() {
   return number_of(embedded::state_migrations.back().first);
 }
 
-Result<> migrate(Database& database, const Path& file) {
+Result<> migrate(Database& database, const Path& file, std::uint32_t known_version) {
   const auto application = static_cast<std::int64_t>(database.number("PRAGMA application_id"));
   const auto version = static_cast<std::int64_t>(database.number("PRAGMA user_version"));
   const bool empty = database.number("SELECT count(*) FROM sqlite_master") == 0;
@@ -54,12 +53,12 @@ Result<> migrate(Database& database, const Path& file) {
     }
   }
   // A release can apply commands differently although it has the same schema.
-  if (const std::uint64_t used = database.number("SELECT version FROM position"); used > kNewestVersion) {
+  if (const std::uint64_t used = database.number("SELECT version FROM position"); used > known_version) {
     return fail(
         Code::corruption,
         fmt::format("{} uses version {} of the log's commands, written by a newer version of config-center (this one "
                     "knows {}): run that version or a newer one, or restore a backup made by this one",
-                    file.string(), used, kNewestVersion));
+                    file.string(), used, known_version));
   }
   return {};
 }

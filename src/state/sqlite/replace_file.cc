@@ -39,11 +39,11 @@ Result<> remove_with_companions(const Path& file) {
 }
 
 // Opens it as a state: an invalid file must not replace the current one.
-Result<> verify(const Path& file, const std::stop_token& stop) {
+Result<> verify(const Path& file, std::uint32_t known_version, const std::stop_token& stop) {
   auto verified = guarded(file, [&]() -> Result<> {
     Database database(file, Database::Access::write);
     const std::stop_callback end_query(stop, [&database] { sqlite3_interrupt(database.handle()); });
-    TRYV(migrate(database, file));
+    TRYV(migrate(database, file, known_version));
     TRYV(check_stop(stop));
     if (Rows rows = database.query("PRAGMA integrity_check(1)"); !rows.next() || rows.view(0) != "ok")
       return fail(Code::corruption, "the snapshot is damaged: use another copy");
@@ -55,11 +55,12 @@ Result<> verify(const Path& file, const std::stop_token& stop) {
 
 }  // namespace
 
-Result<> prepare_replacement(const Path& file, const Path& other, const std::stop_token& stop) {
+Result<> prepare_replacement(const Path& file, const Path& other, std::uint32_t known_version,
+                             const std::stop_token& stop) {
   const Path beside = incoming(file);
   TRYV(remove_with_companions(beside));
   auto fine = copy_file(other, beside, 0600, stop);
-  if (fine) fine = verify(beside, stop);  // closing it writes back and removes its -wal
+  if (fine) fine = verify(beside, known_version, stop);  // closing it writes back and removes its -wal
   if (fine) return move_file(beside, restored(file));
   std::ignore = remove_with_companions(beside);  // the original error is returned
   return fine;

@@ -7,6 +7,7 @@
 //   4. .restored is renamed to <file>
 #pragma once
 
+#include <cstdint>
 #include <stop_token>
 
 #include "base/result.h"
@@ -16,7 +17,8 @@ namespace cc::state {
 
 // Steps 1 and 2. corruption when the other file is not a valid state, unavailable once `stop` is requested: then
 // nothing has changed.
-Result<> prepare_replacement(const Path& file, const Path& other, const std::stop_token& stop = {});
+Result<> prepare_replacement(const Path& file, const Path& other, std::uint32_t known_version,
+                             const std::stop_token& stop);
 // Steps 3 and 4. requires: no connection of this process writes to the file.
 Result<> put_replacement_in_place(const Path& file);
 // At start: completes or discards an interrupted replacement.

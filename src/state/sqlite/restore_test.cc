@@ -258,7 +258,7 @@ TEST_F(RestoreTest, BringsWatchersToTheRestoredContent) {
 // The restored release has the same content, but another version.
 TEST_F(RestoreTest, KeepsTheBaseVersionOfDraftsAndChangeRequests) {
   done(commands.publish(kKey, "a: 1\n"));
-  done(commands.save_draft(kKey, "a: 2\n"));
+  done(commands.save_draft(kKey, "a: 2\n", 1));
   log::Command start = commands.make();
   set_key(*start.mutable_put_gray_release()->mutable_key(), kKey);
   start.mutable_put_gray_release()->set_name("canary");
