@@ -118,7 +118,11 @@ void take_next_step(const ApplyContext& context, const GrayGroup& group, GrayRel
     if (allotted) {
       shares.erase(shares.begin());
     } else {
-      gray.problem = allotted.error().message;
+      // Not the message of the error: the problem is replicated, and messages may differ between releases.
+      gray.problem = fmt::format(
+          "other gray releases of the config leave too few instances for the next step, {} %: change them, or the "
+          "steps",
+          percent_text(shares.front()));
     }
   }
   gray.due = goes_on(gray.steps) ? context.now() + gray.steps.every : Wall{};

@@ -192,7 +192,7 @@ TEST_F(ApplyGray, WaitsIfTooFewInstancesRemainForTheNextStep) {
   done(put("other", 20, "a: 3\n"));
   done(step(all().front()));
   EXPECT_TRUE(all().front().held);
-  EXPECT_THAT(all().front().problem, testing::HasSubstr("80 %"));
+  EXPECT_THAT(all().front().problem, testing::HasSubstr("too few instances for the next step, 90 %"));
   EXPECT_EQ(all().front().rule.share(), 500u);
 }
 

@@ -1,8 +1,10 @@
 #include "state/sqlite/checksum.h"
 
 #include <fmt/format.h>
+#include <sqlite3.h>
 
 #include "base/crypto/crypto.h"
+#include "proto/command.pb.h"
 
 namespace cc::state {
 namespace {
@@ -33,11 +35,23 @@ void add(Digest& digest, Database& database, const char (&question)[N]) {
   }
 }
 
+// The stored outcomes of requests, without their messages.
+void add_outcomes(Digest& digest, Database& database) {
+  log::Outcome outcome;
+  for (Rows rows = database.query("SELECT outcome FROM answered ORDER BY sequence"); rows.next();) {
+    const std::string_view bytes = rows.view(0);
+    if (!outcome.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
+      throw SQLite::Exception("the outcome of an earlier request cannot be read", SQLITE_CORRUPT);
+    outcome.clear_message();
+    digest.add(outcome.SerializeAsString());
+  }
+}
+
 }  // namespace
 
 std::string checksum_of(Database& database) {
   Digest digest;
-  add(digest, database, "SELECT applied, applied_crc, revision, cluster_id FROM position");
+  add(digest, database, "SELECT applied, applied_crc, revision, cluster_id, version FROM position");
   add(digest, database, "SELECT * FROM keyring");
   add(digest, database, "SELECT * FROM environment ORDER BY name");
   add(digest, database, "SELECT * FROM application ORDER BY name");
@@ -55,12 +69,16 @@ std::string checksum_of(Database& database) {
   add(digest, database, "SELECT * FROM access_key ORDER BY id");
   add(digest, database, "SELECT id, user, expires FROM revoked_token ORDER BY id");
   add(digest, database, "SELECT * FROM audit ORDER BY id");
-  add(digest, database, "SELECT * FROM attempt ORDER BY id");
-  add(digest, database, "SELECT * FROM stranger_attempt ORDER BY id");
+  add(digest, database,
+      "SELECT id, number, time, actor, address, request_id, action, target, outcome, count FROM attempt ORDER BY id");
+  add(digest, database,
+      "SELECT id, number, time, actor, address, request_id, action, target, outcome, count FROM stranger_attempt ORDER "
+      "BY id");
   add(digest, database, "SELECT * FROM subscription ORDER BY name");
   add(digest, database, "SELECT * FROM delivery ORDER BY subscription, first");
   add(digest, database, "SELECT * FROM archived");
-  add(digest, database, "SELECT * FROM answered ORDER BY sequence");
+  add(digest, database, "SELECT sequence, actor, request_id, subject, time, clock FROM answered ORDER BY sequence");
+  add_outcomes(digest, database);
   return digest.hex();
 }
 

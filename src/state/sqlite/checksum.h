@@ -1,4 +1,4 @@
-// A checksum of everything in a state, to compare nodes.
+// A checksum of the replicated content of a state, to compare nodes.
 #pragma once
 
 #include <string>
@@ -7,7 +7,8 @@
 
 namespace cc::state {
 
-// SHA-256, hex, over all rows of all tables in order of their keys. requires: a transaction is open
+// SHA-256, hex, over all rows of all tables in order of their keys. The messages of refusals are left out: they are
+// not replicated (state/README.md). requires: a transaction is open
 std::string checksum_of(Database& database);
 
 }  // namespace cc::state
