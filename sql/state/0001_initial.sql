@@ -1,20 +1,63 @@
--- The state of a node. Only committed commands change it, so that all nodes have the same rows. Times are Unix
--- milliseconds; keys are environment/application/cluster/name.
+-- The state of a node. Only committed commands change it, so that all nodes have the same rows.
+--
+-- Times are Unix milliseconds. A key is environment/application/cluster/name. Flags are 0 or 1. Unless a comment says
+-- otherwise, `revision` is that of the commit that changed the row last. Some statements insert values by position,
+-- so the order of the columns matters.
+
+-- === Position in the log ===
 
 CREATE TABLE position (
   one INTEGER PRIMARY KEY CHECK (one = 1),
-  applied INTEGER NOT NULL,       -- Raft index of the newest command in this file
-  applied_crc INTEGER NOT NULL,   -- CRC-32 of that command
+  applied INTEGER NOT NULL,           -- Raft index of the newest command in this file
+  applied_crc INTEGER NOT NULL,       -- CRC-32 of that command
   revision INTEGER NOT NULL,
-  cluster_id TEXT NOT NULL
+  cluster_id TEXT NOT NULL,
+  version INTEGER NOT NULL DEFAULT 1  -- of the commands that the cluster may use: src/state/command_version.h
 ) STRICT;
-INSERT INTO position VALUES (1, 0, 0, 0, '');
+INSERT INTO position VALUES (1, 0, 0, 0, '', 1);
+
+-- A clock that is equal on all nodes (src/state/cluster_clock.h): the newest revision and audit record at some times.
+CREATE TABLE elapsed (
+  ms INTEGER PRIMARY KEY,
+  revision INTEGER NOT NULL,
+  audit INTEGER NOT NULL  -- the newest id of the audit log
+) STRICT;
+
+-- The position of the archive, as reported by the leader: only history that the archive has is deleted. Without an
+-- archive (used = 0) there is no such limit.
+CREATE TABLE archived (
+  one INTEGER PRIMARY KEY CHECK (one = 1),
+  used INTEGER NOT NULL,
+  release INTEGER NOT NULL,  -- the newest release.id that it has
+  audit INTEGER NOT NULL     -- the newest id of the audit log that it has
+) STRICT;
+INSERT INTO archived VALUES (1, 0, 0, 0);
+
+-- The outcomes of requests, for idempotency keys, oldest first; sequences have no gaps. A map in memory finds them
+-- (src/state/apply/idempotency_keys.h): an index over random ids would write one page for each request.
+CREATE TABLE answered (
+  sequence INTEGER PRIMARY KEY,
+  actor TEXT NOT NULL,
+  request_id TEXT NOT NULL,
+  subject INTEGER NOT NULL,         -- 64 bits of a hash of the request: src/state/apply/request_fingerprint.h
+  time INTEGER NOT NULL,
+  outcome BLOB NOT NULL,            -- log.Outcome
+  clock INTEGER NOT NULL DEFAULT 0  -- for its age: a clock of the log, which does not jump with a leader's clock
+) STRICT;
+
+-- === Environments, applications and clusters ===
 
 CREATE TABLE environment (
   name TEXT PRIMARY KEY,
   description TEXT NOT NULL,
   revision INTEGER NOT NULL,
-  created INTEGER NOT NULL
+  created INTEGER NOT NULL,
+  ordinal INTEGER NOT NULL DEFAULT 0,        -- its place in lists; 0: not set
+  color TEXT NOT NULL DEFAULT '',
+  production INTEGER NOT NULL DEFAULT 0,
+  refuse_warnings TEXT NOT NULL DEFAULT '',  -- codes of warnings that prevent a publish, separated by commas
+  approvals INTEGER NOT NULL DEFAULT 0,      -- the number that a change needs
+  freezes BLOB NOT NULL DEFAULT x''          -- times without changes: log.Freezes
 ) STRICT, WITHOUT ROWID;
 
 CREATE TABLE application (
@@ -23,7 +66,8 @@ CREATE TABLE application (
   owner TEXT NOT NULL,
   description TEXT NOT NULL,
   revision INTEGER NOT NULL,
-  created INTEGER NOT NULL
+  created INTEGER NOT NULL,
+  readers TEXT NOT NULL DEFAULT ''  -- the parsers that read its configs (src/lint/check.h), separated by commas
 ) STRICT, WITHOUT ROWID;
 
 -- Its environment and its application always exist.
@@ -37,32 +81,44 @@ CREATE TABLE cluster (
   PRIMARY KEY (environment, application, name)
 ) STRICT, WITHOUT ROWID;
 
+-- === Configs ===
+
 -- The latest release of each config. Rows are never deleted: a deleted config points to its tombstone.
 CREATE TABLE config (
   key TEXT PRIMARY KEY,
-  number INTEGER NOT NULL,        -- stands for the key in `release`
+  number INTEGER NOT NULL,             -- stands for the key in `release`
   version INTEGER NOT NULL,
   deleted INTEGER NOT NULL,
-  release INTEGER NOT NULL        -- release.id
+  release INTEGER NOT NULL,            -- release.id
+  created INTEGER NOT NULL DEFAULT 0,  -- the revision of its first release since the last deletion
+  flags INTEGER NOT NULL DEFAULT 0     -- a number that clients store with it
 ) STRICT, WITHOUT ROWID;
+-- The change feed reads releases in their own order (src/state/feed/projection_feed.h), and needs their keys.
+CREATE UNIQUE INDEX config_by_number ON config (number);
 
 -- Releases and tombstones, in order of commit; the oldest versions of a config are deleted. A tombstone has the version
 -- of the release that it ends.
 CREATE TABLE release (
   id INTEGER PRIMARY KEY,
-  config INTEGER NOT NULL,        -- config.number
+  config INTEGER NOT NULL,                    -- config.number
   version INTEGER NOT NULL,
   revision INTEGER NOT NULL,
   deleted INTEGER NOT NULL,
   format TEXT NOT NULL,
+  secret INTEGER NOT NULL,                    -- the content is encrypted
   md5 TEXT NOT NULL,
   sha256 TEXT NOT NULL,
   author TEXT NOT NULL,
   comment TEXT NOT NULL,
   time INTEGER NOT NULL,
-  rolled_back_from INTEGER,       -- a version
+  rolled_back_from INTEGER,                   -- a version
   size INTEGER NOT NULL,
-  content BLOB NOT NULL           -- last, so that lists need not read through it
+  -- Lists do not read through the content: the columns after it are mostly empty, and empty values take no space.
+  content BLOB NOT NULL,
+  draft_author TEXT NOT NULL DEFAULT '',      -- the author of the draft, if another user published it
+  warnings TEXT NOT NULL DEFAULT '',          -- JSON: the warnings when it was published
+  change_request INTEGER NOT NULL DEFAULT 0,  -- change_request.number; 0: none
+  emergency TEXT NOT NULL DEFAULT ''          -- the reason of an emergency change
 ) STRICT;
 CREATE INDEX release_of_config ON release (config, version);
 
@@ -75,8 +131,86 @@ CREATE TABLE draft (
   author TEXT NOT NULL,
   time INTEGER NOT NULL,
   size INTEGER NOT NULL,
-  content BLOB NOT NULL
+  content BLOB NOT NULL,             -- always encrypted
+  secret INTEGER NOT NULL DEFAULT 0  -- its config becomes secret when it is published
 ) STRICT;
+
+-- The keyring that encrypts secret configs and drafts: src/sealing/keyring.h. One row, from the first command on.
+CREATE TABLE keyring (
+  number INTEGER PRIMARY KEY,  -- grows with each change
+  wrapped BLOB NOT NULL        -- empty after a restore with another encryption key, until the leader replaces it
+) STRICT;
+
+-- JSON Schemas that published configs must satisfy, by patterns of their keys (src/model/key_pattern.h).
+CREATE TABLE json_schema (
+  pattern TEXT PRIMARY KEY,
+  revision INTEGER NOT NULL,
+  author TEXT NOT NULL,
+  time INTEGER NOT NULL,
+  content TEXT NOT NULL
+) STRICT;
+
+-- The keys inside configs that belong to their environment, and that a promotion does not copy.
+CREATE TABLE environment_keys (
+  application TEXT PRIMARY KEY,  -- '': all applications; without that row, the default patterns apply
+  patterns TEXT NOT NULL,        -- one per line
+  revision INTEGER NOT NULL
+) WITHOUT ROWID;
+
+-- === Change requests and gray releases ===
+
+-- Configs of one environment that are reviewed and published together.
+CREATE TABLE change_request (
+  number INTEGER PRIMARY KEY,
+  environment TEXT NOT NULL,
+  status TEXT NOT NULL,       -- 'open', 'sent_back', 'published' or 'withdrawn'
+  author TEXT NOT NULL,
+  created INTEGER NOT NULL,
+  updated INTEGER NOT NULL,
+  revision INTEGER NOT NULL,  -- of the commit that set its contents
+  due INTEGER NOT NULL,       -- when the leader publishes it; 0: it is not scheduled
+  body BLOB NOT NULL,         -- log.ChangeRequest
+  contents BLOB NOT NULL      -- log.ChangeContents; empty once it is closed
+) STRICT;
+CREATE INDEX change_request_due ON change_request (due) WHERE due <> 0;
+
+-- Content that some instances of a config get first (src/model/gray.h). A gray release ends when it is promoted or
+-- abandoned, or when its config is deleted.
+CREATE TABLE gray_release (
+  key TEXT NOT NULL,
+  name TEXT NOT NULL,
+  number INTEGER NOT NULL,                    -- the revision that started it: their order
+  revision INTEGER NOT NULL,
+  content_revision INTEGER NOT NULL,          -- of the commit that gave it this content
+  base_version INTEGER NOT NULL,              -- the version that was published then
+  rule TEXT NOT NULL,                         -- JSON
+  steps TEXT NOT NULL,                        -- JSON; '': none
+  due INTEGER NOT NULL,                       -- the time of the next step; 0: none
+  held INTEGER NOT NULL,                      -- the steps are paused
+  problem TEXT NOT NULL,
+  format TEXT NOT NULL,
+  secret INTEGER NOT NULL,
+  md5 TEXT NOT NULL,
+  sha256 TEXT NOT NULL,
+  author TEXT NOT NULL,
+  comment TEXT NOT NULL,
+  started INTEGER NOT NULL,
+  size INTEGER NOT NULL,
+  content BLOB NOT NULL,
+  change_request INTEGER NOT NULL DEFAULT 0,  -- whose contents it has, and whose approvals count; 0: none
+  reviewed INTEGER NOT NULL DEFAULT 0,        -- the revision of these contents
+  content_id INTEGER NOT NULL DEFAULT 0,      -- equal for equal contents of a config: instances are notified of a change
+  PRIMARY KEY (key, name)
+) STRICT;
+
+-- Which instances got which content since when. For configs that have had a gray release since their latest release.
+CREATE TABLE gray_history (
+  key TEXT PRIMARY KEY,
+  revision INTEGER NOT NULL,
+  history TEXT NOT NULL
+) STRICT, WITHOUT ROWID;
+
+-- === Users and access keys ===
 
 CREATE TABLE user (
   name TEXT PRIMARY KEY,
@@ -84,14 +218,16 @@ CREATE TABLE user (
   password_hash TEXT NOT NULL,
   disabled INTEGER NOT NULL,
   created INTEGER NOT NULL,
-  tokens_valid_from INTEGER NOT NULL,
+  -- The revision at which all tokens of the user last ended. A token is valid while it contains this number. It is not
+  -- a time, because the clocks of nodes differ.
+  token_epoch INTEGER NOT NULL,
   revision INTEGER NOT NULL
 ) STRICT, WITHOUT ROWID;
 
 CREATE TABLE role_grant (
   user TEXT NOT NULL,
   role TEXT NOT NULL,
-  environment TEXT NOT NULL,      -- '' is any; so below
+  environment TEXT NOT NULL,  -- '': any; the same in the next two columns
   application TEXT NOT NULL,
   department TEXT NOT NULL,
   PRIMARY KEY (user, role, environment, application, department)
@@ -102,22 +238,32 @@ CREATE TABLE access_key (
   secret_hash TEXT NOT NULL,
   description TEXT NOT NULL,
   application TEXT NOT NULL,
-  environment TEXT NOT NULL,      -- '' is all
-  addresses TEXT NOT NULL,        -- one range per line
+  environment TEXT NOT NULL,           -- '': all
+  addresses TEXT NOT NULL,             -- one range per line
   expires INTEGER,
   revoked INTEGER NOT NULL,
   created_by TEXT NOT NULL,
   created INTEGER NOT NULL,
-  revision INTEGER NOT NULL
+  revision INTEGER NOT NULL,
+  sealed BLOB NOT NULL DEFAULT x'',    -- the key itself, encrypted with security.encryption_key
+  role TEXT NOT NULL DEFAULT 'viewer'  -- 'viewer' can read, 'publisher' can also publish
 ) STRICT, WITHOUT ROWID;
 
+-- Only a limited number is stored for each user; above it, all tokens of the user end.
 CREATE TABLE revoked_token (
   id TEXT PRIMARY KEY,
   user TEXT NOT NULL,
-  expires INTEGER NOT NULL
+  expires INTEGER NOT NULL,
+  revision INTEGER NOT NULL DEFAULT 0  -- of the revocation; `elapsed` gives its age
 ) STRICT, WITHOUT ROWID;
+CREATE INDEX revoked_token_of_user ON revoked_token (user);
+CREATE INDEX revoked_token_by_expiry ON revoked_token (expires);
 
--- The oldest rows are deleted; ids have no gaps.
+-- === Audit log ===
+-- Three tables share the ids. Each has its own limit, so that records of one kind do not displace those of another.
+-- The oldest rows are deleted. Within a table, `number` has no gaps.
+
+-- Changes.
 CREATE TABLE audit (
   id INTEGER PRIMARY KEY,
   time INTEGER NOT NULL,
@@ -128,18 +274,78 @@ CREATE TABLE audit (
   target TEXT NOT NULL,
   outcome TEXT NOT NULL,
   message TEXT NOT NULL,
-  before TEXT NOT NULL,
+  before TEXT NOT NULL,  -- a JSON object, or ''; so is `after`
   after TEXT NOT NULL,
-  revision INTEGER NOT NULL
+  revision INTEGER NOT NULL,
+  number INTEGER NOT NULL DEFAULT 0
 ) STRICT;
 
--- The outcomes of requests, by request id, oldest first; sequences have no gaps.
-CREATE TABLE answered (
-  sequence INTEGER PRIMARY KEY,
-  actor TEXT NOT NULL,
-  request_id TEXT NOT NULL,
-  subject INTEGER NOT NULL,       -- CRC-32 of what the request was about
+-- Records without a change: logins and refusals of users.
+CREATE TABLE attempt (
+  id INTEGER PRIMARY KEY,
+  number INTEGER NOT NULL,
   time INTEGER NOT NULL,
-  outcome BLOB NOT NULL
+  actor TEXT NOT NULL,
+  address TEXT NOT NULL,
+  request_id TEXT NOT NULL,
+  action TEXT NOT NULL,
+  target TEXT NOT NULL,
+  outcome TEXT NOT NULL,
+  message TEXT NOT NULL,
+  count INTEGER NOT NULL  -- of equal attempts that it stands for
 ) STRICT;
-CREATE UNIQUE INDEX answered_request ON answered (request_id, actor);
+
+-- Attempts without a login. Anyone can make any number of them.
+CREATE TABLE stranger_attempt (
+  id INTEGER PRIMARY KEY,
+  number INTEGER NOT NULL,
+  time INTEGER NOT NULL,
+  actor TEXT NOT NULL,
+  address TEXT NOT NULL,
+  request_id TEXT NOT NULL,
+  action TEXT NOT NULL,
+  target TEXT NOT NULL,
+  outcome TEXT NOT NULL,
+  message TEXT NOT NULL,
+  count INTEGER NOT NULL
+) STRICT;
+
+-- === Notifications (src/notifications) ===
+
+CREATE TABLE subscription (
+  name TEXT PRIMARY KEY,
+  environment TEXT NOT NULL,  -- '': any; the same for the application
+  application TEXT NOT NULL,
+  events TEXT NOT NULL,       -- separated by commas
+  form TEXT NOT NULL,
+  language TEXT NOT NULL,
+  shows_values INTEGER NOT NULL,
+  address BLOB NOT NULL,      -- encrypted, as is the secret
+  secret BLOB NOT NULL,
+  created_by TEXT NOT NULL,
+  created INTEGER NOT NULL,
+  revision INTEGER NOT NULL,
+  made INTEGER NOT NULL,      -- the revision that created it
+  position INTEGER NOT NULL,  -- audit.id up to which all records are delivered, given up or not selected
+  until INTEGER NOT NULL,     -- audit.id at which it ends, because its environment or application was deleted; 0: none
+  attempts INTEGER NOT NULL,  -- failed attempts to send the current message
+  failing_since INTEGER NOT NULL,
+  failure TEXT NOT NULL
+) STRICT, WITHOUT ROWID;
+
+-- The newest messages of each subscription, and those that were given up.
+CREATE TABLE delivery (
+  subscription TEXT NOT NULL,
+  first INTEGER NOT NULL,  -- audit.id of the first and the last record in the message
+  last INTEGER NOT NULL,
+  changes INTEGER NOT NULL,
+  action TEXT NOT NULL,
+  target TEXT NOT NULL,
+  state TEXT NOT NULL,     -- delivered, failed, or waiting to be sent again
+  time INTEGER NOT NULL,
+  attempts INTEGER NOT NULL,
+  status INTEGER NOT NULL,
+  took INTEGER NOT NULL,   -- milliseconds
+  answer TEXT NOT NULL,
+  PRIMARY KEY (subscription, first)
+) STRICT, WITHOUT ROWID;

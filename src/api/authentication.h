@@ -53,7 +53,7 @@ void record_client(service::Context& context, const http::Request& request, cons
                    const Release& release, std::string_view protocol, const InstanceIdentity* who);
 
 // The header `X-Config-Values: sealed`: a caller who may see the encrypted values of a config requests them encrypted,
-// as published. This is a header because nodes of earlier versions reject unknown query parameters.
+// as published.
 inline constexpr std::string_view kValuesHeader = "X-Config-Values";
 bool wants_sealed_values(const http::Request& request);
 

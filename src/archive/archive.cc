@@ -64,7 +64,7 @@ struct Archive::Impl {
       const bool primary = servers.all()[server].primary;
       auto answer = pool.with(server, limit(until), [&](Connection& connection) -> Result<T> {
         connection.begin("REPEATABLE READ READ ONLY");
-        const auto position = read_position(connection);
+        TRY(const auto position, read_position(connection));
         if (!position) return fail(Code::unavailable, "the archive no longer exists");
         TRY(T found, question(connection, position->written));
         connection.commit();
@@ -259,7 +259,7 @@ Result<Archive::Verified> Archive::verify(const state::FeedPosition& after, cons
   const Limit limit{.until = impl_->clock.now() + until.left(), .cancelled = {}};
   return impl_->pool.with(server, limit, [&](Connection& connection) -> Result<Verified> {
     connection.begin("REPEATABLE READ READ ONLY");
-    const auto position = read_position(connection);
+    TRY(const auto position, read_position(connection));
     if (!position) return fail(Code::unavailable, "there is no archive yet");
     if (position->rebuilding()) {
       return fail(Code::unavailable,
@@ -288,26 +288,12 @@ Result<Archive::Verified> Archive::verify(const state::FeedPosition& after, cons
   });
 }
 
-Result<std::uint64_t> Archive::encrypt(std::uint64_t after, const Sealed& sealed, const Deadline& until) {
-  TRY(const std::size_t server, impl_->servers.find_primary({}));
-  const Limit limit{.until = impl_->clock.now() + until.left(), .cancelled = {}};
-  return impl_->pool.with(server, limit, [&](Connection& connection) -> Result<std::uint64_t> {
-    connection.begin();
-    const SecretReleases secret = query_secret_releases(connection, after);
-    for (const state::FeedRelease& each : secret.releases) {
-      const std::string content = sealed(each.release->key_text, each.release->content);
-      if (content != each.release->content) put_content(connection, each.id, content);
-    }
-    connection.commit();
-    return secret.until;
-  });
-}
-
 Result<> Archive::rebuild(const Deadline& until) {
   TRY(const std::size_t server, impl_->servers.find_primary({}));
   const Limit limit{.until = impl_->clock.now() + until.left(), .cancelled = {}};
   return impl_->pool.with(server, limit, [&](Connection& connection) -> Result<> {
-    if (!read_position(connection)) return fail(Code::unavailable, "there is no archive yet");
+    TRY(const auto position, read_position(connection));
+    if (!position) return fail(Code::unavailable, "there is no archive yet");
     state::FeedNewest newest;
     {
       const std::lock_guard lock(impl_->reading);

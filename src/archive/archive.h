@@ -6,7 +6,6 @@
 #pragma once
 
 #include <chrono>
-#include <functional>
 #include <memory>
 #include <optional>
 #include <stop_token>
@@ -88,12 +87,6 @@ class Archive {
     bool all = false;  // nothing is left to compare
   };
   Result<Verified> verify(const state::FeedPosition& after, const Deadline& until);
-
-  // Returns the content of a secret release as it should be stored; unchanged when it is already encrypted.
-  using Sealed = std::function<std::string(const std::string& key, std::string content)>;
-  // Encrypts a batch of secret releases that are stored in plain text, with numbers greater than `after`. Returns the
-  // number after which the next batch begins; 0 if there are no more.
-  Result<std::uint64_t> encrypt(std::uint64_t after, const Sealed& sealed, const Deadline& until);
 
   // Requests the leader to write everything again that the nodes still have. Data that only the archive has is kept.
   // Returns immediately.

@@ -52,9 +52,9 @@ bool has_archive(Connection& connection) {
   return connection.run("SELECT to_regclass('config_center.position') IS NOT NULL")[0][0].as<bool>();
 }
 
-Extent extent_at(Connection& connection, const Server& server) {
+Result<Extent> extent_at(Connection& connection, const Server& server) {
   Extent out{.server = server.to_string()};
-  const auto position = read_position(connection);
+  TRY(const auto position, read_position(connection));
   if (!position) return out;
   out.cluster_id = position->cluster_id;
   out.revision = position->revision;
@@ -79,7 +79,7 @@ Result<std::string> set_aside_schema(Connection& connection, const Server& serve
   std::string aside;
   if (has_archive(connection)) {
     connection.run("LOCK TABLE position, release, audit IN ACCESS EXCLUSIVE MODE");
-    const Extent there = extent_at(connection, server);
+    TRY(const Extent there, extent_at(connection, server));
     if (there.has_rows && !replace) {
       connection.run("ROLLBACK");
       return archive_exists(there);
@@ -126,7 +126,7 @@ Result<> run_restore(const Primary& primary, const Options& options, const Path&
 Result<Extent> restored_extent(const Primary& primary, const std::string& cluster_id, const Clock& clock) {
   return primary.with(soon(clock), [&](Connection& connection) -> Result<Extent> {
     TRYV(schema_version(connection));  // a newer schema cannot be queried
-    Extent now = extent_at(connection, primary.server());
+    TRY(Extent now, extent_at(connection, primary.server()));
     if (!cluster_id.empty() && now.cluster_id == cluster_id) return now;
     return fail(Code::conflict,
                 fmt::format("the dump contains the archive of another cluster, \"{}\", but the backup is of "
@@ -163,7 +163,7 @@ Result<ArchiveSnapshot> ArchiveSnapshot::hold(const Options& options, const Cloc
     connection.run(fmt::format("SET lock_timeout = '{}'", kLockTimeout));
     connection.run("SET idle_in_transaction_session_timeout = 0");
     connection.begin("REPEATABLE READ READ ONLY");
-    impl->extent = extent_at(connection, impl->primary.server());
+    TRY(impl->extent, extent_at(connection, impl->primary.server()));
     if (impl->extent.cluster_id.empty()) {
       return fail(Code::unavailable,
                   fmt::format("the database at {} has no archive yet: no node has created one", impl->extent.server));

@@ -133,7 +133,7 @@ Result<> Projection::write_all(const std::stop_token& stop) {
 Result<Position> Projection::begin(Connection& connection) {
   TRY(const auto here, feed_.newest({}));
   connection.run("INSERT INTO position (cluster_id) VALUES ($1) ON CONFLICT DO NOTHING", {here.cluster_id});
-  const auto position = read_position(connection);
+  TRY(const auto position, read_position(connection));
   if (!position) return fail(Code::internal, "the archive has no position although it was written");
   if (position->cluster_id != here.cluster_id) {
     return fail(

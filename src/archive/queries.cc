@@ -164,20 +164,6 @@ std::vector<state::FeedRelease> query_releases(Connection& connection, std::uint
   return find_releases(connection, "id > $1 AND id <= $2 ORDER BY id", {std::to_string(after), std::to_string(until)});
 }
 
-SecretReleases query_secret_releases(Connection& connection, std::uint64_t after) {
-  constexpr std::size_t kMostSecret = 50;  // limits the memory for their contents
-  // No index contains which releases are secret. So a batch reads a limited number of all releases.
-  const auto batch = connection.run(
-      "SELECT coalesce(max(id), 0) FROM (SELECT id FROM release WHERE id > $1 ORDER BY id LIMIT 10000) AS batch",
-      {std::to_string(after)});
-  SecretReleases found{.releases = {}, .until = batch[0][0].as<std::uint64_t>()};
-  found.releases = find_releases(
-      connection, fmt::format("id > $1 AND id <= $2 AND secret AND NOT deleted ORDER BY id LIMIT {}", kMostSecret),
-      {std::to_string(after), std::to_string(found.until)});
-  if (found.releases.size() == kMostSecret) found.until = found.releases.back().id;
-  return found;
-}
-
 std::vector<AuditRecord> query_audits(Connection& connection, std::uint64_t after, std::uint64_t until) {
   std::vector<AuditRecord> found;
   for (const auto& row :

@@ -29,12 +29,6 @@ ReleasePtr query_release(Connection& connection, const ConfigKey& key, Version v
 
 // All releases with numbers in (after, until], by number.
 std::vector<state::FeedRelease> query_releases(Connection& connection, std::uint64_t after, std::uint64_t until);
-// A batch of secret releases, by number: all with numbers in (after, until].
-struct SecretReleases {
-  std::vector<state::FeedRelease> releases;
-  std::uint64_t until = 0;  // 0: there are no releases after `after`
-};
-SecretReleases query_secret_releases(Connection& connection, std::uint64_t after);
 std::vector<AuditRecord> query_audits(Connection& connection, std::uint64_t after, std::uint64_t until);
 
 }  // namespace cc::archive

@@ -4,6 +4,7 @@
 
 #include "base/text/text.h"
 #include "embedded/archive_migrations.h"
+#include "model/unreleased_format.h"
 
 namespace cc::archive {
 namespace {
@@ -16,11 +17,23 @@ std::uint64_t newest_known() {
   return number_of(embedded::archive_migrations.back().first);
 }
 
+bool has_table(Connection& connection, const std::string& name) {
+  return connection.run("SELECT to_regclass($1) IS NOT NULL", {"config_center." + name})[0][0].as<bool>();
+}
+
+// The versions before the first release also numbered their schemas from 1, but in a table with another name.
+Result<> refuse_unreleased(Connection& connection) {
+  if (!has_table(connection, "schema_version")) return {};
+  return fail(Code::unavailable, unreleased_format("the archive in the schema config_center",
+                                                   "a new installation with another database, or rename that schema"));
+}
+
 }  // namespace
 
 Result<std::uint64_t> schema_version(Connection& connection) {
-  if (!connection.run("SELECT to_regclass('config_center.schema_version') IS NOT NULL")[0][0].as<bool>()) return 0;
-  const auto found = connection.run("SELECT version FROM config_center.schema_version")[0][0].as<std::uint64_t>();
+  TRYV(refuse_unreleased(connection));
+  if (!has_table(connection, "migration")) return 0;
+  const auto found = connection.run("SELECT version FROM config_center.migration")[0][0].as<std::uint64_t>();
   if (found <= newest_known()) return found;
   return fail(Code::unavailable, fmt::format("the archive has schema version {}, but this program knows only {}: "
                                              "install the version of config-center that wrote it",
@@ -40,19 +53,22 @@ Result<> migrate(Connection& connection) {
   TRY(const std::uint64_t found, schema_version(connection));  // another node may have migrated it meanwhile
   if (found == 0) {
     connection.run("CREATE SCHEMA IF NOT EXISTS config_center");
-    connection.run("CREATE TABLE config_center.schema_version (version bigint NOT NULL)");
-    connection.run("INSERT INTO config_center.schema_version VALUES (0)");
+    connection.run("CREATE TABLE config_center.migration (version bigint NOT NULL)");
+    connection.run("INSERT INTO config_center.migration VALUES (0)");
   }
   for (const auto& [name, sql] : embedded::archive_migrations) {
     if (number_of(name) > found) connection.run(std::string(sql));
   }
-  connection.run(fmt::format("UPDATE config_center.schema_version SET version = {}", newest_known()));
+  connection.run(fmt::format("UPDATE config_center.migration SET version = {}", newest_known()));
   connection.commit();
   return {};
 }
 
-std::optional<Position> read_position(Connection& connection) {
-  if (!connection.run("SELECT to_regclass('config_center.position') IS NOT NULL")[0][0].as<bool>()) return std::nullopt;
+Result<std::optional<Position>> read_position(Connection& connection) {
+  if (!has_table(connection, "migration")) {
+    TRYV(refuse_unreleased(connection));
+    return std::nullopt;
+  }
   const auto rows =
       connection.run("SELECT cluster_id, release, audit, release_written, audit_written, revision FROM position");
   if (rows.empty()) return std::nullopt;

@@ -39,7 +39,8 @@ ServerState Servers::look(std::size_t server, const std::stop_token& stop) {
   const Limit limit{.until = clock_.now() + kServerTimeout, .cancelled = stop};
   auto found = pool_.with(server, limit, [](Connection& connection) -> Result<ServerState> {
     const bool replica = connection.run("SELECT pg_is_in_recovery()")[0][0].as<bool>();
-    return ServerState{.answers = true, .primary = !replica, .position = read_position(connection), .trouble = {}};
+    TRY(auto position, read_position(connection));
+    return ServerState{.answers = true, .primary = !replica, .position = std::move(position), .trouble = {}};
   });
   const bool none_free = !found && found.error().code == Code::exhausted;
   ServerState state = found ? *std::move(found) : ServerState{.trouble = found.error().message};

@@ -6,8 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "base/crypto/crypto.h"
-
 namespace cc::archive {
 namespace {
 
@@ -238,12 +236,6 @@ void Writer::make_partitions(Connection& connection, const std::vector<AuditReco
       partitions_.insert(name);  // committed earlier
     }
   }
-}
-
-void put_content(Connection& connection, std::uint64_t release, std::string_view content) {
-  connection.run("UPDATE release SET content = decode($2, 'hex'), size = $3, md5 = $4, sha256 = $5 WHERE id = $1",
-                 {std::to_string(release), to_hex(content), std::to_string(content.size()), md5_hex(content),
-                  sha256_hex(content)});
 }
 
 }  // namespace cc::archive

@@ -24,7 +24,4 @@ class Writer {
   std::set<std::string> partitions_;  // known to exist
 };
 
-// Replaces the content of one release, with its size and checksums.
-void put_content(Connection& connection, std::uint64_t release, std::string_view content);
-
 }  // namespace cc::archive

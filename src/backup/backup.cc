@@ -160,7 +160,6 @@ Result<Manifest> collect(const Source& source, const ScratchFolder& scratch, Wal
     TRY(const FileChecksum dump, checksum_of(scratch.dump(), source.stop));
     history.dump_bytes = dump.bytes;
     history.dump_sha256 = dump.sha256;
-    manifest.format = kFormat;
   }
   manifest.history = std::move(history);
   return manifest;

@@ -23,7 +23,7 @@ struct StoredBackup {
   std::uint64_t bytes = 0;
   std::optional<Manifest> manifest;  // nothing if it is unreadable; then `trouble` has the reason
   std::string trouble;
-  bool foreign = false;          // unreadable but not damaged: it has another key or a newer version
+  bool foreign = false;          // unreadable but not damaged: it has another key or another format
   std::optional<Wall> verified;  // time of the last successful verification of every row
   std::optional<Wall> restored;  // time of the last successful trial restore
   bool good() const { return manifest.has_value() && verified.has_value(); }

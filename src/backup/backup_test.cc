@@ -236,7 +236,6 @@ const History kSomewhere{
 TEST_F(BackupTest, RecordsWhereTheArchiveIsAndItsPosition) {
   ASSERT_TRUE(backed_up_with(kSomewhere));
   const Manifest manifest = verified(file_).value();
-  EXPECT_EQ(manifest.format, kFormatWithoutDump) << "programs that know no dumps read it";
   ASSERT_TRUE(manifest.history);
   EXPECT_FALSE(manifest.history->included());
   EXPECT_EQ(manifest.history->hosts, "db1,db2");
@@ -272,7 +271,6 @@ TEST_F(BackupTest, ContainsTheDumpOfTheArchive) {
   };
   const Manifest manifest = verify(file_at(file_), kKey, Level::rows, scratch_, {}, take).value();
   EXPECT_EQ(read, dump);
-  EXPECT_EQ(manifest.format, kFormat) << "programs that know no dumps refuse it, and say why";
   EXPECT_EQ(manifest.history->dump_bytes, dump.size());
   EXPECT_EQ(manifest.history->dump_sha256, sha256_hex(dump));
   const Path state = folder_.path() / "copy.db", beside = folder_.path() / "dump";
@@ -328,25 +326,26 @@ TEST_F(BackupTest, RejectsFilesThatAreNotInTheManifest) {
   EXPECT_THAT(verified(file_, Level::checksums, "").error().message, HasSubstr("the dump of the archive"));
 }
 
-// The format of config-center 0.1.0, whose backups had no history.
-TEST_F(BackupTest, ReadsTheOldLayout) {
+TEST_F(BackupTest, ContainsOnlyManifestAndStateWithoutAnArchive) {
   ASSERT_TRUE(backed_up(file_, ""));
   const auto listed = run_process({"tar", "--zstd", "-tf", file_.string()}, "", {});
   EXPECT_EQ(listed->output, "manifest.json\nstate.db\n");
   const Manifest manifest = verified(file_, Level::rows, "").value();
-  EXPECT_EQ(manifest.format, 1);
   EXPECT_FALSE(manifest.history);
   EXPECT_THAT(manifest.encode(), Not(HasSubstr("\"archive\"")));
 }
 
-TEST_F(BackupTest, RejectsAManifestWithTheWrongFormat) {
-  Manifest manifest{.format = kFormat, .product = "1.2.3"};
-  manifest.history = kSomewhere;
-  EXPECT_EQ(Manifest::decode(manifest.encode()).error().code, Code::corruption) << "a dump is missing";
-  manifest.history->dump_sha256 = sha256_hex("");
-  EXPECT_TRUE(Manifest::decode(manifest.encode()));
-  manifest.format = kFormatWithoutDump;
-  EXPECT_EQ(Manifest::decode(manifest.encode()).error().code, Code::corruption) << "older programs would not refuse it";
+// Their numbers of schemas are equal to ours, or higher.
+TEST_F(BackupTest, RejectsFormatsFromBeforeTheFirstRelease) {
+  for (const std::int64_t format : {1, 2}) {
+    for (const std::int64_t schema : {1, 26}) {
+      const Manifest manifest{.format = format, .product = "0.2.0", .contents = {.schema = schema}};
+      const Error error = Manifest::decode(manifest.encode()).error();
+      EXPECT_EQ(error.code, Code::invalid_argument) << "it is not damaged, so the retention does not delete it";
+      EXPECT_THAT(error.message, HasSubstr("config-center export"));
+      EXPECT_THAT(error.message, HasSubstr("config-center import"));
+    }
+  }
 }
 
 TEST_F(BackupTest, RejectsOtherFiles) {

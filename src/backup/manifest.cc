@@ -1,12 +1,13 @@
 #include "backup/manifest.h"
 
-#include <stdexcept>
+#include <exception>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "model/unreleased_format.h"
 #include "state/sqlite/schema_version.h"
 
 namespace cc::backup {
@@ -77,14 +78,13 @@ Result<Manifest> read(const json::object& object) {
   contents.users = number_in(object, "users");
   contents.audit_records = number_in(object, "audit_records");
   if (const json::value* archive = object.if_contains("archive")) manifest.history = history_of(archive->as_object());
-  if ((manifest.format > kFormatWithoutDump) != (manifest.history && manifest.history->included()))
-    throw std::invalid_argument("its format does not match its entries");
   return manifest;
 }
 
 // Checks the format before anything else: a newer manifest may have members that this version does not know.
 Result<> must_be_known(const json::object& object) {
   const auto format = object.at("format").to_number<std::int64_t>();
+  if (format < kFirstFormat) return fail(Code::invalid_argument, unreleased_format("the backup", "a new installation"));
   const auto schema = object.at("schema").to_number<std::int64_t>();
   if (format <= kFormat && schema <= state::newest_schema_version()) return {};
   return fail(Code::invalid_argument,
@@ -135,7 +135,7 @@ Result<Manifest> Manifest::decode(std::string_view text) {
     TRYV(must_be_known(value.get_object()));
     return read(value.get_object());
   } catch (const std::exception&) {
-    return damaged("a member is missing or inconsistent");
+    return damaged("a member is missing or invalid");
   }
 }
 

@@ -14,12 +14,9 @@
 
 namespace cc::backup {
 
-// The format of the file. A reader refuses a newer one.
-// 1  manifest.json, state.db
-// 2  and archive.dump
-// A backup declares the oldest format that describes it, so programs of earlier versions can read a backup without a
-// dump.
-inline constexpr std::int64_t kFormat = 2, kFormatWithoutDump = 1;
+// The format of the file: manifest.json, state.db, and archive.dump if the history is included. A reader refuses a
+// newer format. The versions before the first release wrote the formats below kFirstFormat.
+inline constexpr std::int64_t kFirstFormat = 3, kFormat = 3;
 
 // The archive in PostgreSQL, if one was configured.
 struct History {
@@ -34,7 +31,7 @@ struct History {
 };
 
 struct Manifest {
-  std::int64_t format = kFormatWithoutDump;
+  std::int64_t format = kFormat;
   std::string product;  // version of the program that created it
   Wall time{};          // time of creation
   NodeId node_id;
@@ -46,7 +43,7 @@ struct Manifest {
   // Readable JSON. The last member, "manifest_sha256", is the checksum of everything before it.
   std::string encode() const;
   // corruption if the text was not written by encode() or its checksum is wrong; invalid_argument, with what to do,
-  // if it has a newer format or its state a newer schema.
+  // if it is from before the first release, or has a newer format or schema.
   static Result<Manifest> decode(std::string_view text);
 
   // "20261128T031500Z-r1042": sorts by time.

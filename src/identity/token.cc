@@ -155,9 +155,7 @@ NewAccessKey make_access_key(std::string_view secret) {
 
 std::optional<std::string> text_of_access_key(std::span<const std::string> secrets, const AccessKey& key) {
   for (const std::string& secret : secrets) {
-    std::optional<std::string> text = key.sealed.empty()
-                                          ? key.id + "_" + to_hex(hmac_sha256(secret, "access key\n" + key.id))
-                                          : unseal(secret, key.id, key.sealed);
+    std::optional<std::string> text = unseal(secret, key.id, key.sealed);
     if (text && hash_access_key(*text) == key.secret_hash) return text;
   }
   return std::nullopt;

@@ -39,8 +39,7 @@ struct NewAccessKey {
 // Random: "ck_<id>_<secret>". `secret`: the installation's.
 NewAccessKey make_access_key(std::string_view secret);
 // Decrypts the text of an existing key: for repeated requests, and for protocols that sign with the key instead of
-// sending it. Nothing if none of `secrets` fits. Keys of earlier versions are not encrypted; their text is derived
-// from the secret and their id.
+// sending it. Nothing if none of `secrets` fits.
 std::optional<std::string> text_of_access_key(std::span<const std::string> secrets, const AccessKey& key);
 // Encrypts the text of an existing key, for NewAccessKey::sealed.
 std::string seal_access_key(std::string_view secret, std::string_view id, std::string_view text);

@@ -137,16 +137,6 @@ TEST(AccessKey, IsEncryptedWithTheSecretOfTheInstallation) {
   EXPECT_EQ(text_of_access_key(std::vector{std::string(kSecret)}, key), std::nullopt);
 }
 
-// The format of versions before 0.2.0 and its previews.
-TEST(AccessKey, OfEarlierVersionsIsDerivedFromItsId) {
-  const std::string id = "ck_0123456789abcdef";
-  const std::string text = id + "_" + to_hex(hmac_sha256(kSecret, "access key\n" + id));
-  AccessKey key{.id = id, .secret_hash = hash_access_key(text)};
-  EXPECT_EQ(text_of_access_key(std::vector{std::string(kSecret)}, key), text);
-  key.secret_hash = hash_access_key("made with another secret");
-  EXPECT_EQ(text_of_access_key(std::vector{std::string(kSecret)}, key), std::nullopt);
-}
-
 TEST(Proof, MatchesWhatTheClientComputesFromItsToken) {
   const std::string token =
       issue_token({.user = "ann", .token_id = "1", .expires = Wall(std::chrono::hours(1))}, "secret");

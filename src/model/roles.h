@@ -75,7 +75,7 @@ struct User {
 struct AccessKey {
   std::string id;           // public part, "ck_…"
   std::string secret_hash;  // SHA-256 hex of the whole key text
-  std::string sealed;       // the text, encrypted (identity/token.h); empty in keys of earlier versions
+  std::string sealed;       // the text, encrypted (identity/token.h)
   std::string description;
   std::string application;             // empty for all; never empty for a viewer
   std::string environment;             // empty for all

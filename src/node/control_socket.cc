@@ -197,8 +197,8 @@ Result<> flush_running_node(const Path& data_dir) {
   const auto flushed = ask_node(data_dir, std::string(kFlush));
   if (flushed) return {};
   const Code code = flushed.error().code;
-  // A stopped node has written everything. An older one does not know the request, and writes after 5 ms.
-  if (code == Code::unavailable || code == Code::not_found || code == Code::invalid_argument) return {};
+  // A stopped node has written everything.
+  if (code == Code::unavailable || code == Code::not_found) return {};
   return flushed;
 }
 

@@ -62,7 +62,7 @@ bool must_make_room(const Settings& settings) {
   const auto free = free_space(settings.data_dir);
   if (!free || *free >= settings.server.min_free_disk) return false;
   const auto room = state::file_space(settings.data_dir / "state.db");
-  return room && room->has_much_unused() && room->can_shrink;
+  return room && room->has_much_unused();
 }
 
 std::vector<Leftover> leftovers(const Settings& settings, Wall now, std::chrono::milliseconds elapsed, bool note) {

@@ -254,19 +254,15 @@ def test_continues_after_a_restart(place, tmp_path):
     assert verified(admin, tmp_path)["equal"]
 
 
-def test_migrates_a_large_archive(place):
-    """The trigger takes the time that millions of audit records need."""
-    postgres, node, admin = place()
+def test_waits_for_a_slow_migration(make_postgres, make_node):
+    """The trigger makes the first migration as slow as one that changes millions of records."""
+    postgres = make_postgres()
+    postgres.sql("CREATE FUNCTION slow() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(7.5); END'")
+    postgres.sql("CREATE EVENT TRIGGER slow ON ddl_command_start WHEN TAG IN ('CREATE SCHEMA') EXECUTE FUNCTION slow()")
+    admin = log_in(make_node(**postgres.settings()))
     publish(admin, 1)
     archived(admin)
-    node.stop()
-    postgres.sql("UPDATE config_center.schema_version SET version = 1")
-    postgres.sql("CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(2.5); RETURN NULL; END'")
-    postgres.sql("CREATE TRIGGER slow BEFORE UPDATE ON config_center.audit EXECUTE FUNCTION slow()")
-    node.start()
-    publish(admin, 2)
-    archived(admin)
-    assert postgres.sql("SELECT version > 1 FROM config_center.schema_version") == [("t",)]
+    assert ids(postgres, "release") == [1]
 
 
 def test_keeps_versions_secret_that_only_the_archive_has(place):

@@ -223,6 +223,21 @@ def test_restores_a_backup_from_before_the_encryption_key_was_changed(make_node,
     assert log_in(node).read("dev/shop/default/a").body == b"then"
 
 
+def test_creates_new_keys_after_a_restore_without_the_encryption_key(cli, node, make_node, tmp_path):
+    """Nothing in the backup is encrypted, so its keyring is not needed."""
+    log_in(node).publish("dev/shop/default/a", b"then")
+    backup = tmp_path / "plain.ccbackup"
+    cli("backup", "create", backup, "--data-dir", node.data, "--unsealed")
+    there = make_node(start=False, name="there")
+    cli("restore", backup, "--data-dir", there.data, "--yes")
+    admin = log_in(there.start())
+    wait_until(lambda: admin.get("/v1/encryption", expect=200).json() == {"keys": 1, "current": True}, "it has a key")
+    admin.publish("dev/shop/default/password", b"correct-horse", secret="true")
+    assert admin.read("dev/shop/default/password").body == b"correct-horse"
+    there.stop()
+    assert b"correct-horse" not in (there.data / "state.db").read_bytes()
+
+
 def test_unchanged_configs_keep_their_revision(cli, node, make_node, tmp_path):
     admin = log_in(node)
     publish_some(admin, 40)

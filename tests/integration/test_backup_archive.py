@@ -85,7 +85,7 @@ def test_restores_a_lost_archive_while_the_node_runs(place, command_of, tmp_path
     told = cli("backup", "create", tmp_path / "today.ccbackup").stdout
     assert f"and the archive up to revision {then.position['revision']}," in told
     shown = cli.json("backup", "show", tmp_path / "today.ccbackup")
-    assert shown["format"] == 2 and shown["archive"]["dump_bytes"] > 0
+    assert shown["archive"]["dump_bytes"] > 0
     assert (shown["archive"]["last_release"], shown["archive"]["last_audit"]) == (then.position["release"], then.position["audit"])
     assert "included" in cli("backup", "show", tmp_path / "today.ccbackup").stdout
     assert cli.json("backup", "verify", tmp_path / "today.ccbackup")["unread"] == ""
@@ -170,7 +170,7 @@ def test_backup_and_restore_show_where_the_archive_is(place, command_of, make_no
     publish(admin, 1, 2)
     archived(admin)
     made = cli.json("backup", "create", tmp_path / "today.ccbackup")
-    assert made["format"] == 1 and "dump_bytes" not in made["archive"]
+    assert "dump_bytes" not in made["archive"]
     assert (made["archive"]["hosts"], made["archive"]["database"]) == (postgres.hosts, DATABASE)
     assert made["archive"]["revision"] == made["revision"] and PASSWORD not in json.dumps(made)
     shown = cli("backup", "show", tmp_path / "today.ccbackup").stdout
@@ -228,9 +228,9 @@ def test_rejects_a_dump_of_a_newer_version_and_keeps_the_archive(place, command_
     postgres, node, admin = place()
     publish_and_forget(admin)
     cli = command_of(node)
-    postgres.sql("UPDATE config_center.schema_version SET version = version + 100")
+    postgres.sql("UPDATE config_center.migration SET version = version + 100")
     cli("backup", "create", tmp_path / "newer.ccbackup", "--archive", "included")
-    postgres.sql("UPDATE config_center.schema_version SET version = version - 100")
+    postgres.sql("UPDATE config_center.migration SET version = version - 100")
     before = Rows.of(postgres).releases
     refused = cli("restore", tmp_path / "newer.ccbackup", "--only-archive", "--replace", "--yes", expect=1).stderr
     assert "the database is unchanged" in refused and "this program knows" in refused

@@ -7,10 +7,8 @@ import json
 import pathlib
 import re
 import shlex
-import sqlite3
 import stat
 import subprocess
-import tarfile
 import zipfile
 
 import pytest
@@ -298,53 +296,14 @@ def test_unchanged_content_creates_no_release(admin, secret):
     assert admin.publish(secret, b"password: new\n", headers=once) == first
 
 
-def test_upgrade_encrypts_an_installation(make_node):
-    node = make_node(start=False, raft_address="127.0.0.1:7848", raft_snapshot_entries="200")
-    node.data.mkdir(parents=True, mode=0o700)
-    with tarfile.open(pathlib.Path(__file__).parent.parent / "data/version-0.1/secrets-in-clear.tar.xz") as archive:
-        archive.extractall(node.data)
-    assert files_with(node.data, WORDS)
-    node.start()
-    admin = log_in(node)
-    wait_until(lambda: admin.get("/v1/encryption", expect=200).json()["complete"], "everything is encrypted")
-    key = "dev/shop/default/passwords.yaml"
-    assert admin.get(config(key), query={"version": "1"}, expect=200).body == b"password: correct-horse-1\n"
-    assert admin.get(config(key), expect=200).body == b"password: correct-horse-2\n"
-    assert admin.get(draft(key), expect=200).body == b"password: correct-horse-3\n"
-    assert admin.put(config(key), query={"from": "draft"}, expect=200).json()["version"] == 3
-    for record in admin.items("/v1/audit", target=key):
-        assert not {"md5", "size"} & (set(record.get("before", {})) | set(record.get("after", {})))
-    node.stop()
-    assert {file for file, _ in files_with(node.data, WORDS) if not file.startswith("raft/")} == set()
-    node.start()
-    for number in range(1500):  # compaction removes old entries from the log
-        admin.publish("dev/shop/default/plain.txt", f"{number}".encode())
-    wait_until(lambda: files_with(node.data, WORDS) == set(), "the log has forgotten it", 60)
-
-
-def test_upgrade_encrypts_releases_that_only_postgresql_has(make_postgres, make_node):
-    """An older installation: the archive has plain text that its nodes have already deleted."""
+def test_postgresql_gets_only_encrypted_contents(make_postgres, make_node):
     postgres = make_postgres()
-    node = make_node(**postgres.settings())
-    admin = log_in(node)
-    key = "dev/shop/default/password.txt"
+    admin = log_in(make_node(**postgres.settings()))
     for content in (b"correct-horse-1", b"correct-horse-2"):
-        admin.publish(key, content, secret="true")
+        admin.publish("dev/shop/default/password.txt", content, secret="true")
     archived(admin)
     assert postgres.sql("SELECT count(*) FROM config_center.release") == [("2",)]
     assert not postgres.rows("SELECT id FROM config_center.release WHERE position('correct-horse' in encode(content, 'escape')) > 0")
-    node.stop()
-    postgres.sql("UPDATE config_center.release SET content = 'correct-horse-1' WHERE id = 1")
-    # More releases than are read at once, of which the last is secret.
-    postgres.sql("INSERT INTO config_center.release SELECT 2 + n, 'dev/shop/default/other.txt', n, revision + n, false, format, n = 25000, md5, "
-                 "sha256, author, comment, time, NULL, size, CASE WHEN n = 25000 THEN content ELSE 'plain' END "
-                 "FROM config_center.release, generate_series(1, 25000) AS n WHERE id = 1")
-    with sqlite3.connect(node.data / "state.db") as state:
-        state.execute("UPDATE keyring SET sealed = 0")
-    node.start()
-    wait_until(lambda: admin.get("/v1/encryption", expect=200).json()["complete"], "everything is encrypted")
-    assert not postgres.rows("SELECT id FROM config_center.release WHERE position('correct-horse' in encode(content, 'escape')) > 0")
-    assert admin.get(config(key), query={"version": "1"}, expect=200).body == b"correct-horse-1"
 
 
 def test_encryption_key_can_be_changed_while_the_node_runs(make_node, tmp_path):
@@ -353,7 +312,7 @@ def test_encryption_key_can_be_changed_while_the_node_runs(make_node, tmp_path):
     admin = log_in(node)
     key = "dev/shop/default/password.txt"
     admin.publish(key, b"correct-horse-1", secret="true")
-    assert admin.get("/v1/encryption", expect=200).json() == {"keys": 1, "complete": True, "current": True}
+    assert admin.get("/v1/encryption", expect=200).json() == {"keys": 1, "current": True}
     node.stop()
     node.settings["security_encryption_key"] = new
     refused = node.start(wait=False)
@@ -363,7 +322,7 @@ def test_encryption_key_can_be_changed_while_the_node_runs(make_node, tmp_path):
     command = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)
     assert "another key can also decrypt them" in command("encryption", "status").stdout
     assert "security.previous_encryption_key can be removed" in command("encryption", "rotate", "--yes").stdout
-    assert admin.get("/v1/encryption", expect=200).json() == {"keys": 2, "complete": True, "current": True}
+    assert admin.get("/v1/encryption", expect=200).json() == {"keys": 2, "current": True}
     assert admin.publish(key, b"correct-horse-1")["unchanged"], "though it is encrypted to other bytes now"
     assert admin.publish(key, b"correct-horse-1", force="true")["version"] == 2
     admin.post(releases(key), query={"rollback": "2"}, expect=200)

@@ -10,11 +10,8 @@ namespace {
 
 std::string encryption_text(const boost::json::value& status) {
   const auto keys = status.at("keys").to_number<std::uint64_t>();
-  if (keys == 0)
-    return translated("secret configs are not encrypted yet: this starts when all nodes run this version\n");
+  if (keys == 0) return translated("there are no keys yet: the leader is creating them\n");
   std::string text = translated("keys      {}, the newest is used for encryption\n", keys);
-  text += status.at("complete").as_bool() ? translated("status    all secret configs and drafts are encrypted\n")
-                                          : translated("status    older secret configs are being encrypted\n");
   text +=
       status.at("current").as_bool()
           ? translated(
@@ -28,8 +25,7 @@ std::string encryption_text(const boost::json::value& status) {
 void add_encryption(CLI::App& root, Session& session) {
   CLI::App* group = add_command(root, "encryption", "Show the encryption of secret configs, and change the key")
                         ->require_subcommand(1);
-  CLI::App* status =
-      add_command(*group, "status", "Show which keys are in use, and whether all secret configs are encrypted");
+  CLI::App* status = add_command(*group, "status", "Show which keys are in use");
   status->footer(examples({"config-center encryption status"}));
   on_run(*status, session, [&session]() -> Result<> {
     TRY(const boost::json::value answer, session.get_json("/v1/encryption"));

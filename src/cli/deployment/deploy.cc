@@ -129,7 +129,7 @@ void add_plan(CLI::App& root, Session& session) {
   add_topology_option(*command, options->file);
   add_package(*command, *options);
   command->footer(
-      examples({"config-center plan --package config-center_0.1.0_amd64.deb", "config-center plan -o json"}));
+      examples({"config-center plan --package config-center_1.0.0_amd64.deb", "config-center plan -o json"}));
   on_run(*command, session, [&session, options] { return plan(session, *options); });
 }
 
@@ -148,7 +148,7 @@ void add_deploy(CLI::App& root, Session& session) {
   command->add_flag("--overwrite", options->deployment.overwrite,
                     "Also replace files that were changed manually; copies are kept");
   command->footer(
-      examples({"config-center deploy --package config-center_0.1.0_amd64.deb", "config-center deploy -t prod.yaml",
+      examples({"config-center deploy --package config-center_1.0.0_amd64.deb", "config-center deploy -t prod.yaml",
                 "config-center deploy --build", "config-center deploy -o json"}));
   on_run(*command, session, [&session, options] { return deploy(session, *options); });
 }

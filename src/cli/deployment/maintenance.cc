@@ -39,7 +39,7 @@ Result<> node_maintenance(Session& session, const MaintenanceOptions& options) {
   TRY(const node::Settings settings, node_settings(*options.node));
   const SystemClock clock;
   TRY(node::MaintenanceResult found, node::preview_maintenance(settings, clock.wall()));
-  const bool gives_back = found.before.has_much_unused() && found.before.can_shrink;
+  const bool gives_back = found.before.has_much_unused();
   if (!session.dry_run) {
     TRY(found, node::maintain_data_folder(settings, clock.wall(), {}));
   }
@@ -47,11 +47,6 @@ Result<> node_maintenance(Session& session, const MaintenanceOptions& options) {
   std::string text =
       translated("state: {}, of which {} unused\n", format_size(found.after.bytes), format_size(found.after.unused));
   if (session.dry_run && gives_back) text += translated("  unused space will be released\n");
-  if (found.before.has_much_unused() && !found.before.can_shrink) {
-    text += translated(
-        "  an old version created this file, which cannot be compacted: stop the node, move its data folder away, and "
-        "start it again; it then copies the data from the leader\n");
-  }
   for (const node::Leftover& each : found.removed) {
     removed.push_back({{"path", each.path.string()}, {"bytes", each.bytes}, {"why", each.why}});
     const std::string path = each.path.string(), size = format_size(each.bytes),

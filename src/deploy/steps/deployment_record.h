@@ -22,7 +22,7 @@ struct Record {
   std::string state;
   Wall began{}, ended{};  // ended equals began while the operation runs, or if it was interrupted
   std::string result;     // "begun", "good", "failed", "rolled back"
-  bool tls = false;       // clients use TLS since this operation; not in records of 0.1
+  bool tls = false;       // clients use TLS since this operation
   std::vector<Outcome> outcomes;
 };
 

@@ -120,6 +120,7 @@ Result<Restored> build(const Settings& settings, const Restore& how, const Path&
 }  // namespace
 
 Result<Path> state_of(const Settings& settings) {
+  TRYV(check_folder_format(settings.data_dir));
   Path file = settings.data_dir / "state.db";
   if (is_there(file)) return file;
   return fail(Code::not_found,

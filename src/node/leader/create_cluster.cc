@@ -6,7 +6,6 @@
 #include "node/leader/wait_for_log.h"
 #include "proto/command.pb.h"
 #include "sealing/keyring.h"
-#include "state/command_version.h"
 
 namespace cc::node {
 namespace {
@@ -63,8 +62,7 @@ Result<> propose(const CreateClusterOptions& start, const GeneratedPassword& fir
   auto& what = *command.mutable_initialize_cluster();
   what.set_cluster_id(first.cluster_id);
   what.set_version(static_cast<std::uint32_t>(start.log.status().version_known_by_all));
-  if (!start.encryption_keys.empty() && what.version() >= state::kWithSealedSecrets)
-    what.set_keyring(sealing::Keyring::create().wrap(start.encryption_keys));
+  what.set_keyring(sealing::Keyring::create().wrap(start.encryption_keys));
   add_environment(what, "dev", "green");
   add_environment(what, "staging", "orange");
   add_environment(what, "prod", "red").set_production(true);

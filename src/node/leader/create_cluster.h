@@ -1,4 +1,4 @@
-// Creates a cluster at its first start: its id, its initial environments, its administrator.
+// Creates a cluster at its first start: its id, its keyring, its initial environments, its administrator.
 #pragma once
 
 #include <functional>
@@ -17,9 +17,9 @@ struct CreateClusterOptions {
   consensus::Log& log;
   Path data_dir;
   const Clock& clock;
-  const char* given_password;                  // CONFIG_CENTER_ADMIN_PASSWORD, or null
-  std::function<std::string()> cluster_id;     // the cluster id in this node's state, or ""; thread-safe
-  std::vector<std::string> encryption_keys{};  // for secret configs; without keys they are stored in plain text
+  const char* given_password;                // CONFIG_CENTER_ADMIN_PASSWORD, or null
+  std::function<std::string()> cluster_id;   // the cluster id in this node's state, or ""; thread-safe
+  std::vector<std::string> encryption_keys;  // encrypt the keyring; at least one
 };
 // For the leader: creates the cluster if there is none. Waits until that is committed or a stop is requested. Without
 // a given password it generates one and stores it in data_dir/admin-password, mode 0600, to be shown once. Several

@@ -4,6 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "node/state_machine.h"
+#include "sealing/keyring.h"
+#include "state/sqlite/inspect_file.h"
 #include "state/state.h"
 
 namespace cc::node {
@@ -24,18 +26,21 @@ class CreateClusterTest : public testing::Test {
                            .data_dir = data_,
                            .clock = clock_,
                            .given_password = given,
-                           .cluster_id = [this] { return cluster_id(); }},
+                           .cluster_id = [this] { return cluster_id(); },
+                           .encryption_keys = keys_},
                           stop);
   }
   Result<std::string> kept() { return read_file(data_ / "admin-password"); }
 
   TempDirectory folder_;
   const Path data_ = folder_.path() / "data";
+  const std::vector<std::string> keys_{"an encryption key that is long enough for tests"};
   ManualClock clock_;
   Counters counters_;
   EventNotifier committed_;
   std::unique_ptr<state::State> state_ = state::State::open(folder_.path() / "state.db").value();
-  StateMachine machine_{*state_, counters_, committed_, {.jwt_secret = "a secret that is long enough for tests"}};
+  StateMachine machine_{
+      *state_, counters_, committed_, {.jwt_secret = "a secret that is long enough for tests"}, keys_};
   std::unique_ptr<consensus::Log> log_ =
       consensus::Log::open({.directory = folder_.path() / "raft", .min_free_disk = 0}, machine_).value();
 };
@@ -47,6 +52,13 @@ TEST_F(CreateClusterTest, CreatesTheClusterAndStoresThePasswordToShow) {
   password_was_shown(data_);
   EXPECT_EQ(password_to_show(data_), std::nullopt);
   EXPECT_TRUE(kept());
+}
+
+TEST_F(CreateClusterTest, CreatesTheKeyringWithTheFirstCommand) {
+  ASSERT_TRUE(create());
+  ASSERT_NE(cluster_id(), "");
+  EXPECT_EQ(state_->position().revision, 1u);
+  EXPECT_TRUE(sealing::Keyring::unwrap(state::keyring_in(folder_.path() / "state.db").value(), keys_));
 }
 
 TEST_F(CreateClusterTest, KeepsAnExistingCluster) {
@@ -71,10 +83,12 @@ TEST_F(CreateClusterTest, DeletesThePasswordOfAClusterFromAnotherNode) {
                                                                   .data_dir = elsewhere,
                                                                   .clock = clock_,
                                                                   .given_password = "the password of another node",
-                                                                  .cluster_id = [] { return std::string(); }},
+                                                                  .cluster_id = [] { return std::string(); },
+                                                                  .encryption_keys = keys_},
                                                                  {}));
                                       return "";  // not applied on this node yet
-                                    }},
+                                    },
+                                    .encryption_keys = keys_},
                                    {});
   EXPECT_TRUE(done);
   EXPECT_FALSE(kept());
@@ -109,7 +123,8 @@ TEST_F(CreateClusterTest, RetriesWithTheSameClusterAndPassword) {
                                          [&] {
                                            stop.request_stop();
                                            return std::string();
-                                         }},
+                                         },
+                                     .encryption_keys = keys_},
                                     stop.get_token());
   EXPECT_TRUE(first || first.error().code == Code::unavailable);
   const std::string before = kept().value();

@@ -5,25 +5,22 @@
 
 #include "base/system/thread_priority.h"
 #include "node/leader/cluster_version.h"
-#include "node/leader/encrypt_old_secrets.h"
 #include "node/leader/gray_health_check.h"
 #include "node/leader/gray_steps.h"
 #include "node/leader/history_retention.h"
 #include "node/leader/notification_job.h"
+#include "node/leader/replace_keyring.h"
 #include "node/leader/scheduled_changes.h"
 
 namespace cc::node {
 
 void add_leader_jobs(LeaderJobs& jobs, const JobContext& context) {
-  jobs.add("encrypt secrets", [context](const std::stop_token& stop, consensus::Term) {
-    set_background_priority();
-    encrypt_secrets({.log = context.log,
-                     .queries = context.queries,
-                     .clock = context.clock,
-                     .encryption_keys = encryption_keys(context.settings),
-                     .cluster_id = context.cluster_id,
-                     .archive = context.archive},
-                    stop);
+  jobs.add("replace a dropped keyring", [context](const std::stop_token& stop, consensus::Term) {
+    replace_dropped_keyring({.log = context.log,
+                             .queries = context.queries,
+                             .clock = context.clock,
+                             .encryption_keys = encryption_keys(context.settings)},
+                            stop);
   });
   jobs.add("raise the version of the group", [context](const std::stop_token& stop, consensus::Term) {
     raise_version(context.log, context.clock, context.cluster_id, stop);

@@ -23,7 +23,6 @@ Task<Result<state::Sealing>> read_sealing(Context& context, const Call& call) {
 
 EncryptionStatus status_of(const Context& context, const state::Sealing& sealing) {
   return {.keys = context.keyring ? context.keyring->size() : 0,
-          .complete = sealing.complete,
           .current = sealing::can_unwrap(sealing.wrapped, context.encryption_key) &&
                      sealing::count_wraps(sealing.wrapped) == 1};
 }
@@ -32,7 +31,7 @@ EncryptionStatus status_of(const Context& context, const state::Sealing& sealing
 
 Error no_encryption_yet() {
   return {.code = Code::unavailable,
-          .message = "nothing is encrypted yet: encryption starts when all nodes run this version"};
+          .message = "nothing can be encrypted yet: the leader is creating the keys; try again in a moment"};
 }
 
 Task<Result<EncryptionStatus>> encryption_status(Context& context, const Call& call) {

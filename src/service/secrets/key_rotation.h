@@ -11,12 +11,11 @@
 namespace cc::service {
 
 struct EncryptionStatus {
-  std::size_t keys = 0;   // number of keys in the keyring; 0: nothing is encrypted yet
-  bool complete = false;  // contents from before the first key are also encrypted
-  bool current = false;   // the keyring is encrypted with this node's security.encryption_key only
+  std::size_t keys = 0;  // number of keys in the keyring; 0: see no_encryption_yet()
+  bool current = false;  // the keyring is encrypted with this node's security.encryption_key only
 };
 
-// The error as long as there is no key: unavailable.
+// unavailable. After a restore with another encryption key, there is no keyring until the leader has created one.
 Error no_encryption_yet();
 
 // Both require the permission `operate`.

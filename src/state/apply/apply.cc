@@ -60,8 +60,6 @@ Result<> dispatch(ApplyContext& context) {
       return apply(context, command.raise_version());
     case log::Command::kPutKeyring:
       return apply(context, command.put_keyring());
-    case log::Command::kSealContents:
-      return apply(context, command.seal_contents());
     case log::Command::kPutChangeRequest:
       return apply(context, command.put_change_request());
     case log::Command::kReviewChangeRequest:

@@ -98,7 +98,6 @@ Result<> apply(ApplyContext& context, const log::RecordAudit& what);
 Result<> apply(ApplyContext& context, const log::ForgetHistory& what);
 Result<> apply(ApplyContext& context, const log::RaiseVersion& what);
 Result<> apply(ApplyContext& context, const log::PutKeyring& what);
-Result<> apply(ApplyContext& context, const log::SealContents& what);
 Result<> apply(ApplyContext& context, const log::PutChangeRequest& what);
 Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& what);
 Result<> apply(ApplyContext& context, const log::PublishChangeRequest& what);
@@ -116,7 +115,7 @@ Result<> apply(ApplyContext& context, const log::PutEnvironmentKeys& what);
 Result<> apply(ApplyContext& context, const log::PromoteConfigs& what);
 
 // Replaces the keyring.
-void put_keyring(ApplyContext& context, const std::string& wrapped, bool sealed);
+void put_keyring(ApplyContext& context, const std::string& wrapped);
 // If there is a keyring: conflict if the content must be encrypted and is not, or the reverse. The proposer then
 // creates a new command with the current setting of the config.
 Result<> check_sealed(ApplyContext& context, const std::string& key, std::string_view content, bool wanted);

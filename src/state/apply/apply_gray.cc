@@ -69,7 +69,7 @@ Result<> take_content(ApplyContext& context, const log::PublishConfigs::One& giv
   TRY(gray.format, parse_format(given.format()));
   gray.secret = of.current.secret;
   if (gray.secret && context.cursor.keyring == 0)
-    return fail(Code::unavailable, "nothing is encrypted yet: that begins when all nodes run this version");
+    return fail(Code::unavailable, "nothing can be encrypted yet: the cluster has no keyring");
   TRYV(check_sealed(context, of.key, given.content(), gray.secret));
   TRYV(check_schemas(context, of.key, given.schemas()));
   if (given.has_compared_with()) TRYV(check_compared(context, of.key, of.current, given.compared_with()));

@@ -96,7 +96,7 @@ Result<> apply(ApplyContext& context, const log::InitializeCluster& what) {
     return fail(Code::already_exists, "this log belongs to an installation already");
   context.cursor.position.cluster_id = what.cluster_id();
   context.cursor.position.version = std::max(context.cursor.position.version, what.version());
-  if (!what.keyring().empty()) put_keyring(context, what.keyring(), true);
+  if (!what.keyring().empty()) put_keyring(context, what.keyring());
   for (const std::string& name : what.environments()) {
     context.db.run("INSERT OR IGNORE INTO environment VALUES (?, '', ?, ?, 0, '', 0, '', 0, x'')", name,
                    context.revision(), context.command.time_ms());

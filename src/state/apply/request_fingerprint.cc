@@ -111,7 +111,6 @@ std::string target_of(const log::Command& command) {
     case log::Command::kForgetHistory:
     case log::Command::kRaiseVersion:
     case log::Command::kPutKeyring:
-    case log::Command::kSealContents:
     case log::Command::kRecordDeliveries:
     case log::Command::WHAT_NOT_SET:
       return "";
@@ -386,7 +385,6 @@ std::uint64_t fingerprint_of(const log::Command& command, std::uint32_t version)
     case log::Command::kForgetHistory:
     case log::Command::kRaiseVersion:
     case log::Command::kPutKeyring:
-    case log::Command::kSealContents:
     case log::Command::kRecordAudit:
     case log::Command::WHAT_NOT_SET:
       fields.add(target_of(command));

@@ -64,15 +64,7 @@ struct FoundConfig : ReleaseInfo {
 // State of the encryption of secret configs and drafts.
 struct Sealing {
   std::uint64_t number = 0;  // number of the keyring; 0: there is none
-  std::string wrapped;       // the keyring
-  bool complete = false;     // no unencrypted contents are left
-};
-// An unencrypted content from before there was a keyring: of a release, or of the draft of `key`.
-struct PlaintextContent {
-  std::uint64_t release = 0;  // id
-  std::string key;
-  Revision revision = 0;
-  std::string content;
+  std::string wrapped;       // the keyring; empty after a restore with another key, until the leader replaces it
 };
 
 struct AuditFilter {
@@ -117,8 +109,6 @@ class Queries {
   // All changes of configs in one commit.
   Result<std::vector<ConfigChange>> changes_in(Revision revision) const;
   Result<Sealing> sealing() const;
-  // Returns a batch of about `bytes`, with at least one content.
-  Result<std::vector<PlaintextContent>> plaintext_contents(std::uint64_t bytes) const;
   Result<Draft> draft(const ConfigKey& key) const;
   Result<Page<Draft>> drafts(const ConfigFilter& filter, const PageRequest& page,
                              const Visible& visible) const;  // without content

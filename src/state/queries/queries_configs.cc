@@ -15,7 +15,6 @@ namespace cc::state {
 namespace {
 
 constexpr char kByKey = 'k';
-#define CC_SEALED_MAGIC "'FF43435331'"  // kSealedMagic as hex() writes it
 
 #define CC_INFO_COLUMNS                                                                                          \
   "version, revision, deleted, format, size, md5, sha256, author, comment, time, rolled_back_from, secret, id, " \
@@ -215,33 +214,9 @@ Result<std::vector<ConfigChange>> Queries::changes_in(Revision revision) const {
 
 Result<Sealing> Queries::sealing() const {
   return query([&](Database& db) -> Result<Sealing> {
-    Rows rows = db.query("SELECT number, wrapped, sealed FROM keyring");
+    Rows rows = db.query("SELECT number, wrapped FROM keyring");
     if (!rows.next()) return Sealing{};
-    return Sealing{.number = rows.number(0), .wrapped = rows.text(1), .complete = rows.flag(2)};
-  });
-}
-
-Result<std::vector<PlaintextContent>> Queries::plaintext_contents(std::uint64_t bytes) const {
-  return query([&](Database& db) -> Result<std::vector<PlaintextContent>> {
-    std::vector<PlaintextContent> found;
-    std::uint64_t size = 0;
-    {
-      Rows rows = db.query(
-          "SELECT r.id, c.key, r.revision, r.content FROM release r JOIN config c ON c.number = r.config "
-          "WHERE r.secret = 1 AND r.deleted = 0 AND hex(substr(r.content, 1, 5)) <> " CC_SEALED_MAGIC " ORDER BY r.id");
-      while (size < bytes && rows.next()) {
-        found.push_back(
-            {.release = rows.number(0), .key = rows.text(1), .revision = rows.number(2), .content = rows.text(3)});
-        size += found.back().content.size() + 1000;
-      }
-    }
-    Rows rows = db.query("SELECT key, revision, content FROM draft WHERE hex(substr(content, 1, 5)) <> " CC_SEALED_MAGIC
-                         " ORDER BY key");
-    while (size < bytes && rows.next()) {
-      found.push_back({.key = rows.text(0), .revision = rows.number(1), .content = rows.text(2)});
-      size += found.back().content.size() + 1000;
-    }
-    return found;
+    return Sealing{.number = rows.number(0), .wrapped = rows.text(1)};
   });
 }
 

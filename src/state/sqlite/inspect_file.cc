@@ -41,6 +41,7 @@ Result<StateSummary> summarize_state(const Path& file) {
   return guarded(file, [&]() -> Result<StateSummary> {
     const auto database = open_reader(file);
     database->execute("BEGIN");  // all queries see one state; ended by closing the connection
+    TRYV(check_schema(*database, file));
     return count(*database);
   });
 }
@@ -72,7 +73,7 @@ Result<bool> drop_unused_keyring(const Path& file) {
         database.query("SELECT 1 FROM release WHERE instr(content, CAST('SEALED(' AS BLOB)) > 0 LIMIT 1").next() ||
         database.query("SELECT 1 FROM gray_release WHERE instr(content, CAST('SEALED(' AS BLOB)) > 0 LIMIT 1").next();
     if (used) return false;
-    database.run("DELETE FROM keyring");
+    database.run("UPDATE keyring SET wrapped = x''");
     return true;
   });
 }

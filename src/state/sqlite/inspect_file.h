@@ -20,18 +20,18 @@ struct StateSummary {
   friend bool operator==(const StateSummary&, const StateSummary&);
 };
 
-// corruption if the file is not a state, or from a newer version.
+// corruption if the file is not a state, or this version cannot read it.
 Result<StateSummary> summarize_state(const Path& file);
 
 // Verifies the structure of the file, and the content of each release against its checksum. Migrates the file to the
 // schema of this version. corruption names the damage; unavailable once `stop` is requested.
 Result<StateSummary> verify_state(const Path& file, const std::stop_token& stop = {});
 
-// The keyring that encrypts the contents of secret configs (sealing/keyring.h); empty: they are not encrypted.
+// The keyring that encrypts the contents of secret configs (sealing/keyring.h); empty after drop_unused_keyring().
 Result<std::string> keyring_in(const Path& file);
 
-// Removes the keyring if nothing is encrypted with it, so that the next leader creates a new one. Returns false if it
-// is in use and was kept.
+// Empties the keyring if nothing is encrypted with it, so that the next leader creates a new one. Until then, secret
+// contents are refused. Returns false if it is in use and was kept.
 Result<bool> drop_unused_keyring(const Path& file);
 
 // The published configs whose keys begin with `prefix`, by key.

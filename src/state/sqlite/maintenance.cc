@@ -18,8 +18,7 @@ constexpr auto kPause = std::chrono::milliseconds(10);
 FileSpace space_of(Database& database) {
   const std::uint64_t page = database.number("PRAGMA page_size");
   return {.bytes = database.number("PRAGMA page_count") * page,
-          .unused = database.number("PRAGMA freelist_count") * page,
-          .can_shrink = database.number("PRAGMA auto_vacuum") != 0};
+          .unused = database.number("PRAGMA freelist_count") * page};
 }
 
 }  // namespace
@@ -39,7 +38,7 @@ Result<FileSpace> maintain_file(const Path& file, const std::stop_token& stop) {
   return guarded(file, [&]() -> Result<FileSpace> {
     Database database(file, Database::Access::write);
     database.execute("PRAGMA analysis_limit = 400; ANALYZE");
-    if (const FileSpace space = space_of(database); !space.has_much_unused() || !space.can_shrink) return space;
+    if (const FileSpace space = space_of(database); !space.has_much_unused()) return space;
     while (database.number("PRAGMA freelist_count") > kAFew && !stop.stop_requested()) {
       database.execute("PRAGMA incremental_vacuum(64)");
       // Copies the write-ahead log, so that it is reused as after commits.

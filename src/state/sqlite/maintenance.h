@@ -12,7 +12,6 @@ namespace cc::state {
 struct FileSpace {
   std::uint64_t bytes = 0;       // size of the file
   std::uint64_t unused = 0;      // size of its free pages, which new data will use
-  bool can_shrink = false;       // the file was created with auto_vacuum
   bool has_much_unused() const;  // whether there is enough unused space to return it to the disk
 };
 Result<FileSpace> file_space(const Path& file);

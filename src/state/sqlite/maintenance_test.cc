@@ -26,7 +26,7 @@ class MaintenanceTest : public StateTest {
 TEST_F(MaintenanceTest, FreesUnusedPages) {
   grow_and_shrink();
   const FileSpace before = file_space(file).value();
-  EXPECT_TRUE(before.has_much_unused() && before.can_shrink);
+  EXPECT_TRUE(before.has_much_unused());
   const std::string checksum = this->checksum();
 
   const FileSpace after = maintain_file(file, {}).value();

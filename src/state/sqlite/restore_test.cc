@@ -288,7 +288,16 @@ TEST_F(RestoreTest, ReplacesTheKeyringOnlyIfNothingIsEncryptedWithIt) {
   encrypt.mutable_put_keyring()->set_wrapped("keys");
   done(encrypt);
   done(commands.publish("dev/shop/default/a.yaml", "a: 1"));
-  EXPECT_TRUE(drop_unused_keyring(copy("unused.db")).value());
+  const Path unused = copy("unused.db");
+  EXPECT_TRUE(drop_unused_keyring(unused).value());
+  EXPECT_EQ(keyring_in(unused).value(), "");
+  {
+    const auto dropped = State::open(unused).value();
+    log::Command in_clear = commands.publish("dev/shop/default/password.txt", "correct-horse");
+    in_clear.mutable_publish_configs()->mutable_configs(0)->set_secret(true);
+    ASSERT_TRUE(dropped->apply(dropped->position().applied + 1, in_clear.SerializeAsString()));
+    EXPECT_TRUE(dropped->take_changes().events.empty()) << "no secret is stored in clear until there is a new keyring";
+  }
 
   log::Command subscribe = commands.make();
   log::PutSubscription& what = *subscribe.mutable_put_subscription();

@@ -7,7 +7,7 @@ namespace cc::api::native {
 namespace {
 
 http::Response encryption_answer(const service::EncryptionStatus& status) {
-  return json_response(200, {{"keys", status.keys}, {"complete", status.complete}, {"current", status.current}});
+  return json_response(200, {{"keys", status.keys}, {"current", status.current}});
 }
 
 Task<Result<http::Response>> read_encryption(service::Context& context, service::Call call, http::Request& request) {
