@@ -26,6 +26,15 @@ bool has_entry(const Path& folder, std::string_view name) {
   return std::filesystem::exists(folder / name, error);
 }
 
+// A folder without files is not a log: it may be the mount point of a new disk.
+bool has_files(const Path& folder) {
+  std::error_code error;
+  for (std::filesystem::directory_iterator at(folder, error), end; at != end; at.increment(error)) {
+    if (at->is_regular_file(error)) return true;
+  }
+  return false;
+}
+
 std::string system_message() {
   return std::system_category().message(errno);
 }
@@ -45,7 +54,7 @@ bool lock_within(int fd, std::chrono::milliseconds timeout) {
 
 Result<> check_folder_format(const Path& path) {
   const state::FileOrigin origin = state::origin_of(path / "state.db");
-  const bool has_log = has_entry(path, "raft") || has_entry(path, "restoring/raft");
+  const bool has_log = has_files(path / "raft") || has_files(path / "restoring" / "raft");
   if (origin == state::FileOrigin::unreleased ||
       (origin == state::FileOrigin::unknown && has_log && !has_entry(path, kFormatFile))) {
     return fail(Code::corruption,
