@@ -249,7 +249,7 @@ def main():
         made, to = generate(site, language, work), out / prefix
         (to / "assets/javascripts").mkdir(parents=True)
         for _, files in site.pages(language):
-            for name, file in files:
+            for name, _ in files:
                 translated = f"zh/{name}.html" in site.places.values()
                 (to / f"{name}.html").write_text(finish((made / f"{name}.html").read_text(), name, language, translated, to))
         shutil.copytree(made / "assets", to / "assets", dirs_exist_ok=True)

@@ -170,11 +170,11 @@ def compare_start(folder, options):
     nodes[0].port = nodes[1].port
     took, memory = ([], []), ([], [])
     for _ in range(options.rounds):
-        for side, (node, binary) in enumerate(zip(nodes, binaries)):
+        for side, (each, binary) in enumerate(zip(nodes, binaries)):
             with program(binary):
-                took[side].append(seconds_to_ready(node))
-            memory[side].append(node.resident() / 2**20)
-            node.stop()
+                took[side].append(seconds_to_ready(each))
+            memory[side].append(each.resident() / 2**20)
+            each.stop()
         say(f"  start: {took[0][-1]:.2f} s and {memory[0][-1]:.0f} MiB, the other {took[1][-1]:.2f} s and {memory[1][-1]:.0f} MiB")
     what = f"one node with {MANY:,} configs of {SIZE} bytes"
     return [Bar(f"{what}: ready", *(f"{statistics.median(side):.2f} s" for side in took), ratio(*took), most=0.4, unit="×"),

@@ -36,7 +36,7 @@ def _is_linearizable(operations):
     for op in operations:
         if op.mutates or op.kind == "read" and op.outcome == OK:
             by_key[op.key].append(op)
-    for key, ops in sorted(by_key.items()):
+    for _, ops in sorted(by_key.items()):
         if stuck := linearize(ops):
             yield str(stuck)
 

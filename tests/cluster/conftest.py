@@ -9,15 +9,17 @@ import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "integration"))  # nodes, clients: shared with the tests there
 
-import pytest  # noqa: E402
+import pytest
 
-from archived import Archived  # noqa: E402
-from bed import Bed, Loopback  # noqa: E402
-from edged import COUNTING, Edged  # noqa: E402
-from group import Group  # noqa: E402
-from node import wait_until  # noqa: E402
-from reports import pytest_runtest_makereport  # noqa: E402, F401 (a hook)
-from servers import make_postgres, make_redis  # noqa: E402, F401 (fixtures)
+from archived import Archived
+from bed import Bed, Loopback
+from edged import COUNTING, Edged
+from group import Group
+from node import wait_until
+from reports import pytest_runtest_makereport  # noqa: F401 (a hook)
+from servers import make_postgres, make_redis
+
+__all__ = ["make_postgres", "make_redis"]  # fixtures: pytest finds them by their names
 
 
 @pytest.fixture

@@ -89,7 +89,7 @@ def test_rolling_restart_fails_no_request(balancer, seed):
     workload = Workload(balancer, seed, writers=6, readers=4, watchers=4, patient=60).start()
     done = collections.Counter()
     try:
-        for round in range(2):
+        for _ in range(2):
             for node in list(group):
                 done["Restart", "leader" if node.number == group.wait_leader() else "follower"] += 1
                 node.stop()

@@ -5,4 +5,4 @@ import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "integration"))
 
-from reports import pytest_runtest_makereport  # noqa: E402, F401 (a hook)
+from reports import pytest_runtest_makereport  # noqa: F401 (a hook)

@@ -219,7 +219,8 @@ def test_secrets_are_not_in_files_logs_databases_or_network_traffic(play, home):
     with Listener() as wire:
         full = play("--full")
         balancer = full.told["load_balancers"][0]
-        use = lambda *arguments, **more: full.command(*arguments, server=balancer, **more)
+        def use(*arguments, **more):
+            return full.command(*arguments, server=balancer, **more)
         full.log_in(balancer)
         use("app", "add", "shop")
         secrets = {name: f"{name}-{os.urandom(12).hex()}" for name in ("published", "replaced", "drafted", "sealed", "password")}

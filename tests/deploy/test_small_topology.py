@@ -90,10 +90,10 @@ class Small:
         return self.once(method, path, body, {"Authorization": f"Bearer {json.loads(answer)['token']}"})
 
     @staticmethod
-    def once(method, path, body=None, headers={}):
+    def once(method, path, body=None, headers=None):
         context = ssl.create_default_context(cafile="/etc/ssl/config-center/ca.pem")
         connection = http.client.HTTPSConnection("127.0.0.1", 8443, timeout=30, context=context)
-        connection.request(method, path, body, headers)
+        connection.request(method, path, body, headers or {})
         answer = connection.getresponse()
         return answer.status, answer.read()
 

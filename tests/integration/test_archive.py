@@ -165,7 +165,8 @@ def test_uses_another_server_if_one_is_down(place):
     postgres, node, admin = place(replicas=2)
     publish(admin, 1, 2)
     archived(admin)
-    roles = lambda: sorted(endpoint["role"] for endpoint in admin.get("/v1/archive").json()["endpoints"])
+    def roles():
+        return sorted(endpoint["role"] for endpoint in admin.get("/v1/archive").json()["endpoints"])
     wait_until(lambda: roles() == ["primary", "replica", "replica"], "all servers are seen")
     # A server is asked only after the node has seen the archive there.
     wait_until(lambda: all(endpoint["revision"] for endpoint in admin.get("/v1/archive").json()["endpoints"]), "all have the archive")

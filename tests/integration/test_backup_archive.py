@@ -9,10 +9,12 @@ import pytest
 from archive_rows import Rows
 from client import config, log_in, releases
 from command import Command
-from kept_backups import data, keep, stores  # noqa: F401 (fixtures)
+from kept_backups import data, keep, stores
 from node import wait_until
 from postgres import DATABASE, PASSWORD, ROLE, Refused
 from test_archive import FORGETFUL, KEY, archived, publish, wait_until_forgotten
+
+__all__ = ["data", "keep", "stores"]  # fixtures: pytest finds them by their names
 
 @pytest.fixture
 def place(make_postgres, make_node):

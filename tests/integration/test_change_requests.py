@@ -6,10 +6,12 @@ import json
 import pytest
 
 from change_requests import ENVIRONMENT, REQUESTS, open_request, publish, read, review
-from change_requests import clock, guarded, key, node  # noqa: F401 (fixtures)
+from change_requests import clock, guarded, key, node
 from client import Client, config, draft, log_in, releases
 from command import Command
 from node import wait_until
+
+__all__ = ["clock", "guarded", "key", "node"]  # fixtures: pytest finds them by their names
 
 
 def test_another_user_reviews_a_change_before_it_is_published(admin, make_user, guarded, app):

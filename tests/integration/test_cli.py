@@ -42,6 +42,7 @@ def test_every_command_has_help_with_examples(every):
 
 def test_every_command_is_run_by_these_tests(every):
     source = "".join(path.read_text() for path in pathlib.Path(__file__).parent.glob("test_*.py"))
+    source = re.sub(r",\s+", ", ", source)  # the formatter gives each argument of a long call its own line
     for path in every:
         words = ", ".join(f'"{word}"' for word in path)
         assert words in source, f"config-center {' '.join(path)} is run nowhere"

@@ -3,10 +3,12 @@
 import re
 
 from change_requests import ENVIRONMENT, REQUESTS, open_request, read, review
-from change_requests import clock, guarded, key, node  # noqa: F401 (fixtures)
+from change_requests import clock, guarded, key, node
 from client import config
 from command import Command
 from terminal import Terminal
+
+__all__ = ["clock", "guarded", "key", "node"]  # fixtures: pytest finds them by their names
 
 
 def number_in(output):

@@ -2,7 +2,6 @@
 
 import contextlib
 import http.server
-import json
 import os
 import re
 import signal
@@ -17,7 +16,6 @@ import pytest
 from authority import Authority
 from client import config
 from command import Command
-from conftest import log_in
 from node import ADMIN_PASSWORD, BINARY, PATIENCE, wait_until
 from terminal import Terminal, on_terminal
 

@@ -100,7 +100,6 @@ def test_ends_at_its_timeout(cli, admin, key):
 
 def test_continues_after_a_restart_of_the_server(make_node, tmp_path):
     from conftest import log_in
-    from node import free_port
     node = make_node(server_port=free_port())
     admin = log_in(node)
     key = "dev/shop/default/a.txt"

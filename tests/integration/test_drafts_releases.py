@@ -141,7 +141,7 @@ def test_unified_diff_works_with_patch(admin, changed):
 def test_json_diff_numbers_the_lines(admin, changed):
     body = diff(admin, changed, "1..2", output="json").json()
     assert body["equal"] is False
-    assert [(l["kind"], l["text"]) for l in body["lines"]] == [
+    assert [(line["kind"], line["text"]) for line in body["lines"]] == [
         ("same", "a: 1"), ("removed", "b: 2"), ("added", "b: 9"), ("same", "c: 3"), ("added", "d: 4")]
     removed, added = body["lines"][1], body["lines"][2]
     assert removed["old_line"] == 2 and added["new_line"] == 2

@@ -149,7 +149,7 @@ def publish_until(done, admin, key=KEY):
                 while not done.is_set():
                     admin.publish(key, f"n: {self.published}\n")
                     self.published += 1
-            except BaseException as e:  # noqa: B902 (handed to who joins)
+            except BaseException as e:  # raised again by the thread that joins
                 self.wrong = e
 
         def join(self, timeout=None):

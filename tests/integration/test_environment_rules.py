@@ -7,10 +7,12 @@ import urllib.parse
 import pytest
 
 from change_requests import ENVIRONMENT, open_request, publish
-from change_requests import clock, guarded, key, node  # noqa: F401 (fixtures)
+from change_requests import clock, guarded, key, node
 from client import Client, config, draft, log_in, releases
 from node import ADMIN_PASSWORD
 from zip_files import zipped
+
+__all__ = ["clock", "guarded", "key", "node"]  # fixtures: pytest finds them by their names
 
 
 def by_nacos(admin, method, key):

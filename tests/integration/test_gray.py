@@ -190,7 +190,8 @@ def test_waiting_clients_are_notified_only_of_their_own_changes(node, admin, ins
             body = urllib.parse.urlencode({"Listening-Configs": listened}).encode()
             headers = {**one.headers, "Long-Pulling-Timeout": "30000", "Content-Type": "application/x-www-form-urlencoded"}
             return Client(node, checked=False).post("/nacos/v1/cs/configs/listener", body, headers=headers, expect=200).text
-        another = lambda: instance.at(one.address)  # noqa: E731 (a connection of its own)
+        def another():
+            return instance.at(one.address)  # a connection of its own
         return {"native": InBackground(lambda: another().get(config(key), after=revision, wait="60s").status),
                 "consul": InBackground(lambda: int(another().get(f"/v1/kv/{key}", index=index, wait="60s").headers["X-Consul-Index"])),
                 "apollo": InBackground(lambda: another().get("/apollo/dev/notifications/v2", appId=one.app, ip=one.address,

@@ -8,7 +8,6 @@ import re
 import threading
 import uuid
 
-import pytest
 
 from client import Client, config, releases
 from conftest import log_in
@@ -139,7 +138,7 @@ def test_kill_9_at_random_moments_loses_nothing(make_node):
     node = make_node(raft_snapshot_entries=32, variables={"LOG_LEVEL": "info"})
     admin = log_in(node)
     everything, newest = [], 0
-    for round in range(ROUNDS):
+    for _ in range(ROUNDS):
         publishers = [Publisher(number, dice.random(), node, admin.token) for number in range(4)]
         for publisher in publishers:
             publisher.start()

@@ -34,7 +34,7 @@ def test_serves_others_during_ten_thousand_idle_connections(make_node):
     before = node.resident()
     idle = [socket.create_connection(("127.0.0.1", node.port)) for _ in range(10_000)]
     wait_until(lambda: node.metrics()["config_center_http_connections"] >= 10_000, "all are accepted")
-    for number in range(50):
+    for _ in range(50):
         client = Client(node, admin.token)
         assert client.read(KEY).body == b"a: 1\n"
         client.close()

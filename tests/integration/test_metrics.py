@@ -128,7 +128,8 @@ def test_measures_the_delay_of_watchers_after_a_commit(make_node):
     node = make_node()
     admin = log_in(node)
     key = "dev/shop/default/a"
-    count = lambda: scrape(node).value("config_center_watch_delay_seconds_count")
+    def count():
+        return scrape(node).value("config_center_watch_delay_seconds_count")
     at = admin.publish(key, b"1")["revision"]
     assert count() == 0  # no request waited
     waiting = [poll(node, admin, key, at) for _ in range(20)]
@@ -161,7 +162,8 @@ def test_counts_reads_logins_and_denials(make_node):
     for _ in range(3):
         vera.get(config(key), expect=403)
     after = scrape(node)
-    grown = lambda name, **labels: after.value(name, **labels) - before.value(name, **labels)
+    def grown(name, **labels):
+        return after.value(name, **labels) - before.value(name, **labels)
     assert grown("config_center_reads_total", environment="dev") == 7
     assert grown("config_center_logins_total", outcome="unauthenticated") == 1
     assert grown("config_center_logins_total", outcome="done") == 1
@@ -204,8 +206,9 @@ def test_counts_requests_by_route_method_and_status(make_node):
     after = scrape(node)
     route = next(dict(labels)["route"] for name, labels in after.samples
                  if name == "config_center_http_requests_total" and dict(labels)["route"].startswith("/v1/configs/{"))
-    grown = lambda **labels: (after.value("config_center_http_requests_total", route=route, **labels)
-                              - before.value("config_center_http_requests_total", route=route, **labels))
+    def grown(**labels):
+        return (after.value("config_center_http_requests_total", route=route, **labels)
+                                  - before.value("config_center_http_requests_total", route=route, **labels))
     assert grown(method="PUT", status="201") == 5
     assert grown(method="GET", status="404") == 7
     assert after.value("config_center_publishes_total", environment="dev") == 5
@@ -227,8 +230,9 @@ def test_unknown_paths_do_not_become_labels(make_node):
 
 
 def test_counts_waiting_requests(node, admin, key):
-    timed = lambda: scrape(node).value("config_center_http_request_duration_seconds_count",
-                                       route="/v1/configs/{env}/{app}/{cluster}/{name...}")
+    def timed():
+        return scrape(node).value("config_center_http_request_duration_seconds_count",
+                                           route="/v1/configs/{env}/{app}/{cluster}/{name...}")
     at = admin.publish(key, b"a: 1\n")["revision"]
     admin.get("/livez")  # earlier requests of this connection are now counted
     before = timed()

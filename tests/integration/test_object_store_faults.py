@@ -5,8 +5,10 @@ import time
 import pytest
 
 from faulty_proxy import FaultyProxy
-from kept_backups import data, keep, stores  # noqa: F401 (fixtures)
+from kept_backups import data, keep, stores
 from node import PATIENCE
+
+__all__ = ["data", "keep", "stores"]  # fixtures: pytest finds them by their names
 
 PARTS = {"s3": "partNumber=", "azure": "blockid=", "gcs": "upload_id="}  # in the path of a request that puts a part
 

@@ -10,9 +10,11 @@ from authority import Authority
 from client import log_in
 from command import Command
 from faulty_proxy import FaultyProxy
-from kept_backups import content, data, keep, stores  # noqa: F401 (fixtures)
+from kept_backups import content, data, keep, stores
 from node import BINARY, wait_until
 from object_stores import BUCKET, Azure, Google, Swift
+
+__all__ = ["data", "keep", "stores"]  # fixtures: pytest finds them by their names
 
 CLOCK = os.environ.get("CONFIG_CENTER_TEST_CLOCK") or os.path.join(os.path.dirname(BINARY), "tests/libshifted_clock.so")
 

@@ -81,7 +81,7 @@ def test_stored_output_contains_no_secrets(pipeline, cli, admin, app, key, tmp_p
     (folder / "default" / "application.yaml").write_text("pin: 0777\n")
     (folder / "default" / "other.yaml").write_text("a: 1\n")
     assert "0777" not in pipeline("apply", folder, "--to", f"dev/{app}", "--dry-run").stdout
-    for run in range(2):
+    for _ in range(2):
         pipeline("apply", folder, "--to", f"dev/{app}", "--yes")
     assert admin.read(f"dev/{app}/default/other.yaml").version == 1, "what is no secret is not published again"
 

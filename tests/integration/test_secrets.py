@@ -181,7 +181,8 @@ def test_audit_records_do_not_help_to_guess_secrets(admin, app, secret):
 def test_clients_of_other_protocols_see_only_permitted_content(node, admin, viewer, application, app, secret):
     token, access_key = viewer.token, application.token
     plain = Client(node, checked=False)
-    consul = lambda token, path: plain.get("/v1/kv/" + path, headers={"X-Consul-Token": token})
+    def consul(token, path):
+        return plain.get("/v1/kv/" + path, headers={"X-Consul-Token": token})
     assert consul(token, secret).status == 403
     assert consul(token, f"dev/{app}/?recurse").status == 404
     assert base64.b64decode(consul(access_key, secret).json()[0]["Value"]) == SECRET.encode()

@@ -1,14 +1,11 @@
 """Waiting for changes: long poll, POST /v1/watch, server-sent events."""
 
-import random
 import socket
 import threading
-import time
 
 import pytest
 
 from client import Client, config
-from conftest import log_in
 from node import PATIENCE, SANITIZER, wait_until
 from zip_files import zipped
 
@@ -199,7 +196,7 @@ def test_every_watcher_gets_the_latest_release_under_concurrent_publishes(node, 
     def publish(key):
         client = Client(node, admin.token)
         for n in range(publishes):
-            revision = client.publish(key, f"{n}")["revision"]
+            client.publish(key, f"{n}")
         last[key] = client.publish(key, "last")["revision"]
 
     def by_poll(key):
@@ -454,7 +451,7 @@ def test_disconnected_clients_are_forgotten(node, admin, key):
     at = admin.publish(key, b"a: 1\n")["revision"]
     request = (f"GET {config(key)}?after={at}&wait=5m HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer {admin.token}\r\n\r\n").encode()
     sockets = []
-    for number in range(300):
+    for _ in range(300):
         connection = socket.create_connection(("127.0.0.1", node.port))
         connection.sendall(request)
         sockets.append(connection)

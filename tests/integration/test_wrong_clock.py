@@ -67,7 +67,8 @@ def test_newest_backup_has_the_highest_revision(make_node, tmp_path, shift):
 def test_scheduled_backups_continue_after_the_clock_is_corrected(make_node, shift):
     shift.set(YEAR)
     node = make_node(variables=shift.environment, backup_schedule_cron="* * * * *")
-    made = lambda: node.metrics()["config_center_backup_success_total"]
+    def made():
+        return node.metrics()["config_center_backup_success_total"]
     wait_until(lambda: made() >= 1, "one was made", 90)
     shift.set(0)
     before = made()

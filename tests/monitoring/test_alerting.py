@@ -16,7 +16,9 @@ from meanwhile import Meanwhile
 from node import wait_until
 from receivers import Endpoint, MailServer
 from stack import Stack, fetch
-from test_playground import home, play  # noqa: F401 (fixtures)
+from test_playground import home, play
+
+__all__ = ["home", "play"]  # fixtures: pytest finds them by their names
 
 MONITORING = """
   metrics: {{scrape_interval: 1s}}
@@ -98,7 +100,7 @@ def metrics_port(log):
     return next(record["metrics_port"] for record in map(json.loads, log.read_text().splitlines()) if record["message"] == "serving")
 
 
-def test_a_node_that_dies_is_told_of_and_that_it_is_back(play, make_stack, endpoint):  # noqa: F811
+def test_a_node_that_dies_is_told_of_and_that_it_is_back(play, make_stack, endpoint):
     cluster = play("--nodes", 3)
     logs = pathlib.Path(cluster.told["logs"])
     stack = make_stack([(f"app{number}", metrics_port(logs / f"node{number}.log")) for number in (1, 2, 3)]).start()

@@ -13,7 +13,9 @@ import rules
 from node import wait_until
 from promql import named_in
 from test_dashboards import TARGETS, worked_out
-from test_playground import home, play  # noqa: F401 (fixtures)
+from test_playground import home, play
+
+__all__ = ["home", "play"]  # fixtures: pytest finds them by their names
 
 # Names without series in a healthy installation, and why.
 SILENT = {
@@ -66,7 +68,7 @@ class Prometheus:
 
 
 @pytest.fixture
-def prometheus(play):  # noqa: F811
+def prometheus(play):
     """Of an installation that has been used a little, and scraped often enough for rates."""
     full = play("--full")
     full.log_in()
