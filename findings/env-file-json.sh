@@ -30,7 +30,9 @@ PASSWORD='pa$$word'
 ENV
 
 # Each prints the two values of the file $1.
+# shellcheck source=/dev/null
 shell() { (. "./$1" && printf '%s\n' "$LIMITS" "$PASSWORD"); }
+# shellcheck disable=SC2016 # a template of JavaScript
 Node.js() { node --env-file="$1" -e 'console.log(`${process.env.LIMITS}\n${process.env.PASSWORD}`)'; }
 dotenv() { node -e 'console.log(Object.values(require("dotenv").parse(fs.readFileSync(process.argv[1]))).join("\n"))' "$1"; }
 python-dotenv() { python3 -c 'import dotenv, sys; print(*dotenv.dotenv_values(sys.argv[1]).values(), sep="\n")' "$1"; }

@@ -18,7 +18,8 @@ cd "$folder"
 
 apt-get -qq download 'haproxy=2.6.12-*' 'liblua5.3-0=5.3.6-*' 2> /dev/null
 for package in *.deb; do dpkg-deb -x "$package" .; done
-export LD_LIBRARY_PATH=$folder/usr/lib/$(dpkg-architecture -q DEB_HOST_MULTIARCH 2> /dev/null || echo x86_64-linux-gnu)
+LD_LIBRARY_PATH=$folder/usr/lib/$(dpkg-architecture -q DEB_HOST_MULTIARCH 2> /dev/null || echo x86_64-linux-gnu)
+export LD_LIBRARY_PATH
 
 cat > servers.cfg <<'CFG'
 defaults

@@ -13,6 +13,7 @@ folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 cd "$folder"
 
+# shellcheck disable=SC2016 # $ref is a keyword of JSON Schema
 schema='{"type": "object", "definitions": {"port": {"type": "integer"}}, "properties": {"port": {"$ref": "#/definitions/port", "maximum": 1023}}}'
 echo "{\"\$schema\": \"http://json-schema.org/draft-07/schema#\", ${schema#\{}" > draft-7.json
 echo "{\"\$schema\": \"https://json-schema.org/draft/2020-12/schema\", ${schema#\{}" > draft-2020-12.json
