@@ -1,4 +1,4 @@
-import { useEffect, useId, useRef, useState, type KeyboardEvent } from "react";
+import { useEffect, useEffectEvent, useId, useRef, useState, type KeyboardEvent } from "react";
 import { Group, Kbd, Loader, Modal, Text } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
@@ -58,12 +58,13 @@ export default function Commands({ close, show }: { close: () => void; show: (di
     close();
     entry.act();
   };
+  const runChosen = useEffectEvent(() => run(entries[chosen]));
   useEffect(() => {
     if (isEntered && !isPending) {
       setEntered(false);
-      run(entries[chosen]);
+      runChosen();
     }
-  });
+  }, [isEntered, isPending]);
   useEffect(() => {
     document.getElementById(`${id}-${chosen}`)?.scrollIntoView({ block: "nearest" });
   }, [id, chosen]);

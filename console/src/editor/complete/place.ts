@@ -21,7 +21,7 @@ function yamlParents(text: Text, number: number, indent: number, dashes: string)
   let limit = indent; // parents begin before this column
   let list = -1; // the column of the list's "-" that one is in
   const enter = (start: number, marks: string) => {
-    for (const _ of marks.match(/-/g) ?? []) path.unshift(null);
+    path.unshift(...(marks.match(/-/g) ?? []).map(() => null));
     if (marks) [limit, list] = [start + 1, start];
   };
   enter(indent, dashes);

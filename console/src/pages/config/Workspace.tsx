@@ -1,4 +1,4 @@
-import { lazy, Suspense, useCallback, useEffect, useState } from "react";
+import { lazy, Suspense, useCallback, useEffect, useEffectEvent, useState } from "react";
 import { Badge, Loader, Tabs } from "@mantine/core";
 import { useHotkeys } from "@mantine/hooks";
 import { useQuery, useQueryClient } from "@tanstack/react-query";
@@ -98,9 +98,12 @@ export function Workspace({ configKey, newest, opened }: Props) {
   const isText = tab === "text" || tab === "table";
   const { setPanel } = panels;
   const isOpen = panels.panel !== null;
+  const onOpen = useEffectEvent(() => {
+    setPublished(null);
+    if (!isText) setTab("text");
+  });
   useEffect(() => {
-    if (isOpen) setPublished(null);
-    if (isOpen && !isText) setTab("text");
+    if (isOpen) onOpen();
   }, [isOpen]);
   useEffect(() => {
     if (!isText) setPanel(null);

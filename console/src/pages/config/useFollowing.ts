@@ -31,7 +31,7 @@ export function useFollowing(
         await noteDraft(client, key, null);
       })
       .catch(() => undefined); // the next look at the node tries again
-  }, [client, key, release, sheet]);
+  }, [client, key, release, sheet, followRelease]);
 
   // The draft was published or discarded elsewhere.
   const isGone = draft !== null && saved === null;
@@ -44,7 +44,7 @@ export function useFollowing(
   const isOwn = other?.author === user && !isUnsaved;
   useEffect(() => {
     if (isOwn) void readDraft(key).then(followDraft, () => undefined); // gone again
-  }, [isOwn, other?.revision, key, sheet]);
+  }, [isOwn, other?.revision, key, sheet, followDraft]);
 
   return { release: isFree ? null : release, other: isOwn ? null : other };
 }

@@ -1,4 +1,4 @@
-import { useEffect, useMemo, useRef, useState } from "react";
+import { useEffect, useEffectEvent, useMemo, useRef, useState } from "react";
 import { Text, useComputedColorScheme } from "@mantine/core";
 import { useElementSize } from "@mantine/hooks";
 import uPlot from "uplot";
@@ -37,8 +37,12 @@ export default function Chart({ figure, recent, times }: Props) {
     [figure, recent, times],
   );
 
+  // New figures go into the chart that there is, below. Only another language needs new labels.
+  const newest = useEffectEvent(() => ({ data, t }));
+  const shownLanguage = language();
   useEffect(() => {
     if (width === 0 || !box.current) return;
+    const { data, t } = newest();
     const axis = {
       stroke: colorOf("gray", isDark),
       grid: { stroke: isDark ? "#ffffff18" : "#00000012", width: 1 },
@@ -83,8 +87,7 @@ export default function Chart({ figure, recent, times }: Props) {
       made.destroy();
       plot.current = null;
     };
-    // New figures go into the chart that there is, below.
-  }, [width, isDark, figure, language()]);
+  }, [width, isDark, figure, shownLanguage]);
 
   useEffect(() => plot.current?.setData(data), [data]);
 

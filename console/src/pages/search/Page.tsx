@@ -1,4 +1,4 @@
-import { useEffect, useRef, useState } from "react";
+import { useEffect, useEffectEvent, useRef, useState } from "react";
 import { Alert, Button, EmptyState, Group, Loader, Text, TextInput } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
 import { keepPreviousData, useInfiniteQuery, useQuery } from "@tanstack/react-query";
@@ -48,10 +48,11 @@ function useText(q: string, navigate: (q: string) => void) {
     if (told.current !== q) setText(q);
     told.current = q;
   }, [q]);
+  const onSettled = useEffectEvent(navigate);
   useEffect(() => {
     if (settled === told.current) return;
     told.current = settled;
-    navigate(settled);
+    onSettled(settled);
   }, [settled]);
   return [text, setText] as const;
 }

@@ -1,4 +1,4 @@
-import { useLayoutEffect, useRef, useState, type FormEvent } from "react";
+import { useEffectEvent, useLayoutEffect, useRef, useState, type FormEvent } from "react";
 import { Alert, Box, Button, Group, NumberInput, SimpleGrid, Stack, TagsInput, Text, TextInput } from "@mantine/core";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 
@@ -45,9 +45,10 @@ export default function GrayForm({ configKey, gray, text: given, format, close }
     setText(given);
   };
   // A newer text does not replace what was typed. After a save, the newer text is what was typed.
-  useLayoutEffect(() => {
+  const onGiven = useEffectEvent(() => {
     if ([text, given].includes(typed.current())) takeGiven();
-  }, [given]);
+  });
+  useLayoutEffect(() => onGiven(), [given]);
   const isHidden = gray !== undefined && text.trim() === "***";
 
   const save = useMutation({
