@@ -49,11 +49,12 @@ std::optional<std::chrono::milliseconds> parse_go_duration(std::string_view text
   if (text.empty()) return std::nullopt;
   double milliseconds = 0;
   while (!text.empty()) {
-    const std::size_t digits = number_length(text);
+    const std::string_view digits = text.substr(0, number_length(text));
     double number = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + digits, number, std::chars_format::fixed);
-    if (digits == 0 || error != std::errc() || end != text.data() + digits) return std::nullopt;
-    text.remove_prefix(digits);
+    const auto [end, error] =
+        std::from_chars(digits.data(), digits.data() + digits.size(), number, std::chars_format::fixed);
+    if (digits.empty() || error != std::errc() || end != digits.data() + digits.size()) return std::nullopt;
+    text.remove_prefix(digits.size());
     const std::string_view unit = text.substr(0, text.find_first_of("0123456789."));
     const auto* const known = std::ranges::find(kUnits, unit, &std::pair<std::string_view, double>::first);
     if (known == kUnits.end()) return std::nullopt;

@@ -202,6 +202,7 @@ Result<service::Call> Client::call_of(const Payload& payload) {
 
 Task<std::string> Client::act(const Action& action, const Payload& payload) {
   std::string request_id;
+  // NOLINTNEXTLINE(cppcoreguidelines-avoid-capturing-lambda-coroutines): `run` exists until its task has ended
   const auto run = [&]() -> Task<Result<std::string>> {
     CO_TRY(const json::value parsed, parse_json(payload.json, kMessageLimits));
     if (!parsed.is_object()) co_return fail(Code::invalid_argument, "the request is not a JSON object");

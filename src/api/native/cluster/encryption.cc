@@ -24,9 +24,9 @@ Task<Result<http::Response>> rotate(service::Context& context, service::Call cal
 
 Task<Result<http::Response>> seal(service::Context& context, service::Call call, http::Request& request) {
   CO_TRYV(only_query(request, {}));
-  CO_TRY(std::string sealed,
+  CO_TRY(const std::string sealed,
          service::seal_value(context, call, request.captures.at(0), request.captures.at(1), request.body));
-  co_return json_response(200, {{"sealed", std::move(sealed)}});
+  co_return json_response(200, {{"sealed", sealed}});
 }
 
 }  // namespace
