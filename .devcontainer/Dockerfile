@@ -1,0 +1,9 @@
+FROM debian:13
+
+# The same packages as on any other machine.
+COPY script/bootstrap /opt/config-center/script/bootstrap
+RUN /opt/config-center/script/bootstrap editor
+
+# The clone is mounted, and belongs to a user of the host.
+RUN git config --system --add safe.directory '*'
+ENV LANG=C.UTF-8 CCACHE_DIR=/var/cache/ccache

@@ -1,0 +1,27 @@
+# Lint and each test once, on both supported releases of Debian.
+name: CI
+
+on:
+  push:
+    branches: [main]
+    tags: ["v*"]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ci-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  ci:
+    name: Debian ${{ matrix.release }}
+    strategy:
+      fail-fast: false
+      matrix:
+        release: [12, 13]
+    uses: ./.github/workflows/debian.yml
+    with:
+      release: ${{ matrix.release }}
+      command: .ci/run

@@ -1,0 +1,64 @@
+# Runs one command of this repository in a new Debian. The other workflows call it.
+name: Debian
+
+on:
+  workflow_call:
+    inputs:
+      release:
+        description: Release of Debian, 12 or 13
+        type: number
+        required: true
+      command:
+        description: Shell command, run as root in the clone
+        type: string
+        required: true
+
+permissions:
+  contents: read
+
+jobs:
+  run:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    container:
+      image: debian:${{ inputs.release }}
+      # --privileged: tests create namespaces, mounts and firewall rules. With CI set, they fail if they cannot.
+      # --init: tests kill servers and wait until their child processes are gone, so process 1 must reap these.
+      # --tmpfs: script/test uses /dev/shm if it has 4 GiB and permits programs. Docker's has 64 MiB and does not.
+      # --volume: the hosts of script/test --deploy are overlays, which cannot be stored on the container's own overlay.
+      options: --privileged --init --tmpfs /dev/shm:rw,exec,size=8g --volume /var/tmp
+    env:
+      CCACHE_DIR: /var/cache/ccache
+      CCACHE_MAXSIZE: 1G
+    steps:
+      # Without git, the checkout is an archive without history. A cache is found only with the compression that saved
+      # it, so zstd is installed first. The clone belongs to the user of the runner, not to root.
+      - name: Install git
+        run: |
+          apt-get update -qq
+          DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends git ca-certificates zstd
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
+
+      - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0 # script/lint selects the files for clang-tidy by the history
+          persist-credentials: false
+
+      - name: Restore the compiler's cache
+        uses: actions/cache/restore@v5
+        with:
+          path: ${{ env.CCACHE_DIR }}
+          key: ccache-${{ inputs.release }}-${{ github.sha }}
+          restore-keys: ccache-${{ inputs.release }}-
+
+      - name: ${{ inputs.command }}
+        env:
+          COMMAND: ${{ inputs.command }}
+        run: bash -c "$COMMAND"
+
+      - name: Save the compiler's cache
+        if: ${{ !cancelled() && github.event_name == 'push' && github.ref_type == 'branch' }}
+        uses: actions/cache/save@v5
+        with:
+          path: ${{ env.CCACHE_DIR }}
+          key: ccache-${{ inputs.release }}-${{ github.sha }}
