@@ -1,0 +1,137 @@
+#!/usr/bin/env python3
+"""Runs clang-tidy on the sources of the program. Tests are not checked.
+
+  script/tidy.py           a few files: those that differ from origin/main, or else the most recently changed ones
+  script/tidy.py FILE...   these files
+  script/tidy.py --all     all files, in the groups of cmake/Together.cmake
+
+A single file takes almost as long as a group, because most of the time is spent on the headers of libraries. But only a
+single file shows missing includes and unused using declarations.
+"""
+
+import concurrent.futures
+import json
+import os
+import pathlib
+import re
+import subprocess
+import sys
+
+ROOT = pathlib.Path(__file__).resolve().parent.parent
+LIMIT = 8  # files in a run without arguments: each takes 10 to 25 s of processor time
+SOURCES = ("src/*.cc", "src/*.h")
+
+
+def git(root, *arguments):
+    done = subprocess.run(["git", *arguments], cwd=root, stdout=subprocess.PIPE, text=True, check=True)
+    return done.stdout.split()
+
+
+def differing_files(root):
+    """Uncommitted sources first, then those that were changed since origin/main, if the clone has it."""
+    files = git(root, "diff", "--name-only", "HEAD", "--", *SOURCES)
+    files += git(root, "ls-files", "--others", "--exclude-standard", "--", *SOURCES)
+    base = subprocess.run(["git", "merge-base", "HEAD", "origin/main"], cwd=root, capture_output=True, text=True)
+    if base.returncode == 0:
+        files += changed_files(root, f"{base.stdout.strip()}..HEAD")
+    return files
+
+
+def changed_files(root, commits):
+    """Newest first. In a shallow clone, the oldest commit has changed all files."""
+    return git(root, "log", "--format=", "--name-only", "--no-renames", commits, "--", *SOURCES)
+
+
+def includers_of(root):
+    """For each header, the files that include it directly."""
+    includers = {}
+    for file in sorted([*root.glob("src/**/*.cc"), *root.glob("src/**/*.h")]):
+        for header in re.findall(r'^#include "(.+)"', file.read_text(), re.M):
+            includers.setdefault(f"src/{header}", []).append(str(file.relative_to(root)))
+    return includers
+
+
+def units_for(root, files, units):
+    """The units by which clang-tidy sees the files, in their order. For a header, that is its own .cc file, or else the
+    nearest one that includes it."""
+    includers = includers_of(root)
+    found = []
+    for file in dict.fromkeys(files):
+        candidates = [file]
+        for candidate in candidates:  # grows: a breadth-first search
+            if candidate in units:
+                found.append(candidate)
+                break
+            own = candidate.removesuffix(".h") + ".cc"
+            nearest = sorted(includers.get(candidate, []), key=lambda includer: includer != own)
+            candidates += [includer for includer in nearest if includer not in candidates]
+    return list(dict.fromkeys(found))
+
+
+def select(root, units, limit):
+    """Returns at most `limit` of the units, and a sentence that says which they are and how many are left out."""
+    if differing := units_for(root, differing_files(root), units):
+        chosen = differing[:limit]
+        what = f"{len(chosen)} of the {len(differing)} files with uncommitted changes or changes since origin/main"
+    else:
+        chosen = units_for(root, changed_files(root, "HEAD"), units)[:limit]
+        what = f"the {len(chosen)} most recently changed files"
+    return chosen, f"{what}, and left out {len(units) - len(chosen)} of all {len(units)} files"
+
+
+def configure(folder, *options):
+    """Creates the compile commands and the generated headers. Returns the files that are compiled, and the programs'
+    main files."""
+    subprocess.run(["cmake", "--preset", "lint", "-B", folder, *options], stdout=subprocess.DEVNULL, check=True)
+    subprocess.run(["cmake", "--build", folder, "--target", "generated"], stdout=subprocess.DEVNULL, check=True)
+    commands = json.loads((ROOT / folder / "compile_commands.json").read_text())
+    compiled = {os.path.relpath(os.path.realpath(command["file"]), ROOT) for command in commands}
+    return compiled | {f"src/{main.name}" for main in ROOT.glob("src/*.cc")}
+
+
+def tidy(folder, files, *options):
+    """Prints the findings, and returns whether there are none."""
+    # As for the compiler: cmake/ccache_launcher.
+    faster = {"LD_PRELOAD": "libjemalloc.so.2", "MALLOC_CONF": "thp:always,metadata_thp:always,dirty_decay_ms:-1"}
+
+    def check(file):
+        command = ["clang-tidy-19", "--quiet", "-p", folder, *options, file]
+        done = subprocess.run(command, env=os.environ | faster, capture_output=True, text=True)
+        if done.returncode != 0:
+            print(done.stdout + done.stderr, end="", flush=True)
+        return done.returncode == 0
+
+    with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+        return all(list(pool.map(check, files)))
+
+
+def main(arguments):
+    named = [os.path.relpath(os.path.realpath(argument), ROOT) for argument in arguments]
+    os.chdir(ROOT)
+    if arguments == ["--all"]:
+        folder = "build/lint-together"
+        compiled = configure(folder, "-DCC_TOGETHER=48")
+        # Not the generated sources, and not the group of config-center-agent, which repeats files of other groups.
+        files = sorted(file for file in compiled if re.match(rf"src/|{folder}/src/.*/together/", file))
+        what = f"all files, in {len(files)} groups"
+        # A group includes .cc files. The second check only looks at the group's own lines.
+        options = ["--checks=-bugprone-suspicious-include,-misc-unused-using-decls"]
+    else:
+        folder, options = "build/lint", []
+        units = {file for file in configure(folder) if file.startswith("src/")}
+        if unknown := [file for file in named if not units_for(ROOT, [file], units)]:
+            sys.exit(f"script/tidy.py: {unknown[0]} is not a source of the program\n\n{__doc__}")
+        if named:
+            files = units_for(ROOT, named, units)
+            what = ", ".join(files)
+        else:
+            files, what = select(ROOT, units, LIMIT)
+    if not files:
+        sys.exit("script/tidy.py: found no file to check")
+    is_clean = tidy(folder, files, *options)
+    print(f"clang-tidy checked {what}: {'no findings' if is_clean else 'see the findings above'}")
+    return 0 if is_clean else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))
