@@ -91,9 +91,9 @@ GO
 go mod init surprise
 go get github.com/spf13/viper@v1.21.0 github.com/knadh/koanf/v2@v2.4.1 github.com/knadh/koanf/parsers/yaml@v1.1.1 \
   github.com/knadh/koanf/providers/rawbytes@v1.0.1 github.com/BurntSushi/toml@v1.6.0 gopkg.in/yaml.v3@v3.0.1 github.com/pelletier/go-toml/v2@v2.4.3
-go run . > servers
+go run . > output
 while IFS=: read -r library servers; do
   version=$(go list -m "$library" 2> /dev/null) || version=$library # encoding/json is a part of Go
   echo "$version:$servers"
-done < servers | tee seen
+done < output | tee seen
 diff <(sed -n 's/^#   //p' "$script") seen
