@@ -5,8 +5,8 @@
   script/tidy.py FILE...   these files
   script/tidy.py --all     all files, in the groups of cmake/Together.cmake
 
-A single file takes almost as long as a group, because most of the time is spent on the headers of libraries. But only a
-single file shows missing includes and unused using declarations.
+Groups are faster, because clang-tidy reads the headers of libraries once for all their files. But only a single file
+shows missing includes and unused using declarations.
 """
 
 import concurrent.futures
@@ -18,7 +18,7 @@ import subprocess
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-LIMIT = 8  # files in a run without arguments: each takes 10 to 25 s of processor time
+LIMIT = 6  # files in a run without arguments, so that it needs at most about 150 s of processor time
 SOURCES = ("src/*.cc", "src/*.h")
 
 
