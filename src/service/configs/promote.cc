@@ -23,7 +23,7 @@
 namespace cc::service {
 namespace {
 
-Result<> check_promotion(const Context& context, const PlaceToPromote& from, const PromotionRequest& request) {
+Result<> check_promotion(const PlaceToPromote& from, const PromotionRequest& request) {
   if (from.parts.environment == request.to) {
     return fail(Code::invalid_argument,
                 fmt::format("{} is the environment of the source: give another one", cc::quoted(request.to)));
@@ -212,7 +212,7 @@ Task<Result<Promotion>> plan_promotion(Context& context, const Call& call, const
       authorise(context, call, Permission::read, "config.promote", from.prefix, from.parts.environment, application));
   CO_TRYV(authorise(context, call, Permission::read, "config.promote", target, request.to, application));
   CO_TRYV(authorise(context, call, Permission::edit_draft, "config.promote", target, request.to, application));
-  CO_TRYV(check_promotion(context, from, request));
+  CO_TRYV(check_promotion(from, request));
   CO_TRY(KnownOfTarget known, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
            return look_up_target(queries, from, request.to);
          }));
