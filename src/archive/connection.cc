@@ -102,7 +102,7 @@ pqxx::result Connection::run(const std::string& sql, const Values& values) {
 #else
   pqxx::params all;
   all.append_multi(values);
-  return session_->exec_params(sql, all);
+  return session_->exec(sql, all);
 #endif
 }
 
