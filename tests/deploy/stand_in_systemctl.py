@@ -1,6 +1,9 @@
 #!/usr/bin/python3 -IS
 """Replaces systemctl on a machine without systemd, as far as a deployment uses it: services are child processes. It
-comes first in PATH, and stores its state in $STAND_IN. It reads the user, the command and the variables of a unit."""
+comes first in PATH, and stores its state in $STAND_IN. It reads the user, the command and the variables of a unit.
+
+While the file $STAND_IN/slow exists, a started service is active at once, but its program runs only after `is-active`
+was asked QUESTIONS times. So it becomes ready for a caller that waits, and never for one that does not."""
 
 import os
 import pathlib
@@ -13,6 +16,7 @@ import time
 
 KNOWN = pathlib.Path(os.environ["STAND_IN"])
 FOLDERS = [pathlib.Path("/etc/systemd/system"), pathlib.Path("/lib/systemd/system")]
+QUESTIONS = 10  # more than a plan asks
 
 
 def settings_of(unit):
@@ -75,12 +79,26 @@ def start(unit):
         path = pathlib.Path("/var/lib", folder)
         path.mkdir(mode=0o700, exist_ok=True)
         os.chown(path, account.pw_uid, account.pw_gid)
+    command = words_of(settings["ExecStart"][-1], variables)
+    if (KNOWN / "slow").exists():
+        held = KNOWN / f"{unit}.held"
+        held.write_text("0")
+        command = ["sh", "-c", 'while [ -e "$0" ]; do sleep 0.05; done; exec "$@"', held, *command]
     with open(KNOWN / f"{unit}.log", "ab") as log:
-        process = subprocess.Popen(words_of(settings["ExecStart"][-1], variables), env={**variables, "HOME": account.pw_dir}, cwd="/",
+        process = subprocess.Popen(command, env={**variables, "HOME": account.pw_dir}, cwd="/",
                                    stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True, user=account.pw_uid,
                                    group=account.pw_gid, extra_groups=[])
     (KNOWN / unit).write_text(str(process.pid))
     return 0
+
+
+def count_question(unit):
+    held = KNOWN / f"{unit}.held"
+    if held.exists():
+        count = int(held.read_text()) + 1
+        held.write_text(str(count))
+        if count == QUESTIONS:
+            held.unlink()
 
 
 def stop(unit):
@@ -115,6 +133,8 @@ def main(words):
     if verb == "show":
         return show(units[-1], units[1])
     if verb == "is-active":
+        for unit in units:
+            count_question(unit)
         states = ["active" if pid_of(unit) else "inactive" for unit in units]
         if "--quiet" not in options:
             print("\n".join(states))

@@ -185,6 +185,44 @@ def maintain(small):
     assert small.to_do() == []
 
 
+def undo_failures(small, broken, first_release, key):
+    """After a failed operation all services are ready with their previous settings and data, also if they start slowly."""
+    content = small.request("GET", key)
+    slow = pathlib.Path(os.environ["STAND_IN"], "slow")
+    slow.touch()
+
+    def assert_undone(*words, topology=TOPOLOGY):
+        small.file.write_text(topology)
+        told = small(*words, expect=1)
+        small.file.write_text(TOPOLOGY)
+        assert "all steps were undone" in told, told
+        changes = small.to_do()
+        assert changes == [], f"{told}\n{changes}"
+        assert small.request("GET", key) == content
+
+    upgrade, rollback = ("deploy", "--package", broken), ("deployment", "rollback", "--restore-data", "--yes")
+    assert_undone(*upgrade)
+    # The node is ready on its previous port.
+    assert_undone(*upgrade, topology=TOPOLOGY.replace("app: {", "app: {port: 8850, "))
+    # The removed load balancer is started again.
+    assert_undone(*upgrade, topology="".join(line for line in TOPOLOGY.splitlines(True) if "load_balancer" not in line))
+
+    # The data cannot be restored: the file is too large for the node.
+    limits = pathlib.Path("/etc/security/limits.d/test.conf")
+    limits.write_text("config-center hard fsize 50\n")
+    assert_undone(*rollback)
+    limits.unlink()
+
+    # The data is restored, but the node does not start with it.
+    program = first_release / "bin/config-center"
+    real = program.rename(program.with_name("real"))
+    program.write_text(f'#!/bin/sh\n[ "$1" != serve ] && exec {real} "$@"\n')
+    program.chmod(0o755)
+    assert_undone(*rollback)
+    real.replace(program)
+    slow.unlink()
+
+
 def deploy_and_go_back(folder):
     (folder / "packages").mkdir()
     good, other, broken = packages_in(folder / "packages")
@@ -194,26 +232,13 @@ def deploy_and_go_back(folder):
     small("deploy", "--package", good, "--no-check")
     assert small.to_do() == []
     assert "nothing to do" in small("deploy")
+    first_release = pathlib.Path("/opt/config-center/current").resolve()
     assert small.request("PUT", key, b"a: 1\n")[0] == 201
 
     assert "backup of the data" in small("deploy", "--package", other)
     assert small.request("GET", key) == (200, b"a: 1\n")
     assert small.request("PUT", key, b"a: 2\n")[0] == 200
-    assert "all steps were undone" in small("deploy", "--package", broken, expect=1)
-    assert small.to_do() == [] and small.request("GET", key) == (200, b"a: 2\n")
-
-    # A failed deployment that has removed the load balancer starts it again.
-    small.file.write_text("".join(line for line in TOPOLOGY.splitlines(True) if "load_balancer" not in line))
-    assert "all steps were undone" in small("deploy", "--package", broken, expect=1)
-    small.file.write_text(TOPOLOGY)
-    assert small.to_do() == [] and small.request("GET", key) == (200, b"a: 2\n")
-
-    # The file is too large for the node, so all data stays unchanged.
-    limits = pathlib.Path("/etc/security/limits.d/test.conf")
-    limits.write_text("config-center hard fsize 50\n")
-    assert "all steps were undone" in small("deployment", "rollback", "--restore-data", "--yes", expect=1)
-    limits.unlink()
-    assert small.to_do() == [] and small.request("GET", key) == (200, b"a: 2\n")
+    undo_failures(small, broken, first_release, key)
 
     told = small("deployment", "rollback", "--restore-data", "--yes")
     assert "dev/shop/default/a.yaml" in told

@@ -8,6 +8,7 @@
 #include "deploy/files/listen_address.h"
 #include "deploy/files/tls_files.h"
 #include "deploy/steps/shell_script.h"
+#include "deploy/steps/systemd_services.h"
 
 namespace cc::deploy {
 namespace {
@@ -141,7 +142,8 @@ Step tls_step(const Topology& topology, const Run& run, const std::string& host,
                                 fmt::arg("run", run.kept()), fmt::arg("unit", unit), fmt::arg("file", file),
                                 fmt::arg("before", before), fmt::arg("lines", here_document(lines))),
           .undo = fmt::format("if [ -e {0} ]; then systemctl stop {1}; cp -p {0} {2}; fi\n", before, unit, file),
-          .again = fmt::format("if [ -e {} ]; then systemctl start {}; fi\n", before, unit)};
+          .again = fmt::format("if [ -e {} ]; then\nsystemctl start {}\n{}fi\n", before, unit,
+                               wait_until_ready_as_before(unit))};
 }
 
 }  // namespace

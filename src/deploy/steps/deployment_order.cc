@@ -43,10 +43,10 @@ std::string start_removed_services(const std::string& folder) {
   return fmt::format(
       "status=0\n"
       "for each in $(ls {} 2>/dev/null); do\n"
-      "  if systemctl enable --now --quiet $each; then mv {}/$each {}/started/; else status=1; fi\n"
+      "  systemctl enable --now --quiet $each && mv {}/$each {}/started/ && (\n{}) || status=1\n"
       "done\n"
       "exit $status\n",
-      folder, folder, kKept);
+      folder, folder, kKept, wait_until_ready_as_before("$each"));
 }
 
 // Stops services that no longer belong to their hosts: either the nodes or all others.

@@ -57,8 +57,9 @@ std::string pong(const Topology& topology, const Host& host, Port port, const Se
                      local_address(host));
 }
 
-std::string started_file(const Service& service) {
-  return fmt::format("{}/started/{}", kKept, service.unit);
+// Describes the last successful start of a service: the fingerprint in the first line, then the readiness check.
+std::string started_file(std::string_view unit) {
+  return fmt::format("{}/started/{}", kKept, unit);
 }
 
 // A hash of the configuration of a service. The part after '-' covers only what the service reads at start: its unit,
@@ -78,7 +79,7 @@ std::string fingerprint(const Service& service, const RenderedFiles& files, std:
 // Sets $how to reload or restart: a reload is enough if only files changed that the service reads on reload.
 std::string choose_how(const Service& service, std::string_view fingerprint_file, std::string_view wanted) {
   if (service.rereads != Service::Rereads::all) return "how=restart\n";
-  return fmt::format("case \"$(cat {} 2>/dev/null)\" in *{}) how=reload-or-restart ;; *) how=restart ;; esac\n",
+  return fmt::format("case \"$(head -n 1 {} 2>/dev/null)\" in *{}) how=reload-or-restart ;; *) how=restart ;; esac\n",
                      fingerprint_file, wanted.substr(wanted.find('-')));
 }
 
@@ -167,7 +168,7 @@ std::string wait_until_ready(const Service& service) {
       "  if is_ready; then break; fi\n"
       "  now=$(restarts)\n"
       "  if [ $i = 300 ] || [ $now -ge $((before + 5)) ] || systemctl is-failed --quiet {unit}; then\n"
-      "    echo '{unit} did not become ready; the end of its log:' >&2\n"
+      "    echo \"{unit} did not become ready; the end of its log:\" >&2\n"
       "    journalctl -u {unit} -n 8 --no-pager -o cat >&2 || true; exit 1\n"
       "  fi\n"
       "  sleep 0.2\n"
@@ -175,49 +176,58 @@ std::string wait_until_ready(const Service& service) {
       fmt::arg("unit", service.unit), fmt::arg("ready", service.ready));
 }
 
+std::string wait_until_ready_as_before(std::string_view unit) {
+  return wait_until_ready(
+      {.unit = std::string(unit), .ready = fmt::format("eval \"$(tail -n +2 {} 2>/dev/null)\"", started_file(unit))});
+}
+
 Step running_step(const Service& service, const RenderedFiles& files, std::string_view release, const Run& run) {
-  const std::string wanted = fingerprint(service, files, release), started = started_file(service);
+  const std::string wanted = fingerprint(service, files, release), started = started_file(service.unit);
   const std::string before = fmt::format("{}/was-active/{}", run.kept(), service.unit);
-  const std::string ready = wait_until_ready(service);
   return {
       .host = service.host,
       .name = "service " + service.unit,
-      .check = fmt::format("systemctl is-active --quiet {unit} || {{ echo 'is started'; exit 1; }}\n"
-                           "{choose}"
-                           "[ \"$(cat {started} 2>/dev/null)\" = {wanted} ] || {{ echo \"$how: what it runs with has "
-                           "changed\"; exit 1; }}\n"
-                           "(set +e\n{ready}\n) || {{ echo \"$how: it is not ready\"; exit 1; }}\n"
-                           "exit 0\n",
-                           fmt::arg("unit", service.unit), fmt::arg("choose", choose_how(service, started, wanted)),
-                           fmt::arg("started", started), fmt::arg("wanted", wanted), fmt::arg("ready", service.ready)),
+      .check =
+          fmt::format("systemctl is-active --quiet {unit} || {{ echo 'is started'; exit 1; }}\n"
+                      "{choose}"
+                      "[ \"$(head -n 1 {started} 2>/dev/null)\" = {wanted} ] || {{ echo \"$how: what it runs with has "
+                      "changed\"; exit 1; }}\n"
+                      "(set +e\n{ready}\n) || {{ echo \"$how: it is not ready\"; exit 1; }}\n"
+                      "exit 0\n",
+                      fmt::arg("unit", service.unit), fmt::arg("choose", choose_how(service, started, wanted)),
+                      fmt::arg("started", started), fmt::arg("wanted", wanted), fmt::arg("ready", service.ready)),
       .action = fmt::format(
           "install -d -m 0700 {kept} {kept}/started {run} {run}/was-active\n"
           "if systemctl is-active --quiet {unit}; then cp {started} {before} 2>/dev/null || touch {before}\n"
-          "else touch {before}.inactive; fi\n"
+          "else cp {started} {before}.inactive 2>/dev/null || touch {before}.inactive; fi\n"
           // The first start of a node ends only when the other nodes run. So this does not wait for systemd, but for
           // readiness below.
           "systemctl enable --quiet {unit} 2>/dev/null || true\n"
           "systemctl reset-failed {unit} 2>/dev/null || true\n"
           "{choose}systemctl --no-block $how {unit}\n"
           "{ready}"
-          "echo {wanted} >{started}\n",
+          "cat >{started}{description}",
           fmt::arg("kept", kKept), fmt::arg("run", run.kept()), fmt::arg("unit", service.unit),
-          fmt::arg("before", before), fmt::arg("started", started), fmt::arg("wanted", wanted),
-          fmt::arg("choose", choose_how(service, started, wanted)), fmt::arg("ready", ready)),
+          fmt::arg("before", before), fmt::arg("started", started),
+          fmt::arg("description", here_document(wanted + "\n" + service.ready)),
+          fmt::arg("choose", choose_how(service, started, wanted)), fmt::arg("ready", wait_until_ready(service))),
       // Neither file exists if the step has failed before it changed the service, for example on a full disk. A service
-      // that waits for its next restart counts as failed when it is stopped.
-      .undo = fmt::format("if [ -e {0}.inactive ] && [ ! -e {0} ]; then systemctl stop {1}; systemctl reset-failed {1} "
-                          "2>/dev/null || true; rm -f {2}; fi\n",
+      // that waits for its next restart counts as failed when it is stopped. An earlier step of this run may have
+      // stopped the service: its undo starts it again, and needs the previous description.
+      .undo = fmt::format("if [ -e {0}.inactive ] && [ ! -e {0} ]; then\n"
+                          "systemctl stop {1}; systemctl reset-failed {1} 2>/dev/null || true\n"
+                          "if [ -s {0}.inactive ]; then cp {0}.inactive {2}; else rm -f {2}; fi\n"
+                          "fi\n",
                           before, service.unit, started),
       .again = fmt::format("if [ -e {before} ]; then\n"
                            "systemctl reset-failed {unit} 2>/dev/null || true\n"
                            "{choose}systemctl --no-block $how {unit}\n"
-                           "{ready}"
                            "cp {before} {started}\n"
+                           "{ready}"
                            "fi\n",
                            fmt::arg("before", before), fmt::arg("unit", service.unit),
-                           fmt::arg("choose", choose_how(service, before, wanted)), fmt::arg("ready", ready),
-                           fmt::arg("started", started))};
+                           fmt::arg("choose", choose_how(service, before, wanted)),
+                           fmt::arg("ready", wait_until_ready_as_before(service.unit)), fmt::arg("started", started))};
 }
 
 std::optional<Step> reloaded_step(const Service& service, const Run& run) {
@@ -238,7 +248,8 @@ Step stopped_step(const Service& service) {
           .name = "service " + service.unit,
           .check = fmt::format("systemctl is-active --quiet {} || exit 0\necho 'is stopped'; exit 1\n", service.unit),
           .action = fmt::format("systemctl stop {}\n", service.unit),
-          .undo = fmt::format("systemctl start {}\n", service.unit)};
+          // For systemd a node has started when it listens. It is ready later, when it has caught up with a leader.
+          .undo = fmt::format("systemctl start {}\n{}", service.unit, wait_until_ready_as_before(service.unit))};
 }
 
 }  // namespace cc::deploy
