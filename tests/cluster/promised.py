@@ -1,4 +1,5 @@
-"""The minimum number of faults that each test injects. Their sum is the number that issue 3 requires."""
+"""The minimum number of faults that each test injects. One run of all tests injects at least 200: many errors show only
+in few schedules, so a test must not be shortened without adding faults to another."""
 
 FAULTS = {
     "a node alone": 10,
