@@ -1,62 +1,59 @@
-"""Temporary hosts with systemd, SSH and their own addresses, on this machine. They are created by
-../shared/tools/testhosts, or by the program in CONFIG_CENTER_TESTHOSTS."""
+"""Temporary hosts with systemd, SSH and their own addresses, on this machine. The script testhosts creates them."""
 
 import contextlib
 import os
 import pathlib
 import re
+import shutil
 import subprocess
-import time
+import tempfile
 
 REPOSITORY = pathlib.Path(__file__).resolve().parent.parent.parent
-TESTHOSTS = pathlib.Path(os.environ.get("CONFIG_CENTER_TESTHOSTS", REPOSITORY.parent / "shared" / "tools" / "testhosts"))
-# The file system of the hosts is kept there for the next run.
+TESTHOSTS = pathlib.Path(__file__).with_name("testhosts")
+# As in testhosts.
 FOLDER = pathlib.Path(os.environ.get("CONFIG_CENTER_TEST_BED", "/var/tmp/config-center-hosts"))
 NETWORK = "10.78.0"
-PACKAGES = ["iputils-ping", "postgresql-15", "redis-server", "redis-sentinel", "haproxy", "keepalived", "prometheus",
-            "prometheus-alertmanager", "prometheus-node-exporter", "prometheus-postgres-exporter", "prometheus-redis-exporter"]
+DEBS = FOLDER / "packages"  # the files of the servers that are installed on the hosts
 
 
 class Bed:
-    """Starts the hosts `names`. `ssh` in environment() reaches them, and knows no other host keys."""
+    """Starts new hosts with these `names`. `ssh` in environment() reaches them, and knows no other host keys."""
 
     def __init__(self, names, tmp_path):
-        assert os.geteuid() == 0, "the hosts need root: run the tests as root"
-        assert TESTHOSTS.exists(), f"there is no {TESTHOSTS}: name the script that makes hosts in CONFIG_CENTER_TESTHOSTS"
         self.names = names
+        self.processes = []  # that work on the hosts in the background; close() ends them
         self._bin = tmp_path / "bin"
         self._bin.mkdir()
-        self._sockets = pathlib.Path(subprocess.run(["mktemp", "-d"], check=True, capture_output=True, text=True).stdout.strip())
+        self._sockets = pathlib.Path(tempfile.mkdtemp())  # short: the path of a socket has at most 107 bytes
         ssh = self._bin / "ssh"
         ssh.write_text(f'#!/bin/sh\nexec /usr/bin/ssh -F {FOLDER}/ssh_config -o UserKnownHostsFile={FOLDER}/known_hosts '
                        f'-i {FOLDER}/id_ed25519 -o "ControlPath={self._sockets}/%C" "$@"\n')
         ssh.chmod(0o755)
-        whole = FOLDER / "has-packages"  # a base that was broken off has not
-        if not whole.exists():
-            self("base", *PACKAGES, timeout=900)
-            whole.touch()
-        self("down")
         try:
-            self("up", *names, timeout=180)
+            self("up", *names, timeout=1800)  # the first run creates the base tree
         except BaseException:
             self.close()
             raise
 
-    def __call__(self, *words, timeout=120):
-        environment = dict(os.environ, TH_DIR=str(FOLDER), TH_BRIDGE="thbrcc", TH_NET=NETWORK, TH_VETH="cc")
-        done = subprocess.run([TESTHOSTS, *words], env=environment, capture_output=True, text=True, timeout=timeout)
+    def __call__(self, *words, timeout=300):
+        done = subprocess.run([TESTHOSTS, *words], capture_output=True, text=True, timeout=timeout)
         assert done.returncode == 0, f"testhosts {' '.join(words)}: {done.stdout}{done.stderr}"
         return done.stdout
 
     def close(self):
+        for process in self.processes:
+            process.kill()
+            process.wait()
+        for socket in self._sockets.iterdir():  # of the connections that ssh keeps open
+            subprocess.run(["ssh", "-S", socket, "-O", "exit", "any"], capture_output=True, timeout=60)
         self("down")
-        subprocess.run(["rm", "-rf", self._sockets], check=True)
+        shutil.rmtree(self._sockets)
 
     def environment(self):
         return dict(os.environ, PATH=f"{self._bin}:{os.environ['PATH']}")
 
     def address(self, name):
-        return (FOLDER / "m" / name / "ip").read_text().strip()
+        return (FOLDER / "hosts" / name / "address").read_text().strip()
 
     def run(self, name, script, expect=0):
         """As root, on the host."""
@@ -80,7 +77,7 @@ class Bed:
                 self.run(name, "mv /srv/newer.away /etc/apt/sources.list; rm -rf /srv/newer /etc/apt/sources.list.d/newer.list /var/lib/apt/lists/*")
 
     def _offer(self, name, package, work):
-        [there] = (FOLDER / "cache" / "archives").glob(f"{package}_*.deb")
+        [there] = DEBS.glob(f"{package}_*.deb")
         subprocess.run(["dpkg-deb", "-R", there, work], check=True)
         control = work / "DEBIAN" / "control"
         control.write_text(re.sub(r"(?m)^(Version: .*)$", r"\1+newer", control.read_text()))
@@ -94,15 +91,6 @@ class Bed:
               echo " $(sha256sum Packages | cut -d' ' -f1) $(stat -c %s Packages) Packages"; }} >Release
             echo 'deb [trusted=yes] file:/srv/newer ./' >/etc/apt/sources.list.d/newer.list
             apt-get update -q >/dev/null""")
-
-    def wait_up(self, name):
-        deadline = time.monotonic() + 60
-        while True:
-            try:
-                return self.run(name, "systemctl is-system-running --wait || true")
-            except (AssertionError, subprocess.TimeoutExpired):
-                assert time.monotonic() < deadline, f"{name} does not come up"
-                time.sleep(1)
 
     @contextlib.contextmanager
     def unknown_key(self, name):

@@ -12,8 +12,27 @@ def packages(tmp_path_factory):
 
 
 @pytest.fixture(scope="module")
-def bed(request, tmp_path_factory):
-    """The hosts that the module names in HOSTS."""
-    it = Bed(request.module.HOSTS, tmp_path_factory.mktemp("bed"))
-    yield it
-    it.close()
+def current_bed(request, tmp_path_factory):
+    """A function that returns the hosts of the module. It replaces them if a test has failed since they were created."""
+    bed, failures = None, 0
+
+    def current():
+        nonlocal bed, failures
+        if bed and failures != request.session.testsfailed:
+            used, bed = bed, None
+            used.close()
+        if not bed:
+            failures = request.session.testsfailed
+            bed = Bed(request.module.HOSTS, tmp_path_factory.mktemp("bed"))
+        return bed
+
+    yield current
+    if bed:
+        bed.close()
+
+
+@pytest.fixture
+def bed(current_bed):
+    """The hosts that the module names in HOSTS. Its tests share them to save time. A failed test can leave them in any
+    state, so the next test gets new ones."""
+    return current_bed()

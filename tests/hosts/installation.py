@@ -1,13 +1,17 @@
 """An installation on hosts of the bed, as its operator has it: a topology, packages, and the command line."""
 
+import hashlib
 import http.client
 import json
 import os
 import pathlib
+import platform
 import signal
 import ssl
 import subprocess
 import time
+
+import yaml
 
 from bed import NETWORK, REPOSITORY
 
@@ -54,9 +58,9 @@ class Packages:
     """A good package in both formats, another good one, one that does not start, and a replacement for Grafana's."""
 
     def __init__(self, folder):
-        subprocess.run([REPOSITORY / "script" / "package", "--binary", BINARY, "--output", folder], check=True, capture_output=True)
-        [self.good] = folder.glob("*.deb")
-        [self.archive] = folder.glob("*.tar.gz")
+        built = self._for_debian_12(folder)
+        [self.good] = built.glob("*.deb")
+        [self.archive] = built.glob("*.tar.gz")
         version = (REPOSITORY / "VERSION").read_text().split()[0]
         self.other = self._variant(folder, "other", lambda tree: (tree / "usr/share/doc/config-center/other").write_text("other\n"))
         self.broken = self._variant(folder, "broken", lambda tree: (tree / "usr/bin/config-center").write_text(BROKEN.replace("@VERSION@", version)))
@@ -68,6 +72,22 @@ class Packages:
             file.chmod(0o755)
         self.grafana = folder / "grafana.deb"
         subprocess.run(["dpkg-deb", "--root-owner-group", "-b", folder / "grafana", self.grafana], check=True, capture_output=True)
+
+    @staticmethod
+    def _for_debian_12(folder):
+        """The folder with the output of script/package. A program needs the libraries of the release that built it."""
+        if given := os.environ.get("CONFIG_CENTER_TEST_PACKAGES"):
+            return pathlib.Path(given).resolve()
+        assert platform.freedesktop_os_release().get("VERSION_CODENAME") == "bookworm", (
+            "the hosts run Debian 12, and cannot run a program that was built here: run script/package on Debian 12, "
+            "and name its output folder in CONFIG_CENTER_TEST_PACKAGES")
+        done = subprocess.run([REPOSITORY / "script" / "package", "--binary", BINARY, "--output", folder], capture_output=True, text=True)
+        assert done.returncode == 0, done.stderr
+        return folder
+
+    def other_than(self, release):
+        """A good package that upgrades an installation with this release."""
+        return self.other if release.endswith(hashlib.sha256(self.good.read_bytes()).hexdigest()[:12]) else self.good
 
     def _variant(self, folder, name, change):
         tree, package = folder / name, folder / f"{name}.deb"
@@ -97,9 +117,11 @@ class Installation:
         return told
 
     def start(self, *words):
-        return subprocess.Popen([BINARY, *map(str, words), "-t", self.file], env=self.bed.environment(), cwd=self.folder,
-                                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                                preexec_fn=lambda: signal.signal(signal.SIGINT, signal.default_int_handler))
+        process = subprocess.Popen([BINARY, *map(str, words), "-t", self.file], env=self.bed.environment(), cwd=self.folder,
+                                   stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                                   preexec_fn=lambda: signal.signal(signal.SIGINT, signal.default_int_handler))
+        self.bed.processes.append(process)
+        return process
 
     def to_do(self, *words):
         """The steps of a deployment that would change something."""
@@ -139,8 +161,19 @@ class Installation:
                 assert time.monotonic() < deadline, "no host took the virtual address"
                 time.sleep(0.2)
 
-    def releases(self):
-        return [(record["operation"], record["release"], record["result"]) for record in self.json("deployment", "list")]
+    def records(self):
+        return self.json("deployment", "list")
+
+    def release(self):
+        """The one that the nodes should run."""
+        return [record["release"] for record in self.records() if record["result"] == "good"][-1]
+
+    def component(self, name):
+        """As the topology file has it now."""
+        return yaml.safe_load(self.file.read_text())["components"][name]
+
+    def nodes(self):
+        return self.component("app")["hosts"]
 
     def replace(self, old, new):
         text = self.file.read_text()

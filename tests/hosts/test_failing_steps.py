@@ -7,7 +7,7 @@ import time
 
 import pytest
 
-from bed import FOLDER
+from bed import DEBS
 from installation import Installation
 
 HOSTS = ["app1", "app2", "app3", "lb1"]
@@ -92,7 +92,7 @@ def test_installs_packages_from_files_without_an_archive(shop, tmp_path):
     shop("destroy", "--name", "shop")
     files = tmp_path / "debs"
     files.mkdir()
-    for each in (FOLDER / "cache" / "archives").glob("*.deb"):
+    for each in DEBS.glob("*.deb"):
         if re.match("haproxy|liblua|libopentracing", each.name):
             shutil.copy(each, files)
     shop.replace("name: shop\n", f"name: shop\npackages: {files}\n")

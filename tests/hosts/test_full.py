@@ -1,4 +1,8 @@
-"""A full installation from empty hosts to all later operations. The tests depend on their order."""
+"""A full installation from empty hosts to all later operations.
+
+The tests share the installation. Each one finds and leaves it working, with three nodes and an empty plan. The release,
+the hosts of the nodes and the primaries may change, so a test asks for them. After a failed test the installation is
+deployed again on new hosts."""
 
 import stat
 import subprocess
@@ -22,12 +26,20 @@ COMPONENTS = f"""  load_balancer: {{hosts: [lb1, lb2], virtual_address: {VIRTUAL
 
 
 @pytest.fixture(scope="module")
-def shop(bed, packages, tmp_path_factory):
-    it = Installation(bed, tmp_path_factory.mktemp("shop"), COMPONENTS.replace("PACKAGE", str(packages.grafana)))
-    began = time.monotonic()
-    it("deploy", "--package", packages.good, timeout=600)
-    print(f"from bare hosts to verified: {time.monotonic() - began:.1f} s", flush=True)
-    return it
+def installations():
+    """{bed: the installation on it}"""
+    return {}
+
+
+@pytest.fixture
+def shop(packages, bed, installations, tmp_path_factory):
+    if bed not in installations:
+        it = Installation(bed, tmp_path_factory.mktemp("shop"), COMPONENTS.replace("PACKAGE", str(packages.grafana)))
+        began = time.monotonic()
+        it("deploy", "--package", packages.good, timeout=600)
+        print(f"from bare hosts to verified: {time.monotonic() - began:.1f} s", flush=True)
+        installations[bed] = it
+    return installations[bed]
 
 
 @pytest.fixture
@@ -35,12 +47,21 @@ def load(shop):
     return lambda: Load(VIRTUAL, (shop.folder / "secrets" / "admin").read_text().strip(), shop.ca_file)
 
 
+def upgrade(shop, packages):
+    shop("deploy", "--package", packages.other_than(shop.release()), "--no-verify")
+
+
+def spare_hosts(shop):
+    """The two hosts for nodes that have none."""
+    return [host for host in HOSTS if host.startswith("app") and host not in shop.nodes()]
+
+
 def test_plan_is_empty_and_a_second_deployment_changes_nothing(shop):
     began = time.monotonic()
     assert shop.to_do() == []
     print(f"an empty plan: {time.monotonic() - began:.1f} s", flush=True)
     assert "nothing to do" in shop("deploy")
-    assert shop.json("deployment", "show", "2")["steps"] == []
+    assert shop.json("deployment", "show", shop.records()[-1]["number"])["steps"] == []
 
 
 def test_it_works(shop):
@@ -62,7 +83,7 @@ def test_only_the_operator_can_read_secrets(shop):
 
 
 def test_node_is_restricted(shop):
-    told = shop.bed.run("app1", "systemd-analyze security config-center | tail -1")
+    told = shop.bed.run(shop.nodes()[0], "systemd-analyze security config-center | tail -1")
     assert float(told.split(":")[1].split()[0]) <= 2.0, told
 
 
@@ -90,21 +111,23 @@ def test_runs_one_operation_at_a_time(shop):
 
 
 def test_reloads_settings_without_a_restart(shop):
+    node = shop.nodes()[0]
+
     def since():
         return {name: shop.bed.run(host, f"systemctl show -P ExecMainStartTimestampMonotonic {name}")
-                for host, name in (("lb1", "haproxy"), ("app1", "config-center"), ("db1", "postgresql@15-main"))}
+                for host, name in (("lb1", "haproxy"), (node, "config-center"), ("db1", "postgresql@15-main"))}
 
     before = since()
     assert "done" in shop("reload")
     assert since() == before
-    assert "reloaded the log level and the TLS files" in shop("logs", "--component", "app", "--host", "app1")
+    assert "reloaded the log level and the TLS files" in shop("logs", "--component", "app", "--host", node)
 
 
 def test_restarts_for_settings_that_cannot_be_reloaded(shop):
     """HAProxy's limits are in its unit, so a reload is not enough."""
     unit = "/etc/systemd/system/haproxy.service.d/config-center.conf"
     shop.bed.run("lb1", f"sed -i 's/^/# /' {unit}")
-    shop.bed.run("lb1", "sed -i 's/-.*/-of-another-unit/' /var/lib/config-center-deployment/started/haproxy.service")
+    shop.bed.run("lb1", "sed -i '1s/-.*/-of-another-unit/' /var/lib/config-center-deployment/started/haproxy.service")
     assert {"host": "lb1", "message": "restart: what it runs with has changed"}.items() <= next(
         change for change in shop.json("plan")["changes"] if change["step"] == "service haproxy.service").items()
     shop("deploy", "--overwrite")
@@ -121,10 +144,11 @@ def test_raises_the_memory_limit_of_redis(shop):
 
 
 def test_stops_and_starts_services_by_component_and_host(shop):
-    shop("stop", "--component", "app", "--host", "app3", "--yes")
+    first, second, third = shop.nodes()
+    shop("stop", "--component", "app", "--host", third, "--yes")
     services = shop.json("status", "--component", "app", expect=1)["services"]
     states = {service["host"]: service["ready"] for service in services}
-    assert states == {"app1": True, "app2": True, "app3": False}
+    assert states == {first: True, second: True, third: False}
     shop("start")
     assert shop.json("verify")["passed"]
 
@@ -132,31 +156,32 @@ def test_stops_and_starts_services_by_component_and_host(shop):
 def test_upgrade_fails_no_request(shop, packages, load):
     with load() as clients:
         began = time.monotonic()
-        shop("deploy", "--package", packages.other, "--no-verify")
+        upgrade(shop, packages)
         print(f"upgrade of three nodes: {time.monotonic() - began:.1f} s", flush=True)
     assert clients.failures == [] and clients.count > 100
     assert shop.json("verify")["passed"]
 
 
 def test_failed_upgrade_is_rolled_back_and_fails_no_request(shop, packages, load):
-    [before] = {release for _, release, result in shop.releases()[-1:]}
+    before = shop.release()
     with load() as clients:
         told = shop("deploy", "--package", packages.broken, expect=1)
     assert "this version is broken" in told and "all steps were undone" in told
     assert clients.failures == [] and clients.count > 100
     assert shop.to_do() == []
-    assert shop.releases()[-1][2] == "failed" and before in shop.bed.run("app1", "readlink /opt/config-center/current")
+    assert shop.records()[-1]["result"] == "failed" and before in shop.bed.run(shop.nodes()[0], "readlink /opt/config-center/current")
     assert shop.json("verify")["passed"]
 
 
-def test_rollback_fails_no_request(shop, load):
-    first = shop.releases()[0][1]
+def test_rollback_fails_no_request(shop, packages, load):
+    before = shop.release()
+    upgrade(shop, packages)
     with load() as clients:
         began = time.monotonic()
         shop("deployment", "rollback", "--yes")
         print(f"rollback with its verification: {time.monotonic() - began:.1f} s", flush=True)
     assert clients.failures == []
-    assert first in shop.bed.run("app2", "readlink /opt/config-center/current")
+    assert before in shop.bed.run(shop.nodes()[1], "readlink /opt/config-center/current")
     assert shop.to_do() == []
 
 
@@ -166,7 +191,7 @@ def test_rollback_with_data_reports_what_is_lost(shop, packages):
     shop("deploy", "--package", packages.broken, expect=1)  # the backup of this attempt is too old
     for path in (kept, changed):
         shop.request("PUT", path, b"before")
-    shop("deploy", "--package", packages.other, "--no-verify")
+    upgrade(shop, packages)
     _, before = shop.request("GET", kept)
     shop.request("PUT", changed, b"after")
     newest, _ = shop.request("PUT", new, b"after")
@@ -184,20 +209,16 @@ def test_rollback_with_data_reports_what_is_lost(shop, packages):
 
 
 def test_data_that_cannot_be_restored_is_kept(shop, packages):
-    path = "/v1/configs/dev/data/default/stays.txt"
-    shop("deploy", "--package", packages.other, "--no-verify")
+    path, node = "/v1/configs/dev/data/default/stays.txt", shop.nodes()[1]
+    upgrade(shop, packages)
     shop.request("PUT", path, b"stays")
     limits = "/etc/security/limits.d/test.conf"  # of files that the node's user writes when it is no service
-    shop.bed.run("app2", f"echo 'config-center hard fsize 50' >{limits}")
-    try:
+    with shop.bed.so(node, f"echo 'config-center hard fsize 50' >{limits}", f"rm {limits}"):
         told = shop("deployment", "rollback", "--restore-data", "--yes", expect=1)
-    finally:
-        shop.bed.run("app2", f"rm {limits}")
-    assert "app2, data of" in told and "all steps were undone" in told
-    assert shop.to_do() == []  # by then the load balancers see that the nodes are back
+    assert f"{node}, data of" in told and "all steps were undone" in told
+    assert shop.json("plan")["changes"] == []
+    assert shop.json("verify")["passed"]  # also waits until the load balancers see the nodes
     assert shop.request("GET", path)[1] == b"stays"
-    assert shop.json("verify")["passed"]
-    shop("deployment", "rollback", "--yes")
 
 
 def test_virtual_address_moves_when_a_load_balancer_fails(shop, load):
@@ -215,13 +236,14 @@ def test_virtual_address_moves_when_a_load_balancer_fails(shop, load):
             break
     print(f"the address works again after {time.monotonic() - crashed - 1:.1f} s", flush=True)
     shop.bed("start", holder)
-    shop.bed.wait_up(holder)
     assert shop.json("verify")["passed"]
 
 
 def test_installs_security_updates_host_by_host(shop, load, tmp_path):
     """Newer packages of the primary, of a replica and of a node's host."""
-    offers = {"db1": "postgresql-15", "db2": "postgresql-15", "app1": "prometheus-node-exporter"}
+    database, node = shop.component("database"), shop.nodes()[0]
+    primary, replica = database["primary"], database["replicas"][0]
+    offers = {primary: "postgresql-15", replica: "postgresql-15", node: "prometheus-node-exporter"}
     with shop.bed.only_newer(offers, tmp_path):
         found = shop.json("maintenance", "run", "--dry-run", "--only", "updates")["due"]
         assert {each["host"]: each["message"].split()[0] for each in found} == offers
@@ -229,55 +251,60 @@ def test_installs_security_updates_host_by_host(shop, load, tmp_path):
             told = shop("maintenance", "run", "--yes")
         assert clients.failures == []
         done = [line.split()[1] for line in told.splitlines() if line.startswith("done") and "security updates" in line]
-        assert done == ["db2", "app1", "db1"]
+        assert done == [replica, node, primary]
         for host, package in offers.items():
             assert "+newer" in shop.bed.run(host, f"dpkg-query -W {package}")
         assert shop.json("maintenance", "status", "--only", "updates")["due"] == [] and shop.to_do() == []
-    assert "of_hosts_last_success" in shop.bed.run("db1", "cat /var/lib/prometheus/node-exporter/config-center-maintenance.prom")
+    assert "of_hosts_last_success" in shop.bed.run(primary, "cat /var/lib/prometheus/node-exporter/config-center-maintenance.prom")
 
 
 def test_adds_and_removes_nodes_under_load(shop, load):
+    nodes, added = shop.nodes(), spare_hosts(shop)
     with load() as clients:
-        shop("scale", "out", "--host", "app4,app5")
-        assert "hosts: [app1, app2, app3, app4, app5]" in shop.file.read_text()
-        shop("scale", "in", "--host", "app1,app4", "--yes")
+        shop("scale", "out", "--host", ",".join(added))
+        assert shop.nodes() == nodes + added
+        shop("scale", "in", "--host", f"{nodes[0]},{added[0]}", "--yes")
     assert clients.failures == []
-    assert "hosts: [app2, app3, app5]" in shop.file.read_text() and "# the archive" in shop.file.read_text()
+    assert shop.nodes() == nodes[1:] + added[1:] and "# the archive" in shop.file.read_text()
     assert shop.to_do() == []
 
 
 def test_added_node_is_saved_also_if_the_verification_fails(shop):
     """Changes in dev require an approval, so the verification cannot publish anything."""
+    nodes, added = shop.nodes(), spare_hosts(shop)
     shop.request("PUT", "/v1/environments/dev", b'{"approvals": 1}')
-    assert "nothing can be published" in shop("scale", "out", "--host", "app4", expect=1)
-    assert "hosts: [app2, app3, app5, app4]" in shop.file.read_text() and shop.to_do() == []
+    assert "nothing can be published" in shop("scale", "out", "--host", ",".join(added), expect=1)
+    assert shop.nodes() == nodes + added and shop.to_do() == []
     shop.request("PUT", "/v1/environments/dev", b'{"approvals": 0}')
-    shop("scale", "in", "--host", "app4", "--yes")
+    shop("scale", "in", "--host", ",".join(added), "--yes")
 
 
 def test_restores_a_node_that_lost_its_disk(shop):
-    shop.bed.run("app3", "systemctl stop config-center; rm -rf /var/lib/config-center /opt/config-center")
-    assert ("app3", "service config-center.service") in shop.to_do()
+    node = shop.nodes()[1]
+    shop.bed.run(node, "systemctl stop config-center; rm -rf /var/lib/config-center /opt/config-center")
+    assert (node, "service config-center.service") in shop.to_do()
     shop("deploy")
     assert shop.json("verify")["passed"]
 
 
-def test_switches_the_primary_of_the_database_and_back(shop, load):
+def test_switches_the_primary_of_the_database(shop, load):
+    database = shop.component("database")
+    old, (new, other) = database["primary"], database["replicas"]
     with load() as clients:
-        shop("failover", "database", "--to", "db2", "--yes")
+        shop("failover", "database", "--to", new, "--yes")
     assert clients.failures == []
-    assert "primary: db2, replicas: [db1, db3]}  # the archive" in shop.file.read_text()
+    assert f"primary: {new}, replicas: [{old}, {other}]}}  # the archive" in shop.file.read_text()
     assert shop.json("verify")["passed"] and shop.to_do() == []
-    assert shop.bed.run("db1", "ls /var/lib/postgresql/15/main/pg_replslot").split() == [], "its slots would keep the WAL"
+    assert shop.bed.run(old, "ls /var/lib/postgresql/15/main/pg_replslot").split() == [], "its slots would keep the WAL"
 
 
 def test_fails_over_when_the_primary_of_the_database_is_lost(shop, load):
-    shop.bed("crash", "db2")
+    primary = shop.component("database")["primary"]
+    shop.bed("crash", primary)
     with load() as clients:
         shop("failover", "database", "--lost", "--yes")
     assert clients.failures == []
-    shop.bed("start", "db2")
-    shop.bed.wait_up("db2")
+    shop.bed("start", primary)
     shop("deploy")
     assert shop.json("verify")["passed"] and shop.to_do() == []
 
@@ -288,9 +315,9 @@ def test_switches_the_primary_of_the_cache(shop):
 
 
 def test_removes_and_deploys_again_with_the_other_package_format(shop, packages):
-    assert "called shop" in shop("destroy", "--name", "other", expect=2)
+    assert 'installation is shop, not "other"' in shop("destroy", "--name", "other", expect=2)
     shop("destroy", "--name", "shop")
-    for host in ("lb1", "app2", "db1", "cache1", "monitor1"):
+    for host in ("lb1", shop.nodes()[0], "db1", "cache1", "monitor1"):
         assert shop.bed.run(host, "ls -A /opt /var/lib/config-center-deployment").split() == [
             "/opt:", "/var/lib/config-center-deployment:"]
     assert "config-center" not in shop.bed.run("db1", "cat /etc/postgresql/15/main/pg_hba.conf")
