@@ -34,8 +34,7 @@ SEARCH = {
     '"Close search"': '"关闭搜索"',
     '"Filters"': '"筛选"',
     '"Tags"': '"标签"',
-    '"Use Up and Down arrow keys to move between tags. Press Space or Enter to toggle a tag."':
-        '"用上下方向键在标签之间移动，按空格键或回车键选择或取消。"',
+    '"Use Up and Down arrow keys to move between tags. Press Space or Enter to toggle a tag."': '"用上下方向键在标签之间移动，按空格键或回车键选择或取消。"',
 }
 LINK = re.compile(r"(!?)\[((?:[^\]\[]|\[[^\]]*\])*)\]\(([^)\s]+)\)")
 
@@ -90,6 +89,7 @@ def outside_examples(change, text):
 
 def with_links_of_the_site(site, text, file, at):
     """`at` is the page's own address, "zh/api.html"."""
+
     def change(found):
         picture, words, target = found.groups()
         if "://" in target or target.startswith(("#", "mailto:")):
@@ -113,7 +113,10 @@ def text_of(site, file, at):
     if path.is_dir():  # one page, a section for each file
         parts = [f"# {site.folders[file]}\n"]
         for page in sorted(path.glob("*.md")):
-            text = outside_examples(lambda part: re.sub(r"^# ", "## ", re.sub(r"^## ", "#### ", part, flags=re.M), flags=re.M), page.read_text())
+            text = outside_examples(
+                lambda part: re.sub(r"^# ", "## ", re.sub(r"^## ", "#### ", part, flags=re.M), flags=re.M),
+                page.read_text(),
+            )
             parts.append(with_links_of_the_site(site, text, f"{file}/{page.name}", at))
         return "\n".join(parts)
     # The header of the site leads to the other language.
@@ -137,8 +140,14 @@ def settings_of(site, language):
         "theme": {
             "language": language,
             "font": False,
-            "features": ["navigation.sections", "navigation.footer", "navigation.top", "toc.follow", "search.highlight",
-                         "content.code.copy"],
+            "features": [
+                "navigation.sections",
+                "navigation.footer",
+                "navigation.top",
+                "toc.follow",
+                "search.highlight",
+                "content.code.copy",
+            ],
             "palette": [
                 palette("default", "(prefers-color-scheme)", "lucide/sun-moon", words[0]),
                 palette("default", "(prefers-color-scheme: light)", "lucide/sun", words[1]),
@@ -146,7 +155,12 @@ def settings_of(site, language):
             ],
         },
         # finish() replaces the links.
-        "extra": {"alternate": [{"name": "English", "link": "@en@", "lang": "en"}, {"name": "中文", "link": "@zh@", "lang": "zh"}]},
+        "extra": {
+            "alternate": [
+                {"name": "English", "link": "@en@", "lang": "en"},
+                {"name": "中文", "link": "@zh@", "lang": "zh"},
+            ]
+        },
         "markdown_extensions": [
             "sane_lists",
             "tables",
@@ -154,7 +168,13 @@ def settings_of(site, language):
             "pymdownx.betterem",
             "pymdownx.magiclink",
             {"pymdownx.highlight": {"pygments_lang_class": True}},
-            {"toc": {"permalink": True, "toc_depth": 3, "slugify": {"object": "pymdownx.slugs.slugify", "kwds": {"case": "lower"}}}},
+            {
+                "toc": {
+                    "permalink": True,
+                    "toc_depth": 3,
+                    "slugify": {"object": "pymdownx.slugs.slugify", "kwds": {"case": "lower"}},
+                }
+            },
         ],
     }
 
@@ -182,8 +202,11 @@ def generate(site, language, work):
             (folder / "pages" / f"{name}.md").write_text(text_of(site, file, f"{LANGUAGES[language]}{name}.html"))
     # JSON is YAML.
     (folder / "mkdocs.yml").write_text(json.dumps(settings_of(site, language), ensure_ascii=False, indent=1))
-    subprocess.run([sys.executable, "-m", "zensical", "build", "--strict", "--config-file", folder / "mkdocs.yml"], check=True,
-                   stdout=subprocess.DEVNULL)
+    subprocess.run(
+        [sys.executable, "-m", "zensical", "build", "--strict", "--config-file", folder / "mkdocs.yml"],
+        check=True,
+        stdout=subprocess.DEVNULL,
+    )
     if language == "zh":
         translate_search(folder / "site")
     return folder / "site"
@@ -192,6 +215,7 @@ def generate(site, language, work):
 def finish(page, name, language, translated, out):
     """Moves scripts from the page to files, as the Content-Security-Policy requires, and lets the header's links to the
     other language lead to the same page."""
+
     def into_file(found):
         script = found.group(1)
         file = f"assets/javascripts/page.{hashlib.sha256(script.encode()).hexdigest()[:8]}.js"
@@ -200,7 +224,9 @@ def finish(page, name, language, translated, out):
 
     page = re.sub(r"<script>(.*?)</script>", into_file, page, flags=re.S)
     other = f"{name}.html" if translated else "index.html"
-    ways = {"en": {"en": f"{name}.html", "zh": f"zh/{other}"}, "zh": {"en": f"../{name}.html", "zh": f"{name}.html"}}[language]
+    ways = {"en": {"en": f"{name}.html", "zh": f"zh/{other}"}, "zh": {"en": f"../{name}.html", "zh": f"{name}.html"}}[
+        language
+    ]
     for of, way in ways.items():
         page = re.sub(rf'href="[^"]*@{of}@[^"]*"', f'href="{way}"', page)
     if name == "index":
@@ -221,8 +247,11 @@ def remove_what_no_page_names(folder):
 def licenses():
     """Of the scripts, styles and icons in the site."""
     theme = pathlib.Path(importlib.util.find_spec("zensical_ui").origin).parent
-    files = [theme / "templates/assets/javascripts/LICENSE", theme / "templates/.icons/lucide/LICENSE",
-             *theme.parent.glob("zensical_ui-*.dist-info/licenses/LICENSE")]
+    files = [
+        theme / "templates/assets/javascripts/LICENSE",
+        theme / "templates/.icons/lucide/LICENSE",
+        *theme.parent.glob("zensical_ui-*.dist-info/licenses/LICENSE"),
+    ]
     return "\n\n".join(file.read_text() for file in files)
 
 
@@ -251,7 +280,9 @@ def main():
         for _, files in site.pages(language):
             for name, _ in files:
                 translated = f"zh/{name}.html" in site.places.values()
-                (to / f"{name}.html").write_text(finish((made / f"{name}.html").read_text(), name, language, translated, to))
+                (to / f"{name}.html").write_text(
+                    finish((made / f"{name}.html").read_text(), name, language, translated, to)
+                )
         shutil.copytree(made / "assets", to / "assets", dirs_exist_ok=True)
         for file in ("search.json", "sitemap.xml"):
             shutil.copy(made / file, to)
