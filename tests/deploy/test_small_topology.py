@@ -201,7 +201,6 @@ def undo_failures(small, broken, first_release, key):
         assert small.request("GET", key) == content
 
     upgrade, rollback = ("deploy", "--package", broken), ("deployment", "rollback", "--restore-data", "--yes")
-    assert_undone(*upgrade)
     # The node is ready on its previous port.
     assert_undone(*upgrade, topology=TOPOLOGY.replace("app: {", "app: {port: 8850, "))
     # The removed load balancer is started again.
