@@ -104,9 +104,10 @@ class Installation:
         hosts = "".join(f"  {name}: {{address: {bed.address(name)}}}\n" for name in hosts or bed.names)
         self.file.write_text(f"name: shop\nssh: {{user: deploy, sudo: true}}\nhosts:\n{hosts}components:\n{components}{more}")
 
-    def __call__(self, *words, expect=0, timeout=300):
+    def __call__(self, *words, expect=0):
+        # The timeout only ends a hang. A backup has a low priority, and takes minutes on a busy machine.
         done = subprocess.run([BINARY, *map(str, words), "-t", self.file], env=self.bed.environment(), cwd=self.folder,
-                              stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=timeout)
+                              stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=1800)
         self.assert_tells_no_secret(done.stdout + done.stderr)
         assert expect is None or done.returncode == expect, f"{' '.join(map(str, words))}: {done.returncode}\n{done.stdout}\n{done.stderr}"
         return done.stdout + done.stderr

@@ -13,7 +13,7 @@ COMPONENTS = f"""  load_balancer: {{hosts: [lb1, lb2], virtual_address: {VIRTUAL
 @pytest.fixture
 def shop(bed, packages, tmp_path):
     it = Installation(bed, tmp_path, COMPONENTS)
-    it("deploy", "--package", packages.good, "--no-verify", timeout=600)
+    it("deploy", "--package", packages.good, "--no-verify")
     it.wait_for_the_virtual_address()
     return it
 

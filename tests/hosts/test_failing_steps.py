@@ -130,7 +130,7 @@ def test_port_in_use(shop):
     takes = "import socket, time; s = socket.create_server((\"\", 8848)); time.sleep(9999)"
     with shop.bed.so("app2", f"systemd-run --unit other python3 -c '{takes}'", "systemctl stop other"):
         told = deploy(shop, expect=1)
-        forced = deploy(shop, "--no-check", expect=1, timeout=400)
+        forced = deploy(shop, "--no-check", expect=1)
     assert "port 8848" in told and "is in use" in told
     assert "app2" in forced and "all steps were undone" in forced
     assert_as_before(shop)

@@ -36,7 +36,7 @@ def shop(packages, bed, installations, tmp_path_factory):
     if bed not in installations:
         it = Installation(bed, tmp_path_factory.mktemp("shop"), COMPONENTS.replace("PACKAGE", str(packages.grafana)))
         began = time.monotonic()
-        it("deploy", "--package", packages.good, timeout=600)
+        it("deploy", "--package", packages.good)
         print(f"from bare hosts to verified: {time.monotonic() - began:.1f} s", flush=True)
         installations[bed] = it
     return installations[bed]

@@ -25,7 +25,7 @@ def answer_by_plain_http(**headers):
 
 def test_enables_tls_in_an_installation_without_a_pause(bed, packages, tmp_path):
     shop = Installation(bed, tmp_path, COMPONENTS, HOSTS, more=PLAIN)
-    shop("deploy", "--package", packages.good, timeout=600)
+    shop("deploy", "--package", packages.good)
     password = (tmp_path / "secrets" / "admin").read_text().strip()
 
     shop.replace(PLAIN, "")
@@ -34,7 +34,7 @@ def test_enables_tls_in_an_installation_without_a_pause(bed, packages, tmp_path)
 
     shop.file.write_text(shop.file.read_text() + "security: {tls: {plain_http: serve}}\n")
     with Load(VIRTUAL, password) as load:
-        shop("deploy", timeout=600)
+        shop("deploy")
     assert load.failures == []
     assert shop.to_do() == []
     with Load(VIRTUAL, password, shop.ca_file) as load:
