@@ -59,7 +59,7 @@ def links_that_are_broken(page):
 def half_width_punctuation(page):
     text = re.sub(r"`[^`\n]+`|(?<=\])\([^)\s]+\)|!(?=\[)", "", without_examples(page.read_text()))
     for found in re.finditer(r"[\u3400-\u9fff][\]*]*[,;:!?()]|[,;:!?()][\[*]*[\u3400-\u9fff]", text):
-        around = text[max(0, found.start() - 10):found.end() + 10].replace("\n", " ")
+        around = text[max(0, found.start() - 10) : found.end() + 10].replace("\n", " ")
         yield f"half-width punctuation in a Chinese sentence: …{around}…"
 
 
@@ -79,9 +79,9 @@ def differences_of_translation(page, translation):
         yield f"its examples are not those of {page.name}"
     prose = [without_examples(text) for text in texts]
     spans = [collections.Counter(re.findall(r"`[^`\n]+`", text)) for text in prose]
-    for span in (spans[0] - spans[1]):
+    for span in spans[0] - spans[1]:
         yield f"{page.name} says {span}, and it does not, or not as often"
-    for span in (spans[1] - spans[0]):
+    for span in spans[1] - spans[0]:
         yield f"it says {span}, and {page.name} does not, or not as often"
     for what, pattern in (("headings", r"^#+ "), ("items", r"^\* "), ("rows", r"^\|")):
         counts = [len(re.findall(pattern, text, re.M)) for text in prose]
@@ -94,10 +94,17 @@ def main():
     complaints = [f"{page}: {what}" for page in FOR_DEVELOPERS for what in steps_that_are_gone(ROOT / page)]
     complaints += [f"{page.relative_to(ROOT)}: {what}" for page in pages for what in links_that_are_broken(page)]
     complaints += [f"docs/site/navigation.toml: {what}" for what in pages_that_the_site_lacks()]
-    complaints += [f"{page.relative_to(ROOT)}: {what}" for page in pages if page.name.endswith(".zh-CN.md") for what in half_width_punctuation(page)]
+    complaints += [
+        f"{page.relative_to(ROOT)}: {what}"
+        for page in pages
+        if page.name.endswith(".zh-CN.md")
+        for what in half_width_punctuation(page)
+    ]
     for translation in (ROOT / "docs").glob("*.zh-CN.md"):
         page = translation.with_name(translation.name.replace(".zh-CN", ""))
-        complaints += [f"{translation.relative_to(ROOT)}: {what}" for what in differences_of_translation(page, translation)]
+        complaints += [
+            f"{translation.relative_to(ROOT)}: {what}" for what in differences_of_translation(page, translation)
+        ]
     for complaint in complaints:
         print(complaint)
     print(f"{len(pages)} pages, {len(complaints)} complaints")

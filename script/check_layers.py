@@ -89,8 +89,10 @@ def main():
             for pattern, places, instead in ONE_WAY:
                 if pattern.search(line) and not is_test and not name.startswith(places or ("\0",)):
                     complaints.append(f"{name}:{number}: use {instead}")
-        complaints += [f"{name}:{number}: the comment names {file}, which does not exist"
-                       for number, file in missing_files_in_comments(path, files, allowed)]
+        complaints += [
+            f"{name}:{number}: the comment names {file}, which does not exist"
+            for number, file in missing_files_in_comments(path, files, allowed)
+        ]
         for number, header in includes_of(path):
             target = header.split("/")[0]
             if target in allowed and target not in allowed[folder] and "/" in header:

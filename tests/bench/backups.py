@@ -30,8 +30,10 @@ def import_large(admin):
         with zipfile.ZipFile(out, "w") as archive:
             for number in range(first, first + BATCH):
                 text = base64.b64encode(source.randbytes(EACH)).decode()
-                lines = (f"service.{number}.option.{at // 64}: {text[at:at + 64]}\n" for at in range(0, len(text), 64))
-                archive.writestr(f"application{number // 1000}/default/{number}.txt", "".join(lines)[:EACH - 1] + "\n")
+                lines = (
+                    f"service.{number}.option.{at // 64}: {text[at : at + 64]}\n" for at in range(0, len(text), 64)
+                )
+                archive.writestr(f"application{number // 1000}/default/{number}.txt", "".join(lines)[: EACH - 1] + "\n")
         admin.post("/v1/import/dev", out.getvalue(), expect=200)
     say(f"  {CONFIGS:,} configs of {EACH:,} bytes imported in {time.monotonic() - began:.1f} s")
 
@@ -41,8 +43,14 @@ class Run:
 
     def __init__(self, home, *arguments):
         self._what, self._began = arguments, time.monotonic()
-        self._process = subprocess.Popen([BINARY, *map(str, arguments)], stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
-                                         stderr=subprocess.PIPE, cwd=home.home, env=home.environment())
+        self._process = subprocess.Popen(
+            [BINARY, *map(str, arguments)],
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.PIPE,
+            cwd=home.home,
+            env=home.environment(),
+        )
         self._waiting = threading.Thread(target=self._wait)
         self._waiting.start()
 
@@ -84,7 +92,9 @@ class EndlessLoad:
         self._home = home
 
     def __enter__(self):
-        self._process = self._home.start("bench", "publish", "--connections", CLIENTS, "--size", SIZE, "--duration", "1h")
+        self._process = self._home.start(
+            "bench", "publish", "--connections", CLIENTS, "--size", SIZE, "--duration", "1h"
+        )
 
     def __exit__(self, *_):
         self._process.kill()
@@ -102,7 +112,9 @@ def rates_beside(node, home, options):
                 backup.unlink()
             making = Run(home, "backup", "create", backup, "--data-dir", node.data)
         rates = {}
-        for goes in (True, False) if len(beside) % 2 else (False, True):  # alternates the order, so that drifts affect both sides
+        for goes in (
+            (True, False) if len(beside) % 2 else (False, True)
+        ):  # alternates the order, so that drifts affect both sides
             making.send(signal.SIGCONT if goes else signal.SIGSTOP)
             rates[goes] = rate_within(node, 1)
         if making.runs:  # or it ended within
@@ -122,7 +134,9 @@ def measure_backup(folder, options):
     backup = folder / "all.ccbackup"
     created = Run(home, "backup", "create", backup, "--data-dir", node.data).end()
     state, size = (node.data / "state.db").stat().st_size / 1e9, backup.stat().st_size / 1e9
-    say(f"  made in {created.seconds:.1f} s with {created.mebibytes:.0f} MiB: {state:.2f} GB of state, {size:.2f} GB of backup")
+    say(
+        f"  made in {created.seconds:.1f} s with {created.mebibytes:.0f} MiB: {state:.2f} GB of state, {size:.2f} GB of backup"
+    )
 
     with EndlessLoad(home):
         time.sleep(2)
@@ -142,12 +156,27 @@ def measure_backup(folder, options):
     assert other.metrics()["config_center_configs"] >= CONFIGS
     other.stop()
     what = f"{CONFIGS:,} configs of {EACH:,} bytes"
-    return [Bar(f"a backup of {what}, beside the running node", f"{state:.2f} GB of state, {size:.2f} GB of backup", "", created.seconds, most=30, unit="s"),
-            Bar("its memory", "", "", created.mebibytes, most=200, unit="MiB"),
-            Bar("a node restored from it", f"ready {ready:.1f} s after its start", "", restored.seconds, most=60, unit="s"),
-            Bar("its memory", "", "", restored.mebibytes, most=200, unit="MiB"),
-            Bar(f"publish, {CLIENTS} clients, while a backup is made, which takes {slow.seconds:.0f} s then, against without",
-                f"{mean(beside):,.0f}/s", f"{mean(without):,.0f}/s", mean(beside) / mean(without), least=0.9, unit="×")]
+    return [
+        Bar(
+            f"a backup of {what}, beside the running node",
+            f"{state:.2f} GB of state, {size:.2f} GB of backup",
+            "",
+            created.seconds,
+            most=30,
+            unit="s",
+        ),
+        Bar("its memory", "", "", created.mebibytes, most=200, unit="MiB"),
+        Bar("a node restored from it", f"ready {ready:.1f} s after its start", "", restored.seconds, most=60, unit="s"),
+        Bar("its memory", "", "", restored.mebibytes, most=200, unit="MiB"),
+        Bar(
+            f"publish, {CLIENTS} clients, while a backup is made, which takes {slow.seconds:.0f} s then, against without",
+            f"{mean(beside):,.0f}/s",
+            f"{mean(without):,.0f}/s",
+            mean(beside) / mean(without),
+            least=0.9,
+            unit="×",
+        ),
+    ]
 
 
 MEASUREMENTS = {"backup": measure_backup}

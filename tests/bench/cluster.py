@@ -17,7 +17,13 @@ ELECTION = 1.0  # seconds: raft.election_timeout
 
 def started(folder, **settings):
     """Three nodes of one cluster, with default timeouts."""
-    return Group(folder, place=Loopback(), raft_election_timeout=f"{ELECTION * 1000:.0f}ms", raft_heartbeat_interval="100ms", **settings).start()
+    return Group(
+        folder,
+        place=Loopback(),
+        raft_election_timeout=f"{ELECTION * 1000:.0f}ms",
+        raft_heartbeat_interval="100ms",
+        **settings,
+    ).start()
 
 
 def others(group, number):
@@ -25,15 +31,22 @@ def others(group, number):
 
 
 def wait_for_revision(group, number, revision):
-    wait_until(lambda: (told := group.ask(number)) and told["revision"] >= revision, f"node {number} has revision {revision}", 120)
+    wait_until(
+        lambda: (told := group.ask(number)) and told["revision"] >= revision,
+        f"node {number} has revision {revision}",
+        120,
+    )
 
 
 def publish_through_all(group, seconds, clients=CLIENTS):
     """Publishes per second with this number of clients, a third of them on each node."""
     shares = [clients // 3 + (1 if number <= clients % 3 else 0) for number in group.nodes]
-    loads = [Command(node.folder / "home", node, CONFIG_CENTER_TOKEN=group.token)
-             .start("bench", "publish", "--connections", clients, "--size", SIZE, "--duration", f"{seconds}s", "-o", "json")
-             for node, clients in zip(group, shares)]
+    loads = [
+        Command(node.folder / "home", node, CONFIG_CENTER_TOKEN=group.token).start(
+            "bench", "publish", "--connections", clients, "--size", SIZE, "--duration", f"{seconds}s", "-o", "json"
+        )
+        for node, clients in zip(group, shares)
+    ]
     total = 0
     for load in loads:
         output, errors = load.communicate(timeout=300)
@@ -46,16 +59,26 @@ def measure_publishes(folder, options):
     group = started(folder / "publishes")
     ours, theirs = [], []
     with etcd(folder / "etcd-publishes", 3) as other:
-        sides = [(ours, lambda: publish_through_all(group, options.seconds)),
-                 (theirs, lambda: etcd_load(other.target, "put", options.seconds)["per_second"])]
+        sides = [
+            (ours, lambda: publish_through_all(group, options.seconds)),
+            (theirs, lambda: etcd_load(other.target, "put", options.seconds)["per_second"]),
+        ]
         for _ in range(options.rounds):
             for rates, load in sides:
                 rates.append(load())
             sides.reverse()  # alternates the order, because pending disk writes slow down the next side
             say(f"  publishes: {ours[-1]:,.0f}/s, etcd {theirs[-1]:,.0f}/s")
     group.stop()
-    return [Bar("three nodes: publish, 256 bytes, 64 clients over all of them, fsync, against three of etcd's Put", per_second(ours),
-                per_second(theirs), ratio(ours, theirs), least=3, unit="×")]
+    return [
+        Bar(
+            "three nodes: publish, 256 bytes, 64 clients over all of them, fsync, against three of etcd's Put",
+            per_second(ours),
+            per_second(theirs),
+            ratio(ours, theirs),
+            least=3,
+            unit="×",
+        )
+    ]
 
 
 def measure_reads(folder, options):
@@ -81,7 +104,16 @@ def measure_reads(folder, options):
     single.stop()
     group.stop()
     figure, here, there = min(found)
-    return [Bar("three nodes: read through the slowest of them, against a node alone", here, there, figure, least=0.9, unit="×")]
+    return [
+        Bar(
+            "three nodes: read through the slowest of them, against a node alone",
+            here,
+            there,
+            figure,
+            least=0.9,
+            unit="×",
+        )
+    ]
 
 
 class Failovers:
@@ -101,8 +133,11 @@ class Failovers:
         leader = group.wait_leader()
         writer, watcher = others(group, leader)
         told = []
-        waiting = threading.Thread(target=lambda: told.append(group.client(watcher).get(
-            config(self.KEY), query={"after": revision, "wait": "60s"}, expect=200)))
+        waiting = threading.Thread(
+            target=lambda: told.append(
+                group.client(watcher).get(config(self.KEY), query={"after": revision, "wait": "60s"}, expect=200)
+            )
+        )
         waiting.start()
         client = group.client(writer)
         client.get("/readyz", expect=200)  # its connection is open
@@ -110,8 +145,13 @@ class Failovers:
         content = b"%06d " % len(self.took) + CONTENT[7:]
         began = time.monotonic()
         before.process.kill()
-        self._revision = wait_until(lambda: (answer := client.put(config(self.KEY), content)).status in (200, 201)
-                                    and answer.json()["revision"], "a write is acknowledged", 60)
+        self._revision = wait_until(
+            lambda: (
+                (answer := client.put(config(self.KEY), content)).status in (200, 201) and answer.json()["revision"]
+            ),
+            "a write is acknowledged",
+            60,
+        )
         self.took.append(time.monotonic() - began)
         waiting.join(60)
         assert told and told[0].revision == self._revision, "a watcher of another node missed the change"
@@ -128,8 +168,16 @@ def measure_failover(folder, options):
         failovers.kill()
     say(f"  failover: {failovers.range()}")
     failovers.group.stop()
-    return [Bar(f"three nodes: kill -9 of the leader to the next acknowledged write, median of {options.kills}",
-                failovers.range(), "", statistics.median(failovers.took), most=0.35 * ELECTION, unit="s")]
+    return [
+        Bar(
+            f"three nodes: kill -9 of the leader to the next acknowledged write, median of {options.kills}",
+            failovers.range(),
+            "",
+            statistics.median(failovers.took),
+            most=0.35 * ELECTION,
+            unit="s",
+        )
+    ]
 
 
 class Writer(threading.Thread):
@@ -145,7 +193,9 @@ class Writer(threading.Thread):
         try:
             while not self._stopping.is_set():
                 count = len(self.revisions)
-                self.revisions.append(self._client.publish(f"{self._place}/{count % 100}.txt", b"%06d " % count + CONTENT[7:])["revision"])
+                self.revisions.append(
+                    self._client.publish(f"{self._place}/{count % 100}.txt", b"%06d " % count + CONTENT[7:])["revision"]
+                )
         except Exception as failure:
             self.failure = failure
 
@@ -178,8 +228,21 @@ def measure_wiped(folder, options):
     group.wait_one()  # the same checksum everywhere
     say(f"  wiped: back after {took:.2f} s, {sum(during):,} writes meanwhile")
     group.stop()
-    return [Bar(f"three nodes: one is wiped, and back with {CONFIGS:,} configs, identical, while the others take writes",
-                f"{sum(during):,} writes meanwhile", "", took, most=10, unit="s")]
+    return [
+        Bar(
+            f"three nodes: one is wiped, and back with {CONFIGS:,} configs, identical, while the others take writes",
+            f"{sum(during):,} writes meanwhile",
+            "",
+            took,
+            most=10,
+            unit="s",
+        )
+    ]
 
 
-MEASUREMENTS = {"publishes": measure_publishes, "reads": measure_reads, "failover": measure_failover, "wiped": measure_wiped}
+MEASUREMENTS = {
+    "publishes": measure_publishes,
+    "reads": measure_reads,
+    "failover": measure_failover,
+    "wiped": measure_wiped,
+}

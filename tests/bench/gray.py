@@ -30,7 +30,10 @@ def measure_reads(folder, options):
         start(admin, with_them, f"gray-{number}", 9, CONTENT.decode()[:-1] + str(number))
     access_key = admin.post("/v1/keys", {"application": "bench"}, expect=201).json()["key"]
     assert Client(node, access_key, checked=False).read(with_them).headers["ETag"]
-    rates, costs = {with_them: [], without: []}, {with_them: [], without: []}  # in a second; microseconds of processor for each
+    rates, costs = (
+        {with_them: [], without: []},
+        {with_them: [], without: []},
+    )  # in a second; microseconds of processor for each
     for _ in range(2 * options.rounds):
         for key in rates:
             before = processor_time(node)
@@ -38,10 +41,24 @@ def measure_reads(folder, options):
             costs[key].append((processor_time(node) - before) * 1e6 / (rates[key][-1] * options.seconds))
         say("  reads: " + ", ".join(f"{key} {rates[key][-1]:,.0f}/s, {costs[key][-1]:.1f} µs" for key in rates))
     node.stop()
-    return [Bar(f"read of a config with {RELEASES} gray releases, against one without", per_second(rates[with_them]), per_second(rates[without]),
-                ratio(rates[with_them], rates[without]), least=0.9, unit="×"),
-            Bar("… processor time of the node for each", f"{statistics.median(costs[with_them]):.1f} µs", f"{statistics.median(costs[without]):.1f} µs",
-                ratio(costs[with_them], costs[without]), most=1.1, unit="×")]
+    return [
+        Bar(
+            f"read of a config with {RELEASES} gray releases, against one without",
+            per_second(rates[with_them]),
+            per_second(rates[without]),
+            ratio(rates[with_them], rates[without]),
+            least=0.9,
+            unit="×",
+        ),
+        Bar(
+            "… processor time of the node for each",
+            f"{statistics.median(costs[with_them]):.1f} µs",
+            f"{statistics.median(costs[without]):.1f} µs",
+            ratio(costs[with_them], costs[without]),
+            most=1.1,
+            unit="×",
+        ),
+    ]
 
 
 def measure_wakes(folder, options):
@@ -56,8 +73,10 @@ def measure_wakes(folder, options):
         selector = closing.enter_context(selectors.EpollSelector())
         for number in range(WAITING):
             connection = closing.enter_context(socket.create_connection(("127.0.0.1", node.port)))
-            connection.sendall(f"GET {config(key)}?after={published}&wait=5m HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer {access_key}\r\n"
-                               f"X-Config-Instance: shop-{number}\r\n\r\n".encode())
+            connection.sendall(
+                f"GET {config(key)}?after={published}&wait=5m HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer {access_key}\r\n"
+                f"X-Config-Instance: shop-{number}\r\n\r\n".encode()
+            )
             selector.register(connection, selectors.EVENT_READ)
         wait_until(lambda: node.metrics().get("config_center_watchers", 0) == WAITING, "all of them wait", 60)
         began = time.monotonic()
@@ -72,8 +91,17 @@ def measure_wakes(folder, options):
         say(f"  {len(woken):,} of {WAITING:,} were woken within {(last - began) * 1000:.0f} ms; {left:,.0f} wait on")
         assert left == WAITING - len(woken)
     node.stop()
-    return [Bar(f"a gray release for 10 % of {WAITING:,} waiting instances: woken", f"{len(woken):,}", "", 100 * len(woken) / WAITING, most=11, unit="%"),
-            Bar("… all of them answered", "", "", last - began, most=0.5, unit="s")]
+    return [
+        Bar(
+            f"a gray release for 10 % of {WAITING:,} waiting instances: woken",
+            f"{len(woken):,}",
+            "",
+            100 * len(woken) / WAITING,
+            most=11,
+            unit="%",
+        ),
+        Bar("… all of them answered", "", "", last - began, most=0.5, unit="s"),
+    ]
 
 
 MEASUREMENTS = {"reads": measure_reads, "wakes": measure_wakes}

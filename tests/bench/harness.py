@@ -42,8 +42,14 @@ class Bar:
     def cells(self):
         bar = f"≥ {self.least:g}" if self.least is not None else f"≤ {self.most:g}"
         figure = f"{self.figure:.2f}" if self.figure < 100 else f"{self.figure:,.0f}"
-        return [self.what, self.ours, self.theirs, f"{figure} {self.unit}".strip(), f"{bar} {self.unit}".strip(),
-                "met" if self.met else "MISSED"]
+        return [
+            self.what,
+            self.ours,
+            self.theirs,
+            f"{figure} {self.unit}".strip(),
+            f"{bar} {self.unit}".strip(),
+            "met" if self.met else "MISSED",
+        ]
 
 
 def say(text):
@@ -62,6 +68,7 @@ def ratio(ours, theirs):
 # --- the other servers ---
 
 NGINX = shutil.which("nginx") or "/usr/sbin/nginx"
+
 
 class Process:
     def __init__(self, arguments, folder, url):
@@ -105,7 +112,9 @@ def nginx(folder, workers, certificate=None):
     port, tls_port = free_port(), free_port()
     tls = ""
     if certificate:
-        tls = "listen 127.0.0.1:{} ssl reuseport; ssl_protocols TLSv1.3; ssl_certificate {}; ssl_certificate_key {};".format(tls_port, *certificate)
+        tls = "listen 127.0.0.1:{} ssl reuseport; ssl_protocols TLSv1.3; ssl_certificate {}; ssl_certificate_key {};".format(
+            tls_port, *certificate
+        )
     folder.mkdir(parents=True)
     (folder / "nginx.conf").write_text(f"""
 worker_processes {workers};
@@ -127,7 +136,9 @@ http {{
 }}
 """)
     url = f"http://127.0.0.1:{port}/"
-    processes = Processes([Process([NGINX, "-p", str(folder), "-c", str(folder / "nginx.conf")], folder, url).wait_ready()])
+    processes = Processes(
+        [Process([NGINX, "-p", str(folder), "-c", str(folder / "nginx.conf")], folder, url).wait_ready()]
+    )
     processes.url, processes.tls = url, f"https://127.0.0.1:{tls_port}/"
     return processes
 
@@ -136,7 +147,10 @@ def etcd(folder, members=1):
     """An etcd cluster with this number of members on this machine. `target`: all their addresses, for etcd_load."""
     ports = [(free_port(), free_port()) for _ in range(members)]
     cluster = ",".join(f"m{number}=http://127.0.0.1:{peer}" for number, (_, peer) in enumerate(ports))
-    starting = [subprocess_of_etcd(folder / f"m{number}", f"m{number}", port, peer, cluster) for number, (port, peer) in enumerate(ports)]
+    starting = [
+        subprocess_of_etcd(folder / f"m{number}", f"m{number}", port, peer, cluster)
+        for number, (port, peer) in enumerate(ports)
+    ]
     for each in starting:
         each.wait_ready()
     processes = Processes(starting)
@@ -145,26 +159,66 @@ def etcd(folder, members=1):
 
 
 def subprocess_of_etcd(folder, name, port, peer, cluster):
-    return Process(["etcd", "--name", name, "--data-dir", str(folder / "data"), "--log-level", "warn",
-                    "--listen-client-urls", f"http://127.0.0.1:{port}", "--advertise-client-urls", f"http://127.0.0.1:{port}",
-                    "--listen-peer-urls", f"http://127.0.0.1:{peer}", "--initial-advertise-peer-urls", f"http://127.0.0.1:{peer}",
-                    "--initial-cluster", cluster], folder, f"http://127.0.0.1:{port}/health")
+    return Process(
+        [
+            "etcd",
+            "--name",
+            name,
+            "--data-dir",
+            str(folder / "data"),
+            "--log-level",
+            "warn",
+            "--listen-client-urls",
+            f"http://127.0.0.1:{port}",
+            "--advertise-client-urls",
+            f"http://127.0.0.1:{port}",
+            "--listen-peer-urls",
+            f"http://127.0.0.1:{peer}",
+            "--initial-advertise-peer-urls",
+            f"http://127.0.0.1:{peer}",
+            "--initial-cluster",
+            cluster,
+        ],
+        folder,
+        f"http://127.0.0.1:{port}/health",
+    )
 
 
 # --- loads ---
 
+
 def wrk(url, seconds, token=None):
     """Responses per second over 64 keep-alive connections. Any status but 200 is an error."""
     header = ["-H", f"Authorization: Bearer {token}"] if token else []
-    text = subprocess.run(["wrk", "-t", "2", "-c", str(CLIENTS), "-d", f"{seconds}s", *header, url],
-                          capture_output=True, text=True, check=True).stdout
+    text = subprocess.run(
+        ["wrk", "-t", "2", "-c", str(CLIENTS), "-d", f"{seconds}s", *header, url],
+        capture_output=True,
+        text=True,
+        check=True,
+    ).stdout
     assert "Non-2xx" not in text and "Socket errors" not in text, text
     return float(re.search(r"Requests/sec:\s+([\d.]+)", text)[1])
 
 
 def etcd_load(target, operation, seconds):
-    text = subprocess.run([str(BUILD / "tests/bench/etcd_load"), "--target", target, "--operation", operation, "--clients", str(CLIENTS),
-                           "--size", str(SIZE), "--seconds", str(seconds)], capture_output=True, text=True, check=True).stdout
+    text = subprocess.run(
+        [
+            str(BUILD / "tests/bench/etcd_load"),
+            "--target",
+            target,
+            "--operation",
+            operation,
+            "--clients",
+            str(CLIENTS),
+            "--size",
+            str(SIZE),
+            "--seconds",
+            str(seconds),
+        ],
+        capture_output=True,
+        text=True,
+        check=True,
+    ).stdout
     return json.loads(text)
 
 

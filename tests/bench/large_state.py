@@ -14,7 +14,11 @@ from node import Node
 from versions import program
 
 BYTES = 4_000_000_000
-QUICK = {"size": 1_500_000_000, "minutes": 0.5, "raft_snapshot_entries": 50_000}  # so that the log is compacted within half a minute
+QUICK = {
+    "size": 1_500_000_000,
+    "minutes": 0.5,
+    "raft_snapshot_entries": 50_000,
+}  # so that the log is compacted within half a minute
 LARGE = 250_000  # bytes of each release that fills the state
 MINUTES = 2
 WINDOW = 10  # seconds
@@ -31,8 +35,20 @@ class Side:
                 self._fill(node, home, size)
                 os.sync()  # pending disk writes must not affect the measurement
             began = node.metrics().get("config_center_raft_snapshots_total", 0)
-            load = home.start("bench", "publish", "--connections", CLIENTS, "--size", SIZE, "--duration", f"{minutes * 60:.0f}s", "--warmup", "5s",
-                              "-o", "json")
+            load = home.start(
+                "bench",
+                "publish",
+                "--connections",
+                CLIENTS,
+                "--size",
+                SIZE,
+                "--duration",
+                f"{minutes * 60:.0f}s",
+                "--warmup",
+                "5s",
+                "-o",
+                "json",
+            )
             self.rates = []
             end = time.monotonic() + 5 + minutes * 60 - 1  # before the load's
             time.sleep(6)
@@ -49,15 +65,31 @@ class Side:
             self.snapshots = node.metrics().get("config_center_raft_snapshots_total", 0) - began
             node.kill()
         subprocess.run(["rm", "-r", node.data], check=True)
-        self.slowest = min(mean(self.rates[first:first + WINDOW]) for first in range(len(self.rates) - WINDOW + 1))
-        say(f"  {self.size / 1e9:.1f} GB of state: {mean(self.rates):,.0f}/s, slowest {WINDOW} s {self.slowest:,.0f}/s, latencies {self.latency}, "
-            f"{self.snapshots:.0f} snapshots")
+        self.slowest = min(mean(self.rates[first : first + WINDOW]) for first in range(len(self.rates) - WINDOW + 1))
+        say(
+            f"  {self.size / 1e9:.1f} GB of state: {mean(self.rates):,.0f}/s, slowest {WINDOW} s {self.slowest:,.0f}/s, latencies {self.latency}, "
+            f"{self.snapshots:.0f} snapshots"
+        )
 
     @staticmethod
     def _fill(node, home, size):
         began = time.monotonic()
         while (node.data / "state.db").stat().st_size < size:
-            done = home.start("bench", "publish", "--connections", 8, "--size", LARGE, "--duration", "10s", "--warmup", "0s", "--keep", "-o", "json")
+            done = home.start(
+                "bench",
+                "publish",
+                "--connections",
+                8,
+                "--size",
+                LARGE,
+                "--duration",
+                "10s",
+                "--warmup",
+                "0s",
+                "--keep",
+                "-o",
+                "json",
+            )
             _, errors = done.communicate(timeout=300)
             assert done.returncode == 0, errors
         say(f"  filled in {time.monotonic() - began:.0f} s")
@@ -67,12 +99,33 @@ def measure_large(folder, options):
     how = QUICK if options.quick else {}
     minutes = how.get("minutes", MINUTES)
     bars = []
-    for name, binary in (("", BUILD / "config-center"), *((("the other build: ", options.against),) if options.against else ())):
-        empty, large = (Side(folder / f"{'large' if filled else 'empty'}-{len(bars)}", binary, filled, **how) for filled in (False, True))
-        bars += [Bar(f"{name}publish, {SIZE} bytes, {CLIENTS} clients, with {large.size / 1e9:.1f} GB of state: slowest {WINDOW} s of {minutes * 60:.0f}, "
-                     "against an empty state", f"{large.slowest:,.0f}/s", f"{empty.slowest:,.0f}/s", large.slowest / empty.slowest, least=0.9, unit="×"),
-                 Bar(f"{name}the same, 99th percentile of latency", f"{large.latency['p99']:.1f} ms", f"{empty.latency['p99']:.1f} ms",
-                     large.latency["p99"] / empty.latency["p99"], most=1.5, unit="×")]
+    for name, binary in (
+        ("", BUILD / "config-center"),
+        *((("the other build: ", options.against),) if options.against else ()),
+    ):
+        empty, large = (
+            Side(folder / f"{'large' if filled else 'empty'}-{len(bars)}", binary, filled, **how)
+            for filled in (False, True)
+        )
+        bars += [
+            Bar(
+                f"{name}publish, {SIZE} bytes, {CLIENTS} clients, with {large.size / 1e9:.1f} GB of state: slowest {WINDOW} s of {minutes * 60:.0f}, "
+                "against an empty state",
+                f"{large.slowest:,.0f}/s",
+                f"{empty.slowest:,.0f}/s",
+                large.slowest / empty.slowest,
+                least=0.9,
+                unit="×",
+            ),
+            Bar(
+                f"{name}the same, 99th percentile of latency",
+                f"{large.latency['p99']:.1f} ms",
+                f"{empty.latency['p99']:.1f} ms",
+                large.latency["p99"] / empty.latency["p99"],
+                most=1.5,
+                unit="×",
+            ),
+        ]
     return bars
 
 

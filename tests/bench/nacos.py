@@ -13,20 +13,29 @@ from node import Node, free_port
 
 VERSION = "0.8.8"
 LISTENERS, MANY = 1_500, 10_000
-OTHER = pathlib.Path(os.environ.get("CONFIG_CENTER_RNACOS") or shutil.which("rnacos") or ROOT / f"build/rnacos-{VERSION}/bin/rnacos")
+OTHER = pathlib.Path(
+    os.environ.get("CONFIG_CENTER_RNACOS") or shutil.which("rnacos") or ROOT / f"build/rnacos-{VERSION}/bin/rnacos"
+)
 
 
 def rnacos(folder):
     """Runs r-nacos on one node, without login. Compiles it the first time, which takes long."""
     if not OTHER.exists():
         say(f"  compiling r-nacos {VERSION}")
-        subprocess.run(["cargo", "install", "--quiet", "--locked", f"rnacos@{VERSION}", "--root", str(OTHER.parent.parent)], check=True,
-                       env={**os.environ, "CARGO_PROFILE_RELEASE_LTO": "off", "CARGO_PROFILE_RELEASE_OPT_LEVEL": "2"})
+        subprocess.run(
+            ["cargo", "install", "--quiet", "--locked", f"rnacos@{VERSION}", "--root", str(OTHER.parent.parent)],
+            check=True,
+            env={**os.environ, "CARGO_PROFILE_RELEASE_LTO": "off", "CARGO_PROFILE_RELEASE_OPT_LEVEL": "2"},
+        )
     port, grpc, console = free_port(), free_port(), free_port()
     folder.mkdir(parents=True)
-    (folder / "settings").write_text(f"RNACOS_HTTP_PORT={port}\nRNACOS_GRPC_PORT={grpc}\nRNACOS_HTTP_CONSOLE_PORT={console}\n"
-                                     f"RNACOS_DATA_DIR={folder}/data\nRNACOS_ENABLE_OPEN_API_AUTH=false\nRUST_LOG=warn\n")
-    server = Process([str(OTHER), "-e", str(folder / "settings")], folder, f"http://127.0.0.1:{port}/health").wait_ready()
+    (folder / "settings").write_text(
+        f"RNACOS_HTTP_PORT={port}\nRNACOS_GRPC_PORT={grpc}\nRNACOS_HTTP_CONSOLE_PORT={console}\n"
+        f"RNACOS_DATA_DIR={folder}/data\nRNACOS_ENABLE_OPEN_API_AUTH=false\nRUST_LOG=warn\n"
+    )
+    server = Process(
+        [str(OTHER), "-e", str(folder / "settings")], folder, f"http://127.0.0.1:{port}/health"
+    ).wait_ready()
     processes = Processes([server])
     processes.target, processes.pid = f"127.0.0.1:{grpc}", server.process.pid
     return processes
@@ -50,8 +59,19 @@ class Ours:
 
 def load(server, operation, *arguments):
     token = ["--token", server.token] if hasattr(server, "token") else []
-    done = subprocess.run([str(BUILD / "tests/bench/nacos_load"), "--target", server.target, "--operation", operation, *token, *map(str, arguments)],
-                          capture_output=True, text=True)
+    done = subprocess.run(
+        [
+            str(BUILD / "tests/bench/nacos_load"),
+            "--target",
+            server.target,
+            "--operation",
+            operation,
+            *token,
+            *map(str, arguments),
+        ],
+        capture_output=True,
+        text=True,
+    )
     assert done.returncode == 0, done.stderr
     return json.loads(done.stdout)
 
@@ -60,19 +80,41 @@ def measure_listeners(folder, options):
     told = {}
     for name, server in (("ours", Ours), ("theirs", rnacos)):
         with server(folder / f"listeners-{name}") as running:
-            told[name] = load(running, "listen", "--clients", LISTENERS, "--rounds", options.rounds + 2, "--server-pid", running.pid)
+            told[name] = load(
+                running, "listen", "--clients", LISTENERS, "--rounds", options.rounds + 2, "--server-pid", running.pid
+            )
             say(f"  {LISTENERS:,} listeners, {name}: {told[name]}")
     with Ours(folder / "many") as running:
         many = load(running, "listen", "--clients", MANY, "--rounds", options.rounds + 2, "--server-pid", running.pid)
         say(f"  {MANY:,} listeners: {many}")
     each = [told[name]["bytes_each"] / 1024 for name in ("ours", "theirs")]
     last = [statistics.median(told[name]["last_told_ms"]) for name in ("ours", "theirs")]
-    return [Bar(f"{LISTENERS:,} gRPC clients of Nacos listen: resident memory of each, against r-nacos", f"{each[0]:.1f} KiB", f"{each[1]:.1f} KiB",
-                each[0] / each[1], most=0.33, unit="×"),
-            Bar(f"{LISTENERS:,} gRPC clients of Nacos: last one told of a publish, against r-nacos", f"{last[0]:.0f} ms", f"{last[1]:.0f} ms",
-                last[0] / last[1], most=0.33, unit="×"),
-            Bar(f"{MANY:,} gRPC clients of Nacos: last one told of a publish", f"{many['bytes_each'] / 1024:.1f} KiB each", "",
-                statistics.median(many["last_told_ms"]) / 1000, most=0.5, unit="s")]
+    return [
+        Bar(
+            f"{LISTENERS:,} gRPC clients of Nacos listen: resident memory of each, against r-nacos",
+            f"{each[0]:.1f} KiB",
+            f"{each[1]:.1f} KiB",
+            each[0] / each[1],
+            most=0.33,
+            unit="×",
+        ),
+        Bar(
+            f"{LISTENERS:,} gRPC clients of Nacos: last one told of a publish, against r-nacos",
+            f"{last[0]:.0f} ms",
+            f"{last[1]:.0f} ms",
+            last[0] / last[1],
+            most=0.33,
+            unit="×",
+        ),
+        Bar(
+            f"{MANY:,} gRPC clients of Nacos: last one told of a publish",
+            f"{many['bytes_each'] / 1024:.1f} KiB each",
+            "",
+            statistics.median(many["last_told_ms"]) / 1000,
+            most=0.5,
+            unit="s",
+        ),
+    ]
 
 
 def measure_rates(folder, options):
@@ -80,11 +122,21 @@ def measure_rates(folder, options):
     with Ours(folder / "rates-ours") as ours, rnacos(folder / "rates-theirs") as theirs:
         for _ in range(options.rounds):
             for (operation, name), seen in rates.items():
-                seen.append(load(ours if name == "ours" else theirs, operation, "--seconds", options.seconds)["per_second"])
+                seen.append(
+                    load(ours if name == "ours" else theirs, operation, "--seconds", options.seconds)["per_second"]
+                )
                 say(f"  {operation}, {name}: {seen[-1]:,.0f}/s")
-    return [Bar(f"{what} by gRPC as Nacos' clients do, 64 of them, against r-nacos", per_second(rates[operation, "ours"]),
-                per_second(rates[operation, "theirs"]), ratio(rates[operation, "ours"], rates[operation, "theirs"]), least=least, unit="×")
-            for operation, what, least in (("publish", "publish", 2), ("query", "read", 1.5))]
+    return [
+        Bar(
+            f"{what} by gRPC as Nacos' clients do, 64 of them, against r-nacos",
+            per_second(rates[operation, "ours"]),
+            per_second(rates[operation, "theirs"]),
+            ratio(rates[operation, "ours"], rates[operation, "theirs"]),
+            least=least,
+            unit="×",
+        )
+        for operation, what, least in (("publish", "publish", 2), ("query", "read", 1.5))
+    ]
 
 
 MEASUREMENTS = {"listeners": measure_listeners, "rates": measure_rates}

@@ -37,7 +37,9 @@ class Servers:
 def projected(group):
     """Waits until the archive and the edge copy are up to date."""
     for path in ("/v1/archive", "/v1/edge"):
-        wait_until(lambda: group.client(1).get(path, expect=200).json()["lag_revisions"] == 0, f"{path} has everything", 120)
+        wait_until(
+            lambda: group.client(1).get(path, expect=200).json()["lag_revisions"] == 0, f"{path} has everything", 120
+        )
 
 
 def measure_publishes(folder, options):
@@ -53,8 +55,16 @@ def measure_publishes(folder, options):
             say(f"  publishes: {ours[-1]:,.0f}/s, without {theirs[-1]:,.0f}/s")
         with_both.stop()
         without.stop()
-    return [Bar(f"three nodes: publish, {CLIENTS} clients over all of them, with archive and edge copy, against without", per_second(ours),
-                per_second(theirs), ratio(ours, theirs), least=0.9, unit="×")]
+    return [
+        Bar(
+            f"three nodes: publish, {CLIENTS} clients over all of them, with archive and edge copy, against without",
+            per_second(ours),
+            per_second(theirs),
+            ratio(ours, theirs),
+            least=0.9,
+            unit="×",
+        )
+    ]
 
 
 class Load:
@@ -63,7 +73,10 @@ class Load:
     def __init__(self, group):
         self._stopping, self.acknowledged, self.failures = threading.Event(), [], []
         numbers = list(group.nodes)
-        self._threads = [threading.Thread(target=self._write, args=(group.client(numbers[i % len(numbers)]), i)) for i in range(WRITERS)]
+        self._threads = [
+            threading.Thread(target=self._write, args=(group.client(numbers[i % len(numbers)]), i))
+            for i in range(WRITERS)
+        ]
         for thread in self._threads:
             thread.start()
 
@@ -143,9 +156,19 @@ def measure_lag(folder, options):
     for what, each in zip(("archive", "edge copy"), seen):
         lags = each.lags(acknowledged)
         assert len(lags) == len(acknowledged), "some were never seen"
-        say(f"  lag of the {what}: {statistics.median(lags):.3f} s, at most {max(lags):.3f} s, at {rate:,.0f} publishes/s")
-        bars.append(Bar(f"lag of the {what}, median, at {RATE:,} publishes a second", f"at most {max(lags):.2f} s, {rate:,.0f}/s", "",
-                        statistics.median(lags), most=1, unit="s"))
+        say(
+            f"  lag of the {what}: {statistics.median(lags):.3f} s, at most {max(lags):.3f} s, at {rate:,.0f} publishes/s"
+        )
+        bars.append(
+            Bar(
+                f"lag of the {what}, median, at {RATE:,} publishes a second",
+                f"at most {max(lags):.2f} s, {rate:,.0f}/s",
+                "",
+                statistics.median(lags),
+                most=1,
+                unit="s",
+            )
+        )
     return bars
 
 
@@ -170,9 +193,21 @@ def measure_following(folder, options):
 
         wait_until(have_everything, "both have everything", 120)
         group.stop()
-    say(f"  followed {rate:,.0f} publishes/s; after the last " + ", ".join(f"the {what} had everything in {s:.2f} s" for what, s in took.items()))
-    return [Bar(f"after {options.seconds * 3} s of as many publishes as come to less than {FOLLOWED:,} a second, the {what} has everything in",
-                f"{rate:,.0f}/s of {clients} clients", "", seconds, most=1, unit="s") for what, seconds in took.items()]
+    say(
+        f"  followed {rate:,.0f} publishes/s; after the last "
+        + ", ".join(f"the {what} had everything in {s:.2f} s" for what, s in took.items())
+    )
+    return [
+        Bar(
+            f"after {options.seconds * 3} s of as many publishes as come to less than {FOLLOWED:,} a second, the {what} has everything in",
+            f"{rate:,.0f}/s of {clients} clients",
+            "",
+            seconds,
+            most=1,
+            unit="s",
+        )
+        for what, seconds in took.items()
+    ]
 
 
 def measure_catching_up(folder, options):
@@ -195,8 +230,21 @@ def measure_catching_up(folder, options):
         load.stop()
         group.stop()
     say(f"  caught up {took:.2f} s after {away} s without the database")
-    return [Bar(f"after {away} s without the database under {RATE:,} publishes a second, caught up in", f"{missing:,} releases missing", "", took,
-                most=30, unit="s")]
+    return [
+        Bar(
+            f"after {away} s without the database under {RATE:,} publishes a second, caught up in",
+            f"{missing:,} releases missing",
+            "",
+            took,
+            most=30,
+            unit="s",
+        )
+    ]
 
 
-MEASUREMENTS = {"publishes": measure_publishes, "lag": measure_lag, "following": measure_following, "catching-up": measure_catching_up}
+MEASUREMENTS = {
+    "publishes": measure_publishes,
+    "lag": measure_lag,
+    "following": measure_following,
+    "catching-up": measure_catching_up,
+}

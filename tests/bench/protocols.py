@@ -19,14 +19,30 @@ def consul(folder):
     """Consul's own server, alone, with KEY in it. From PATH, else from conda-forge."""
     program = shutil.which("consul")
     if program is None:
-        subprocess.run(["micromamba", "create", "-y", "-q", "-p", str(folder / "programs"), "-c", "conda-forge", "consul"], check=True,
-                       stdout=subprocess.DEVNULL)
+        subprocess.run(
+            ["micromamba", "create", "-y", "-q", "-p", str(folder / "programs"), "-c", "conda-forge", "consul"],
+            check=True,
+            stdout=subprocess.DEVNULL,
+        )
         program = folder / "programs/bin/consul"
     ports = {name: free_port() for name in ("http", "server", "serf-lan")}
     url = f"http://127.0.0.1:{ports['http']}"
-    server = Process([str(program), "agent", "-server", "-bootstrap-expect=1", "-client=127.0.0.1", "-bind=127.0.0.1", "-log-level=err",
-                      f"-data-dir={folder}/data", "-hcl=ports { serf_wan = -1 dns = -1 grpc = -1 }",
-                      *(f"-{name}-port={port}" for name, port in ports.items())], folder, f"{url}/v1/agent/self")
+    server = Process(
+        [
+            str(program),
+            "agent",
+            "-server",
+            "-bootstrap-expect=1",
+            "-client=127.0.0.1",
+            "-bind=127.0.0.1",
+            "-log-level=err",
+            f"-data-dir={folder}/data",
+            "-hcl=ports { serf_wan = -1 dns = -1 grpc = -1 }",
+            *(f"-{name}-port={port}" for name, port in ports.items()),
+        ],
+        folder,
+        f"{url}/v1/agent/self",
+    )
     server.wait_ready()
     version = json.load(urllib.request.urlopen(f"{url}/v1/agent/self"))["Config"]["Version"]
     while True:  # until it has a leader
@@ -44,8 +60,11 @@ def measure_reads(folder, options):
     node = Node(folder / "reads").start()
     token = log_in(node, checked=False)
     token.publish(KEY, b"a=" + CONTENT)
-    urls = {"/v1/configs": node.url + config(KEY), "/apollo/…/configs": f"{node.url}/apollo/dev/configs/bench/default/read?ip=10.0.0.1",
-            "/v1/kv": f"{node.url}/v1/kv/{KEY}"}
+    urls = {
+        "/v1/configs": node.url + config(KEY),
+        "/apollo/…/configs": f"{node.url}/apollo/dev/configs/bench/default/read?ip=10.0.0.1",
+        "/v1/kv": f"{node.url}/v1/kv/{KEY}",
+    }
     rates = {name: [] for name in [*urls, "Consul"]}
     with consul(folder / "consul") as other:
         for _ in range(options.rounds):
@@ -55,10 +74,28 @@ def measure_reads(folder, options):
             say("  reads: " + ", ".join(f"{name} {each[-1]:,.0f}/s" for name, each in rates.items()))
     node.stop()
     own = rates["/v1/configs"]
-    bars = [Bar(f"read by {name}, against /v1/configs", per_second(rates[name]), per_second(own), ratio(rates[name], own), least=0.8, unit="×")
-            for name in ("/apollo/…/configs", "/v1/kv")]
-    return bars + [Bar(f"read by {name}, against Consul {other.version}", per_second(rates[name]), per_second(rates["Consul"]),
-                       ratio(rates[name], rates["Consul"]), least=5, unit="×") for name in ("/apollo/…/configs", "/v1/kv")]
+    bars = [
+        Bar(
+            f"read by {name}, against /v1/configs",
+            per_second(rates[name]),
+            per_second(own),
+            ratio(rates[name], own),
+            least=0.8,
+            unit="×",
+        )
+        for name in ("/apollo/…/configs", "/v1/kv")
+    ]
+    return bars + [
+        Bar(
+            f"read by {name}, against Consul {other.version}",
+            per_second(rates[name]),
+            per_second(rates["Consul"]),
+            ratio(rates[name], rates["Consul"]),
+            least=5,
+            unit="×",
+        )
+        for name in ("/apollo/…/configs", "/v1/kv")
+    ]
 
 
 def measure_polls(folder, options):
@@ -69,7 +106,9 @@ def measure_polls(folder, options):
         admin.publish("dev/bench/default/warm.txt", b"x")
         before = resident = node.resident()
         home = Command(folder / f"{protocol}-home", node, CONFIG_CENTER_TOKEN=admin.token)
-        loading = home.start("bench", "watch", "--protocol", protocol, "--watchers", POLLS, "--settle", "5s", "-o", "json")
+        loading = home.start(
+            "bench", "watch", "--protocol", protocol, "--watchers", POLLS, "--settle", "5s", "-o", "json"
+        )
         while loading.poll() is None:
             if node.metrics().get("config_center_watchers", 0) == POLLS:
                 resident = max(resident, node.resident())
@@ -79,8 +118,24 @@ def measure_polls(folder, options):
         told = json.loads(output)
         say(f"  {protocol}: {(resident - before) / POLLS:,.0f} bytes each, {told}")
         node.stop()
-        bars += [Bar(f"{POLLS:,} long polls of {protocol}: resident memory of each", "", "", (resident - before) / POLLS / 1024, most=4, unit="KiB"),
-                 Bar(f"{POLLS:,} long polls of {protocol}: all told of one publish", "", "", told["latency_ms"]["max"] / 1000, most=0.3, unit="s")]
+        bars += [
+            Bar(
+                f"{POLLS:,} long polls of {protocol}: resident memory of each",
+                "",
+                "",
+                (resident - before) / POLLS / 1024,
+                most=4,
+                unit="KiB",
+            ),
+            Bar(
+                f"{POLLS:,} long polls of {protocol}: all told of one publish",
+                "",
+                "",
+                told["latency_ms"]["max"] / 1000,
+                most=0.3,
+                unit="s",
+            ),
+        ]
     return bars
 
 

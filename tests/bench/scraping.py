@@ -46,12 +46,23 @@ def measure_page(folder, options):
     loading.kill()
     loading.communicate()
     size, took = max(size for size, _ in pages), [took * 1000 for _, took in pages]
-    say(f"  /metrics: {size:,} bytes, {statistics.median(took):.1f} ms, at most {max(took):.1f} ms, {worked:.2f} ms of processor")
+    say(
+        f"  /metrics: {size:,} bytes, {statistics.median(took):.1f} ms, at most {max(took):.1f} ms, {worked:.2f} ms of processor"
+    )
     node.stop()
     what = f"/metrics with {CONFIGS:,} configs and {WATCHERS:,} watchers"
-    return [Bar(f"{what}, median of {SCRAPES}", f"at most {max(took):.1f} ms", "", statistics.median(took), most=20, unit="ms"),
-            Bar(f"{what}, processor time of the node", "", "", worked, most=20, unit="ms"),
-            Bar(f"{what}, its size", "", "", size / 1000, most=200, unit="KB")]
+    return [
+        Bar(
+            f"{what}, median of {SCRAPES}",
+            f"at most {max(took):.1f} ms",
+            "",
+            statistics.median(took),
+            most=20,
+            unit="ms",
+        ),
+        Bar(f"{what}, processor time of the node", "", "", worked, most=20, unit="ms"),
+        Bar(f"{what}, its size", "", "", size / 1000, most=200, unit="KB"),
+    ]
 
 
 def measure_scraped(folder, options):
@@ -68,8 +79,11 @@ def measure_scraped(folder, options):
                 rate = wrk(url, LENGTH, admin.token)
                 worked = processor_time(node) - before
             (scraped if asks else alone).append((rate, rate * LENGTH / worked))
-        say("  reads: {:,.0f}/s while scraped, {:,.0f}/s alone; by processor time {:,.0f}/s, {:,.0f}/s".format(
-            scraped[-1][0], alone[-1][0], scraped[-1][1], alone[-1][1]))
+        say(
+            "  reads: {:,.0f}/s while scraped, {:,.0f}/s alone; by processor time {:,.0f}/s, {:,.0f}/s".format(
+                scraped[-1][0], alone[-1][0], scraped[-1][1], alone[-1][1]
+            )
+        )
     node.stop()
     what = "read, 64 connections, with a scrape every second, against without"
     bars = []

@@ -30,7 +30,16 @@ def measure_tls(folder, options):
             ours.append(wrk(node.url + config(PLAIN), options.seconds, key))
             say(f"  TLS: {ours[-1]:,.0f}/s, nginx {theirs[-1]:,.0f}/s")
     node.stop()
-    return [Bar("read through TLS 1.3, 64 connections, against nginx `return 200`", per_second(ours), per_second(theirs), ratio(ours, theirs), least=0.8, unit="×")]
+    return [
+        Bar(
+            "read through TLS 1.3, 64 connections, against nginx `return 200`",
+            per_second(ours),
+            per_second(theirs),
+            ratio(ours, theirs),
+            least=0.8,
+            unit="×",
+        )
+    ]
 
 
 def measure_secrets(folder, options):
@@ -42,7 +51,16 @@ def measure_secrets(folder, options):
         secret.append(wrk(node.url + config(SECRET), options.seconds, key))
         say(f"  secret: {secret[-1]:,.0f}/s, ordinary {plain[-1]:,.0f}/s")
     node.stop()
-    return [Bar("read of a secret config, against an ordinary one", per_second(secret), per_second(plain), ratio(secret, plain), least=0.8, unit="×")]
+    return [
+        Bar(
+            "read of a secret config, against an ordinary one",
+            per_second(secret),
+            per_second(plain),
+            ratio(secret, plain),
+            least=0.8,
+            unit="×",
+        )
+    ]
 
 
 MEASUREMENTS = {"tls": measure_tls, "secrets": measure_secrets}

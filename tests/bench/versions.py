@@ -40,16 +40,21 @@ class Side:
                 self.nodes = [Node(folder / "node").start()]
                 self.token = log_in(self.nodes[0], checked=False).token
             else:
-                self.group = Group(folder, place=Loopback(), raft_election_timeout="1s", raft_heartbeat_interval="100ms").start()
+                self.group = Group(
+                    folder, place=Loopback(), raft_election_timeout="1s", raft_heartbeat_interval="100ms"
+                ).start()
                 self.nodes, self.token = list(self.group), self.group.token
         self.admin = log_in(self.nodes[0], checked=False)
         self.admin.publish(KEY, CONTENT)
 
     def publish(self, seconds):
         shares = [CLIENTS // len(self.nodes)] * len(self.nodes)
-        loads = [Command(each.folder / "home", each, CONFIG_CENTER_TOKEN=self.token)
-                 .start("bench", "publish", "--connections", clients, "--size", SIZE, "--duration", f"{seconds}s", "-o", "json")
-                 for each, clients in zip(self.nodes, shares)]
+        loads = [
+            Command(each.folder / "home", each, CONFIG_CENTER_TOKEN=self.token).start(
+                "bench", "publish", "--connections", clients, "--size", SIZE, "--duration", f"{seconds}s", "-o", "json"
+            )
+            for each, clients in zip(self.nodes, shares)
+        ]
         total = 0
         for load in loads:
             output, errors = load.communicate(timeout=300)
@@ -72,7 +77,10 @@ class Side:
 
 def compare(folder, options, count):
     what = "one node" if count == 1 else "three nodes"
-    sides = [Side(folder / f"new-{count}", BUILD / "config-center", count), Side(folder / f"old-{count}", options.against, count)]
+    sides = [
+        Side(folder / f"new-{count}", BUILD / "config-center", count),
+        Side(folder / f"old-{count}", options.against, count),
+    ]
     ours, theirs = sides
     for each in sides:
         import_configs(each.admin)
@@ -82,15 +90,38 @@ def compare(folder, options, count):
             for each in sides:
                 getattr(each, load)(options.seconds)
             sides.reverse()  # alternates the order, because pending disk writes slow down the next side
-            say(f"  {what}, {load}: {getattr(ours, load + ('s' if load == 'read' else 'es'))[-1]:,.0f}/s, "
-                f"the other {getattr(theirs, load + ('s' if load == 'read' else 'es'))[-1]:,.0f}/s")
+            say(
+                f"  {what}, {load}: {getattr(ours, load + ('s' if load == 'read' else 'es'))[-1]:,.0f}/s, "
+                f"the other {getattr(theirs, load + ('s' if load == 'read' else 'es'))[-1]:,.0f}/s"
+            )
     for each in sides:
         each.stop()
-    return [Bar(f"{what}: publish, 256 bytes, {CLIENTS} clients", per_second(ours.publishes), per_second(theirs.publishes),
-                ratio(ours.publishes, theirs.publishes), least=0.95, unit="×"),
-            Bar(f"{what}: read", per_second(ours.reads), per_second(theirs.reads), ratio(ours.reads, theirs.reads), least=0.95, unit="×"),
-            Bar(f"{what}: memory with 100,000 configs", f"{memory[0]:.0f} MiB", f"{memory[1]:.0f} MiB", memory[0] / memory[1],
-                most=1.1, unit="×")]
+    return [
+        Bar(
+            f"{what}: publish, 256 bytes, {CLIENTS} clients",
+            per_second(ours.publishes),
+            per_second(theirs.publishes),
+            ratio(ours.publishes, theirs.publishes),
+            least=0.95,
+            unit="×",
+        ),
+        Bar(
+            f"{what}: read",
+            per_second(ours.reads),
+            per_second(theirs.reads),
+            ratio(ours.reads, theirs.reads),
+            least=0.95,
+            unit="×",
+        ),
+        Bar(
+            f"{what}: memory with 100,000 configs",
+            f"{memory[0]:.0f} MiB",
+            f"{memory[1]:.0f} MiB",
+            memory[0] / memory[1],
+            most=1.1,
+            unit="×",
+        ),
+    ]
 
 
 def compare_failover(folder, options):
@@ -108,17 +139,37 @@ def compare_failover(folder, options):
     for side in sides:
         side.group.stop()
     ours, theirs = (statistics.median(side.took) for side in sides)
-    return [Bar(f"three nodes: kill -9 of the leader to the next acknowledged write, median of {options.kills}",
-                f"{ours:.3f} s ({sides[0].range()})", f"{theirs:.3f} s ({sides[1].range()})", ours / theirs, most=0.25, unit="×")]
+    return [
+        Bar(
+            f"three nodes: kill -9 of the leader to the next acknowledged write, median of {options.kills}",
+            f"{ours:.3f} s ({sides[0].range()})",
+            f"{theirs:.3f} s ({sides[1].range()})",
+            ours / theirs,
+            most=0.25,
+            unit="×",
+        )
+    ]
 
 
 # A document of one MiB for each format: its beginning, the part that is repeated with a number, and its end.
 DOCUMENTS = {
-    "yaml": ("", "service-%d:\n  host: a.example.com\n  port: 8080 # of the pool\n  url: \"http://a/?b=1\"\n  paths:\n    - /a\n    - /b c\n", ""),
-    "json": ("{", '"service-%d": {\n  "host": "a.example.com",\n  "port": 8080,\n  "paths": ["/a", "/b c"]\n},\n', '"end": true}'),
+    "yaml": (
+        "",
+        'service-%d:\n  host: a.example.com\n  port: 8080 # of the pool\n  url: "http://a/?b=1"\n  paths:\n    - /a\n    - /b c\n',
+        "",
+    ),
+    "json": (
+        "{",
+        '"service-%d": {\n  "host": "a.example.com",\n  "port": 8080,\n  "paths": ["/a", "/b c"]\n},\n',
+        '"end": true}',
+    ),
     "toml": ("", '[service-%d]\nhost = "a.example.com"\nport = 8080 # of the pool\npaths = ["/a", "/b c"]\n', ""),
     "properties": ("", "# of the pool\nservice-%d.host=a.example.com\nservice.port = 8080\nservice.paths[0]=/a\n", ""),
-    "xml": ("<a>", '<service name="service-%d">\n  <host>a.example.com</host>\n  <port n="1">8080</port>\n</service>\n', "</a>"),
+    "xml": (
+        "<a>",
+        '<service name="service-%d">\n  <host>a.example.com</host>\n  <port n="1">8080</port>\n</service>\n',
+        "</a>",
+    ),
 }
 
 
@@ -133,7 +184,10 @@ def document(extension):
 
 def processor_seconds(process):
     """The CPU time of all threads, which does not depend on other processes."""
-    return sum(int(task.read_text().split()[0]) for task in pathlib.Path(f"/proc/{process.pid}/task").glob("*/schedstat")) / 1e9
+    return (
+        sum(int(task.read_text().split()[0]) for task in pathlib.Path(f"/proc/{process.pid}/task").glob("*/schedstat"))
+        / 1e9
+    )
 
 
 def compare_checks(folder, options):
@@ -151,7 +205,16 @@ def compare_checks(folder, options):
                 best[side] = min(best[side], processor_seconds(process) - before)
                 assert not any(problem["severity"] == "error" for problem in answer["problems"]), answer
         ours, theirs = (best[side] for side in sides)
-        bars.append(Bar(f"check of 1 MiB of {extension}", f"{ours * 1000:.1f} ms", f"{theirs * 1000:.1f} ms", ours / theirs, most=1.25, unit="×"))
+        bars.append(
+            Bar(
+                f"check of 1 MiB of {extension}",
+                f"{ours * 1000:.1f} ms",
+                f"{theirs * 1000:.1f} ms",
+                ours / theirs,
+                most=1.25,
+                unit="×",
+            )
+        )
         say(f"  check, {extension}: {ours * 1000:.1f} ms, the other {theirs * 1000:.1f} ms")
     for side in sides:
         side.stop()
@@ -175,14 +238,26 @@ def compare_start(folder, options):
                 took[side].append(seconds_to_ready(each))
             memory[side].append(each.resident() / 2**20)
             each.stop()
-        say(f"  start: {took[0][-1]:.2f} s and {memory[0][-1]:.0f} MiB, the other {took[1][-1]:.2f} s and {memory[1][-1]:.0f} MiB")
+        say(
+            f"  start: {took[0][-1]:.2f} s and {memory[0][-1]:.0f} MiB, the other {took[1][-1]:.2f} s and {memory[1][-1]:.0f} MiB"
+        )
     what = f"one node with {MANY:,} configs of {SIZE} bytes"
-    return [Bar(f"{what}: ready", *(f"{statistics.median(side):.2f} s" for side in took), ratio(*took), most=0.4, unit="×"),
-            Bar(f"{what}: resident memory when it is", *(f"{statistics.median(side):.0f} MiB" for side in memory), ratio(*memory), most=0.4, unit="×")]
+    return [
+        Bar(f"{what}: ready", *(f"{statistics.median(side):.2f} s" for side in took), ratio(*took), most=0.4, unit="×"),
+        Bar(
+            f"{what}: resident memory when it is",
+            *(f"{statistics.median(side):.0f} MiB" for side in memory),
+            ratio(*memory),
+            most=0.4,
+            unit="×",
+        ),
+    ]
 
 
-MEASUREMENTS = {"one": lambda folder, options: compare(folder, options, 1),
-                "three": lambda folder, options: compare(folder, options, 3),
-                "failover": compare_failover,
-                "check": compare_checks,
-                "start": compare_start}
+MEASUREMENTS = {
+    "one": lambda folder, options: compare(folder, options, 1),
+    "three": lambda folder, options: compare(folder, options, 3),
+    "failover": compare_failover,
+    "check": compare_checks,
+    "start": compare_start,
+}

@@ -27,7 +27,11 @@ class Archived(UnderLoad):
 
     def wait_begun(self):
         """Waits until the tables exist and contain the initial data of the cluster."""
-        wait_until(lambda: self.postgres.sql("SELECT to_regclass('config_center.position')") != [(None,)], "the archive is begun", 60)
+        wait_until(
+            lambda: self.postgres.sql("SELECT to_regclass('config_center.position')") != [(None,)],
+            "the archive is begun",
+            60,
+        )
         self.wait_caught_up()
 
     def wait_behind(self, number=None):
@@ -58,12 +62,21 @@ class Archived(UnderLoad):
             assert report["equal"] and report["differences"] == [], report
         rows = Rows.of(self.postgres)
         rows.assert_whole()
-        rows.assert_has([(op.key, op.version, op.revision) for op in self.workload.operations if op.kind == "publish" and op.outcome == OK])
+        rows.assert_has(
+            [
+                (op.key, op.version, op.revision)
+                for op in self.workload.operations
+                if op.kind == "publish" and op.outcome == OK
+            ]
+        )
         for key in self.workload.keys:
             rows.assert_tells_history(key, client.items(releases(key), limit=1000))
         rows.assert_tells_audit(told)
-        print(f"{len(rows.releases)} releases and {len(rows.audit)} audit records archived, each once; "
-              f"the longest wait for an answer: {self.longest_wait():.2f} s", flush=True)
+        print(
+            f"{len(rows.releases)} releases and {len(rows.audit)} audit records archived, each once; "
+            f"the longest wait for an answer: {self.longest_wait():.2f} s",
+            flush=True,
+        )
         return rows
 
     def verify(self, number):

@@ -125,7 +125,10 @@ class Bed:
 
     def packets_lost(self):
         """The number of packets that the current rules have dropped."""
-        tables = [run(*self.inside(receiver), "nft", "list", "table", "inet", "lost").stdout for receiver in {to for _, to in self._lost}]
+        tables = [
+            run(*self.inside(receiver), "nft", "list", "table", "inet", "lost").stdout
+            for receiver in {to for _, to in self._lost}
+        ]
         return sum(int(count) for table in tables for count in re.findall(r"counter packets (\d+)", table))
 
     def heal(self):
@@ -135,11 +138,17 @@ class Bed:
 
     def _apply(self, receivers):
         for receiver in receivers:
-            rules = [f"ip saddr {self.host(sender)} " + ("counter drop" if percent == 100 else f"numgen random mod 100 < {percent} counter drop")
-                     for (sender, to), percent in sorted(self._lost.items()) if to == receiver]
+            rules = [
+                f"ip saddr {self.host(sender)} "
+                + ("counter drop" if percent == 100 else f"numgen random mod 100 < {percent} counter drop")
+                for (sender, to), percent in sorted(self._lost.items())
+                if to == receiver
+            ]
             table = "table inet lost\ndelete table inet lost\n"  # also works if there is no table
             if rules:
-                table += "\n".join(["table inet lost {", "chain in {", "type filter hook input priority 0;", *rules, "}", "}", ""])
+                table += "\n".join(
+                    ["table inet lost {", "chain in {", "type filter hook input priority 0;", *rules, "}", "}", ""]
+                )
             run(*self.inside(receiver), "nft", "-f", "-", input=table)
 
 

@@ -77,7 +77,9 @@ def _revisions_are_unique(operations, final):
             yield f"revision {release.revision} is two things:\n    {its_source}\n    {source}"
         if release.version is None:
             continue
-        first, its_source = by_version.setdefault((release.key, release.version, release.content is None), (release.revision, source))
+        first, its_source = by_version.setdefault(
+            (release.key, release.version, release.content is None), (release.revision, source)
+        )
         if first != release.revision:
             yield f"{release.key} version {release.version} has two revisions:\n    {its_source}\n    {source}"
 
@@ -188,7 +190,10 @@ class _History:
         if place == len(self._revisions):
             return False
         there = self._releases[place]
-        return (there.revision, there.content) == (release.revision, release.content) and release.version in (None, there.version)
+        return (there.revision, there.content) == (release.revision, release.content) and release.version in (
+            None,
+            there.version,
+        )
 
 
 def _reads_are_of(operations, final):

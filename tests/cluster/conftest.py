@@ -7,7 +7,9 @@ import pathlib
 import random
 import sys
 
-sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "integration"))  # nodes, clients: shared with the tests there
+sys.path.insert(
+    0, str(pathlib.Path(__file__).parent.parent / "integration")
+)  # nodes, clients: shared with the tests there
 
 import pytest
 
@@ -66,7 +68,9 @@ def archived(make_postgres, make_group, seed):
 
     def make(settings=None, **more):
         postgres = make_postgres(**more)
-        made = Archived(make_group(**postgres.settings(), raft_snapshot_entries=500, **(settings or {})), postgres, seed)
+        made = Archived(
+            make_group(**postgres.settings(), raft_snapshot_entries=500, **(settings or {})), postgres, seed
+        )
         made.wait_begun()
         return made
 

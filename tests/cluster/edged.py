@@ -35,7 +35,9 @@ class Edged(UnderLoad):
     def wait_caught_up(self):
         """Waits until the copy has everything from before this call. The cluster may be under load."""
         newest = self.group.newest()
-        wait_until(lambda: int(self.copy.position().get("revision", 0)) >= newest, f"the copy has revision {newest}", 60)
+        wait_until(
+            lambda: int(self.copy.position().get("revision", 0)) >= newest, f"the copy has revision {newest}", 60
+        )
 
     def subscribe(self):
         """From now on, subscribers of this primary must get a message for each change."""
@@ -52,21 +54,33 @@ class Edged(UnderLoad):
         self.wait_caught_up()
         assert self.copy.is_what_is_published(self.group.client(self.group.wait_leader()))
         for number in self.group.nodes:
-            wait_until(lambda: (told := self.status(number))["lag_revisions"] == 0 and told["revision"] == revision and "trouble" not in told,
-                       f"node {number} says that the copy has everything")
+            wait_until(
+                lambda: (
+                    (told := self.status(number))["lag_revisions"] == 0
+                    and told["revision"] == revision
+                    and "trouble" not in told
+                ),
+                f"node {number} says that the copy has everything",
+            )
         if self._subscription:
             self._check_messages()
-        print(f"the copy has everything up to revision {revision}; the longest wait for an answer: {self.longest_wait():.2f} s", flush=True)
+        print(
+            f"the copy has everything up to revision {revision}; the longest wait for an answer: {self.longest_wait():.2f} s",
+            flush=True,
+        )
 
     def _check_messages(self):
         changes, told = self._changes(), []
         while not told or told[-1]["revision"] < changes[-1]["revision"]:
             told.append(next_message(self._subscription))
-        assert told == changes[-len(told):]
+        assert told == changes[-len(told) :]
         assert len(told) >= sum(change["revision"] > self._subscribed for change in changes)
 
     def _changes(self):
         """All releases, according to the messages."""
-        changes = [{"key": each.key, "revision": each.revision, "version": each.version, "deleted": each.content is None}
-                   for releases in self.workload.final().values() for each in releases]
+        changes = [
+            {"key": each.key, "revision": each.revision, "version": each.version, "deleted": each.content is None}
+            for releases in self.workload.final().values()
+            for each in releases
+        ]
         return sorted(changes, key=lambda change: change["revision"])

@@ -97,12 +97,25 @@ class Fake:
 
     def watch(self, prefix, after, wait):
         with self._changed:
+
             def changes():
-                newest = [releases[-1] for key, releases in self._releases.items() if releases and key.startswith(prefix)]
+                newest = [
+                    releases[-1] for key, releases in self._releases.items() if releases and key.startswith(prefix)
+                ]
                 return sorted((r for r in newest if r.revision > after), key=lambda r: r.revision)
+
             self._changed.wait_for(changes, wait)
-            told = [{"key": r.key, "version": r.version, "revision": r.revision, "deleted": r.content is None,
-                     "sha256": _sha256(r.content)} for r in changes() if not self.strikes("skips", 0.3)]
+            told = [
+                {
+                    "key": r.key,
+                    "version": r.version,
+                    "revision": r.revision,
+                    "deleted": r.content is None,
+                    "sha256": _sha256(r.content),
+                }
+                for r in changes()
+                if not self.strikes("skips", 0.3)
+            ]
             return 200, {}, json.dumps({"revision": self.revision, "changes": told}).encode()
 
     def stream(self, prefix, after):
@@ -113,8 +126,17 @@ class Fake:
 
     def history(self, key):
         with self._changed:
-            items = [{"key": r.key, "version": r.version, "revision": r.revision, "deleted": r.content is None,
-                      "sha256": _sha256(r.content), "comment": r.operation} for r in reversed(self._releases.get(key, ()))]
+            items = [
+                {
+                    "key": r.key,
+                    "version": r.version,
+                    "revision": r.revision,
+                    "deleted": r.content is None,
+                    "sha256": _sha256(r.content),
+                    "comment": r.operation,
+                }
+                for r in reversed(self._releases.get(key, ()))
+            ]
         return (200, {}, json.dumps({"items": items}).encode()) if items else (404, {}, b"")
 
 
@@ -146,7 +168,11 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         wait = _seconds(query.get("wait", "0s"))
         root, _, key = path.removeprefix("/v1/").partition("/")
         if self.headers.get("Accept") == "text/event-stream":
-            asked = json.loads(body)["items"][0] if body else {"prefix": key, "revision": int(self.headers["Last-Event-ID"])}
+            asked = (
+                json.loads(body)["items"][0]
+                if body
+                else {"prefix": key, "revision": int(self.headers["Last-Event-ID"])}
+            )
             answer = fake.stream(asked["prefix"], asked["revision"])
             self.close_connection = True
         elif root == "releases":

@@ -57,7 +57,9 @@ class Restart(Fault):
         for node in self.nodes:
             status = node.wait_end()
             begun = any(record["message"] == "serving" for record in node.records(since_start=True))
-            assert status == 0 or status == -signal.SIGTERM and not begun, f"node {node.number} ended with status {status}"
+            assert status == 0 or status == -signal.SIGTERM and not begun, (
+                f"node {node.number} ended with status {status}"
+            )
 
     def end(self):
         for node in self.nodes:
@@ -179,8 +181,11 @@ class FullDisk(Fault):
 
     def took_effect(self):
         """The node knows of it, if it answers."""
-        unaware = [node for node, number in zip(self.nodes, self.numbers)
-                   if (told := self.group.ask(number)) is not None and "trouble" not in told]
+        unaware = [
+            node
+            for node, number in zip(self.nodes, self.numbers)
+            if (told := self.group.ask(number)) is not None and "trouble" not in told
+        ]
         for node in unaware:  # a starting node frees its reserve of disk space
             fill(node.disk)
         return not unaware
@@ -239,8 +244,8 @@ class TornTail(Fault):
 
     def begin(self):
         for segment, content, last in kill_and_see(self.group, self.nodes):
-            write = content[last.start:last.end]
-            segment.write_bytes(content[:last.end] + write[:self.dice.randrange(8, len(write))])
+            write = content[last.start : last.end]
+            segment.write_bytes(content[: last.end] + write[: self.dice.randrange(8, len(write))])
 
     def end(self):
         for node in self.nodes:

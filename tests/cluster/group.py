@@ -13,17 +13,21 @@ from proxy import Proxy
 
 ELECTION_TIMEOUT = 300 * SLOWNESS  # milliseconds
 CLOCK = os.environ.get("CONFIG_CENTER_TEST_CLOCK") or os.path.join(os.path.dirname(BINARY), "tests/libshifted_clock.so")
-SECRETS = {"raft_secret": "the secret of the nodes of one group, in tests",
-           "security_jwt_secret": "signs the tokens of one group, in tests",
-           "security_encryption_key": "seals what the nodes of one group keep, in tests",
-           "security_jwt_expiration": "8760h"}  # clocks jump
+SECRETS = {
+    "raft_secret": "the secret of the nodes of one group, in tests",
+    "security_jwt_secret": "signs the tokens of one group, in tests",
+    "security_encryption_key": "seals what the nodes of one group keep, in tests",
+    "security_jwt_expiration": "8760h",
+}  # clocks jump
 
 
 class Member(Node):
     """A node of a cluster. It keeps its ports, and can have its own disk, clock and slow network."""
 
     def __init__(self, folder, number, host, port, inside, variables, **settings):
-        super().__init__(folder, variables=variables, server_host=host, server_port=port, raft_node_id=number, **settings)
+        super().__init__(
+            folder, variables=variables, server_host=host, server_port=port, raft_node_id=number, **settings
+        )
         self.number, self.host, self.port, self._inside = number, host, port, inside
         self.proxy = self.clock = self.disk = None
         self.paused = False
@@ -82,7 +86,7 @@ class Member(Node):
         return self.log_since_start().lower()
 
     def log_since_start(self):
-        return self.log_file.read_bytes()[self._log_begin:].decode(errors="replace")
+        return self.log_file.read_bytes()[self._log_begin :].decode(errors="replace")
 
     def state(self):
         """Of its process, as the system calls it: R and S run, T is stopped."""
@@ -103,8 +107,13 @@ class Group:
     def __init__(self, folder, size=3, *, place, delayed=False, recorded=None, clocks=False, disks=None, **settings):
         self.folder, self.place = folder, place
         self._delayed, self._recorded, self._clocks, self._disks = delayed, recorded, clocks, disks
-        self._settings = {"raft_election_timeout": f"{ELECTION_TIMEOUT}ms", "raft_heartbeat_interval": f"{ELECTION_TIMEOUT // 6}ms",
-                          "server_timeout": f"{10 * SLOWNESS}s", **SECRETS, **settings}
+        self._settings = {
+            "raft_election_timeout": f"{ELECTION_TIMEOUT}ms",
+            "raft_heartbeat_interval": f"{ELECTION_TIMEOUT // 6}ms",
+            "server_timeout": f"{10 * SLOWNESS}s",
+            **SECRETS,
+            **settings,
+        }
         if size > 1:
             self._settings = {"server_drain": "0s", **self._settings}
         else:
@@ -126,12 +135,24 @@ class Group:
     def prepare(self, number, folder=None, **settings):
         """Creates another node without starting it. `raft_peers` or `raft_join` determines how it joins the cluster."""
         host, address = self.place.host(number), self._address(number)
-        settings = {name: value for name, value in {**self._settings, "raft_address": address, **settings}.items() if value is not None}
+        settings = {
+            name: value
+            for name, value in {**self._settings, "raft_address": address, **settings}.items()
+            if value is not None
+        }
         behind = f"{host}:{self.place.port(number, 'raft_behind')}" if self._delayed else None
         if behind:
             settings["raft_listen"] = behind
         folder = folder or self.folder / f"node{number}"
-        node = Member(folder, number, host, self.place.port(number, "http"), self.place.inside(number), self._variables(folder), **settings)
+        node = Member(
+            folder,
+            number,
+            host,
+            self.place.port(number, "http"),
+            self.place.inside(number),
+            self._variables(folder),
+            **settings,
+        )
         if self._clocks:
             assert os.path.exists(CLOCK), f"{CLOCK} is not built"
             node.clock = folder / "clock"
@@ -174,7 +195,10 @@ class Group:
 
     def close(self):
         """Cleans up at the end of a test, in any state."""
-        with self._disks_mounted, contextlib.ExitStack() as closing:  # an error of one does not prevent closing the others
+        with (
+            self._disks_mounted,
+            contextlib.ExitStack() as closing,
+        ):  # an error of one does not prevent closing the others
             for node in self:
                 closing.callback(node.close)
 
@@ -215,7 +239,10 @@ class Group:
         """The leader according to itself and most nodes; None if there is none."""
         told = [told for number in self._up() if (told := self.ask(number))]
         for each in sorted(told, key=lambda each: each["term"], reverse=True):
-            if each["role"] == "leader" and sum(other["leader_id"] == each["node_id"] for other in told) > len(self.nodes) // 2:
+            if (
+                each["role"] == "leader"
+                and sum(other["leader_id"] == each["node_id"] for other in told) > len(self.nodes) // 2
+            ):
                 return each["node_id"]
         return None
 

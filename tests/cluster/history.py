@@ -63,15 +63,25 @@ class Operation:
         return self.kind in ("publish", "delete")
 
     def __str__(self):
-        asked = {"content": short(self.content) if self.kind == "publish" else None, "if": self.precondition,
-                 "after": self.after or None}
-        told = {"version": self.version, "revision": self.revision, "until": self.until, "node": self.node,
-                "content": short(self.content) if self.kind in ("read", "read_at") else None,
-                "changes": [(c.key, c.revision) for c in self.changes] if self.kind == "watch" else None}
+        asked = {
+            "content": short(self.content) if self.kind == "publish" else None,
+            "if": self.precondition,
+            "after": self.after or None,
+        }
+        told = {
+            "version": self.version,
+            "revision": self.revision,
+            "until": self.until,
+            "node": self.node,
+            "content": short(self.content) if self.kind in ("read", "read_at") else None,
+            "changes": [(c.key, c.revision) for c in self.changes] if self.kind == "watch" else None,
+        }
         words = [f"{name} {value}" for name, value in {**asked, **told}.items() if value is not None]
         end = "…" if self.end == math.inf else f"{self.end:.4f}"
-        return (f"{self.kind} {self.key} by client {self.client} at {self.start:.4f}–{end}: {self.outcome}"
-                f"{', ' if words else ''}{', '.join(words)} [{self.id}]")
+        return (
+            f"{self.kind} {self.key} by client {self.client} at {self.start:.4f}–{end}: {self.outcome}"
+            f"{', ' if words else ''}{', '.join(words)} [{self.id}]"
+        )
 
 
 def short(content):
@@ -91,7 +101,7 @@ def load(file):
     operations, final = [], {}
     with open(file) as lines:
         for line in lines:
-            (kind, fields), = json.loads(line).items()
+            ((kind, fields),) = json.loads(line).items()
             if kind == "release":
                 final.setdefault(fields["key"], []).append(Release(**fields))
             else:

@@ -65,8 +65,15 @@ def _exchangeable(operations):
     """{operation: its position}: unanswered publishes whose result was never read. They are interchangeable, so the
     search tries them only in the order of their starts."""
     read = {op.content for op in operations if op.kind == "read"}
-    alike = [i for i, op in enumerate(operations) if op.outcome == UNKNOWN and op.kind == "publish" and
-             op.precondition is None and op.version is None and op.content not in read]
+    alike = [
+        i
+        for i, op in enumerate(operations)
+        if op.outcome == UNKNOWN
+        and op.kind == "publish"
+        and op.precondition is None
+        and op.version is None
+        and op.content not in read
+    ]
     alike.sort(key=lambda i: operations[i].start)
     return {i: place for place, i in enumerate(alike)}
 

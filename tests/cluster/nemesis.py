@@ -14,6 +14,7 @@ from workload import Workload
 
 TIMEOUT = ELECTION_TIMEOUT / 1000  # seconds
 
+
 @dataclasses.dataclass
 class Step:
     kind: type
@@ -40,7 +41,9 @@ def plan(seed, group, length, kinds=faults.ALL, widely=0.0):
         wide = not kind.destroys and size > minority and dice.random() < widely
         count = 1 if kind.destroys else dice.randint(minority + 1, size) if wide else dice.randint(1, minority)
         hold = kind.least + dice.choice([0, dice.uniform(0, TIMEOUT)])
-        steps.append(Step(kind, count, leader, wide, hold, dice.choice([0, dice.uniform(0, TIMEOUT)]), dice.randrange(1 << 32)))
+        steps.append(
+            Step(kind, count, leader, wide, hold, dice.choice([0, dice.uniform(0, TIMEOUT)]), dice.randrange(1 << 32))
+        )
     return steps
 
 
@@ -88,7 +91,7 @@ class Nemesis:
         if leader is not None:
             numbers.remove(leader)
             numbers.insert(0 if step.leader else len(numbers), leader)
-        return sorted(numbers[:step.count])
+        return sorted(numbers[: step.count])
 
 
 @dataclasses.dataclass
@@ -105,9 +108,11 @@ class Verdict:
     def __str__(self):
         kinds = ", ".join(f"{kind} of a {whose} {count}" for (kind, whose), count in sorted(self.faults.items()))
         acknowledged = sum(count for (kind, outcome), count in self.operations.items() if outcome == "ok")
-        return (f"{self.faults.total()} faults ({kinds}), "
-                f"{sum(self.operations.values())} operations, {acknowledged} answered, {acknowledged / self.seconds:.0f}/s; "
-                f"{self.seconds:.1f} s, {self.silence:.2f} s at most without a change; linearizable up to revision {self.revision}")
+        return (
+            f"{self.faults.total()} faults ({kinds}), "
+            f"{sum(self.operations.values())} operations, {acknowledged} answered, {acknowledged / self.seconds:.0f}/s; "
+            f"{self.seconds:.1f} s, {self.silence:.2f} s at most without a change; linearizable up to revision {self.revision}"
+        )
 
 
 def disturb(group, seed, steps, **load):

@@ -5,13 +5,27 @@ from group import SECRETS
 
 
 def restore_command(group, tmp_path):
-    return Command(tmp_path / "home", CONFIG_CENTER_RAFT_SECRET=SECRETS["raft_secret"], CONFIG_CENTER_RAFT_PEERS=group.peers(),
-                   CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=SECRETS["security_encryption_key"])
+    return Command(
+        tmp_path / "home",
+        CONFIG_CENTER_RAFT_SECRET=SECRETS["raft_secret"],
+        CONFIG_CENTER_RAFT_PEERS=group.peers(),
+        CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=SECRETS["security_encryption_key"],
+    )
 
 
 def restore(command, group, number, file, *more):
-    return command.json("restore", file, "--data-dir", group[number].data, "--node-id", number, "--address",
-                        group.raft_addresses[number], "--yes", *more)
+    return command.json(
+        "restore",
+        file,
+        "--data-dir",
+        group[number].data,
+        "--node-id",
+        number,
+        "--address",
+        group.raft_addresses[number],
+        "--yes",
+        *more,
+    )
 
 
 def go_back(command, group, file, numbers, tmp_path):
@@ -20,7 +34,9 @@ def go_back(command, group, file, numbers, tmp_path):
         group[number].stop()
     since = tmp_path / "since.json"
     since.write_text(command("backup", "compare", file, "--data-dir", group[1].data, "-o", "json").stdout)
-    return {restore(command, group, number, file, "--since", since, "--replace")["restored_revision"] for number in numbers}
+    return {
+        restore(command, group, number, file, "--since", since, "--replace")["restored_revision"] for number in numbers
+    }
 
 
 def start(group):

@@ -61,8 +61,13 @@ class Simulation:
             self._at(self._soon(), lambda: self._effect(op))
 
     def _effect(self, op):
-        {"publish": self._mutate, "delete": self._mutate, "read": self._read, "read_at": self._read_at,
-         "watch": self._watch}[op.kind](op)
+        {
+            "publish": self._mutate,
+            "delete": self._mutate,
+            "read": self._read,
+            "read_at": self._read_at,
+            "watch": self._watch,
+        }[op.kind](op)
         self._at(self._soon(), lambda: self._end(op))
 
     def _end(self, op):
@@ -70,8 +75,9 @@ class Simulation:
         if op.outcome == UNKNOWN:
             op.outcome = OK
         if op.outcome == OK:
-            self._newest[op.client] = max([self._newest[op.client], op.revision or 0, op.until or 0,
-                                           *(change.revision for change in op.changes)])
+            self._newest[op.client] = max(
+                [self._newest[op.client], op.revision or 0, op.until or 0, *(change.revision for change in op.changes)]
+            )
             if op.kind in ("publish", "read") and op.revision:
                 self._seen[op.client, op.key] = op.revision
         self._at(self._soon(), lambda: self._start(op.client))

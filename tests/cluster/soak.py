@@ -31,8 +31,12 @@ def schedule(seed, folder):
     dice = random.Random(seed)
     size = dice.choice([3, 3, 3, 5])
     root = os.getuid() == 0
-    shape = {"clocks": dice.random() < 0.5, "disks": "112m" if root and dice.random() < 0.5 else None,
-             "delayed": dice.random() < 0.3, "raft_snapshot_entries": dice.choice([100, 500, 5000])}
+    shape = {
+        "clocks": dice.random() < 0.5,
+        "disks": "112m" if root and dice.random() < 0.5 else None,
+        "delayed": dice.random() < 0.3,
+        "raft_snapshot_entries": dice.choice([100, 500, 5000]),
+    }
     widely = dice.choice([0, 0, 0.1, 0.6])
     print(f"schedule {seed}: {size} nodes, {shape}, {widely:.0%} of the faults may hit all", flush=True)
     place = Bed() if root and dice.random() < 0.7 else Loopback()
@@ -40,8 +44,15 @@ def schedule(seed, folder):
         group = Group(folder, size, place=place, **shape)
         try:
             group.start()
-            return disturb(group, seed, plan(seed, group, STEPS, widely=widely), keys=dice.choice([1, 4, 16]),
-                           writers=dice.choice([3, 6, 12]), readers=dice.choice([1, 4]), watchers=dice.choice([2, 6]))
+            return disturb(
+                group,
+                seed,
+                plan(seed, group, STEPS, widely=widely),
+                keys=dice.choice([1, 4, 16]),
+                writers=dice.choice([3, 6, 12]),
+                readers=dice.choice([1, 4]),
+                watchers=dice.choice([2, 6]),
+            )
         finally:
             group.close()
 
@@ -65,7 +76,9 @@ def main(minutes="60", seed=None):
         operations += sum(verdict.operations.values())
         seconds += verdict.seconds
         number += 1
-    print(f"{number} schedules, {sum(kinds.values())} faults, {operations} operations, {operations / seconds:.0f}/s: nothing lost, all linearizable")
+    print(
+        f"{number} schedules, {sum(kinds.values())} faults, {operations} operations, {operations / seconds:.0f}/s: nothing lost, all linearizable"
+    )
     for (kind, whose), count in sorted(kinds.items()):
         print(f"  {kind:12} of a {whose:8} {count}")
 

@@ -24,15 +24,21 @@ def test_clock_jumps(make_group):
     for shift in (0, 3 * faults.DAY, -3 * faults.DAY):
         group[1].set_clock(shift)
         publish(group, 1, f"shifted by {shift} s")
-    back, ahead, right = (datetime.datetime.fromisoformat(item["time"]) for item in group.client(1).items(releases(KEY)))
+    back, ahead, right = (
+        datetime.datetime.fromisoformat(item["time"]) for item in group.client(1).items(releases(KEY))
+    )
     assert ahead - right >= datetime.timedelta(days=3)
     assert right - back >= datetime.timedelta(days=2)  # and less than three
 
 
 def test_recognises_a_repeated_request_after_a_clock_jump(make_group):
     group = make_group(1, clocks=True)
+
     def ask():
-        return group.client(1).put(config(KEY), b"once", headers={"Idempotency-Key": "over-the-jump"}, expect=(200, 201))
+        return group.client(1).put(
+            config(KEY), b"once", headers={"Idempotency-Key": "over-the-jump"}, expect=(200, 201)
+        )
+
     first = ask().json()
     for shift in (3 * faults.DAY, -3 * faults.DAY, 0):
         group[1].set_clock(shift)

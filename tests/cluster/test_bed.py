@@ -34,7 +34,9 @@ for _ in range(int(sys.argv[2])):
 def arrived(bed, sender, receiver, count):
     """How many of so many packets arrive."""
     python = [sys.executable, "-c"]
-    with subprocess.Popen([*bed.inside(receiver), *python, COUNT, bed.host(receiver)], stdout=subprocess.PIPE, text=True) as counting:
+    with subprocess.Popen(
+        [*bed.inside(receiver), *python, COUNT, bed.host(receiver)], stdout=subprocess.PIPE, text=True
+    ) as counting:
         assert counting.stdout.readline() == "ready\n"
         subprocess.run([*bed.inside(sender), *python, SEND, bed.host(receiver), str(count)], check=True)
         with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as end:  # packets from outside are not lost
@@ -70,7 +72,14 @@ def test_loses_some_packets(three):
 
 def test_does_not_change_the_networks_of_the_machine():
     with subprocess.Popen(["cat"], stdin=subprocess.PIPE) as outside, socket.create_server(("127.0.0.1", 0)) as server:
-        links = ["nsenter", f"--net=/proc/{outside.pid}/ns/net", "--", "ip", "-brief", "address"]  # without the lifetime of addresses
+        links = [
+            "nsenter",
+            f"--net=/proc/{outside.pid}/ns/net",
+            "--",
+            "ip",
+            "-brief",
+            "address",
+        ]  # without the lifetime of addresses
         before = run(*links).stdout
         with Bed() as bed:
             command = bed.inside(1)

@@ -25,8 +25,14 @@ class Story:
 
     def _add(self, kind, times, **fields):
         start, end = times if isinstance(times, tuple) else (times, times + 0.5)
-        op = Operation(id=f"op{len(self.operations)}", client=0, kind=kind, start=start, end=end,
-                       **{"key": KEY, "outcome": OK, **fields})
+        op = Operation(
+            id=f"op{len(self.operations)}",
+            client=0,
+            kind=kind,
+            start=start,
+            end=end,
+            **{"key": KEY, "outcome": OK, **fields},
+        )
         self.operations.append(op)
         return op
 
@@ -60,8 +66,14 @@ class Story:
 
     def watch(self, times, after, changes=(), until=None, **fields):
         told = [release for releases in self.final.values() for release in releases if release.revision in changes]
-        return self._add("watch", times, after=after, until=until,
-                         changes=sorted(told, key=lambda r: changes.index(r.revision)), **fields)
+        return self._add(
+            "watch",
+            times,
+            after=after,
+            until=until,
+            changes=sorted(told, key=lambda r: changes.index(r.revision)),
+            **fields,
+        )
 
     def problems(self):
         return list(check(self.operations, self.final))
@@ -79,6 +91,7 @@ def story():
 
 
 # --- correct histories ---
+
 
 def test_accepts_sequential_operations(story):
     story.read(0, None, 0)
@@ -148,8 +161,13 @@ def test_accepts_watchers_that_skip_replaced_releases(story):
 def test_accepts_every_history_of_a_correct_server(unknown, seed):
     for number in range(40):
         dice = random.Random(f"{seed} {number}")
-        simulation = Simulation(dice.random(), clients=dice.choice([1, 3, 8, 20]), keys=dice.choice([1, 2, 5]),
-                                operations=dice.choice([10, 100, 400]), unknown=unknown)
+        simulation = Simulation(
+            dice.random(),
+            clients=dice.choice([1, 3, 8, 20]),
+            keys=dice.choice([1, 2, 5]),
+            operations=dice.choice([10, 100, 400]),
+            unknown=unknown,
+        )
         operations, final = simulation.run()
         assert list(check(operations, final)) == [], f"number {number}"
 
@@ -163,10 +181,20 @@ def test_accepts_a_correct_history_without_the_final_one():
 def _random_operation(dice, number):
     """A random operation with any result, also an impossible one."""
     start = dice.randrange(8)
-    op = Operation(f"op{number}", number, dice.choice(["publish", "publish", "read", "delete"]), KEY, start, start + dice.randrange(1, 6),
-                   dice.choice([OK, OK, OK, FAILED, UNKNOWN]))
+    op = Operation(
+        f"op{number}",
+        number,
+        dice.choice(["publish", "publish", "read", "delete"]),
+        KEY,
+        start,
+        start + dice.randrange(1, 6),
+        dice.choice([OK, OK, OK, FAILED, UNKNOWN]),
+    )
     if op.kind == "read":
-        op.outcome, op.revision, op.content = OK, *dice.choice([(0, None), (1, None), (1, "c0"), (1, "c1"), (2, "c1"), (2, "c2")])
+        op.outcome, op.revision, op.content = (
+            OK,
+            *dice.choice([(0, None), (1, None), (1, "c0"), (1, "c1"), (2, "c1"), (2, "c2")]),
+        )
         return op
     op.content = f"c{number}" if op.kind == "publish" else None
     op.precondition = dice.choice([None, None, ABSENT, 1, 2]) if op.kind == "publish" else dice.choice([None, 1])
@@ -211,6 +239,7 @@ def test_checks_twenty_thousand_operations_on_one_config():
 
 
 # --- incorrect histories ---
+
 
 def test_detects_a_lost_write(story):
     story.publish(0, "a", 10)
@@ -442,8 +471,20 @@ def _stale(dice, operations, final):
         before = _before(op, final)
         if before is None or op.end > operations[-1].start - 1:
             continue
-        operations.append(Operation("stale", 0, "read", op.key, op.end + 0.1, op.end + 0.2, OK, before.content,
-                                    version=before.version, revision=before.revision))
+        operations.append(
+            Operation(
+                "stale",
+                0,
+                "read",
+                op.key,
+                op.end + 0.1,
+                op.end + 0.2,
+                OK,
+                before.content,
+                version=before.version,
+                revision=before.revision,
+            )
+        )
         return
     raise NothingToPlantOn
 

@@ -27,11 +27,17 @@ def wait_reported(group, asked, wrong):
 
 @pytest.mark.parametrize("size", [2, 3])
 def test_freeze_time_holds_through_every_node(make_group, size):
-    steady = {"raft_election_timeout": "5s"} if size == 2 else {}  # the node with the wrong clock must not become the leader
+    steady = (
+        {"raft_election_timeout": "5s"} if size == 2 else {}
+    )  # the node with the wrong clock must not become the leader
     group = make_group(size, clocks=True, **steady)
     admin = log_in(group[1], checked=False)
     admin.publish(KEY, b"v: 1\n")
-    freeze = {"from": utc(-1).strftime("%Y-%m-%dT%H:%M:%SZ"), "until": utc(24).strftime("%Y-%m-%dT%H:%M:%SZ"), "reason": "Christmas"}
+    freeze = {
+        "from": utc(-1).strftime("%Y-%m-%dT%H:%M:%SZ"),
+        "until": utc(24).strftime("%Y-%m-%dT%H:%M:%SZ"),
+        "reason": "Christmas",
+    }
     admin.put("/v1/environments/prod", {"freezes": [freeze]}, expect=(200, 201))
     leader = group.wait_leader()
     for number in group.nodes:
@@ -43,7 +49,11 @@ def test_freeze_time_holds_through_every_node(make_group, size):
         assert refused.status >= 400 and "takes no changes until" in refused.error[1], f"node {number}: {refused}"
         group[number].set_clock(0)
         # With another wrong clock, this one would be in the majority.
-        wait_until(lambda: all(reported(group, each) == set() for each in group.nodes), f"the clock of node {number} is right again", 60)
+        wait_until(
+            lambda: all(reported(group, each) == set() for each in group.nodes),
+            f"the clock of node {number} is right again",
+            60,
+        )
     assert group.client(leader).read(KEY, consistency="strong").body == b"v: 1\n"
 
 
@@ -53,7 +63,9 @@ def test_wrong_clock_is_corrected_and_reported(make_group):
         group[number].set_clock(3 * HOUR)
         for asked in group.nodes:
             wait_reported(group, asked, number)
-        wait_until(lambda: group[number].metrics()["config_center_clock_ahead_seconds"] > 2 * HOUR, "its metric shows it")
+        wait_until(
+            lambda: group[number].metrics()["config_center_clock_ahead_seconds"] > 2 * HOUR, "its metric shows it"
+        )
         group.client(number).publish(KEY, f"v: {count}\n")
         newest = group.client(number).items(releases(KEY))[0]
         assert newest["version"] == count

@@ -19,6 +19,7 @@ def cache(make_redis):
 def make_counting_group(make_group, cache):
     def make(**settings):
         return make_group(**cache.settings(), **settings)
+
     return make
 
 
@@ -52,7 +53,10 @@ def test_correct_password_resets_the_count_on_all_nodes(make_counting_group, cac
     group.wait_caught_up()
     for number in (1, 2, 3):
         assert try_password(group[number], "lin") == 401
-    wait_until(lambda: counted() == [3, 3, 3], "failures of the user there, everywhere, and of the network are counted together, of all nodes")
+    wait_until(
+        lambda: counted() == [3, 3, 3],
+        "failures of the user there, everywhere, and of the network are counted together, of all nodes",
+    )
     log_in(group[1], "lin", "password of lin", checked=False)
     wait_until(lambda: counted() == [3, 3], "the user's there are forgotten")
 
@@ -71,7 +75,9 @@ def test_unlocks_on_all_nodes(make_counting_group):
     for _ in range(3):
         assert try_password(group[1], "lin") == 401
     for number in (1, 2, 3):
-        wait_until(lambda: "locked_until" in group.client(number).get("/v1/users/lin", expect=200).json(), "each node knows")
+        wait_until(
+            lambda: "locked_until" in group.client(number).get("/v1/users/lin", expect=200).json(), "each node knows"
+        )
         assert try_password(group[number], "lin", "password of lin") == 429
     group.client(2).post("/v1/users/lin/unlock", expect=200)
     group.wait_caught_up()

@@ -4,7 +4,16 @@ import faults
 from nemesis import disturb, plan
 from promised import FAULTS
 
-KINDS = [faults.Kill, faults.Restart, faults.Pause, faults.Clock, faults.FullDisk, faults.Wipe, faults.DamagedTail, faults.TornTail]
+KINDS = [
+    faults.Kill,
+    faults.Restart,
+    faults.Pause,
+    faults.Clock,
+    faults.FullDisk,
+    faults.Wipe,
+    faults.DamagedTail,
+    faults.TornTail,
+]
 
 
 def test_three_nodes_with_one_fault_at_a_time(make_group, seed):

@@ -92,9 +92,16 @@ def test_every_node_reports_the_status(group, copy, cache):
         return group.client(number).get("/v1/edge", expect=200).json()
 
     for number in (1, 2, 3):
-        wait_until(lambda: told(number)["revision"] >= revision and told(number)["lag_revisions"] == 0, f"node {number} knows")
-        wait_until(lambda: told(number)["endpoints"][:1] == [{"address": cache.primary.address, "role": "primary", "revision": revision}],
-                   f"node {number} knows where it is")
+        wait_until(
+            lambda: told(number)["revision"] >= revision and told(number)["lag_revisions"] == 0, f"node {number} knows"
+        )
+        wait_until(
+            lambda: (
+                told(number)["endpoints"][:1]
+                == [{"address": cache.primary.address, "role": "primary", "revision": revision}]
+            ),
+            f"node {number} knows where it is",
+        )
     wait_until(lambda: [told(number)["writing"] for number in (1, 2, 3)].count(True) == 1, "one writes")
     cache.primary.kill()
     group.client(1).publish(KEYS[0], "2")

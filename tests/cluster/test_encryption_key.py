@@ -23,7 +23,9 @@ def restart(node, **settings):
 def rotate(group, number):
     """Returns the response when all nodes have the new keys, so that they can start without the previous one."""
     client = Client(group[number], group.token)
-    answer = wait_until(lambda: (told := client.post("/v1/encryption/rotate")).status == 200 and told, "the new key is used")
+    answer = wait_until(
+        lambda: (told := client.post("/v1/encryption/rotate")).status == 200 and told, "the new key is used"
+    )
     for each in group.nodes:  # a rotation has no revision to wait for
         group.client(each).read(PASSWORD, consistency="strong")
     return answer.json()
@@ -37,11 +39,17 @@ def test_changes_the_encryption_key_under_load(make_group, seed):
     access_key = admin.post("/v1/keys", {"application": "shop"}, headers=made, expect=201).json()["key"]
     workload = Workload(group, seed).start()
     try:
-        restart(group[1], security_encryption_key=NEW, security_previous_encryption_key=SECRETS["security_encryption_key"])
+        restart(
+            group[1], security_encryption_key=NEW, security_previous_encryption_key=SECRETS["security_encryption_key"]
+        )
         refused = Client(group[1], group.token).post("/v1/encryption/rotate")
         assert refused.status == 503 and "node 2, 3 has another security.encryption_key" in refused.error[1], refused
         for number in (2, 3):
-            restart(group[number], security_encryption_key=NEW, security_previous_encryption_key=SECRETS["security_encryption_key"])
+            restart(
+                group[number],
+                security_encryption_key=NEW,
+                security_previous_encryption_key=SECRETS["security_encryption_key"],
+            )
         group.wait_caught_up()
         assert rotate(group, 2)["current"]
         for node in group:
@@ -52,7 +60,9 @@ def test_changes_the_encryption_key_under_load(make_group, seed):
     workload.stop()
     for number in group.nodes:
         assert Client(group[number], access_key).get(config(PASSWORD), expect=200).body == b"correct-horse-1"
-    assert admin.post("/v1/keys", {"application": "shop"}, headers=made).json()["key"] == access_key, "it is encrypted with the new key, too"
+    assert admin.post("/v1/keys", {"application": "shop"}, headers=made).json()["key"] == access_key, (
+        "it is encrypted with the new key, too"
+    )
 
 
 def test_changes_the_secret_from_which_the_others_are_derived(make_group):

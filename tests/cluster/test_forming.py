@@ -76,8 +76,12 @@ def test_rejects_a_node_with_the_data_of_another_cluster(make_group):
 def test_rejects_a_second_node_with_the_same_id(make_group):
     group = make_group()
     second = group[2]
-    intruder = group.prepare(2, folder=group.folder / "intruder", raft_peers=group.peers(),
-                             raft_listen=f"127.0.0.1:{group.place.port(2, 'raft')}")
+    intruder = group.prepare(
+        2,
+        folder=group.folder / "intruder",
+        raft_peers=group.peers(),
+        raft_listen=f"127.0.0.1:{group.place.port(2, 'raft')}",
+    )
     try:
         reason = intruder.refusal()
     finally:
@@ -105,6 +109,7 @@ def test_rejects_a_node_with_another_secret(make_group):
 
 
 # --- clients without the secret ---
+
 
 def garbage(dice):
     yield b""
@@ -152,11 +157,19 @@ def test_rejects_replayed_messages(make_group, tmp_path):
         publish(group, 1 + number % 3, f"before {number}")
     group.wait_one()
     before = group.ask(1)
-    recorded = {number: [file.read_bytes() for file in (said / address).iterdir()] for number, address in group.raft_addresses.items()}
+    recorded = {
+        number: [file.read_bytes() for file in (said / address).iterdir()]
+        for number, address in group.raft_addresses.items()
+    }
     for number, data in recorded.items():
         assert sum(map(len, data)) > 1000, f"hardly anything was said to node {number}"
-    say_all((node.settings["raft_listen"], data[:much]) for node in group  # to the original receiver and to the others
-            for each in recorded.values() for data in each for much in (len(data), len(data) // 2))
+    say_all(
+        (node.settings["raft_listen"], data[:much])
+        for node in group  # to the original receiver and to the others
+        for each in recorded.values()
+        for data in each
+        for much in (len(data), len(data) // 2)
+    )
     assert_unmoved(group, before)
 
 

@@ -11,8 +11,10 @@ GRAY = "/v1/gray/" + KEY
 def seen(group, number, access_key):
     """The content that each instance gets from a node."""
     client = Client(group[number], access_key, checked=False)
-    answers = {name: client.get(config(KEY), headers={"X-Config-Instance": name}, expect=200)
-               for name in (f"shop-{each}" for each in range(50))}
+    answers = {
+        name: client.get(config(KEY), headers={"X-Config-Instance": name}, expect=200)
+        for name in (f"shop-{each}" for each in range(50))
+    }
     return {name: (answer.body, answer.etag) for name, answer in answers.items()}
 
 
@@ -23,8 +25,12 @@ def test_all_nodes_return_the_same_release_to_an_instance(make_group):
     access_key = admin.post("/v1/keys", {"application": "shop"}, expect=201).json()["key"]
     group.wait_caught_up()
     had = {}
-    for number, change in enumerate([{"content": "a: 2\n", "percent": 20}, {"percent": 50}, {"content": "a: 3\n"}, {"percent": 30}], 1):
-        Client(group[number % 3 + 1], group.token, checked=False).put(GRAY, change, query={"gray": "canary"}, expect=(200, 201))
+    for number, change in enumerate(
+        [{"content": "a: 2\n", "percent": 20}, {"percent": 50}, {"content": "a: 3\n"}, {"percent": 30}], 1
+    ):
+        Client(group[number % 3 + 1], group.token, checked=False).put(
+            GRAY, change, query={"gray": "canary"}, expect=(200, 201)
+        )
         group.wait_caught_up()
         first, *others = (seen(group, each, access_key) for each in group.nodes)
         assert all(other == first for other in others)
@@ -49,11 +55,15 @@ def test_next_leader_continues_the_steps(make_group):
     Client(group[1], group.token, checked=False).publish(KEY, b"a: 1\n")
     leader = group.wait_leader()
     steps = {"percents": [50, 100], "every": "2s", "then_promote": True}
-    group.client(leader).put(GRAY, {"content": "a: 2\n", "percent": 10, "steps": steps}, query={"gray": "canary"}, expect=201)
+    group.client(leader).put(
+        GRAY, {"content": "a: 2\n", "percent": 10, "steps": steps}, query={"gray": "canary"}, expect=201
+    )
     group[leader].kill()
     group.wait_leader(other_than=leader)
     other = group.client(next(number for number in group.nodes if number != leader))
-    wait_until(lambda: other.get(config(KEY)).body == b"a: 2\n", "it is published")  # the node may not know the gray release yet
+    wait_until(
+        lambda: other.get(config(KEY)).body == b"a: 2\n", "it is published"
+    )  # the node may not know the gray release yet
     wait_until(lambda: not other.get("/v1/gray", expect=200).json()["items"], "it is promoted")
     assert other.read(KEY).body == b"a: 2\n"
     assert other.read(KEY).version == 2

@@ -54,7 +54,9 @@ def test_publish_through_a_follower_takes_effect_once_when_the_leader_fails(make
             follower = dice.choice([number for number in group.nodes if number != leader])
             if round % 2:
                 group[leader].pause()
-            sent = sending.submit(group.client(follower).put, config(KEY), f"round {round}", query={"comment": f"round {round}"})
+            sent = sending.submit(
+                group.client(follower).put, config(KEY), f"round {round}", query={"comment": f"round {round}"}
+            )
             time.sleep(dice.choice([0, 0.001, 0.002, 0.005, 0.02]))
             group[leader].kill()
             answer = sent.result()
@@ -93,4 +95,6 @@ def test_watchers_miss_nothing_when_leaders_fail(make_group, seed):
         if isinstance(watcher, FaithfulWatcher):
             told = [change.revision for op in watcher.operations if op.outcome == OK for change in op.changes]
             assert told == made, f"the watcher at node {watcher.home} was not told what was made"
-    print(f"{len(made)} changes over {ROUNDS} kills, all told to 6 watchers; {workload.longest_silence():.2f} s at most without one")
+    print(
+        f"{len(made)} changes over {ROUNDS} kills, all told to 6 watchers; {workload.longest_silence():.2f} s at most without one"
+    )

@@ -67,7 +67,9 @@ def test_adds_and_removes_nodes_under_load(make_group, cluster, seed):
         group.nodes[leader].kill()
         group.forget(leader)
         wait_for_changes(workload)
-        settle(group, {number: "observer" if number == 2 else "voter" for number in (1, 2, 3, 4, 5) if number != leader})
+        settle(
+            group, {number: "observer" if number == 2 else "voter" for number in (1, 2, 3, 4, 5) if number != leader}
+        )
     finally:
         workload.stopping.set()
     workload.stop()
@@ -101,7 +103,9 @@ def test_observer_is_not_needed_for_a_majority(make_group, cluster):
     group[4].kill()
     group[leader].kill()
     left = next(number for number in group.nodes if group[number].running)
-    wait_until(lambda: group.client(left).put(config(KEY), b"by two of three").status in (200, 201), "changes go on", 60)
+    wait_until(
+        lambda: group.client(left).put(config(KEY), b"by two of three").status in (200, 201), "changes go on", 60
+    )
     group.start()
     group.wait_one()
 
@@ -120,8 +124,13 @@ def test_observer_that_never_started_is_not_reported_as_caught_up(make_group, cl
 
 def test_rejects_invalid_changes(make_group, cluster):
     group = make_group()
-    for arguments in (["add", f"2@{group.place.host(1)}:1"], ["remove", "9", "--yes"], ["promote", "9"],
-                      ["demote", "9"], ["transfer", "9"]):
+    for arguments in (
+        ["add", f"2@{group.place.host(1)}:1"],
+        ["remove", "9", "--yes"],
+        ["promote", "9"],
+        ["demote", "9"],
+        ["transfer", "9"],
+    ):
         cluster(group, 2, *arguments, expect=1)
     assert memberships(group, 1) == {1: "voter", 2: "voter", 3: "voter"}
     publish(group, 1, "goes on")
@@ -169,7 +178,9 @@ def test_removed_node_is_not_ready_and_says_why(make_group, cluster):
     publish(group, leader, "before")
     cluster(group, leader, "remove", gone, "--yes")
     removed = Client(group[gone])
-    answer = wait_until(lambda: "removed from the cluster" in (told := removed.get("/readyz")).text and told, "it was told")
+    answer = wait_until(
+        lambda: "removed from the cluster" in (told := removed.get("/readyz")).text and told, "it was told"
+    )
     assert answer.status == 503
     assert Client(group[leader]).get("/readyz").status == 200
     group.nodes[gone].kill()
@@ -194,7 +205,8 @@ def test_recovers_after_the_permanent_loss_of_the_majority(make_group, cluster, 
     looked = command.json(*recover, "--node-id", 1, "--dry-run")
     recovered = command.json(*recover, "--node-id", 1, "--yes")
     assert looked["last_term"] >= 1 and {name: looked[name] for name in ("last", "last_term")} == {
-        name: recovered[name] for name in ("last", "last_term")}
+        name: recovered[name] for name in ("last", "last_term")
+    }
     del left.settings["raft_peers"]
     left.start()
     assert group.ask(1)["revision"] >= before

@@ -25,7 +25,9 @@ def versions_told(hook, key):
 def test_any_leader_sends_each_change_in_order(make_group, hook):
     group = make_group(notifications_receivers="any")
     group.client(1).put("/v1/applications/shop", {}, expect=201)
-    group.client(1).put("/v1/notifications/subscriptions/shop", {"application": "shop", "address": hook.at("/")}, expect=201)
+    group.client(1).put(
+        "/v1/notifications/subscriptions/shop", {"application": "shop", "address": hook.at("/")}, expect=201
+    )
     published = 0
 
     def publish(count):
@@ -34,7 +36,9 @@ def test_any_leader_sends_each_change_in_order(make_group, hook):
         for _ in range(count):
             published += 1
             for key in KEYS:
-                wait_until(lambda: client.put("/v1/configs/" + key, f"{published}").status in (200, 201), "it is published", 60)
+                wait_until(
+                    lambda: client.put("/v1/configs/" + key, f"{published}").status in (200, 201), "it is published", 60
+                )
 
     publish(10)
     for _ in range(2):

@@ -21,8 +21,14 @@ class Application:
     def __init__(self, folder, *command, **variables):
         self.greetings, self._output, self._errors = [], [], folder / "errors"
         with open(self._errors, "w") as errors:
-            self._process = subprocess.Popen([*DIES_WITH_THE_TEST, *map(str, command)], stdout=subprocess.PIPE, stderr=errors, text=True,
-                                             cwd=folder, env={**os.environ, "HOME": str(folder), "LANG": "C.UTF-8", **variables})
+            self._process = subprocess.Popen(
+                [*DIES_WITH_THE_TEST, *map(str, command)],
+                stdout=subprocess.PIPE,
+                stderr=errors,
+                text=True,
+                cwd=folder,
+                env={**os.environ, "HOME": str(folder), "LANG": "C.UTF-8", **variables},
+            )
         self._reader = threading.Thread(target=self._read, daemon=True)
         self._reader.start()
 
@@ -37,10 +43,12 @@ class Application:
 
     def wait(self, greetings):
         """Waits until the client has printed exactly these lines in this order."""
+
         def printed():
             assert self._process.poll() is None, f"the program has ended by itself:\n{self.output()}"
-            assert self.greetings == greetings[:len(self.greetings)], self.output()
+            assert self.greetings == greetings[: len(self.greetings)], self.output()
             return len(self.greetings) == len(greetings)
+
         wait_until(printed, f"a program gets {greetings[-1]}", 180)
 
     def close(self):
@@ -51,14 +59,29 @@ class Application:
 
 
 def apollo(folder, url, key):
-    return Application(folder, *java(folder, "apollo", TESTS / "apollo_clients/Follower.java"), "-Dapp.id=shop", f"-Dapollo.meta={url}/apollo/dev",
-                       f"-Dapollo.cache-dir={folder}", f"-Dapollo.access-key.secret={key}", "Follower")
+    return Application(
+        folder,
+        *java(folder, "apollo", TESTS / "apollo_clients/Follower.java"),
+        "-Dapp.id=shop",
+        f"-Dapollo.meta={url}/apollo/dev",
+        f"-Dapollo.cache-dir={folder}",
+        f"-Dapollo.access-key.secret={key}",
+        "Follower",
+    )
 
 
 def spring(folder, url, key):
-    return Application(folder, *java(folder, "spring", TESTS / "spring_clients/Follower.java"), "Follower", "--spring.application.name=shop",
-                       f"--spring.config.import=configserver:{url}/spring/dev", "--spring.cloud.config.username=key",
-                       f"--spring.cloud.config.password={key}", "--spring.main.banner-mode=off", "--logging.level.root=off")
+    return Application(
+        folder,
+        *java(folder, "spring", TESTS / "spring_clients/Follower.java"),
+        "Follower",
+        "--spring.application.name=shop",
+        f"--spring.config.import=configserver:{url}/spring/dev",
+        "--spring.cloud.config.username=key",
+        f"--spring.cloud.config.password={key}",
+        "--spring.main.banner-mode=off",
+        "--logging.level.root=off",
+    )
 
 
 def consul(folder, url, key):
@@ -83,7 +106,11 @@ def test_clients_miss_no_change_when_leaders_fail_and_the_cluster_is_restored(ma
 
         def publish(greeting):
             client = Client(balancer, group.token, checked=False)
-            wait_until(lambda: client.put(config(KEY), f"greeting={greeting}\n").status in (200, 201), f"{greeting} is published", 60)
+            wait_until(
+                lambda: client.put(config(KEY), f"greeting={greeting}\n").status in (200, 201),
+                f"{greeting} is published",
+                60,
+            )
 
         def all_print(*greetings):
             for application in applications:

@@ -89,7 +89,9 @@ def test_clients_never_see_an_old_value_after_a_new_one(make_group, seed, protoc
         while True:
             try:
                 client = Client(dice.choice(list(group)), checked=False)
-                answer = client.send("POST" if form else "GET", path + "?" + urllib.parse.urlencode(query), form, headers=headers)
+                answer = client.send(
+                    "POST" if form else "GET", path + "?" + urllib.parse.urlencode(query), form, headers=headers
+                )
                 if answer.status < 500:
                     return answer
             except (OSError, http.client.HTTPException):
@@ -115,10 +117,13 @@ def test_clients_never_see_an_old_value_after_a_new_one(make_group, seed, protoc
         def publish():
             for node in group:
                 try:
-                    if Client(node, group.token, checked=False).put("/v1/configs/" + APP, f"n={number}\n".encode()).status in (200, 201):
+                    if Client(node, group.token, checked=False).put(
+                        "/v1/configs/" + APP, f"n={number}\n".encode()
+                    ).status in (200, 201):
                         return True
                 except OSError:
                     pass
+
         wait_until(publish, f"change {number} is taken", 60)
         if victim:
             victim.start()

@@ -42,12 +42,27 @@ def test_follower_accepts_every_kind_of_change(make_group):
     key = follower.post("/v1/keys", {"application": "shop", "environment": "dev"}, expect=201).json()
     group.wait_caught_up()  # logins at a node that does not know her yet would lock her out
     for number in group.nodes:
-        token = wait_until(lambda: (answer := group.client(number).post("/v1/login", {"username": "alice", "password": "password of alice"}))
-                           .status == 200 and answer.json()["token"], f"alice logs in at node {number}")
+        token = wait_until(
+            lambda: (
+                (
+                    answer := group.client(number).post(
+                        "/v1/login", {"username": "alice", "password": "password of alice"}
+                    )
+                ).status
+                == 200
+                and answer.json()["token"]
+            ),
+            f"alice logs in at node {number}",
+        )
         for other in group.nodes:
             reader = group.client(other)
             reader.token = token
-            assert wait_until(lambda: (answer := reader.get("/v1/whoami")).status == 200 and answer.json(), "known there")["name"] == "alice"
+            assert (
+                wait_until(lambda: (answer := reader.get("/v1/whoami")).status == 200 and answer.json(), "known there")[
+                    "name"
+                ]
+                == "alice"
+            )
         reader = group.client(number)
         reader.token = key["key"]
         wait_until(lambda: reader.get("/v1/whoami").status == 200, "the access key holds there")
@@ -112,7 +127,9 @@ def test_without_a_majority_reads_continue_and_are_marked_as_stale(group):
     assert client.get("/readyz").status == 200
     assert client.get("/readyz", query={"for": "writes"}).status == 503
     for refused in (client.put(config(KEY), b"x"), client.get(config(KEY), query={"consistency": "strong"})):
-        assert refused.status == 503 and refused.error[0] == "unavailable" and int(refused.headers["Retry-After"]) > 0, refused
+        assert (
+            refused.status == 503 and refused.error[0] == "unavailable" and int(refused.headers["Retry-After"]) > 0
+        ), refused
     group.start()
     wait_until(lambda: "X-Config-Stale" not in client.read(KEY).headers, "reads no longer say so")
     wait_until(lambda: client.get("/readyz", query={"for": "writes"}).status == 200, "it can write")
@@ -139,7 +156,9 @@ def test_returning_node_is_ready_and_unmarked_only_with_what_it_missed(make_grou
     def is_ready():
         ready = group[back].probe("/readyz") == 200
         read = client.read(KEY)
-        assert read.revision == newest or (not ready and "X-Config-Stale" in read.headers), f"ready: {ready}, {read.headers}"
+        assert read.revision == newest or (not ready and "X-Config-Stale" in read.headers), (
+            f"ready: {ready}, {read.headers}"
+        )
         return ready
 
     wait_until(is_ready, "it is ready", 60)

@@ -76,9 +76,13 @@ def balancer(make_group, tmp_path):
 def assert_handed_over(node):
     """A leader that stops transfers leadership before it waits for load balancers."""
     records = node.records(since_start=True)
-    stopping, waiting = ([each["message"].startswith(words) for each in records].index(True) for words in ("stopping", "still serving"))
-    before, after = ([each["role"] for each in part if each["message"] == "role changed"]
-                     for part in (records[:stopping], records[stopping:waiting]))
+    stopping, waiting = (
+        [each["message"].startswith(words) for each in records].index(True) for words in ("stopping", "still serving")
+    )
+    before, after = (
+        [each["role"] for each in part if each["message"] == "role changed"]
+        for part in (records[:stopping], records[stopping:waiting])
+    )
     if before[-1:] == ["leader"]:
         assert after and after[-1] != "leader", f"node {node.number} led to its end:\n{node.log()[-4000:]}"
 

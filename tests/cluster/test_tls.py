@@ -13,7 +13,11 @@ from publishing import publish
 def certified(authority, number):
     """Settings of a node with a certificate of this authority, which it also requires from others."""
     certificate, key = authority.issue(f"node{number}")
-    return {"raft_tls_certificate_file": certificate, "raft_tls_key_file": key, "raft_tls_ca_file": authority.certificate}
+    return {
+        "raft_tls_certificate_file": certificate,
+        "raft_tls_key_file": key,
+        "raft_tls_ca_file": authority.certificate,
+    }
 
 
 @pytest.fixture
@@ -53,14 +57,20 @@ def test_nodes_with_certificates_form_a_cluster(group, authority):
 def test_sighup_reloads_the_certificate(group, authority):
     authority.issue("renewed", into="node1")
     group[1].signal(signal.SIGHUP)
-    wait_until(lambda: certificate_at(group.raft_addresses[1], authority) == "renewed", "new connections get the new certificate")
+    wait_until(
+        lambda: certificate_at(group.raft_addresses[1], authority) == "renewed",
+        "new connections get the new certificate",
+    )
     group[2].restart()
     publish(group, 2, "connected again")
     group.wait_one()
 
 
-@pytest.mark.parametrize(("other", "reason"), [(True, "its certificate is not trusted"), (False, "certificates where this node has none")],
-                         ids=["of another authority", "without a certificate"])
+@pytest.mark.parametrize(
+    ("other", "reason"),
+    [(True, "its certificate is not trusted"), (False, "certificates where this node has none")],
+    ids=["of another authority", "without a certificate"],
+)
 def test_rejects_a_client_with_the_secret_but_without_a_certificate(group, tmp_path, other, reason):
     publish(group, 1, "before")
     node, settings = group[3], dict(group[3].settings)

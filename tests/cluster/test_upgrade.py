@@ -41,7 +41,9 @@ def assert_nodes_work_together(group, content):
     for node in group:
         client, text = group.client(node.number), f"{content}, by node {node.number}"
         # A change of the leader can fail a request.
-        wait_until(lambda c=client, t=text: c.put(config(KEY), t).status in (200, 201), f"node {node.number} accepts a change")
+        wait_until(
+            lambda c=client, t=text: c.put(config(KEY), t).status in (200, 201), f"node {node.number} accepts a change"
+        )
     group.wait_one()
 
 
@@ -86,7 +88,9 @@ def test_old_release_is_refused_after_the_upgrade(make_group):
     # Without data it starts, but cannot join.
     old.wipe()
     old.start(wait=False)
-    wait_until(lambda: "install the release that the other nodes run" in old.log_since_start(), "the node logs what to do")
+    wait_until(
+        lambda: "install the release that the other nodes run" in old.log_since_start(), "the node logs what to do"
+    )
     assert old.probe("/readyz") != 200
     old.kill()
 

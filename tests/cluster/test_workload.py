@@ -22,8 +22,10 @@ def used(tmp_path, seed):
             fake.folder = tmp_path
             workload = Workload(fake, seed, keys=3, readers=3).start()
             wait_for_changes(workload)
-            wait_until(lambda: workload.acknowledged() > 200 and (fault is None or fake.struck >= 5),
-                       "clients change something, and the fault is there")
+            wait_until(
+                lambda: workload.acknowledged() > 200 and (fault is None or fake.struck >= 5),
+                "clients change something, and the fault is there",
+            )
             return fake, workload.stop()
 
         yield used
@@ -39,9 +41,17 @@ def test_accepts_lost_responses(used):
     judge(*used("hangs up"))
 
 
-@pytest.mark.parametrize(("fault", "words"), [
-    ("loses", "acknowledged and lost"), ("forgets", "took effect 2 times"), ("stale", "no order explains: read"),
-    ("ignores", "no order explains: publish"), ("skips", "not told of"), ("repeats", "is two things")])
+@pytest.mark.parametrize(
+    ("fault", "words"),
+    [
+        ("loses", "acknowledged and lost"),
+        ("forgets", "took effect 2 times"),
+        ("stale", "no order explains: read"),
+        ("ignores", "no order explains: publish"),
+        ("skips", "not told of"),
+        ("repeats", "is two things"),
+    ],
+)
 def test_detects_faults(used, tmp_path, fault, words):
     with pytest.raises(AssertionError, match="problems"):
         judge(*used(fault))

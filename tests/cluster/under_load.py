@@ -25,8 +25,16 @@ class UnderLoad:
     def load(self, keys=8, writers=6, readers=4, nodes_fail=False):
         """Clients publish, delete, read and watch through all nodes. Each must get an immediate response every time.
         With `nodes_fail` they retry on other nodes, and no acknowledged change is lost."""
-        self.workload = Workload(self.group, self._seed, keys=keys, writers=writers, readers=readers, watchers=2, streamers=2,
-                                 **({} if nodes_fail else {"patient": AT_ONCE}))
+        self.workload = Workload(
+            self.group,
+            self._seed,
+            keys=keys,
+            writers=writers,
+            readers=readers,
+            watchers=2,
+            streamers=2,
+            **({} if nodes_fail else {"patient": AT_ONCE}),
+        )
         self._nodes_fail = nodes_fail
         self.workload.start()
         try:
@@ -37,19 +45,28 @@ class UnderLoad:
             self.workload.stopping.set()
         self.workload.stop()
         if not nodes_fail:
-            assert self.workload.unanswered == [], f"of {len(self.workload.operations)} some were not answered: {self.workload.unanswered[:10]}"
+            assert self.workload.unanswered == [], (
+                f"of {len(self.workload.operations)} some were not answered: {self.workload.unanswered[:10]}"
+            )
 
     def goes_on(self):
         """Checks that clients publish, delete and read several times from now on without waiting for the affected
         server. If no node fails, watchers also get responses, or new changes on an existing stream."""
-        since, newest = time.monotonic(), max((op.revision or 0 for op in self.workload.operations if op.mutates), default=0)
+        since, newest = (
+            time.monotonic(),
+            max((op.revision or 0 for op in self.workload.operations if op.mutates), default=0),
+        )
 
         def goes_on(client):
             times = 3 if isinstance(client, (Writer, Reader)) else 0 if self._nodes_fail else 1
-            return sum(op.outcome != UNKNOWN and op.start > since for op in client.operations[-200:]) >= times or is_told(client)
+            return sum(
+                op.outcome != UNKNOWN and op.start > since for op in client.operations[-200:]
+            ) >= times or is_told(client)
 
         def is_told(client):
-            return isinstance(client, Streamer) and any(change.revision > newest for op in client.operations[-2:] for change in op.changes)
+            return isinstance(client, Streamer) and any(
+                change.revision > newest for op in client.operations[-2:] for change in op.changes
+            )
 
         def all_go_on():
             self.group.check_running()
@@ -68,5 +85,10 @@ class UnderLoad:
 
     def longest_wait(self):
         """The longest time in seconds of a publish, deletion or read."""
-        return max(op.end - op.start for client in self.workload.clients if isinstance(client, (Writer, Reader))
-                   for op in client.operations if op.outcome != UNKNOWN)
+        return max(
+            op.end - op.start
+            for client in self.workload.clients
+            if isinstance(client, (Writer, Reader))
+            for op in client.operations
+            if op.outcome != UNKNOWN
+        )

@@ -30,7 +30,9 @@ def _changed_nothing(answer):
 class Workload:
     """Starts on start(); stop() ends all clients and waits for them. The operations are complete then."""
 
-    def __init__(self, group, seed, keys=8, writers=5, readers=2, watchers=3, streamers=2, folder=FOLDER, patient=PATIENT):
+    def __init__(
+        self, group, seed, keys=8, writers=5, readers=2, watchers=3, streamers=2, folder=FOLDER, patient=PATIENT
+    ):
         self.group, self.folder, self.patient = group, folder, patient
         self.keys = [f"{folder}k{number}" for number in range(keys)]
         self.run = uuid.uuid4().hex[:8]  # makes request IDs unique
@@ -90,7 +92,9 @@ class Workload:
         return client
 
     def _check_answers(self):
-        assert not self.unexpected, "\n".join(f"{status} {body[:300]!r} to {op}" for op, status, body in self.unexpected[:10])
+        assert not self.unexpected, "\n".join(
+            f"{status} {body[:300]!r} to {op}" for op, status, body in self.unexpected[:10]
+        )
 
     def final(self):
         """{key: releases, oldest first} of the whole history."""
@@ -99,14 +103,21 @@ class Workload:
         for key in self.keys:
             if client.get(releases(key)).status == 404:
                 continue
-            final[key] = [Release(key, item["version"], item["revision"], None if item["deleted"] else item["sha256"],
-                                  item["comment"]) for item in reversed(client.items(releases(key), limit=1000))]
+            final[key] = [
+                Release(
+                    key, item["version"], item["revision"], None if item["deleted"] else item["sha256"], item["comment"]
+                )
+                for item in reversed(client.items(releases(key), limit=1000))
+            ]
         return final
 
     def acknowledged(self, since=0):
         """How many changes that began after that."""
-        return sum(op.mutates and op.outcome == OK for client in self.clients
-                   for op in itertools.takewhile(lambda op: op.start > since, reversed(client.operations)))
+        return sum(
+            op.mutates and op.outcome == OK
+            for client in self.clients
+            for op in itertools.takewhile(lambda op: op.start > since, reversed(client.operations))
+        )
 
     def longest_silence(self):
         """Seconds that the group took at most between two acknowledged changes."""
@@ -148,7 +159,14 @@ class _Client:
             self.failure = error
 
     def _begin(self, kind, key, **fields):
-        op = Operation(f"{self.workload.run}-{self.number}-{len(self.operations)}", self.number, kind, key, time.monotonic(), **fields)
+        op = Operation(
+            f"{self.workload.run}-{self.number}-{len(self.operations)}",
+            self.number,
+            kind,
+            key,
+            time.monotonic(),
+            **fields,
+        )
         self.operations.append(op)
         return op
 
@@ -157,7 +175,9 @@ class _Client:
         self._newest = max([self._newest, op.revision or 0, op.until or 0, *(change.revision for change in op.changes)])
 
     def _node(self, other_than=None):
-        return self.dice.choice([number for number in list(self.workload.group.nodes) if number != other_than] or [other_than])
+        return self.dice.choice(
+            [number for number in list(self.workload.group.nodes) if number != other_than] or [other_than]
+        )
 
     def _send(self, number, method, path, body=b"", **more):
         """Returns the response; None if there was none, whatever happened to the request; False if it was never sent."""
@@ -170,7 +190,9 @@ class _Client:
         run = node.starts
         client = self._http.get(node)
         if client is None:
-            client = self._http[node] = Client(node, self.workload.group.token, checked=False, timeout=self.workload.patient)
+            client = self._http[node] = Client(
+                node, self.workload.group.token, checked=False, timeout=self.workload.patient
+            )
         try:
             answer = ask(client)
         except (OSError, http.client.HTTPException) as error:
@@ -205,7 +227,10 @@ class Writer(_Client):
             self._publish(key, None)
 
     def _publish(self, key, precondition):
-        content = f"client {self.number}, operation {len(self.operations)} of {self.workload.run}\n".encode() * self.dice.randrange(1, 20)
+        content = (
+            f"client {self.number}, operation {len(self.operations)} of {self.workload.run}\n".encode()
+            * self.dice.randrange(1, 20)
+        )
         self._change(self._begin("publish", key, content=digest(content), precondition=precondition), content)
 
     def _change(self, op, content=b""):
@@ -304,13 +329,17 @@ class Watcher(_Client):
             op.changes = [Release(op.key, answer.version, answer.revision, digest(answer.body))]
         elif answer and answer.status == 404 and "X-Config-Deleted" in answer.headers:
             op.changes = [Release(op.key, None, answer.revision, None)]
-        elif answer and answer.status not in NOT_NOW:  # also a 404 without details: a missing config has no newer release (304)
+        elif (
+            answer and answer.status not in NOT_NOW
+        ):  # also a 404 without details: a missing config has no newer release (304)
             self._wrong(op, answer)
             return None
         return answer
 
     def _of_all(self, op, number, wait):
-        answer = self._send(number, "POST", "/v1/watch", {"wait": wait, "items": [{"prefix": op.key, "revision": op.after}]})
+        answer = self._send(
+            number, "POST", "/v1/watch", {"wait": wait, "items": [{"prefix": op.key, "revision": op.after}]}
+        )
         if answer and answer.status == 200:
             told = answer.json()
             op.until = told["revision"]
@@ -345,7 +374,9 @@ class Streamer(Watcher):
 
     def _open(self, client):
         if self._watched.endswith("/"):
-            return client.events("/v1/watch", {"items": [{"prefix": self._watched, "revision": self._after}]}, method="POST")
+            return client.events(
+                "/v1/watch", {"items": [{"prefix": self._watched, "revision": self._after}]}, method="POST"
+            )
         return client.events(config(self._watched), headers={"Last-Event-ID": str(self._after)})
 
     def _follow(self, stream, op):
@@ -370,4 +401,6 @@ class Streamer(Watcher):
 
 def told_release(change):
     """A notification about one config."""
-    return Release(change["key"], change["version"], change["revision"], None if change["deleted"] else change["sha256"])
+    return Release(
+        change["key"], change["version"], change["revision"], None if change["deleted"] else change["sha256"]
+    )

@@ -85,9 +85,18 @@ def start(unit):
         held.write_text("0")
         command = ["sh", "-c", 'while [ -e "$0" ]; do sleep 0.05; done; exec "$@"', held, *command]
     with open(KNOWN / f"{unit}.log", "ab") as log:
-        process = subprocess.Popen(command, env={**variables, "HOME": account.pw_dir}, cwd="/",
-                                   stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True, user=account.pw_uid,
-                                   group=account.pw_gid, extra_groups=[])
+        process = subprocess.Popen(
+            command,
+            env={**variables, "HOME": account.pw_dir},
+            cwd="/",
+            stdin=subprocess.DEVNULL,
+            stdout=log,
+            stderr=log,
+            start_new_session=True,
+            user=account.pw_uid,
+            group=account.pw_gid,
+            extra_groups=[],
+        )
     (KNOWN / unit).write_text(str(process.pid))
     return 0
 
@@ -117,12 +126,20 @@ def reload(unit):
         return 1
     variables = {**variables_of(settings), "MAINPID": str(pid)}
     for line in settings["ExecReload"]:
-        subprocess.run([word.replace("$MAINPID", str(pid)) for word in shlex.split(line.lstrip("-+"))], env=variables, check=True)
+        subprocess.run(
+            [word.replace("$MAINPID", str(pid)) for word in shlex.split(line.lstrip("-+"))], env=variables, check=True
+        )
     return 0
 
 
 def show(unit, name):
-    print({"NRestarts": "0", "ActiveState": "active" if pid_of(unit) else "inactive", "MainPID": str(pid_of(unit) or 0)}.get(name, ""))
+    print(
+        {
+            "NRestarts": "0",
+            "ActiveState": "active" if pid_of(unit) else "inactive",
+            "MainPID": str(pid_of(unit) or 0),
+        }.get(name, "")
+    )
     return 0
 
 
@@ -141,8 +158,13 @@ def main(words):
         return 0 if "active" in states else 3
     if verb == "is-failed":  # it was started, and has stopped
         return 0 if any((KNOWN / unit).exists() and not pid_of(unit) for unit in units) else 1
-    do = {"start": start, "stop": stop, "reload": reload, "restart": lambda unit: stop(unit) or start(unit),
-          "reload-or-restart": lambda unit: reload(unit) if pid_of(unit) else start(unit)}.get(verb)
+    do = {
+        "start": start,
+        "stop": stop,
+        "reload": reload,
+        "restart": lambda unit: stop(unit) or start(unit),
+        "reload-or-restart": lambda unit: reload(unit) if pid_of(unit) else start(unit),
+    }.get(verb)
     if verb in ("enable", "disable") and "--now" in options:
         do = start if verb == "enable" else stop
     if do is None:

@@ -46,6 +46,7 @@ def test_has_a_single_node_and_a_full_installation():
 
 # --- the compose file ---
 
+
 def test_compose_file_matches_the_specification(compose):
     assert errors_of(compose) == []
 
@@ -57,8 +58,11 @@ def test_specification_rejects_a_misspelt_key(compose, services):
 
 
 def test_publishes_no_port_twice(services):
-    published = [(port.split("/")[0].split(":")[-2], port.partition("/")[2] or "tcp")
-                 for service in services.values() for port in service.get("ports", [])]
+    published = [
+        (port.split("/")[0].split(":")[-2], port.partition("/")[2] or "tcp")
+        for service in services.values()
+        for port in service.get("ports", [])
+    ]
     assert published and len(published) == len(set(published)), published
 
 
@@ -80,7 +84,9 @@ def test_services_depend_only_on_existing_ones_with_health_checks(services):
 def test_secrets_and_volumes_exist_and_are_used(compose, services):
     secrets = {secret for service in services.values() for secret in service.get("secrets", [])}
     assert secrets == set(compose["secrets"])
-    volumes = {mount["source"] for service in services.values() for mount in service["volumes"] if mount["type"] == "volume"}
+    volumes = {
+        mount["source"] for service in services.values() for mount in service["volumes"] if mount["type"] == "volume"
+    }
     assert volumes == set(compose["volumes"])
 
 
@@ -104,6 +110,7 @@ def test_every_service_is_restricted_and_has_a_health_check(services):
 
 # --- the variables and secrets ---
 
+
 def test_every_variable_has_a_value_in_env_and_every_value_is_used(folder):
     given = dict(re.findall(r"^([A-Z_]+)=(.+)$", (folder / ".env").read_text(), re.M))
     # `$$` is a dollar.
@@ -126,6 +133,7 @@ def test_secrets_are_files_created_as_env_describes(folder, compose, tmp_path):
 
 # --- the image ---
 
+
 def instructions(folder):
     text = re.sub(r"\\\n", " ", re.sub(r"^#.*\n", "", (folder / "Dockerfile").read_text(), flags=re.M))
     return [tuple(line.split(None, 1)) for line in text.splitlines() if line.strip()]
@@ -135,7 +143,7 @@ def test_image_is_built_with_only_the_required_files(folder):
     lines = instructions(folder)
     stages = [rest for name, rest in lines if name == "FROM"]
     assert len(stages) == 2 and stages[0] == stages[1] + " AS build"
-    runtime = lines[[name for name, _ in lines].index("FROM", 1):]
+    runtime = lines[[name for name, _ in lines].index("FROM", 1) :]
     assert not [rest for name, rest in runtime if name == "COPY" and rest.startswith(". ")]
 
 
@@ -159,10 +167,17 @@ def test_image_contains_no_secret(folder):
 
 # --- files of other programs ---
 
+
 def test_haproxy_accepts_its_file(tmp_path):
     file = tmp_path / "haproxy.cfg"
-    file.write_text(golden.with_certificate((GOLDEN / "full/config/haproxy/haproxy.cfg").read_text(), golden.certificate(tmp_path / "tls")))
-    done = subprocess.run([shutil.which("haproxy") or "/usr/sbin/haproxy", "-c", "-f", file], capture_output=True, text=True)
+    file.write_text(
+        golden.with_certificate(
+            (GOLDEN / "full/config/haproxy/haproxy.cfg").read_text(), golden.certificate(tmp_path / "tls")
+        )
+    )
+    done = subprocess.run(
+        [shutil.which("haproxy") or "/usr/sbin/haproxy", "-c", "-f", file], capture_output=True, text=True
+    )
     assert done.returncode == 0, done.stdout + done.stderr
 
 
@@ -171,14 +186,17 @@ def test_prometheus_and_alertmanager_accept_their_files(tmp_path):
     shutil.copytree(GOLDEN / "full/config/prometheus", tmp_path / "prometheus")
     settings = tmp_path / "prometheus/prometheus.yml"
     settings.write_text(settings.read_text().replace("/etc/prometheus", str(tmp_path / "prometheus")))
-    for program, *arguments in (("promtool", "check", "config", settings),
-                                ("amtool", "check-config", GOLDEN / "full/config/alertmanager/alertmanager.yml")):
+    for program, *arguments in (
+        ("promtool", "check", "config", settings),
+        ("amtool", "check-config", GOLDEN / "full/config/alertmanager/alertmanager.yml"),
+    ):
         found = shutil.which(program) or cannot(f"{program} is not installed (script/bootstrap)")
         done = subprocess.run([found, *arguments], capture_output=True, text=True)
         assert done.returncode == 0, done.stdout + done.stderr
     on_hosts = GOLDEN.parent / "monitor1/etc/prometheus/rules"
-    assert {path.name: path.read_text() for path in (tmp_path / "prometheus/rules").iterdir()} == \
-           {path.name: path.read_text() for path in on_hosts.iterdir()}
+    assert {path.name: path.read_text() for path in (tmp_path / "prometheus/rules").iterdir()} == {
+        path.name: path.read_text() for path in on_hosts.iterdir()
+    }
 
 
 def test_yaml_files_and_scripts_are_valid():

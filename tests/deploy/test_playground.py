@@ -29,8 +29,14 @@ class Playground:
         self.home = home
         self.errors = home / "errors"
         with open(self.errors, "ab") as errors:
-            self.process = subprocess.Popen([BINARY, "playground", "-o", "json", *map(str, arguments)], stdin=subprocess.DEVNULL,
-                                            stdout=subprocess.PIPE, stderr=errors, env=environment(home, TMPDIR=str(home)), cwd=home)
+            self.process = subprocess.Popen(
+                [BINARY, "playground", "-o", "json", *map(str, arguments)],
+                stdin=subprocess.DEVNULL,
+                stdout=subprocess.PIPE,
+                stderr=errors,
+                env=environment(home, TMPDIR=str(home)),
+                cwd=home,
+            )
         text = b""
         for line in self.process.stdout:
             text += line
@@ -83,8 +89,16 @@ class Playground:
 
     def command(self, *arguments, server=None, variables=None, **more):
         trust = {"CONFIG_CENTER_CA_FILE": self.told["ca_file"]} if "ca_file" in self.told else {}
-        done = subprocess.run([BINARY, *map(str, arguments)], capture_output=True, text=True, timeout=60 * PATIENCE,
-                              env=environment(self.home, CONFIG_CENTER_SERVER=server or self.told["nodes"][0], **trust, **(variables or {})), **more)
+        done = subprocess.run(
+            [BINARY, *map(str, arguments)],
+            capture_output=True,
+            text=True,
+            timeout=60 * PATIENCE,
+            env=environment(
+                self.home, CONFIG_CENTER_SERVER=server or self.told["nodes"][0], **trust, **(variables or {})
+            ),
+            **more,
+        )
         assert done.returncode == 0, f"{arguments}: {done.stdout}{done.stderr}"
         return done.stdout
 
@@ -94,7 +108,10 @@ class Playground:
 
     def has_arrived(self, server):
         """Whether the archive and Redis have everything."""
-        return all(json.loads(self.command(each, "status", "-o", "json", server=server)).get("lag_revisions") == 0 for each in ("archive", "edge"))
+        return all(
+            json.loads(self.command(each, "status", "-o", "json", server=server)).get("lag_revisions") == 0
+            for each in ("archive", "edge")
+        )
 
     def publish(self, content, server=None):
         self.command("publish", KEY, "--file", "-", input=content, server=server)
@@ -164,15 +181,24 @@ def test_terminal_shows_a_table_and_ctrl_c_stops(home):
 def test_rejects_a_folder_of_another_kind(play, home):
     one = play("--nodes", 1, "--folder", home / "kept")
     one.stop()
-    done = subprocess.run([BINARY, "playground", "--nodes", "3", "--folder", home / "kept"], capture_output=True, text=True, env=environment(home))
+    done = subprocess.run(
+        [BINARY, "playground", "--nodes", "3", "--folder", home / "kept"],
+        capture_output=True,
+        text=True,
+        env=environment(home),
+    )
     assert done.returncode == 2 and "with other options" in done.stderr
 
 
 def test_names_the_package_of_a_missing_program(home):
     empty = home / "empty"
     empty.mkdir()
-    hidden = subprocess.run(["unshare", "-m", "sh", "-c", f"mount --bind {empty} /usr/sbin && exec {BINARY} playground --full"],
-                            capture_output=True, text=True, env=environment(home))
+    hidden = subprocess.run(
+        ["unshare", "-m", "sh", "-c", f"mount --bind {empty} /usr/sbin && exec {BINARY} playground --full"],
+        capture_output=True,
+        text=True,
+        env=environment(home),
+    )
     if "mount" in hidden.stderr or "unshare" in hidden.stderr:
         cannot("a folder cannot be hidden here")
     assert hidden.returncode == 1 and "haproxy, package haproxy" in hidden.stderr, hidden.stderr
@@ -203,8 +229,13 @@ def test_full_installation(play):
 
 def forms_of(secret):
     """The secret in plain text and in the encodings that programs use."""
-    encoded = {base64.b64encode(b"x" * skip + secret.encode())[4 * (skip + 2) // 3:-4].decode() for skip in range(3)}
-    return {secret, secret.encode().hex(), *encoded, *(hashlib.new(kind, secret.encode()).hexdigest() for kind in ("md5", "sha256"))}
+    encoded = {base64.b64encode(b"x" * skip + secret.encode())[4 * (skip + 2) // 3 : -4].decode() for skip in range(3)}
+    return {
+        secret,
+        secret.encode().hex(),
+        *encoded,
+        *(hashlib.new(kind, secret.encode()).hexdigest() for kind in ("md5", "sha256")),
+    }
 
 
 def words_in(file, words):
@@ -219,11 +250,16 @@ def test_secrets_are_not_in_files_logs_databases_or_network_traffic(play, home):
     with Listener() as wire:
         full = play("--full")
         balancer = full.told["load_balancers"][0]
+
         def use(*arguments, **more):
             return full.command(*arguments, server=balancer, **more)
+
         full.log_in(balancer)
         use("app", "add", "shop")
-        secrets = {name: f"{name}-{os.urandom(12).hex()}" for name in ("published", "replaced", "drafted", "sealed", "password")}
+        secrets = {
+            name: f"{name}-{os.urandom(12).hex()}"
+            for name in ("published", "replaced", "drafted", "sealed", "password")
+        }
         for content in ("replaced", "published"):
             use("publish", "dev/shop/default/password.txt", "--secret", "--file", "-", input=secrets[content])
         use("draft", "save", "dev/shop/default/password.txt", "--file", "-", input=secrets["drafted"])
@@ -248,7 +284,9 @@ def test_secrets_are_not_in_files_logs_databases_or_network_traffic(play, home):
             urllib.request.urlopen(f"{full.told['prometheus']}/{canary}")
         full.process.send_signal(signal.SIGSTOP)  # keeps the files unchanged
         words = {form for secret in secrets.values() for form in forms_of(secret)}
-        words.remove(hashlib.sha256(secrets["access key"].encode()).hexdigest())  # random and long: nodes know keys by it
+        words.remove(
+            hashlib.sha256(secrets["access key"].encode()).hexdigest()
+        )  # random and long: nodes know keys by it
         files = [file for file in pathlib.Path(full.folder).rglob("*") if file.is_file()] + [home / "backup.tar"]
         assert files[-1].is_file()
         assert {(str(file), word) for file in files for word in words_in(file, words)} == set()

@@ -32,8 +32,16 @@ def file_of(host, path):
 
 
 def output_of(*command, cwd="/"):
-    done = subprocess.run(list(map(str, command)), cwd=cwd, env=environment(cwd), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                          stderr=subprocess.STDOUT, text=True, timeout=60 * PATIENCE)
+    done = subprocess.run(
+        list(map(str, command)),
+        cwd=cwd,
+        env=environment(cwd),
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        timeout=60 * PATIENCE,
+    )
     assert done.returncode == 0, f"{command} ends with status {done.returncode}:\n{done.stdout}"
     return done.stdout
 
@@ -59,7 +67,9 @@ def test_files_pass_their_own_check(file, tmp_path):
     output_of(need(program), *(argument.replace("{}", str(there)) for argument in arguments))
 
 
-@pytest.mark.parametrize("line", ["wal_levle = 'replica'", "max_wal_senders = 'many'", "synchronous_standby_names = 'ANY 1 (a'"])
+@pytest.mark.parametrize(
+    "line", ["wal_levle = 'replica'", "max_wal_senders = 'many'", "synchronous_standby_names = 'ANY 1 (a'"]
+)
 def test_check_of_postgresql_settings_detects_errors(line, tmp_path):
     [file] = [file for file in checked("database") if file.host == "db1"]
     wrong = tmp_path / "config-center.conf"
@@ -82,22 +92,32 @@ def prometheus_folder(tmp_path):
 
 
 def test_prometheus_finds_its_rules_and_targets(prometheus_folder):
-    output = output_of(need("promtool"), "check", "config", "--lint=all", "--lint-fatal", prometheus_folder / "prometheus.yml")
+    output = output_of(
+        need("promtool"), "check", "config", "--lint=all", "--lint-fatal", prometheus_folder / "prometheus.yml"
+    )
     rules = sorted([*(path.name for path in (pasted.ROOT / "monitoring/rules").iterdir()), "topology.rules.yml"])
-    assert sorted(re.findall(r"Checking .*/(\S+\.rules\.yml)", output)) == rules and output.count("rules found") == len(rules)
-    assert re.findall(r"WARNING: file .*/(\S+)\"", output) == ["*.targets.json"], output  # files of the operator, which do not exist here
+    assert sorted(re.findall(r"Checking .*/(\S+\.rules\.yml)", output)) == rules and output.count("rules found") == len(
+        rules
+    )
+    assert re.findall(r"WARNING: file .*/(\S+)\"", output) == ["*.targets.json"], (
+        output
+    )  # files of the operator, which do not exist here
 
 
 def test_prometheus_accepts_rules_and_targets_of_the_operator(prometheus_folder):
-    (prometheus_folder / "custom.d/own.rules.yml").write_text("groups: [{name: own, rules: [{record: 'own:up:sum', expr: sum(up)}]}]\n")
+    (prometheus_folder / "custom.d/own.rules.yml").write_text(
+        "groups: [{name: own, rules: [{record: 'own:up:sum', expr: sum(up)}]}]\n"
+    )
     (prometheus_folder / "custom.d/own.targets.json").write_text('[{"targets": ["10.0.0.99:80"]}]\n')
     output = output_of(need("promtool"), "check", "config", prometheus_folder / "prometheus.yml")
     assert "own.rules.yml" in output and "WARNING" not in output
 
 
 def test_targets_include_all_hosts_by_name():
-    targets = {path.stem: [(group["targets"], group["labels"]) for group in json.loads(path.read_text())]
-               for path in (golden.GOLDEN / "monitor1/etc/prometheus/targets").iterdir()}
+    targets = {
+        path.stem: [(group["targets"], group["labels"]) for group in json.loads(path.read_text())]
+        for path in (golden.GOLDEN / "monitor1/etc/prometheus/targets").iterdir()
+    }
     assert targets["config-center"] == [([f"10.0.0.2{number}:8849"], {"host": f"app{number}"}) for number in (1, 2, 3)]
     assert targets["haproxy"] == [([f"10.0.0.1{number}:8404"], {"host": f"lb{number}"}) for number in (1, 2)]
     assert len(targets["node"]) == 11
@@ -106,8 +126,12 @@ def test_targets_include_all_hosts_by_name():
 def test_all_alerts_reach_the_operators():
     settings = golden.GOLDEN / "monitor1/etc/prometheus/alertmanager.yml"
     for severity in ("warning", "critical"):
-        assert output_of(need("amtool"), "config", "routes", "test", f"--config.file={settings}",
-                         f"severity={severity}").splitlines()[-1] == "operators"
+        assert (
+            output_of(
+                need("amtool"), "config", "routes", "test", f"--config.file={settings}", f"severity={severity}"
+            ).splitlines()[-1]
+            == "operators"
+        )
 
 
 # --- PostgreSQL ---
@@ -134,13 +158,17 @@ class RenderedPostgres(postgres.Server):
         settings = file_of(self.name, SETTINGS)
         settings = self._adapt(settings, "listen_addresses = '*'", "listen_addresses = '127.0.0.1'")
         settings = self._adapt(settings, "port = '5432'", f"port = '{self.own_port}'")
-        settings = settings.replace(PASSWORDS, str(self.passwords)).replace("/etc/ssl/config-center/ca.pem", f"{self.folder}/ca.pem")
+        settings = settings.replace(PASSWORDS, str(self.passwords)).replace(
+            "/etc/ssl/config-center/ca.pem", f"{self.folder}/ca.pem"
+        )
         settings = self._adapt(settings, "/etc/postgresql/15/main/config-center.", f"{self.folder}/server.")
         for address, port in ports.items():
             settings = settings.replace(f"host={address} port=5432", f"host=127.0.0.1 port={port}")
         (self.folder / "config-center.conf").write_text(settings)
         # Only the user postgres can connect to the socket, and the test runs as another user.
-        access = re.sub(r"\b10\.0\.0\.\d+/32", "127.0.0.1/32", self._adapt(file_of(self.name, ACCESS), "peer ", "trust"))
+        access = re.sub(
+            r"\b10\.0\.0\.\d+/32", "127.0.0.1/32", self._adapt(file_of(self.name, ACCESS), "peer ", "trust")
+        )
         (self.folder / "pg_hba.conf").write_text(access)
         passwords = file_of(self.name, PASSWORDS)
         for address, port in ports.items():
@@ -169,16 +197,40 @@ include '{self.folder}/config-center.conf'
     def copy_from(self, primary):
         """As a deployment does it: pg_basebackup without -R, since the files name the primary."""
         primary.make_slot(self.name)
-        postgres.run_as_owner("pg_basebackup", "-D", self.data, "-X", "stream", "-c", "fast", "-S", self.name, "-d",
-                              f"host=127.0.0.1 port={primary.own_port} user=replicator passfile={self.passwords} sslmode=require",
-                              cwd=self.folder)
+        postgres.run_as_owner(
+            "pg_basebackup",
+            "-D",
+            self.data,
+            "-X",
+            "stream",
+            "-c",
+            "fast",
+            "-S",
+            self.name,
+            "-d",
+            f"host=127.0.0.1 port={primary.own_port} user=replicator passfile={self.passwords} sslmode=require",
+            cwd=self.folder,
+        )
         (self.data / "standby.signal").touch()
 
     def connect(self, user, password, database, sslmode="prefer"):
         """Connects over the network, and returns the output of psql."""
-        done = subprocess.run([postgres.program("psql"), "-X", "-A", "-t", "-c", "SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()", "-d",
-                               f"host=127.0.0.1 port={self.own_port} user={user} dbname={database} sslmode={sslmode}"],
-                              env=environment(self.folder, PGPASSWORD=password), capture_output=True, text=True, timeout=60 * PATIENCE)
+        done = subprocess.run(
+            [
+                postgres.program("psql"),
+                "-X",
+                "-A",
+                "-t",
+                "-c",
+                "SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()",
+                "-d",
+                f"host=127.0.0.1 port={self.own_port} user={user} dbname={database} sslmode={sslmode}",
+            ],
+            env=environment(self.folder, PGPASSWORD=password),
+            capture_output=True,
+            text=True,
+            timeout=60 * PATIENCE,
+        )
         return done.stdout.strip() or done.stderr
 
     def _command(self):
@@ -192,7 +244,9 @@ def databases(tmp_path):
     scratch = postgres.scratch()
     authority = Authority(tmp_path)
     certificate = authority.issue("postgres")
-    servers = [RenderedPostgres(host, scratch.path / host, certificate, authority.certificate) for host in ("db1", "db2")]
+    servers = [
+        RenderedPostgres(host, scratch.path / host, certificate, authority.certificate) for host in ("db1", "db2")
+    ]
     ports = {"10.0.0.31": servers[0].own_port, "10.0.0.32": servers[1].own_port}
     for server in servers:
         server.configure(ports)
@@ -205,11 +259,17 @@ def databases(tmp_path):
 
 
 def make_roles(primary):
-    passwords = {fields[3]: fields[4] for line in primary.passwords.read_text().splitlines() if len(fields := line.split(":")) == 5}
-    primary.sql("SET synchronous_commit = local;"
-                f"CREATE ROLE replicator LOGIN REPLICATION PASSWORD '{passwords['replicator']}';"
-                f"CREATE ROLE rewind LOGIN PASSWORD '{passwords['rewind']}';"
-                "CREATE ROLE prometheus LOGIN; GRANT pg_monitor TO prometheus")
+    passwords = {
+        fields[3]: fields[4]
+        for line in primary.passwords.read_text().splitlines()
+        if len(fields := line.split(":")) == 5
+    }
+    primary.sql(
+        "SET synchronous_commit = local;"
+        f"CREATE ROLE replicator LOGIN REPLICATION PASSWORD '{passwords['replicator']}';"
+        f"CREATE ROLE rewind LOGIN PASSWORD '{passwords['rewind']}';"
+        "CREATE ROLE prometheus LOGIN; GRANT pg_monitor TO prometheus"
+    )
     return passwords
 
 
@@ -219,7 +279,10 @@ def test_replica_follows_the_primary_and_has_committed_data(databases):
     make_roles(primary)
     replica.copy_from(primary)
     replica.start()
-    wait_until(lambda: primary.sql("SELECT application_name, sync_state FROM pg_stat_replication") == [("db2", "quorum")], "the replica streams")
+    wait_until(
+        lambda: primary.sql("SELECT application_name, sync_state FROM pg_stat_replication") == [("db2", "quorum")],
+        "the replica streams",
+    )
     assert primary.sql("SELECT slot_name FROM pg_replication_slots WHERE active") == [("db2",)]
     assert primary.sql("SELECT ssl FROM pg_stat_ssl JOIN pg_stat_replication USING (pid)") == [("t",)]
     primary.sql("CREATE TABLE committed AS SELECT 42 AS answer")
@@ -233,7 +296,9 @@ def test_commit_waits_for_a_replica(databases):
     primary.start()
     with concurrent.futures.ThreadPoolExecutor() as others:
         committing = others.submit(primary.sql, "CREATE TABLE committed ()")
-        wait_until(lambda: primary.sql("SELECT pid FROM pg_stat_activity WHERE wait_event = 'SyncRep'"), "a commit waits")
+        wait_until(
+            lambda: primary.sql("SELECT pid FROM pg_stat_activity WHERE wait_event = 'SyncRep'"), "a commit waits"
+        )
         assert not committing.done()
         primary.sql("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'")
         committing.result()
@@ -255,7 +320,9 @@ def test_database_accepts_only_hosts_of_the_installation_with_tls(databases):
     passwords = make_roles(primary)
     assert primary.connect(postgres.ROLE, postgres.PASSWORD, postgres.DATABASE) == "t"
     assert primary.connect("rewind", passwords["rewind"], "postgres") == "t"
-    assert "no pg_hba.conf entry" in primary.connect(postgres.ROLE, postgres.PASSWORD, postgres.DATABASE, sslmode="disable")
+    assert "no pg_hba.conf entry" in primary.connect(
+        postgres.ROLE, postgres.PASSWORD, postgres.DATABASE, sslmode="disable"
+    )
     assert "no pg_hba.conf entry" in primary.connect(postgres.ROLE, postgres.PASSWORD, "postgres")
     assert "no pg_hba.conf entry" in primary.connect("postgres", "", "postgres")
     assert "password authentication failed" in primary.connect(postgres.ROLE, "wrong", postgres.DATABASE)
@@ -305,7 +372,9 @@ def caches(tmp_path):
     authority = Authority(tmp_path / "authority")
     servers = {host: RenderedRedis(host, scratch.path / host, authority) for host in ("cache1", "cache2")}
     for host in ("cache1", "cache2", "monitor1"):
-        servers[f"sentinel on {host}"] = RenderedRedis(host, scratch.path / f"sentinel-{host}", authority, "/etc/redis/sentinel.conf")
+        servers[f"sentinel on {host}"] = RenderedRedis(
+            host, scratch.path / f"sentinel-{host}", authority, "/etc/redis/sentinel.conf"
+        )
     ports = {"10.0.0.41": servers["cache1"].own_port, "10.0.0.42": servers["cache2"].own_port}
     for server in servers.values():
         server.configure(ports)
@@ -322,8 +391,13 @@ def replicates(primary):
 
 def test_redis_uses_its_settings(caches):
     with caches["cache1"].start().client() as client:
-        for name, value in {"maxmemory": str(512 << 20), "maxmemory-policy": "noeviction", "appendonly": "yes", "protected-mode": "yes",
-                            "min-replicas-to-write": "1"}.items():
+        for name, value in {
+            "maxmemory": str(512 << 20),
+            "maxmemory-policy": "noeviction",
+            "appendonly": "yes",
+            "protected-mode": "yes",
+            "min-replicas-to-write": "1",
+        }.items():
             assert client.config_get(name) == {name: value}
     with caches["cache1"].client(password=None) as stranger, pytest.raises(redis.exceptions.AuthenticationError):
         stranger.get("a")
@@ -360,4 +434,7 @@ def test_sentinels_promote_the_replica(caches):
         return sentinels[0].sentinel_get_master_addr_by_name("config-center")[1] == caches["cache2"].own_port
 
     wait_until(moved, "the replica is the primary", 60)
-    wait_until(lambda: "replicaof" not in caches["cache2"].file.read_text(), "Sentinel has written it into the server's own file")
+    wait_until(
+        lambda: "replicaof" not in caches["cache2"].file.read_text(),
+        "Sentinel has written it into the server's own file",
+    )

@@ -56,6 +56,7 @@ def test_files_with_secrets_are_readable_by_one_user(file):
 
 # --- load balancers ---
 
+
 @pytest.mark.parametrize("file", golden.named("/etc/haproxy/haproxy.cfg"), ids=str)
 def test_haproxy_accepts_its_configuration_without_warnings(file, certificate, tmp_path):
     there = tmp_path / "haproxy.cfg"
@@ -69,7 +70,9 @@ def test_keepalived_accepts_its_configuration(file, tmp_path):
     """With the interface that it names, and the check script at its place, which it looks at."""
     need("keepalived")
     script = next(each for each in golden.files("load_balancer", file.host) if each.path.endswith("/check_haproxy"))
-    status, output = pasted.run(tmp_path, f"""
+    status, output = pasted.run(
+        tmp_path,
+        f"""
 unshare -m bash -e <<'END'
 mount --make-rprivate /
 mount -t tmpfs -o mode=755 none /usr/libexec
@@ -78,7 +81,10 @@ ip link add eth0 type veth peer name other
 install -m {file.mode:o} {file.here} {tmp_path}/keepalived.conf
 {file.validator.replace("{}", f"{tmp_path}/keepalived.conf")}
 END
-""", at=tmp_path, path="/usr/sbin:/sbin:")
+""",
+        at=tmp_path,
+        path="/usr/sbin:/sbin:",
+    )
     if "not permitted" in output or "permission denied" in output:
         cannot(f"a network and mounts of its own are not permitted here: {output.strip()}")
     assert status == 0 and "warn" not in output.lower() and "disabl" not in output.lower(), output
@@ -87,17 +93,26 @@ END
 @pytest.mark.parametrize("name", ["haproxy", "keepalived"])
 def test_systemd_accepts_additions_to_packaged_services(name, tmp_path):
     need(name), need("systemd-analyze")
-    service = next((path for folder in ("/lib/systemd/system", "/usr/lib/systemd/system")
-                    if (path := pathlib.Path(folder, f"{name}.service")).exists()), None) or cannot(f"no {name}.service")
+    service = next(
+        (
+            path
+            for folder in ("/lib/systemd/system", "/usr/lib/systemd/system")
+            if (path := pathlib.Path(folder, f"{name}.service")).exists()
+        ),
+        None,
+    ) or cannot(f"no {name}.service")
     shutil.copy(service, tmp_path)
     for file in golden.named(f"/etc/systemd/system/{name}.service.d/config-center.conf")[:1]:
         (tmp_path / f"{name}.service.d").mkdir()
         shutil.copy(file.here, tmp_path / f"{name}.service.d")
-    output = output_of("systemd-analyze", "verify", f"{name}.service", env={**os.environ, "SYSTEMD_UNIT_PATH": f"{tmp_path}:"})
+    output = output_of(
+        "systemd-analyze", "verify", f"{name}.service", env={**os.environ, "SYSTEMD_UNIT_PATH": f"{tmp_path}:"}
+    )
     assert "config-center.conf" not in output, output
 
 
 # --- nodes ---
+
 
 @pytest.fixture
 def unit(tmp_path):
@@ -123,15 +138,21 @@ def test_node_accepts_its_settings(file, tmp_path, certificate):
     settings = node_files(file.host, tmp_path, certificate)
     command = file.validator.replace("{}", str(settings)).split()
     assert command[0] == INSTALLED
-    warnings = [line for line in output_of(BINARY, *command[1:], env=environment(tmp_path), cwd=tmp_path).splitlines()
-                if line.startswith("warning:") and "no name" not in line]  # this machine is not the host
+    warnings = [
+        line
+        for line in output_of(BINARY, *command[1:], env=environment(tmp_path), cwd=tmp_path).splitlines()
+        if line.startswith("warning:") and "no name" not in line
+    ]  # this machine is not the host
     assert not warnings
 
 
 def test_every_secret_setting_of_a_node_is_marked_as_secret():
     """So that none of them, given in the topology, is written into the settings file, which plans show."""
     import json
-    secret = {each["name"] for each in json.loads(output_of(BINARY, "config", "reference", "-o", "json")) if each["secret"]}
+
+    secret = {
+        each["name"] for each in json.loads(output_of(BINARY, "config", "reference", "-o", "json")) if each["secret"]
+    }
     source = (pasted.ROOT / "src/deploy/files/node_service.cc").read_text()
     known = set(re.findall(r'"([\w.]+)"', re.search(r"kSecretSettings = \{(.*?)\};", source, re.S)[1]))
     assert known == secret
@@ -139,15 +160,20 @@ def test_every_secret_setting_of_a_node_is_marked_as_secret():
 
 # --- both together ---
 
+
 def test_three_nodes_and_a_load_balancer_run_with_their_files(tmp_path, certificate):
     """Runs all of them on one machine, which has all addresses. The nodes also work without database and cache."""
     haproxy_cfg = golden.named("/etc/haproxy/haproxy.cfg")[0]
     need("haproxy")
-    text = golden.with_certificate(haproxy_cfg.here.read_text(), certificate).replace("/run/haproxy/admin.sock", f"{tmp_path}/admin.sock")
+    text = golden.with_certificate(haproxy_cfg.here.read_text(), certificate).replace(
+        "/run/haproxy/admin.sock", f"{tmp_path}/admin.sock"
+    )
     # On a separate host this address would be the only one.
     text = text.replace("    option httpchk\n", "    source 10.0.0.11\n    option httpchk\n")
     (tmp_path / "haproxy.cfg").write_text(re.sub(r"^    (user|group) haproxy\n", "", text, flags=re.M))
-    check = next(file.here for file in golden.files("load_balancer", "lb1") if file.path.endswith("/check_haproxy")).read_text()
+    check = next(
+        file.here for file in golden.files("load_balancer", "lb1") if file.path.endswith("/check_haproxy")
+    ).read_text()
     assert "/var/lib/prometheus/node-exporter" in check
     (tmp_path / "exported").mkdir()
     (tmp_path / "check_haproxy").write_text(check.replace("/var/lib/prometheus/node-exporter", f"{tmp_path}/exported"))
@@ -156,7 +182,10 @@ def test_three_nodes_and_a_load_balancer_run_with_their_files(tmp_path, certific
         text = settings.read_text()
         assert "host: 0.0.0.0\n" in text
         settings.write_text(text.replace("host: 0.0.0.0\n", f"host: 10.0.0.2{number}\n"))
-    status, output = pasted.run(tmp_path, f"binary={BINARY}\nexport CURL_CA_BUNDLE={certificate}/tls.pem\n" + r"""
+    status, output = pasted.run(
+        tmp_path,
+        f"binary={BINARY}\nexport CURL_CA_BUNDLE={certificate}/tls.pem\n"
+        + r"""
 ulimit -n "$(ulimit -Hn)"
 for address in 10 11 12 21 22 23; do ip address add "10.0.0.$address/32" dev lo; done
 start() { "$binary" serve --config "app$1/etc/config-center/config.yaml" >> "app$1.log" 2>&1 & eval "app$1=$!"; }
@@ -233,7 +262,10 @@ read_it "" > /dev/null
 kill $app1 $app2 $app3; wait $app1 $app2 $app3
 until test "$(curl -s -o /dev/null -w '%{http_code}' $front/readyz)" = 503; do sleep 0.1; done
 bash check_haproxy     # healthy without nodes
-""", at=tmp_path, path="/usr/sbin:/sbin:")
+""",
+        at=tmp_path,
+        path="/usr/sbin:/sbin:",
+    )
     if "ip: " in output or "RTNETLINK" in output:
         cannot(f"a network with addresses of its own is not permitted here: {output.strip()}")
     logs = "\n".join(f"{log}:\n{log.read_text()[-2000:]}" for log in sorted(tmp_path.glob("*.log")))

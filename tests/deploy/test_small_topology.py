@@ -54,11 +54,19 @@ def test_small_topology(tmp_path):
     private = tmp_path / "private"
     private.mkdir()
     done = subprocess.run(
-        [*namespaces, "sh", "-c", PRIVATE, "sh", private,
-         sys.executable, __file__, tmp_path],
-        env={**os.environ, "STAND_IN_PROGRAM": str(HERE / "stand_in_systemctl.py"), "CONFIG_CENTER_BINARY": BINARY,
-             "LOOPBACK_UP": LOOPBACK_UP, "PYTHONPATH": str(HERE.parent / "integration")},
-        stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=1800)  # only ends a hang
+        [*namespaces, "sh", "-c", PRIVATE, "sh", private, sys.executable, __file__, tmp_path],
+        env={
+            **os.environ,
+            "STAND_IN_PROGRAM": str(HERE / "stand_in_systemctl.py"),
+            "CONFIG_CENTER_BINARY": BINARY,
+            "LOOPBACK_UP": LOOPBACK_UP,
+            "PYTHONPATH": str(HERE.parent / "integration"),
+        },
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        timeout=1800,
+    )  # only ends a hang
     assert done.returncode == 0, f"{done.stdout[-6000:]}\n{done.stderr[-6000:]}"
 
 
@@ -69,14 +77,21 @@ class Small:
         self.file.write_text(TOPOLOGY)
 
     def __call__(self, *words, expect=0):
-        done = subprocess.run([BINARY, *map(str, words), "-t", self.file], cwd=self.folder, stdin=subprocess.DEVNULL,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=200)
+        done = subprocess.run(
+            [BINARY, *map(str, words), "-t", self.file],
+            cwd=self.folder,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            timeout=200,
+        )
         assert done.returncode == expect, f"{' '.join(map(str, words))}: {done.returncode}\n{done.stdout}"
         return done.stdout
 
     def json(self, *words):
         output = self(*words, "-o", "json")  # there is other output before and after it
-        told, _ = json.JSONDecoder().raw_decode(output[output.index("{"):])
+        told, _ = json.JSONDecoder().raw_decode(output[output.index("{") :])
         return told
 
     def to_do(self):
@@ -100,7 +115,9 @@ class Small:
 
 def packages_in(folder):
     """A good package, another good one, and one that does not start."""
-    subprocess.run([ROOT / "script/package", "--binary", BINARY, "--output", folder], check=True, capture_output=True, cwd=ROOT)
+    subprocess.run(
+        [ROOT / "script/package", "--binary", BINARY, "--output", folder], check=True, capture_output=True, cwd=ROOT
+    )
     [good] = folder.glob("*.deb")
     for name in ("other", "broken"):
         tree = folder / name
@@ -108,8 +125,13 @@ def packages_in(folder):
         (tree / "usr/share/doc/config-center" / name).write_text(name)
         if name == "broken":
             (tree / "usr/bin/config-center").write_text(
-                '#!/bin/sh\ncase "$1" in version|config) exit 0 ;; esac\necho "this version is broken" >&2; exit 1\n')
-        subprocess.run(["dpkg-deb", "--root-owner-group", "-Znone", "-b", tree, folder / f"{name}.deb"], check=True, capture_output=True)
+                '#!/bin/sh\ncase "$1" in version|config) exit 0 ;; esac\necho "this version is broken" >&2; exit 1\n'
+            )
+        subprocess.run(
+            ["dpkg-deb", "--root-owner-group", "-Znone", "-b", tree, folder / f"{name}.deb"],
+            check=True,
+            capture_output=True,
+        )
     return good, folder / "other.deb", folder / "broken.deb"
 
 
@@ -117,9 +139,18 @@ def data_of_another(small, folder, binary):
     """The data folder of a node that was started once, alone; its administrator has the same password."""
     data = folder / "another"
     password = (small.folder / "secrets" / "admin").read_text().strip()
-    environment = {**os.environ, "CONFIG_CENTER_ADMIN_PASSWORD": password, "CONFIG_CENTER_MONITORING_ENABLED": "false", "CONFIG_CENTER_RAFT_ADDRESS": "127.0.0.1:7999"}
-    node = subprocess.Popen([binary, "serve", "--data-dir", data, "--server-port", "8999"], env=environment,
-                            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    environment = {
+        **os.environ,
+        "CONFIG_CENTER_ADMIN_PASSWORD": password,
+        "CONFIG_CENTER_MONITORING_ENABLED": "false",
+        "CONFIG_CENTER_RAFT_ADDRESS": "127.0.0.1:7999",
+    }
+    node = subprocess.Popen(
+        [binary, "serve", "--data-dir", data, "--server-port", "8999"],
+        env=environment,
+        stdout=subprocess.DEVNULL,
+        stderr=subprocess.DEVNULL,
+    )
     wait_until(lambda: ready_at(8999), "the other node is ready")
     node.terminate()
     assert node.wait(30) == 0
@@ -158,7 +189,11 @@ def restore_a_backup(small, folder, key):
     assert small.to_do() == [] and small.request("GET", key) == (200, b"a: 1\n")
 
     other = folder / "other.ccbackup"
-    subprocess.run([binary, "backup", "create", other, "--data-dir", data_of_another(small, folder, binary), "--unsealed"], check=True, capture_output=True)
+    subprocess.run(
+        [binary, "backup", "create", other, "--data-dir", data_of_another(small, folder, binary), "--unsealed"],
+        check=True,
+        capture_output=True,
+    )
     assert "--of-another" in small("deployment", "restore", other, "--yes", expect=1)
     small("deployment", "restore", other, "--of-another", "--yes")
     assert small.request("GET", key)[0] == 404

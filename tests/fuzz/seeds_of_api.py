@@ -39,7 +39,9 @@ def body_of(operation):
         example = content.get("example")
         if media == "application/zip":
             return media, zipped()
-        return media.replace("*/*", "text/plain"), example.encode() if isinstance(example, str) else json.dumps(example).encode()
+        return media.replace("*/*", "text/plain"), example.encode() if isinstance(example, str) else json.dumps(
+            example
+        ).encode()
     return None, b""
 
 
@@ -59,21 +61,34 @@ def request(method, path, who="admin", query=None, header=None, media=None, body
 
 # The protocols that openapi.json does not describe.
 OTHERS = {
-    "apollo": ["/apollo/prod/services/config", "/apollo/prod/configs/order-service/default/application?ip=10.0.0.1&dataCenter=north",
-               "/apollo/prod/configs/order-service/default/application?releaseKey=r5%2Br3&messages=%7B%22details%22%3A%7B%22a%22%3A4%7D%7D",
-               "/apollo/prod/configfiles/json/shop/north/a.txt", "/apollo/prod/configfiles/raw/shop/default/a.txt",
-               "/apollo/prod/configfiles/order-service/default/application",
-               "/apollo/prod/notifications?appId=shop&cluster=default&namespace=a.txt&notificationId=-1",
-               "/apollo/prod/notifications/v2?appId=shop&notifications=%5B%7B%22namespaceName%22%3A%22a.txt%22%2C%22notificationId%22%3A1%7D%5D"],
-    "spring": ["/spring/prod/order-service/default", "/spring/prod/shop,order-service/dev,b/feature(_)x", "/spring/prod/order-service-dev.yml",
-               "/spring/prod/default/order-service-dev.properties?resolvePlaceholders=false", "/spring/prod/order-service-dev.json",
-               "/spring/prod/shop/dev/default/a.txt", "/spring/prod/shop/dev/a.txt?useDefaultLabel"],
+    "apollo": [
+        "/apollo/prod/services/config",
+        "/apollo/prod/configs/order-service/default/application?ip=10.0.0.1&dataCenter=north",
+        "/apollo/prod/configs/order-service/default/application?releaseKey=r5%2Br3&messages=%7B%22details%22%3A%7B%22a%22%3A4%7D%7D",
+        "/apollo/prod/configfiles/json/shop/north/a.txt",
+        "/apollo/prod/configfiles/raw/shop/default/a.txt",
+        "/apollo/prod/configfiles/order-service/default/application",
+        "/apollo/prod/notifications?appId=shop&cluster=default&namespace=a.txt&notificationId=-1",
+        "/apollo/prod/notifications/v2?appId=shop&notifications=%5B%7B%22namespaceName%22%3A%22a.txt%22%2C%22notificationId%22%3A1%7D%5D",
+    ],
+    "spring": [
+        "/spring/prod/order-service/default",
+        "/spring/prod/shop,order-service/dev,b/feature(_)x",
+        "/spring/prod/order-service-dev.yml",
+        "/spring/prod/default/order-service-dev.properties?resolvePlaceholders=false",
+        "/spring/prod/order-service-dev.json",
+        "/spring/prod/shop/dev/default/a.txt",
+        "/spring/prod/shop/dev/a.txt?useDefaultLabel",
+    ],
 }
 
 
 def seeds():
     for name, paths in OTHERS.items():
-        yield name, BETWEEN.join(request("get", path, who=who) for path in paths for who in ("admin", "zhang", "nobody"))
+        yield (
+            name,
+            BETWEEN.join(request("get", path, who=who) for path in paths for who in ("admin", "zhang", "nobody")),
+        )
     for template, item in DOCUMENT["paths"].items():
         for method in METHODS:
             if method not in item:
@@ -88,9 +103,19 @@ def seeds():
             requests = [request(method, path, media=media, body=body)]
             for each in parameters:
                 if each["in"] == "query":
-                    requests.append(request(method, path, query={each["name"]: text_of(each.get("example", "x"))}, media=media, body=body))
+                    requests.append(
+                        request(
+                            method,
+                            path,
+                            query={each["name"]: text_of(each.get("example", "x"))},
+                            media=media,
+                            body=body,
+                        )
+                    )
                 elif each["in"] == "header":
-                    requests.append(request(method, path, header=(each["name"], text_of(each["example"])), media=media, body=body))
+                    requests.append(
+                        request(method, path, header=(each["name"], text_of(each["example"])), media=media, body=body)
+                    )
             requests += [request(method, path, who=who, media=media, body=body) for who in ("zhang", "nobody")]
             if template == "/v1/watch":
                 requests.append(request(method, path, header=("Accept", "text/event-stream"), media=media, body=body))
@@ -100,7 +125,11 @@ def seeds():
 def main():
     wanted = dict(seeds())
     if "--check" in sys.argv:
-        wrong = [name for name, seed in wanted.items() if not (CORPUS / name).is_file() or (CORPUS / name).read_bytes() != seed]
+        wrong = [
+            name
+            for name, seed in wanted.items()
+            if not (CORPUS / name).is_file() or (CORPUS / name).read_bytes() != seed
+        ]
         if wrong:
             sys.exit(f"not what the examples of openapi.json make: {', '.join(wrong)}; run {__file__}")
         return

@@ -26,8 +26,10 @@ class Bed:
         self._bin.mkdir()
         self._sockets = pathlib.Path(tempfile.mkdtemp())  # short: the path of a socket has at most 107 bytes
         ssh = self._bin / "ssh"
-        ssh.write_text(f'#!/bin/sh\nexec /usr/bin/ssh -F {FOLDER}/ssh_config -o UserKnownHostsFile={FOLDER}/known_hosts '
-                       f'-i {FOLDER}/id_ed25519 -o "ControlPath={self._sockets}/%C" "$@"\n')
+        ssh.write_text(
+            f"#!/bin/sh\nexec /usr/bin/ssh -F {FOLDER}/ssh_config -o UserKnownHostsFile={FOLDER}/known_hosts "
+            f'-i {FOLDER}/id_ed25519 -o "ControlPath={self._sockets}/%C" "$@"\n'
+        )
         ssh.chmod(0o755)
         try:
             self("up", *names, timeout=1800)  # the first run creates the base tree
@@ -57,8 +59,13 @@ class Bed:
 
     def run(self, name, script, expect=0):
         """As root, on the host."""
-        done = subprocess.run([self._bin / "ssh", f"deploy@{self.address(name)}", "sudo bash -s"], input=script, capture_output=True,
-                              text=True, timeout=60)
+        done = subprocess.run(
+            [self._bin / "ssh", f"deploy@{self.address(name)}", "sudo bash -s"],
+            input=script,
+            capture_output=True,
+            text=True,
+            timeout=60,
+        )
         assert expect is None or done.returncode == expect, f"{name}: {done.stdout}{done.stderr}"
         return done.stdout
 
@@ -74,23 +81,36 @@ class Bed:
             yield
         finally:
             for name in self.names:
-                self.run(name, "mv /srv/newer.away /etc/apt/sources.list; rm -rf /srv/newer /etc/apt/sources.list.d/newer.list /var/lib/apt/lists/*")
+                self.run(
+                    name,
+                    "mv /srv/newer.away /etc/apt/sources.list; rm -rf /srv/newer /etc/apt/sources.list.d/newer.list /var/lib/apt/lists/*",
+                )
 
     def _offer(self, name, package, work):
         [there] = DEBS.glob(f"{package}_*.deb")
         subprocess.run(["dpkg-deb", "-R", there, work], check=True)
         control = work / "DEBIAN" / "control"
         control.write_text(re.sub(r"(?m)^(Version: .*)$", r"\1+newer", control.read_text()))
-        subprocess.run(["dpkg-deb", "--root-owner-group", "-Zgzip", "-b", work, f"{work}.deb"], check=True, capture_output=True)
+        subprocess.run(
+            ["dpkg-deb", "--root-owner-group", "-Zgzip", "-b", work, f"{work}.deb"], check=True, capture_output=True
+        )
         with open(f"{work}.deb", "rb") as deb:
-            subprocess.run([self._bin / "ssh", f"deploy@{self.address(name)}", "cat >/tmp/newer.deb"], stdin=deb, check=True, timeout=60)
-        self.run(name, f"""cd /srv/newer && mv /tmp/newer.deb {package}.deb
+            subprocess.run(
+                [self._bin / "ssh", f"deploy@{self.address(name)}", "cat >/tmp/newer.deb"],
+                stdin=deb,
+                check=True,
+                timeout=60,
+            )
+        self.run(
+            name,
+            f"""cd /srv/newer && mv /tmp/newer.deb {package}.deb
             {{ dpkg-deb -f {package}.deb; echo "Filename: ./{package}.deb"; echo "Size: $(stat -c %s {package}.deb)"
               echo "SHA256: $(sha256sum {package}.deb | cut -d' ' -f1)"; }} >Packages
             {{ echo 'Label: Debian-Security'; echo 'Suite: stable-security'; echo 'Origin: Debian'; echo 'SHA256:'
               echo " $(sha256sum Packages | cut -d' ' -f1) $(stat -c %s Packages) Packages"; }} >Release
             echo 'deb [trusted=yes] file:/srv/newer ./' >/etc/apt/sources.list.d/newer.list
-            apt-get update -q >/dev/null""")
+            apt-get update -q >/dev/null""",
+        )
 
     @contextlib.contextmanager
     def unknown_key(self, name):

@@ -15,7 +15,9 @@ import yaml
 
 from bed import NETWORK, REPOSITORY
 
-BINARY = pathlib.Path(os.environ.get("CONFIG_CENTER_BINARY", REPOSITORY / "build" / "release" / "config-center")).resolve()
+BINARY = pathlib.Path(
+    os.environ.get("CONFIG_CENTER_BINARY", REPOSITORY / "build" / "release" / "config-center")
+).resolve()
 VIRTUAL = f"{NETWORK}.100"
 
 BROKEN = """#!/bin/sh
@@ -62,8 +64,14 @@ class Packages:
         [self.good] = built.glob("*.deb")
         [self.archive] = built.glob("*.tar.gz")
         version = (REPOSITORY / "VERSION").read_text().split()[0]
-        self.other = self._variant(folder, "other", lambda tree: (tree / "usr/share/doc/config-center/other").write_text("other\n"))
-        self.broken = self._variant(folder, "broken", lambda tree: (tree / "usr/bin/config-center").write_text(BROKEN.replace("@VERSION@", version)))
+        self.other = self._variant(
+            folder, "other", lambda tree: (tree / "usr/share/doc/config-center/other").write_text("other\n")
+        )
+        self.broken = self._variant(
+            folder,
+            "broken",
+            lambda tree: (tree / "usr/bin/config-center").write_text(BROKEN.replace("@VERSION@", version)),
+        )
 
         for name, content in GRAFANA.items():
             file = folder / "grafana" / name
@@ -71,7 +79,9 @@ class Packages:
             file.write_text(content)
             file.chmod(0o755)
         self.grafana = folder / "grafana.deb"
-        subprocess.run(["dpkg-deb", "--root-owner-group", "-b", folder / "grafana", self.grafana], check=True, capture_output=True)
+        subprocess.run(
+            ["dpkg-deb", "--root-owner-group", "-b", folder / "grafana", self.grafana], check=True, capture_output=True
+        )
 
     @staticmethod
     def _for_debian_12(folder):
@@ -80,8 +90,11 @@ class Packages:
             return pathlib.Path(given).resolve()
         assert platform.freedesktop_os_release().get("VERSION_CODENAME") == "bookworm", (
             "the hosts run Debian 12, and cannot run a program that was built here: run script/package on Debian 12, "
-            "and name its output folder in CONFIG_CENTER_TEST_PACKAGES")
-        done = subprocess.run([REPOSITORY / "script" / "package", "--binary", BINARY, "--output", folder], capture_output=True, text=True)
+            "and name its output folder in CONFIG_CENTER_TEST_PACKAGES"
+        )
+        done = subprocess.run(
+            [REPOSITORY / "script" / "package", "--binary", BINARY, "--output", folder], capture_output=True, text=True
+        )
         assert done.returncode == 0, done.stderr
         return folder
 
@@ -93,7 +106,9 @@ class Packages:
         tree, package = folder / name, folder / f"{name}.deb"
         subprocess.run(["dpkg-deb", "-R", self.good, tree], check=True)
         change(tree)
-        subprocess.run(["dpkg-deb", "--root-owner-group", "-Zgzip", "-b", tree, package], check=True, capture_output=True)
+        subprocess.run(
+            ["dpkg-deb", "--root-owner-group", "-Zgzip", "-b", tree, package], check=True, capture_output=True
+        )
         return package
 
 
@@ -102,14 +117,25 @@ class Installation:
         self.bed, self.folder = bed, folder
         self.file = folder / "topology.yaml"
         hosts = "".join(f"  {name}: {{address: {bed.address(name)}}}\n" for name in hosts or bed.names)
-        self.file.write_text(f"name: shop\nssh: {{user: deploy, sudo: true}}\nhosts:\n{hosts}components:\n{components}{more}")
+        self.file.write_text(
+            f"name: shop\nssh: {{user: deploy, sudo: true}}\nhosts:\n{hosts}components:\n{components}{more}"
+        )
 
     def __call__(self, *words, expect=0):
         # The timeout only ends a hang. A backup has a low priority, and takes minutes on a busy machine.
-        done = subprocess.run([BINARY, *map(str, words), "-t", self.file], env=self.bed.environment(), cwd=self.folder,
-                              stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=1800)
+        done = subprocess.run(
+            [BINARY, *map(str, words), "-t", self.file],
+            env=self.bed.environment(),
+            cwd=self.folder,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            timeout=1800,
+        )
         self.assert_tells_no_secret(done.stdout + done.stderr)
-        assert expect is None or done.returncode == expect, f"{' '.join(map(str, words))}: {done.returncode}\n{done.stdout}\n{done.stderr}"
+        assert expect is None or done.returncode == expect, (
+            f"{' '.join(map(str, words))}: {done.returncode}\n{done.stdout}\n{done.stderr}"
+        )
         return done.stdout + done.stderr
 
     def json(self, *words, expect=0):
@@ -118,9 +144,16 @@ class Installation:
         return told
 
     def start(self, *words):
-        process = subprocess.Popen([BINARY, *map(str, words), "-t", self.file], env=self.bed.environment(), cwd=self.folder,
-                                   stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                                   preexec_fn=lambda: signal.signal(signal.SIGINT, signal.default_int_handler))
+        process = subprocess.Popen(
+            [BINARY, *map(str, words), "-t", self.file],
+            env=self.bed.environment(),
+            cwd=self.folder,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            preexec_fn=lambda: signal.signal(signal.SIGINT, signal.default_int_handler),
+        )
         self.bed.processes.append(process)
         return process
 
@@ -142,14 +175,21 @@ class Installation:
 
     def request(self, method, path, body=None, expect=(200, 201)):
         """By the administrator, through the load balancers: (revision, body)."""
-        connection = http.client.HTTPSConnection(VIRTUAL, timeout=30, context=ssl.create_default_context(cafile=self.ca_file))
+        connection = http.client.HTTPSConnection(
+            VIRTUAL, timeout=30, context=ssl.create_default_context(cafile=self.ca_file)
+        )
         login = {"username": "admin", "password": (self.folder / "secrets" / "admin").read_text().strip()}
         connection.request("POST", "/v1/login", json.dumps(login), {"Content-Type": "application/json"})
         token = json.loads(connection.getresponse().read())["token"]
         connection.request(method, path, body, {"Authorization": f"Bearer {token}"})
         answer = connection.getresponse()
         content = answer.read()
-        assert answer.status in (expect if isinstance(expect, tuple) else (expect,)), (method, path, answer.status, content)
+        assert answer.status in (expect if isinstance(expect, tuple) else (expect,)), (
+            method,
+            path,
+            answer.status,
+            content,
+        )
         return json.loads(content).get("revision") if method == "PUT" else None, content
 
     def wait_for_the_virtual_address(self):

@@ -12,19 +12,28 @@ class Load:
         """Without `ca_file` by plain HTTP."""
         self._address, self._ca_file = address, ca_file
         connection = self._connect()
-        connection.request("POST", "/v1/login", json.dumps({"username": "admin", "password": password}), {"Content-Type": "application/json"})
+        connection.request(
+            "POST",
+            "/v1/login",
+            json.dumps({"username": "admin", "password": password}),
+            {"Content-Type": "application/json"},
+        )
         self._headers = {"Authorization": "Bearer " + json.loads(connection.getresponse().read())["token"]}
         for number in range(3):  # configs for the readers, which are never deleted
             connection.request("PUT", f"/v1/configs/dev/load/default/{number}.txt", b"begun", self._headers)
             connection.getresponse().read()
         self._stopping, self.failures, self.count, self.longest = threading.Event(), [], 0, 0.0
         self._lock = threading.Lock()
-        self._threads = [threading.Thread(target=self._run, args=(number, kind)) for kind in ("GET", "PUT") for number in range(3)]
+        self._threads = [
+            threading.Thread(target=self._run, args=(number, kind)) for kind in ("GET", "PUT") for number in range(3)
+        ]
 
     def _connect(self):
         if self._ca_file is None:
             return http.client.HTTPConnection(self._address, timeout=30)
-        return http.client.HTTPSConnection(self._address, timeout=30, context=ssl.create_default_context(cafile=self._ca_file))
+        return http.client.HTTPSConnection(
+            self._address, timeout=30, context=ssl.create_default_context(cafile=self._ca_file)
+        )
 
     def _run(self, number, method):
         connection, count = self._connect(), 0
@@ -32,7 +41,12 @@ class Load:
             began = time.monotonic()
             try:
                 headers = dict(self._headers, **{"Idempotency-Key": f"load-{number}-{count}"})
-                connection.request(method, f"/v1/configs/dev/load/default/{number}.txt", b"%d" % count if method == "PUT" else None, headers)
+                connection.request(
+                    method,
+                    f"/v1/configs/dev/load/default/{number}.txt",
+                    b"%d" % count if method == "PUT" else None,
+                    headers,
+                )
                 answer = connection.getresponse()
                 body = answer.read()
                 failure = None if answer.status in (200, 201) else (answer.status, body[:200])

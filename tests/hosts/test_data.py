@@ -29,6 +29,8 @@ def test_node_that_joined_later_is_rolled_back_with_the_others(shop, packages):
     assert shop.request("GET", path)[1] == b"before"
     assert shop.to_do() == [] and shop.json("verify")["passed"]
     for host in ("app2", "app3", "app4"):
-        told = shop.bed.run(host, "/opt/config-center/current/bin/config-center health --for-writes --server http://127.0.0.1:8848")
+        told = shop.bed.run(
+            host, "/opt/config-center/current/bin/config-center health --for-writes --server http://127.0.0.1:8848"
+        )
         assert "ok" in told
     shop("destroy", "--name", "shop")

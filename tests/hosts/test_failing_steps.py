@@ -44,8 +44,12 @@ def in_the_middle(shop):
 
 def assert_as_before(shop):
     for host in HOSTS:
-        told = shop.bed.run(host, "systemctl is-active config-center haproxy; ls /etc/config-center/config.yaml /etc/systemd/system/"
-                                  "config-center.service 2>/dev/null; grep -l config-center /etc/haproxy/haproxy.cfg", expect=None)
+        told = shop.bed.run(
+            host,
+            "systemctl is-active config-center haproxy; ls /etc/config-center/config.yaml /etc/systemd/system/"
+            "config-center.service 2>/dev/null; grep -l config-center /etc/haproxy/haproxy.cfg",
+            expect=None,
+        )
         assert set(told.split()) <= {"inactive", "unknown"}, (host, told)
 
 
@@ -80,8 +84,11 @@ def test_host_lost_during_a_deployment(shop):
 
 def test_package_that_cannot_be_installed(shop):
     # All packages are already installed on the hosts. This removes one, and its source.
-    with shop.bed.so("lb1", REMOVE_HAPROXY + "mv /etc/apt /etc/apt.away; mkdir /etc/apt; rm -rf /var/lib/apt/lists",
-                     "rm -r /etc/apt; mv /etc/apt.away /etc/apt; apt-get update -q >/dev/null 2>&1"):
+    with shop.bed.so(
+        "lb1",
+        REMOVE_HAPROXY + "mv /etc/apt /etc/apt.away; mkdir /etc/apt; rm -rf /var/lib/apt/lists",
+        "rm -r /etc/apt; mv /etc/apt.away /etc/apt; apt-get update -q >/dev/null 2>&1",
+    ):
         told = deploy(shop, "--no-check", expect=1)
     assert "lb1" in told and "haproxy" in told and "packages" in told
     assert_goes_on(shop)
@@ -96,8 +103,11 @@ def test_installs_packages_from_files_without_an_archive(shop, tmp_path):
         if re.match("haproxy|liblua|libopentracing", each.name):
             shutil.copy(each, files)
     shop.replace("name: shop\n", f"name: shop\npackages: {files}\n")
-    with shop.bed.so("lb1", REMOVE_HAPROXY + "mv /etc/apt/sources.list /root; rm -rf /var/lib/apt/lists",
-                     "mv /root/sources.list /etc/apt; apt-get update -q >/dev/null 2>&1"):
+    with shop.bed.so(
+        "lb1",
+        REMOVE_HAPROXY + "mv /etc/apt/sources.list /root; rm -rf /var/lib/apt/lists",
+        "mv /root/sources.list /etc/apt; apt-get update -q >/dev/null 2>&1",
+    ):
         assert ("lb1", "package files") in shop.to_do("--package", shop.package)
         assert_goes_on(shop)
 
@@ -110,8 +120,11 @@ def test_missing_folder_of_packages(shop):
 
 
 def test_firewall_between_two_hosts(shop):
-    with shop.bed.so("app2", "nft 'table inet wall { chain in { type filter hook input priority 0; tcp dport 7848 drop; }; }'",
-                     "nft delete table inet wall"):
+    with shop.bed.so(
+        "app2",
+        "nft 'table inet wall { chain in { type filter hook input priority 0; tcp dport 7848 drop; }; }'",
+        "nft delete table inet wall",
+    ):
         told = deploy(shop, expect=1)
     assert "not reached: 7848 (the node's Raft)" in told, told
     assert_as_before(shop)
@@ -127,7 +140,7 @@ def test_full_disk(shop):
 
 
 def test_port_in_use(shop):
-    takes = "import socket, time; s = socket.create_server((\"\", 8848)); time.sleep(9999)"
+    takes = 'import socket, time; s = socket.create_server(("", 8848)); time.sleep(9999)'
     with shop.bed.so("app2", f"systemd-run --unit other python3 -c '{takes}'", "systemctl stop other"):
         told = deploy(shop, expect=1)
         forced = deploy(shop, "--no-check", expect=1)

@@ -77,7 +77,9 @@ def test_only_the_operator_can_read_secrets(shop):
     for file in (shop.folder / "deployments").rglob("*.json"):
         shop.assert_tells_no_secret(file.read_text())
     shop("diagnose", "--output-file", shop.folder / "diagnosis.tar.gz")
-    told = subprocess.run(["tar", "-xzOf", shop.folder / "diagnosis.tar.gz"], capture_output=True, text=True, check=True).stdout
+    told = subprocess.run(
+        ["tar", "-xzOf", shop.folder / "diagnosis.tar.gz"], capture_output=True, text=True, check=True
+    ).stdout
     assert "config_center_revision" in told
     shop.assert_tells_no_secret(told)
 
@@ -114,8 +116,10 @@ def test_reloads_settings_without_a_restart(shop):
     node = shop.nodes()[0]
 
     def since():
-        return {name: shop.bed.run(host, f"systemctl show -P ExecMainStartTimestampMonotonic {name}")
-                for host, name in (("lb1", "haproxy"), (node, "config-center"), ("db1", "postgresql@15-main"))}
+        return {
+            name: shop.bed.run(host, f"systemctl show -P ExecMainStartTimestampMonotonic {name}")
+            for host, name in (("lb1", "haproxy"), (node, "config-center"), ("db1", "postgresql@15-main"))
+        }
 
     before = since()
     assert "done" in shop("reload")
@@ -129,7 +133,8 @@ def test_restarts_for_settings_that_cannot_be_reloaded(shop):
     shop.bed.run("lb1", f"sed -i 's/^/# /' {unit}")
     shop.bed.run("lb1", "sed -i '1s/-.*/-of-another-unit/' /var/lib/config-center-deployment/started/haproxy.service")
     assert {"host": "lb1", "message": "restart: what it runs with has changed"}.items() <= next(
-        change for change in shop.json("plan")["changes"] if change["step"] == "service haproxy.service").items()
+        change for change in shop.json("plan")["changes"] if change["step"] == "service haproxy.service"
+    ).items()
     shop("deploy", "--overwrite")
     assert shop.to_do() == []
 
@@ -169,7 +174,9 @@ def test_failed_upgrade_is_rolled_back_and_fails_no_request(shop, packages, load
     assert "this version is broken" in told and "all steps were undone" in told
     assert clients.failures == [] and clients.count > 100
     assert shop.to_do() == []
-    assert shop.records()[-1]["result"] == "failed" and before in shop.bed.run(shop.nodes()[0], "readlink /opt/config-center/current")
+    assert shop.records()[-1]["result"] == "failed" and before in shop.bed.run(
+        shop.nodes()[0], "readlink /opt/config-center/current"
+    )
     assert shop.json("verify")["passed"]
 
 
@@ -255,7 +262,9 @@ def test_installs_security_updates_host_by_host(shop, load, tmp_path):
         for host, package in offers.items():
             assert "+newer" in shop.bed.run(host, f"dpkg-query -W {package}")
         assert shop.json("maintenance", "status", "--only", "updates")["due"] == [] and shop.to_do() == []
-    assert "of_hosts_last_success" in shop.bed.run(primary, "cat /var/lib/prometheus/node-exporter/config-center-maintenance.prom")
+    assert "of_hosts_last_success" in shop.bed.run(
+        primary, "cat /var/lib/prometheus/node-exporter/config-center-maintenance.prom"
+    )
 
 
 def test_adds_and_removes_nodes_under_load(shop, load):
@@ -319,7 +328,9 @@ def test_removes_and_deploys_again_with_the_other_package_format(shop, packages)
     shop("destroy", "--name", "shop")
     for host in ("lb1", shop.nodes()[0], "db1", "cache1", "monitor1"):
         assert shop.bed.run(host, "ls -A /opt /var/lib/config-center-deployment").split() == [
-            "/opt:", "/var/lib/config-center-deployment:"]
+            "/opt:",
+            "/var/lib/config-center-deployment:",
+        ]
     assert "config-center" not in shop.bed.run("db1", "cat /etc/postgresql/15/main/pg_hba.conf")
     shop("deploy", "--package", packages.archive)
     assert shop.json("verify")["passed"]

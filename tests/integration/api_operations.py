@@ -8,7 +8,9 @@ from node import ADMIN_PASSWORD
 from zip_files import zipped
 
 DOCUMENT = json.loads((pathlib.Path(__file__).parents[2] / "src/api/native/openapi.json").read_text())
-OPERATIONS = [(method.upper(), template) for template, item in DOCUMENT["paths"].items() for method in item if method in METHODS]
+OPERATIONS = [
+    (method.upper(), template) for template, item in DOCUMENT["paths"].items() for method in item if method in METHODS
+]
 
 PROBES = ("/livez", "/readyz", "/healthz")
 
@@ -17,11 +19,13 @@ class Operation:
     """How one operation succeeds: `prepare` creates the required objects, the other fields are the request. {n} is a
     new number."""
 
-    def __init__(self, path, body=None, query=None, headers=None, prepare=lambda admin, n: None, absent=None, again=None):
+    def __init__(
+        self, path, body=None, query=None, headers=None, prepare=lambda admin, n: None, absent=None, again=None
+    ):
         self.path, self.body, self.query, self.headers = path, body, query, headers
         self.prepare = prepare
         self.absent = absent  # a path with a missing name, or another change of the request
-        self.again = again    # for a second success: 200 after 201
+        self.again = again  # for a second success: 200 after 201
 
     def kwargs(self, n, prepared=None):
         def fill(value):
@@ -30,7 +34,13 @@ class Operation:
             if isinstance(value, dict):
                 return {name: fill(each) for name, each in value.items()}
             return value
-        return {"path": fill(self.path), "body": fill(self.body), "query": fill(self.query or {}), "headers": dict(self.headers or {})}
+
+        return {
+            "path": fill(self.path),
+            "body": fill(self.body),
+            "query": fill(self.query or {}),
+            "headers": dict(self.headers or {}),
+        }
 
 
 CONFIG = "dev/app{n}/default/a.yaml"
@@ -107,65 +117,125 @@ USED = "an-idempotency-key-of-another-request"
 ABSENT = "dev/absent/default/none"
 DOES = {
     ("GET", "/v1/configs"): Operation("/v1/configs"),
-    ("POST", "/v1/configs"): Operation("/v1/configs", {"configs": [{"key": CONFIG, "content": "a: 1\n"}]}, prepare=publish),
+    ("POST", "/v1/configs"): Operation(
+        "/v1/configs", {"configs": [{"key": CONFIG, "content": "a: 1\n"}]}, prepare=publish
+    ),
     ("POST", "/v1/check"): Operation("/v1/check", {"key": CONFIG, "content": "a: 1\n"}),
     ("GET", f"/v1/configs/{NAME}"): Operation("/v1/configs/" + CONFIG, prepare=publish, absent="/v1/configs/" + ABSENT),
-    ("HEAD", f"/v1/configs/{NAME}"): Operation("/v1/configs/" + CONFIG, prepare=publish, absent="/v1/configs/" + ABSENT),
-    ("PUT", f"/v1/configs/{NAME}"): Operation("/v1/configs/" + CONFIG, b"a: 1\n", absent="/v1/configs/nowhere/a/b/c.txt"),
-    ("DELETE", f"/v1/configs/{NAME}"): Operation("/v1/configs/" + CONFIG, prepare=publish, absent="/v1/configs/" + ABSENT),
-    ("GET", "/v1/compare"): Operation("/v1/compare", query={"left": "dev/app{n}", "right": "dev/app{n}", "left_at": "1"}, prepare=publish,
-                                      absent={"query": {"left": "nowhere", "right": "dev"}}),
-    ("POST", "/v1/promote"): Operation("/v1/promote", {"from": "dev/app{n}", "to": "staging"}, prepare=publish,
-                                       absent={"body": {"from": "dev/absent", "to": "staging"}}),
+    ("HEAD", f"/v1/configs/{NAME}"): Operation(
+        "/v1/configs/" + CONFIG, prepare=publish, absent="/v1/configs/" + ABSENT
+    ),
+    ("PUT", f"/v1/configs/{NAME}"): Operation(
+        "/v1/configs/" + CONFIG, b"a: 1\n", absent="/v1/configs/nowhere/a/b/c.txt"
+    ),
+    ("DELETE", f"/v1/configs/{NAME}"): Operation(
+        "/v1/configs/" + CONFIG, prepare=publish, absent="/v1/configs/" + ABSENT
+    ),
+    ("GET", "/v1/compare"): Operation(
+        "/v1/compare",
+        query={"left": "dev/app{n}", "right": "dev/app{n}", "left_at": "1"},
+        prepare=publish,
+        absent={"query": {"left": "nowhere", "right": "dev"}},
+    ),
+    ("POST", "/v1/promote"): Operation(
+        "/v1/promote",
+        {"from": "dev/app{n}", "to": "staging"},
+        prepare=publish,
+        absent={"body": {"from": "dev/absent", "to": "staging"}},
+    ),
     ("GET", "/v1/environment-keys"): Operation("/v1/environment-keys"),
-    ("PUT", "/v1/environment-keys"): Operation("/v1/environment-keys", {"application": "app{n}", "patterns": ["*.region"]}, prepare=make_application,
-                                               absent={"body": {"application": "absent", "patterns": []}}),
+    ("PUT", "/v1/environment-keys"): Operation(
+        "/v1/environment-keys",
+        {"application": "app{n}", "patterns": ["*.region"]},
+        prepare=make_application,
+        absent={"body": {"application": "absent", "patterns": []}},
+    ),
     ("GET", "/v1/merged/{env}/{app}/{cluster}"): Operation("/v1/merged/dev/app{n}/default", prepare=publish),
     ("GET", "/v1/schemas"): Operation("/v1/schemas"),
-    ("GET", f"/v1/schemas/{NAME}"): Operation("/v1/schemas/" + CONFIG, prepare=put_schema, absent="/v1/schemas/" + ABSENT),
-    ("PUT", f"/v1/schemas/{NAME}"): Operation("/v1/schemas/" + CONFIG, {"type": "object"}, absent="/v1/schemas/nowhere/a/b/c.yaml"),
-    ("DELETE", f"/v1/schemas/{NAME}"): Operation("/v1/schemas/" + CONFIG, prepare=put_schema, absent="/v1/schemas/" + ABSENT),
-    ("POST", "/v1/schemas/propose"): Operation("/v1/schemas/propose", {"configs": [CONFIG]}, prepare=publish,
-                                               absent={"body": {"configs": [ABSENT]}}),
+    ("GET", f"/v1/schemas/{NAME}"): Operation(
+        "/v1/schemas/" + CONFIG, prepare=put_schema, absent="/v1/schemas/" + ABSENT
+    ),
+    ("PUT", f"/v1/schemas/{NAME}"): Operation(
+        "/v1/schemas/" + CONFIG, {"type": "object"}, absent="/v1/schemas/nowhere/a/b/c.yaml"
+    ),
+    ("DELETE", f"/v1/schemas/{NAME}"): Operation(
+        "/v1/schemas/" + CONFIG, prepare=put_schema, absent="/v1/schemas/" + ABSENT
+    ),
+    ("POST", "/v1/schemas/propose"): Operation(
+        "/v1/schemas/propose", {"configs": [CONFIG]}, prepare=publish, absent={"body": {"configs": [ABSENT]}}
+    ),
     ("GET", "/v1/drafts"): Operation("/v1/drafts"),
     ("GET", f"/v1/drafts/{NAME}"): Operation("/v1/drafts/" + CONFIG, prepare=save_draft, absent="/v1/drafts/" + ABSENT),
-    ("HEAD", f"/v1/drafts/{NAME}"): Operation("/v1/drafts/" + CONFIG, prepare=save_draft, absent="/v1/drafts/" + ABSENT),
+    ("HEAD", f"/v1/drafts/{NAME}"): Operation(
+        "/v1/drafts/" + CONFIG, prepare=save_draft, absent="/v1/drafts/" + ABSENT
+    ),
     ("PUT", f"/v1/drafts/{NAME}"): Operation("/v1/drafts/" + CONFIG, b"a: 1\n", absent="/v1/drafts/nowhere/a/b/c.txt"),
-    ("DELETE", f"/v1/drafts/{NAME}"): Operation("/v1/drafts/" + CONFIG, prepare=save_draft, absent="/v1/drafts/" + ABSENT),
+    ("DELETE", f"/v1/drafts/{NAME}"): Operation(
+        "/v1/drafts/" + CONFIG, prepare=save_draft, absent="/v1/drafts/" + ABSENT
+    ),
     ("GET", "/v1/change-requests"): Operation("/v1/change-requests"),
-    ("POST", "/v1/change-requests"): Operation("/v1/change-requests", {"title": "x", "configs": [{"key": CONFIG, "content": "a: 3\n"}]},
-                                               absent={"body": {"title": "x", "configs": [{"key": "nowhere/a/b/c.txt", "content": "x"}]}}),
-    ("GET", "/v1/change-requests/{number}"): Operation("/v1/change-requests/{prepared}", prepare=open_change,
-                                                       absent="/v1/change-requests/1000000"),
-    ("PUT", "/v1/change-requests/{number}"): Operation("/v1/change-requests/{prepared}", {"title": "x"}, prepare=open_change,
-                                                       absent="/v1/change-requests/1000000"),
-    ("POST", "/v1/change-requests/{number}/reviews"): Operation("/v1/change-requests/{prepared}/reviews", {"verdict": "comment", "text": "x"},
-                                                                prepare=open_change, absent="/v1/change-requests/1000000/reviews"),
-    ("POST", "/v1/change-requests/{number}/publish"): Operation("/v1/change-requests/{prepared}/publish", {}, prepare=open_change,
-                                                                absent="/v1/change-requests/1000000/publish"),
-    ("DELETE", "/v1/change-requests/{number}/publish"): Operation("/v1/change-requests/{prepared}/publish", prepare=open_change,
-                                                                  absent="/v1/change-requests/1000000/publish"),
-    ("GET", f"/v1/releases/{NAME}"): Operation("/v1/releases/" + CONFIG, prepare=publish, absent="/v1/releases/" + ABSENT),
-    ("POST", f"/v1/releases/{NAME}"): Operation("/v1/releases/" + CONFIG, query={"rollback": "1"}, prepare=publish,
-                                                absent="/v1/releases/" + ABSENT),
+    ("POST", "/v1/change-requests"): Operation(
+        "/v1/change-requests",
+        {"title": "x", "configs": [{"key": CONFIG, "content": "a: 3\n"}]},
+        absent={"body": {"title": "x", "configs": [{"key": "nowhere/a/b/c.txt", "content": "x"}]}},
+    ),
+    ("GET", "/v1/change-requests/{number}"): Operation(
+        "/v1/change-requests/{prepared}", prepare=open_change, absent="/v1/change-requests/1000000"
+    ),
+    ("PUT", "/v1/change-requests/{number}"): Operation(
+        "/v1/change-requests/{prepared}", {"title": "x"}, prepare=open_change, absent="/v1/change-requests/1000000"
+    ),
+    ("POST", "/v1/change-requests/{number}/reviews"): Operation(
+        "/v1/change-requests/{prepared}/reviews",
+        {"verdict": "comment", "text": "x"},
+        prepare=open_change,
+        absent="/v1/change-requests/1000000/reviews",
+    ),
+    ("POST", "/v1/change-requests/{number}/publish"): Operation(
+        "/v1/change-requests/{prepared}/publish", {}, prepare=open_change, absent="/v1/change-requests/1000000/publish"
+    ),
+    ("DELETE", "/v1/change-requests/{number}/publish"): Operation(
+        "/v1/change-requests/{prepared}/publish", prepare=open_change, absent="/v1/change-requests/1000000/publish"
+    ),
+    ("GET", f"/v1/releases/{NAME}"): Operation(
+        "/v1/releases/" + CONFIG, prepare=publish, absent="/v1/releases/" + ABSENT
+    ),
+    ("POST", f"/v1/releases/{NAME}"): Operation(
+        "/v1/releases/" + CONFIG, query={"rollback": "1"}, prepare=publish, absent="/v1/releases/" + ABSENT
+    ),
     ("GET", "/v1/gray"): Operation("/v1/gray"),
-    ("PUT", f"/v1/gray/{NAME}"): Operation("/v1/gray/" + CONFIG, {"content": "a: 2\n"}, query={"gray": "canary"}, prepare=publish,
-                                           absent="/v1/gray/" + ABSENT),
-    ("POST", f"/v1/gray/{NAME}"): Operation("/v1/gray/" + CONFIG, query={"gray": "canary"}, prepare=start_gray_release,
-                                            absent="/v1/gray/" + ABSENT),
-    ("DELETE", f"/v1/gray/{NAME}"): Operation("/v1/gray/" + CONFIG, query={"gray": "canary"}, prepare=start_gray_release,
-                                              absent="/v1/gray/" + ABSENT),
+    ("PUT", f"/v1/gray/{NAME}"): Operation(
+        "/v1/gray/" + CONFIG,
+        {"content": "a: 2\n"},
+        query={"gray": "canary"},
+        prepare=publish,
+        absent="/v1/gray/" + ABSENT,
+    ),
+    ("POST", f"/v1/gray/{NAME}"): Operation(
+        "/v1/gray/" + CONFIG, query={"gray": "canary"}, prepare=start_gray_release, absent="/v1/gray/" + ABSENT
+    ),
+    ("DELETE", f"/v1/gray/{NAME}"): Operation(
+        "/v1/gray/" + CONFIG, query={"gray": "canary"}, prepare=start_gray_release, absent="/v1/gray/" + ABSENT
+    ),
     ("GET", "/v1/revisions"): Operation("/v1/revisions"),
-    ("GET", "/v1/revisions/{revision}"): Operation("/v1/revisions/{prepared}", prepare=publish_in_a_revision,
-                                                   absent="/v1/revisions/1000000"),
-    ("POST", "/v1/revisions/{revision}/rollback"): Operation("/v1/revisions/{prepared}/rollback", b"", prepare=publish_in_a_revision,
-                                                             absent="/v1/revisions/1000000/rollback"),
+    ("GET", "/v1/revisions/{revision}"): Operation(
+        "/v1/revisions/{prepared}", prepare=publish_in_a_revision, absent="/v1/revisions/1000000"
+    ),
+    ("POST", "/v1/revisions/{revision}/rollback"): Operation(
+        "/v1/revisions/{prepared}/rollback", b"", prepare=publish_in_a_revision, absent="/v1/revisions/1000000/rollback"
+    ),
     ("GET", "/v1/instances"): Operation("/v1/instances"),
     ("POST", "/v1/watch"): Operation("/v1/watch", {"items": [{"key": "dev/a/b/c", "revision": 0}]}),
     ("GET", "/v1/export/{env}"): Operation("/v1/export/dev", prepare=publish, absent="/v1/export/nowhere"),
-    ("GET", "/v1/export/{env}/{app}"): Operation("/v1/export/dev/app{n}", prepare=publish, absent="/v1/export/nowhere/none"),
-    ("POST", "/v1/import/{env}"): Operation("/v1/import/dev", zipped({"imported/default/a.txt": b"x"}), absent="/v1/import/nowhere"),
-    ("POST", "/v1/import/{env}/{app}"): Operation("/v1/import/dev/app{n}", zipped({"default/a.txt": b"x"}), absent="/v1/import/nowhere/a"),
+    ("GET", "/v1/export/{env}/{app}"): Operation(
+        "/v1/export/dev/app{n}", prepare=publish, absent="/v1/export/nowhere/none"
+    ),
+    ("POST", "/v1/import/{env}"): Operation(
+        "/v1/import/dev", zipped({"imported/default/a.txt": b"x"}), absent="/v1/import/nowhere"
+    ),
+    ("POST", "/v1/import/{env}/{app}"): Operation(
+        "/v1/import/dev/app{n}", zipped({"default/a.txt": b"x"}), absent="/v1/import/nowhere/a"
+    ),
     ("POST", "/v1/login"): Operation("/v1/login", {"username": "admin", "password": ADMIN_PASSWORD}),
     ("POST", "/v1/login/proof"): Operation("/v1/login/proof", {"claims": "e30.e30", "challenge": "x"}),
     ("POST", "/v1/logout"): Operation("/v1/logout"),
@@ -178,43 +248,76 @@ DOES = {
     ("GET", "/v1/users/{name}"): Operation("/v1/users/user{n}", prepare=make_user, absent="/v1/users/none"),
     ("PUT", "/v1/users/{name}"): Operation("/v1/users/user{n}", {"password": "a good password"}),
     ("DELETE", "/v1/users/{name}"): Operation("/v1/users/user{n}", prepare=make_user, absent="/v1/users/none"),
-    ("PUT", "/v1/users/{name}/password"): Operation("/v1/users/user{n}/password", {"password": "another password"}, prepare=make_user,
-                                                    absent="/v1/users/none/password"),
-    ("POST", "/v1/users/{name}/unlock"): Operation("/v1/users/user{n}/unlock", prepare=make_user, absent="/v1/users/none/unlock"),
-    ("POST", "/v1/users/{name}/grants"): Operation("/v1/users/user{n}/grants", {"role": "viewer"}, prepare=make_user,
-                                                   absent="/v1/users/none/grants"),
-    ("DELETE", "/v1/users/{name}/grants"): Operation("/v1/users/user{n}/grants", {"role": "viewer"}, prepare=make_granted,
-                                                     absent="/v1/users/none/grants"),
+    ("PUT", "/v1/users/{name}/password"): Operation(
+        "/v1/users/user{n}/password",
+        {"password": "another password"},
+        prepare=make_user,
+        absent="/v1/users/none/password",
+    ),
+    ("POST", "/v1/users/{name}/unlock"): Operation(
+        "/v1/users/user{n}/unlock", prepare=make_user, absent="/v1/users/none/unlock"
+    ),
+    ("POST", "/v1/users/{name}/grants"): Operation(
+        "/v1/users/user{n}/grants", {"role": "viewer"}, prepare=make_user, absent="/v1/users/none/grants"
+    ),
+    ("DELETE", "/v1/users/{name}/grants"): Operation(
+        "/v1/users/user{n}/grants", {"role": "viewer"}, prepare=make_granted, absent="/v1/users/none/grants"
+    ),
     ("GET", "/v1/roles"): Operation("/v1/roles"),
     ("GET", "/v1/keys"): Operation("/v1/keys"),
     ("POST", "/v1/keys"): Operation("/v1/keys", {"application": "app{n}"}, prepare=make_application),
     ("DELETE", "/v1/keys/{id}"): Operation("/v1/keys/{prepared}", prepare=make_key, absent="/v1/keys/ck_none"),
     ("GET", "/v1/notifications/subscriptions"): Operation("/v1/notifications/subscriptions"),
-    ("GET", SUBSCRIPTION): Operation("/v1/notifications/subscriptions/sub{n}", prepare=make_subscription,
-                                     absent="/v1/notifications/subscriptions/none"),
-    ("PUT", SUBSCRIPTION): Operation("/v1/notifications/subscriptions/sub{n}", RECEIVER,
-                                     absent={"body": {**RECEIVER, "environment": "nowhere"}}),
-    ("DELETE", SUBSCRIPTION): Operation("/v1/notifications/subscriptions/sub{n}", prepare=make_subscription,
-                                        absent="/v1/notifications/subscriptions/none"),
-    ("POST", SUBSCRIPTION + "/test"): Operation("/v1/notifications/subscriptions/sub{n}/test", prepare=make_subscription,
-                                                absent="/v1/notifications/subscriptions/none/test"),
-    ("GET", SUBSCRIPTION + "/deliveries"): Operation("/v1/notifications/subscriptions/sub{n}/deliveries", prepare=make_subscription,
-                                                     absent="/v1/notifications/subscriptions/none/deliveries"),
-    ("POST", SUBSCRIPTION + "/retry"): Operation("/v1/notifications/subscriptions/sub{n}/retry", {}, prepare=make_subscription,
-                                                 absent="/v1/notifications/subscriptions/none/retry"),
+    ("GET", SUBSCRIPTION): Operation(
+        "/v1/notifications/subscriptions/sub{n}",
+        prepare=make_subscription,
+        absent="/v1/notifications/subscriptions/none",
+    ),
+    ("PUT", SUBSCRIPTION): Operation(
+        "/v1/notifications/subscriptions/sub{n}", RECEIVER, absent={"body": {**RECEIVER, "environment": "nowhere"}}
+    ),
+    ("DELETE", SUBSCRIPTION): Operation(
+        "/v1/notifications/subscriptions/sub{n}",
+        prepare=make_subscription,
+        absent="/v1/notifications/subscriptions/none",
+    ),
+    ("POST", SUBSCRIPTION + "/test"): Operation(
+        "/v1/notifications/subscriptions/sub{n}/test",
+        prepare=make_subscription,
+        absent="/v1/notifications/subscriptions/none/test",
+    ),
+    ("GET", SUBSCRIPTION + "/deliveries"): Operation(
+        "/v1/notifications/subscriptions/sub{n}/deliveries",
+        prepare=make_subscription,
+        absent="/v1/notifications/subscriptions/none/deliveries",
+    ),
+    ("POST", SUBSCRIPTION + "/retry"): Operation(
+        "/v1/notifications/subscriptions/sub{n}/retry",
+        {},
+        prepare=make_subscription,
+        absent="/v1/notifications/subscriptions/none/retry",
+    ),
     ("GET", "/v1/environments"): Operation("/v1/environments"),
     ("GET", "/v1/environments/{env}"): Operation("/v1/environments/dev", absent="/v1/environments/nowhere"),
     ("PUT", "/v1/environments/{env}"): Operation("/v1/environments/env{n}", {"description": "x"}),
-    ("DELETE", "/v1/environments/{env}"): Operation("/v1/environments/env{n}", prepare=make_environment, absent="/v1/environments/nowhere"),
+    ("DELETE", "/v1/environments/{env}"): Operation(
+        "/v1/environments/env{n}", prepare=make_environment, absent="/v1/environments/nowhere"
+    ),
     ("GET", "/v1/applications"): Operation("/v1/applications"),
-    ("GET", "/v1/applications/{app}"): Operation("/v1/applications/app{n}", prepare=make_application, absent="/v1/applications/none"),
+    ("GET", "/v1/applications/{app}"): Operation(
+        "/v1/applications/app{n}", prepare=make_application, absent="/v1/applications/none"
+    ),
     ("PUT", "/v1/applications/{app}"): Operation("/v1/applications/app{n}", {"owner": "x"}),
-    ("DELETE", "/v1/applications/{app}"): Operation("/v1/applications/app{n}", prepare=make_application, absent="/v1/applications/none"),
+    ("DELETE", "/v1/applications/{app}"): Operation(
+        "/v1/applications/app{n}", prepare=make_application, absent="/v1/applications/none"
+    ),
     ("GET", "/v1/clusters"): Operation("/v1/clusters"),
-    ("PUT", "/v1/clusters/{env}/{app}/{cluster}"): Operation("/v1/clusters/dev/app{n}/beijing", {}, prepare=make_application,
-                                                             absent="/v1/clusters/nowhere/a/b"),
-    ("DELETE", "/v1/clusters/{env}/{app}/{cluster}"): Operation("/v1/clusters/dev/app{n}/beijing", prepare=make_cluster,
-                                                                absent="/v1/clusters/dev/none/none"),
+    ("PUT", "/v1/clusters/{env}/{app}/{cluster}"): Operation(
+        "/v1/clusters/dev/app{n}/beijing", {}, prepare=make_application, absent="/v1/clusters/nowhere/a/b"
+    ),
+    ("DELETE", "/v1/clusters/{env}/{app}/{cluster}"): Operation(
+        "/v1/clusters/dev/app{n}/beijing", prepare=make_cluster, absent="/v1/clusters/dev/none/none"
+    ),
     ("GET", "/v1/audit"): Operation("/v1/audit"),
     ("GET", "/v1/cluster"): Operation("/v1/cluster"),
     ("GET", "/v1/metrics/recent"): Operation("/v1/metrics/recent"),
@@ -241,7 +344,15 @@ DOES = {
 CHANGES_THE_GROUP = {at for at in DOES if at[1].startswith("/v1/cluster/")}
 ENDS_THE_LOGIN = {("POST", "/v1/logout"), ("DELETE", "/v1/session")}
 # These change nothing in the log.
-ONLY_ANSWERS = ("/v1/watch", "/v1/check", "/v1/schemas/propose", "/v1/seal/{env}/{app}", "/v1/login", "/v1/login/proof", SUBSCRIPTION + "/test")
+ONLY_ANSWERS = (
+    "/v1/watch",
+    "/v1/check",
+    "/v1/schemas/propose",
+    "/v1/seal/{env}/{app}",
+    "/v1/login",
+    "/v1/login/proof",
+    SUBSCRIPTION + "/test",
+)
 ONLY_A_COOKIE = {("POST", "/v1/session"), ("PUT", "/v1/session")}
 # Without a database or Redis they return 404. test_archive.py and test_edge.py cover them.
 NEED_A_DATABASE = {at for at in DOES if at[1].startswith(("/v1/archive", "/v1/edge"))}

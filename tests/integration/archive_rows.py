@@ -23,9 +23,13 @@ class Rows:
     @classmethod
     def of(cls, postgres):
         """`postgres` is a database, or one of its servers."""
-        columns = [f"COALESCE((SELECT json_agg(q) FROM ({query}) q), '[]') AS {name}"
-                   for name, query in (("releases", RELEASES), ("audit", AUDIT), ("configs", NEWEST))]
-        [row] = postgres.rows(f"SELECT (SELECT row_to_json(p) FROM config_center.position p) AS position, {', '.join(columns)}")
+        columns = [
+            f"COALESCE((SELECT json_agg(q) FROM ({query}) q), '[]') AS {name}"
+            for name, query in (("releases", RELEASES), ("audit", AUDIT), ("configs", NEWEST))
+        ]
+        [row] = postgres.rows(
+            f"SELECT (SELECT row_to_json(p) FROM config_center.position p) AS position, {', '.join(columns)}"
+        )
         for release in row["releases"]:
             release["content"] = bytes.fromhex(release["content"].removeprefix("\\x"))
         return cls(**row)
@@ -46,8 +50,13 @@ class Rows:
         for release in self.releases:
             self._assert_follows(release, newest.get(release["key"]))
             newest[release["key"]] = release
-        assert self.configs == [{**{name: newest[key][name] for name in ("key", "version", "revision", "deleted")}, "release": newest[key]["id"]}
-                                for key in sorted(newest)]
+        assert self.configs == [
+            {
+                **{name: newest[key][name] for name in ("key", "version", "revision", "deleted")},
+                "release": newest[key]["id"],
+            }
+            for key in sorted(newest)
+        ]
 
     @staticmethod
     def _assert_follows(release, before):
@@ -62,17 +71,25 @@ class Rows:
 
     def assert_has(self, made):
         """Each of these (key, version, revision) is there, once."""
-        there = [(release["key"], release["version"], release["revision"]) for release in self.releases if not release["deleted"]]
+        there = [
+            (release["key"], release["version"], release["revision"])
+            for release in self.releases
+            if not release["deleted"]
+        ]
         assert len(there) == len(set(there))
         missing = set(made) - set(there)
-        assert not missing, f"{len(missing)} of {len(made)} releases are missing: {sorted(missing, key=lambda each: each[2])[:10]}"
+        assert not missing, (
+            f"{len(missing)} of {len(made)} releases are missing: {sorted(missing, key=lambda each: each[2])[:10]}"
+        )
 
     # --- API responses, latest first ---
 
     def assert_tells_history(self, key, items):
         """`items` is all of /v1/releases/KEY."""
-        there = [{name: value for name, value in release.items() if name not in ("id", "content") and value is not None}
-                 for release in reversed(self.of_key(key))]
+        there = [
+            {name: value for name, value in release.items() if name not in ("id", "content") and value is not None}
+            for release in reversed(self.of_key(key))
+        ]
         assert there == items
 
     def assert_tells_audit(self, items):
@@ -93,5 +110,7 @@ def assert_in_a_row(rows, until, what):
     twice = sorted({id for id, next in zip(ids, ids[1:]) if id == next})
     missing = sorted(set(range(1, until + 1)) - set(ids))
     beyond = [id for id in ids if id > until]
-    assert ids == list(range(1, until + 1)), (f"of {what}s up to {until}, {len(missing)} are missing: {missing[:10]}, {len(twice)} are there "
-                                              f"twice: {twice[:10]}, {len(beyond)} are beyond: {beyond[:10]}")
+    assert ids == list(range(1, until + 1)), (
+        f"of {what}s up to {until}, {len(missing)} are missing: {missing[:10]}, {len(twice)} are there "
+        f"twice: {twice[:10]}, {len(beyond)} are beyond: {beyond[:10]}"
+    )

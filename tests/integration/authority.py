@@ -12,8 +12,23 @@ class Authority:
     def __init__(self, folder):
         folder.mkdir(exist_ok=True)
         self.folder, self.key, self.certificate = folder, folder / "ca.key", folder / "ca.pem"
-        openssl("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-subj", "/CN=test authority",
-                "-days", "2", "-keyout", self.key, "-out", self.certificate)
+        openssl(
+            "req",
+            "-x509",
+            "-newkey",
+            "ec",
+            "-pkeyopt",
+            "ec_paramgen_curve:prime256v1",
+            "-nodes",
+            "-subj",
+            "/CN=test authority",
+            "-days",
+            "2",
+            "-keyout",
+            self.key,
+            "-out",
+            self.certificate,
+        )
 
     def issue(self, name, into=None, days=2, names="DNS:localhost,IP:127.0.0.1"):
         """(certificate, key) for `name`, in files named after `into`."""
@@ -21,10 +36,37 @@ class Authority:
         key, request_file, certificate = base.with_suffix(".key"), base.with_suffix(".csr"), base.with_suffix(".pem")
         extensions = base.with_suffix(".ext")
         extensions.write_text(f"subjectAltName={names}\n")
-        openssl("req", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-subj", f"/CN={name}",
-                "-keyout", key, "-out", request_file)
-        openssl("x509", "-req", "-in", request_file, "-CA", self.certificate, "-CAkey", self.key, "-CAcreateserial", "-days", str(days),
-                "-extfile", extensions, "-out", certificate)
+        openssl(
+            "req",
+            "-newkey",
+            "ec",
+            "-pkeyopt",
+            "ec_paramgen_curve:prime256v1",
+            "-nodes",
+            "-subj",
+            f"/CN={name}",
+            "-keyout",
+            key,
+            "-out",
+            request_file,
+        )
+        openssl(
+            "x509",
+            "-req",
+            "-in",
+            request_file,
+            "-CA",
+            self.certificate,
+            "-CAkey",
+            self.key,
+            "-CAcreateserial",
+            "-days",
+            str(days),
+            "-extfile",
+            extensions,
+            "-out",
+            certificate,
+        )
         return certificate, key
 
     def trust(self, client=None):

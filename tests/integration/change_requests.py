@@ -21,14 +21,18 @@ def clock(tmp_path_factory):
     def set_clock(seconds):
         with open(file, "r+b") as opened:
             opened.write(struct.pack("q", seconds))
+
     set_clock.file = file
     return set_clock
 
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory, clock):
-    node = Node(tmp_path_factory.mktemp("guarded"), protocols_nacos="true",
-                variables={"LD_PRELOAD": CLOCK, "SHIFTED_CLOCK": str(clock.file)}).start()
+    node = Node(
+        tmp_path_factory.mktemp("guarded"),
+        protocols_nacos="true",
+        variables={"LD_PRELOAD": CLOCK, "SHIFTED_CLOCK": str(clock.file)},
+    ).start()
     yield node
     node.stop()
     node.check_log()
@@ -56,8 +60,12 @@ def open_request(client, key, content="a: 2\n", **more):
 
 
 def review(client, request, verdict="approve", expect=200, **more):
-    return client.post(f"{REQUESTS}/{request['number']}/reviews", {"verdict": verdict, **more},
-                       headers={"If-Match": f'"{request["revision"]}"'}, expect=expect)
+    return client.post(
+        f"{REQUESTS}/{request['number']}/reviews",
+        {"verdict": verdict, **more},
+        headers={"If-Match": f'"{request["revision"]}"'},
+        expect=expect,
+    )
 
 
 def publish(client, request, expect=200, **more):

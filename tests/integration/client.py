@@ -129,7 +129,9 @@ class Client:
             self.contract.check(method, path, query, answer)
         if expect is not None:
             expected = expect if isinstance(expect, tuple) else (expect,)
-            assert answer.status in expected, f"{method} {target}: expected {expect}, got {answer.status}: {answer.body[:1000]!r}"
+            assert answer.status in expected, (
+                f"{method} {target}: expected {expect}, got {answer.status}: {answer.body[:1000]!r}"
+            )
         return answer
 
     def get(self, path, **more):

@@ -25,8 +25,9 @@ class Contract:
                     continue
                 at = (method.upper(), template)
                 self.operations[at] = operation
-                self.parameters[at] = [self.resolve(p) for p in
-                                       item.get("parameters", []) + operation.get("parameters", [])]
+                self.parameters[at] = [
+                    self.resolve(p) for p in item.get("parameters", []) + operation.get("parameters", [])
+                ]
         self.templates = sorted(self.document["paths"], key=_specific_first)
         self.patterns = {template: _pattern(template) for template in self.templates}
         self.seen = set()  # (method, template, status)
@@ -88,8 +89,13 @@ class Contract:
                     raise Violation(f"{where}: the header {name} is missing")
                 continue
             schema = self.resolve(header.get("schema", {}))
-            typed = int(value) if schema.get("type") == "integer" and value.lstrip("-").isdigit() else \
-                {"true": True, "false": False}.get(value, value) if schema.get("type") == "boolean" else value
+            typed = (
+                int(value)
+                if schema.get("type") == "integer" and value.lstrip("-").isdigit()
+                else {"true": True, "false": False}.get(value, value)
+                if schema.get("type") == "boolean"
+                else value
+            )
             self._validate(f"{where}: header {name}", schema, typed)
         for name in answer.headers.keys():
             if name.lower().startswith("x-config-") and name.lower() not in documented:
@@ -141,10 +147,20 @@ def _pattern(template):
 
 
 def _error_response():
-    return {"content": {"application/json": {"schema": {
-        "type": "object", "required": ["error", "request_id"], "properties": {
-            "error": {"type": "object", "required": ["code", "message"]},
-            "request_id": {"type": "string"}}}}}}
+    return {
+        "content": {
+            "application/json": {
+                "schema": {
+                    "type": "object",
+                    "required": ["error", "request_id"],
+                    "properties": {
+                        "error": {"type": "object", "required": ["code", "message"]},
+                        "request_id": {"type": "string"},
+                    },
+                }
+            }
+        }
+    }
 
 
 def _closed(document):

@@ -38,8 +38,14 @@ class Daemon:
             assert self.process.poll() is not None, f"{self.name} runs already"
             self._reap()
         with open(self.log_file, "ab") as log:
-            self.process = subprocess.Popen([*self.as_user, *DIES_WITH_THE_TEST, *self._command()], cwd=self.folder,
-                                            env=environment(self.folder), stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+            self.process = subprocess.Popen(
+                [*self.as_user, *DIES_WITH_THE_TEST, *self._command()],
+                cwd=self.folder,
+                env=environment(self.folder),
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+            )
         Daemon.running.append(self)
         if wait:
             self.wait_ready()

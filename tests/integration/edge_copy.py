@@ -27,8 +27,11 @@ class Copy:
         wait_until(lambda: self.content(key) == content, f"{key} is {content!r} in Redis")
 
     def everything(self):
-        return {key: self.redis.get(key) if ":content:" in key else self.redis.hgetall(key)
-                for key in self.keys() if ":content:" in key or ":meta:" in key}
+        return {
+            key: self.redis.get(key) if ":content:" in key else self.redis.hgetall(key)
+            for key in self.keys()
+            if ":content:" in key or ":meta:" in key
+        }
 
     def is_what_is_published(self, admin):
         """Content and metadata of every config, and nothing else."""

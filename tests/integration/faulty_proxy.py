@@ -77,23 +77,31 @@ class FaultyProxy:
                 return handler.hang_up()
         if kind in ("500", "503", "429"):
             more = {"Retry-After": "1"} if kind == "429" else {}
-            return handler.reply(int(kind), {"Content-Type": "application/xml", **more},
-                                 b"<Error><Code>SlowDown</Code><Message>Please reduce your request rate.</Message></Error>")
+            return handler.reply(
+                int(kind),
+                {"Content-Type": "application/xml", **more},
+                b"<Error><Code>SlowDown</Code><Message>Please reduce your request rate.</Message></Error>",
+            )
         if kind == "changed" and body:
             body = bytes([body[0] ^ 1]) + body[1:]
         status, headers, answer = self._ask(handler, body)
         if kind == "lost":
             return handler.hang_up()
         if kind == "other sum":
-            headers = {name: _otherwise(value) if name.lower() in ("etag", "content-md5") else value for name, value in headers.items()}
-            answer = re.sub(rb'"md5Hash": "(.)', lambda found: b'"md5Hash": "' + (b"A" if found[1] != b"A" else b"B"), answer)
+            headers = {
+                name: _otherwise(value) if name.lower() in ("etag", "content-md5") else value
+                for name, value in headers.items()
+            }
+            answer = re.sub(
+                rb'"md5Hash": "(.)', lambda found: b'"md5Hash": "' + (b"A" if found[1] != b"A" else b"B"), answer
+            )
         if kind == "old":
             answer = re.sub(rb"<Initiated>[^<]*", b"<Initiated>2001-01-01T00:00:00.000Z", answer)
         if kind == "forged":
             answer = answer[:1000] + bytes([answer[1000] ^ 1]) + answer[1001:]
         if kind == "half":
             headers["Content-Length"] = str(len(answer))
-            handler.reply(status, headers, answer[:len(answer) // 2], whole=False)
+            handler.reply(status, headers, answer[: len(answer) // 2], whole=False)
             return handler.hang_up()
         return handler.reply(status, headers, answer)
 
@@ -105,14 +113,18 @@ class FaultyProxy:
                 connection.putheader(name, value)
             connection.endheaders(body or None)
             response = connection.getresponse()
-            headers = {name: value for name, value in response.getheaders() if name.lower() not in ("transfer-encoding", "connection")}
+            headers = {
+                name: value
+                for name, value in response.getheaders()
+                if name.lower() not in ("transfer-encoding", "connection")
+            }
             return response.status, headers, response.read()
 
 
 def _otherwise(value):
     quoted = value.startswith('"')
     at = 1 if quoted else 0
-    return value[:at] + ("0" if value[at] != "0" else "1") + value[at + 1:]
+    return value[:at] + ("0" if value[at] != "0" else "1") + value[at + 1 :]
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -128,7 +140,11 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def reply(self, status, headers=None, body=b"", whole=True):
         self.send_response_only(status)
-        headers = {name: value for name, value in (headers or {}).items() if not (whole and name.lower() == "content-length" and self.command != "HEAD")}
+        headers = {
+            name: value
+            for name, value in (headers or {}).items()
+            if not (whole and name.lower() == "content-length" and self.command != "HEAD")
+        }
         for name, value in headers.items():
             self.send_header(name, value)
         if whole and self.command != "HEAD":
@@ -146,4 +162,3 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def log_message(self, *_):
         pass
-

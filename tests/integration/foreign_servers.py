@@ -57,23 +57,45 @@ class StandIn:
 
 def consul(pairs, prefix="", token=None):
     """Consul 1.7.3, GET /v1/kv/PREFIX?recurse: a folder and an empty value have the value null."""
-    found = [{"LockIndex": 0, "Key": key, "Flags": 0, "Value": base64.b64encode(value.encode()).decode() if value else None,
-              "CreateIndex": index, "ModifyIndex": index}
-             for index, (key, value) in enumerate(sorted(pairs.items()), 12) if key.startswith(prefix)]
+    found = [
+        {
+            "LockIndex": 0,
+            "Key": key,
+            "Flags": 0,
+            "Value": base64.b64encode(value.encode()).decode() if value else None,
+            "CreateIndex": index,
+            "ModifyIndex": index,
+        }
+        for index, (key, value) in enumerate(sorted(pairs.items()), 12)
+        if key.startswith(prefix)
+    ]
     path = f"/v1/kv/{urllib.parse.quote(prefix)}?recurse&consistent"
-    return StandIn({("GET", path): (200, found) if found else (404, b"")},
-                   lambda headers: token is None or headers["X-Consul-Token"] == token)
+    return StandIn(
+        {("GET", path): (200, found) if found else (404, b"")},
+        lambda headers: token is None or headers["X-Consul-Token"] == token,
+    )
 
 
 def spring(files, sources, label=None):
     """Spring Cloud Config Server 4.3.0 over a Git repository. `files`: {name: text}. `sources`: {(application, profile): [name]}.
     With the search path {application}, a file in that folder hides one with the same name above it."""
-    answers = {("GET", f"/application/default/{name}?resolvePlaceholders=false&useDefaultLabel"): (200, text)
-               for name, text in files.items() if "/" not in name}
+    answers = {
+        ("GET", f"/application/default/{name}?resolvePlaceholders=false&useDefaultLabel"): (200, text)
+        for name, text in files.items()
+        if "/" not in name
+    }
     for (application, profile), names in sources.items():
-        answers["GET", f"/{application}/{profile}"] = 200, {
-            "name": application, "profiles": [profile], "label": label, "version": "86f6fd09ea6ffb16dc96efc5e5a34f225466d8a3", "state": "",
-            "propertySources": [{"name": f"file:///srv/repo/{name}", "source": {"not": "used"}} for name in names]}
+        answers["GET", f"/{application}/{profile}"] = (
+            200,
+            {
+                "name": application,
+                "profiles": [profile],
+                "label": label,
+                "version": "86f6fd09ea6ffb16dc96efc5e5a34f225466d8a3",
+                "state": "",
+                "propertySources": [{"name": f"file:///srv/repo/{name}", "source": {"not": "used"}} for name in names],
+            },
+        )
         for name in names:
             if name in files:
                 path = f"/{application}/default/{name.rpartition('/')[2]}?resolvePlaceholders=false&useDefaultLabel"
@@ -96,8 +118,23 @@ def nacos(configs, version=2, user=None, password=None):
     3.0.3 answer."""
     token = "a.b.c"
     zero = {"quota": 200, "configCount": 0, "type": 0}
-    public = {"namespace": "" if version == 2 else "public", "namespaceShowName": "public", "namespaceDesc": None, **zero}
-    namespaces = [public, {"namespace": "7f", "namespaceShowName": "dev", "namespaceDesc": "", **zero, "configCount": len(configs), "type": 2}]
+    public = {
+        "namespace": "" if version == 2 else "public",
+        "namespaceShowName": "public",
+        "namespaceDesc": None,
+        **zero,
+    }
+    namespaces = [
+        public,
+        {
+            "namespace": "7f",
+            "namespaceShowName": "dev",
+            "namespaceDesc": "",
+            **zero,
+            "configCount": len(configs),
+            "type": 2,
+        },
+    ]
 
     def login(_, body):
         given = dict(urllib.parse.parse_qsl(body.decode()))
@@ -110,16 +147,46 @@ def nacos(configs, version=2, user=None, password=None):
         with zipfile.ZipFile(out, "w") as archive:
             for (group, name), (_, content) in configs.items():
                 archive.writestr(f"{group}/{name}", content)
-            archive.writestr(".metadata.yml", "metadata:\n" + "".join(
-                f"- {{appName: '', dataId: {name}, desc: null, group: {group}, type: {kind}}}\n" for (group, name), (kind, _) in configs.items()))
-        answers = {("POST", "/nacos/v3/auth/user/login"): (200, login),
-                   ("GET", "/nacos/v3/admin/core/namespace/list"): (200, {"code": 0, "message": "success", "data": namespaces}),
-                   ("GET", "/nacos/v3/admin/cs/config/export?namespaceId=7f&dataId=&groupName=&ids="): (200, out.getvalue())}
+            archive.writestr(
+                ".metadata.yml",
+                "metadata:\n"
+                + "".join(
+                    f"- {{appName: '', dataId: {name}, desc: null, group: {group}, type: {kind}}}\n"
+                    for (group, name), (kind, _) in configs.items()
+                ),
+            )
+        answers = {
+            ("POST", "/nacos/v3/auth/user/login"): (200, login),
+            ("GET", "/nacos/v3/admin/core/namespace/list"): (
+                200,
+                {"code": 0, "message": "success", "data": namespaces},
+            ),
+            ("GET", "/nacos/v3/admin/cs/config/export?namespaceId=7f&dataId=&groupName=&ids="): (200, out.getvalue()),
+        }
     else:
-        items = [{"id": str(number), "dataId": name, "group": group, "content": content, "md5": None, "encryptedDataKey": "", "tenant": "7f",
-                  "appName": "", "type": kind} for number, ((group, name), (kind, content)) in enumerate(configs.items(), 1)]
+        items = [
+            {
+                "id": str(number),
+                "dataId": name,
+                "group": group,
+                "content": content,
+                "md5": None,
+                "encryptedDataKey": "",
+                "tenant": "7f",
+                "appName": "",
+                "type": kind,
+            }
+            for number, ((group, name), (kind, content)) in enumerate(configs.items(), 1)
+        ]
         page = {"totalCount": len(items), "pageNumber": 1, "pagesAvailable": 1, "pageItems": items}
-        answers = {("POST", "/nacos/v1/auth/users/login"): (200, login),
-                   ("GET", "/nacos/v1/console/namespaces"): (200, {"code": 200, "message": None, "data": namespaces}),
-                   ("GET", "/nacos/v1/cs/configs?search=accurate&dataId=&group=&tenant=7f&pageNo=1&pageSize=200"): (200, page)}
-    return StandIn(answers, lambda headers: user is None or headers["Authorization"] == f"Bearer {token}" or "form" in headers.get("Content-Type", ""))
+        answers = {
+            ("POST", "/nacos/v1/auth/users/login"): (200, login),
+            ("GET", "/nacos/v1/console/namespaces"): (200, {"code": 200, "message": None, "data": namespaces}),
+            ("GET", "/nacos/v1/cs/configs?search=accurate&dataId=&group=&tenant=7f&pageNo=1&pageSize=200"): (200, page),
+        }
+    return StandIn(
+        answers,
+        lambda headers: (
+            user is None or headers["Authorization"] == f"Bearer {token}" or "form" in headers.get("Content-Type", "")
+        ),
+    )

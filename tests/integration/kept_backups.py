@@ -36,8 +36,13 @@ def stores(tmp_path_factory):
     def get(name):
         if name not in running:
             folder = tmp_path_factory.mktemp("store")
-            running[name] = {"s3": lambda: Swift(folder), "azure": Azure, "azure with a signature": lambda: Azure(with_sas=True),
-                             "gcs": lambda: Google(folder), "gcs with a key": lambda: Swift(folder, type="gcs", region="auto")}[name]()
+            running[name] = {
+                "s3": lambda: Swift(folder),
+                "azure": Azure,
+                "azure with a signature": lambda: Azure(with_sas=True),
+                "gcs": lambda: Google(folder),
+                "gcs with a key": lambda: Swift(folder, type="gcs", region="auto"),
+            }[name]()
         return running[name]
 
     yield get
@@ -50,14 +55,18 @@ class Kept:
 
     def __init__(self, store, proxy, prefix, home, data, **more):
         self.store, self.proxy, self.prefix = store, proxy, prefix
-        self.settings = {f"backup_storage_{name}": value for name, value in
-                         {"path": f"{BUCKET}/{prefix}", **store.settings(proxy.port), **more}.items()}
+        self.settings = {
+            f"backup_storage_{name}": value
+            for name, value in {"path": f"{BUCKET}/{prefix}", **store.settings(proxy.port), **more}.items()
+        }
         self.variables = {f"CONFIG_CENTER_{name.upper()}": value for name, value in self.settings.items()}
         self.data, self.cli = data, Command(home, DATA_DIR=str(data), **self.variables)
 
     def names(self):
         """Of the objects that the store has below the prefix."""
-        return [name.removeprefix(f"{self.prefix}/") for name in self.store.names() if name.startswith(f"{self.prefix}/")]
+        return [
+            name.removeprefix(f"{self.prefix}/") for name in self.store.names() if name.startswith(f"{self.prefix}/")
+        ]
 
     def uploads(self):
         return [upload for upload in self.store.uploads() if upload["Key"].startswith(f"{self.prefix}/")]

@@ -21,7 +21,9 @@ class LoadBalancer(Daemon):
             cannot("haproxy is not installed")
         ports = {"8800": self.port, "8801": self._ports.take(), **dict(zip(("8848", "8858", "8868"), nodes))}
         example = (pathlib.Path(__file__).parents[2] / "examples/three-nodes/haproxy.cfg").read_text()
-        (folder / "haproxy.cfg").write_text(re.sub(r"127\.0\.0\.1:(\d+)", lambda found: f"127.0.0.1:{ports[found[1]]}", example))
+        (folder / "haproxy.cfg").write_text(
+            re.sub(r"127\.0\.0\.1:(\d+)", lambda found: f"127.0.0.1:{ports[found[1]]}", example)
+        )
 
     def _command(self):
         return [self._program, "-f", "haproxy.cfg"]

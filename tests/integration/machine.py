@@ -8,8 +8,7 @@ import subprocess
 import pytest
 
 # Without iproute2: SIOCSIFFLAGS on lo.
-LOOPBACK_UP = ("import fcntl, socket, struct; "
-               "fcntl.ioctl(socket.socket(), 0x8914, struct.pack('16sh', b'lo', 1))")
+LOOPBACK_UP = "import fcntl, socket, struct; fcntl.ioctl(socket.socket(), 0x8914, struct.pack('16sh', b'lo', 1))"
 
 
 def cannot(reason):
@@ -31,7 +30,9 @@ def in_own_network(*command):
 def mounted_disk(folder, size):
     """Mounts a file system in memory at a new folder."""
     folder.mkdir(parents=True)
-    mounted = subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={size}", "none", str(folder)], capture_output=True, text=True)
+    mounted = subprocess.run(
+        ["mount", "-t", "tmpfs", "-o", f"size={size}", "none", str(folder)], capture_output=True, text=True
+    )
     if mounted.returncode != 0:
         cannot(f"mounting a small disk is not permitted here: {mounted.stderr.strip()}")
     try:

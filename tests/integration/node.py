@@ -9,16 +9,26 @@ import time
 
 from ports import Ports
 
-BINARY = os.path.abspath(os.environ.get("CONFIG_CENTER_BINARY") or os.path.join(__file__, "../../../build/release/config-center"))
+BINARY = os.path.abspath(
+    os.environ.get("CONFIG_CENTER_BINARY") or os.path.join(__file__, "../../../build/release/config-center")
+)
 SANITIZER = os.environ.get("CONFIG_CENTER_SANITIZER", "")  # "", "address" or "thread"
 PATIENCE = 5  # factor of waits that only end a test that hangs: a busy machine is as slow as a sanitizer
-SLOWNESS = 5 if SANITIZER else 1  # factor of times that a test may use up: timeouts of nodes and clients, pauses, durations
+SLOWNESS = (
+    5 if SANITIZER else 1
+)  # factor of times that a test may use up: timeouts of nodes and clients, pauses, durations
 DIES_WITH_THE_TEST = ["setpriv", "--pdeathsig", "KILL", "--"]  # with the thread that starts it, to be exact
 ADMIN_PASSWORD = "correct horse battery staple"
 NOT_DUE = f"TZ=UTC 0 {(time.gmtime().tm_hour + 12) % 24} * * *"  # a daily schedule that is not due while a test runs
 
-REPORTS = ("ERROR: AddressSanitizer", "ERROR: LeakSanitizer", "WARNING: ThreadSanitizer", "runtime error:",
-           "terminate called", "Assertion")
+REPORTS = (
+    "ERROR: AddressSanitizer",
+    "ERROR: LeakSanitizer",
+    "WARNING: ThreadSanitizer",
+    "runtime error:",
+    "terminate called",
+    "Assertion",
+)
 
 
 class StartFailed(Exception):
@@ -37,8 +47,11 @@ def free_port():
 
 def environment(home, **more):
     """A minimal environment for a process, without variables of the test."""
-    kept = {name: value for name, value in os.environ.items()
-            if name in ("PATH", "LANG", "TZ", "ASAN_OPTIONS", "UBSAN_OPTIONS", "TSAN_OPTIONS", "LSAN_OPTIONS")}
+    kept = {
+        name: value
+        for name, value in os.environ.items()
+        if name in ("PATH", "LANG", "TZ", "ASAN_OPTIONS", "UBSAN_OPTIONS", "TSAN_OPTIONS", "LSAN_OPTIONS")
+    }
     kept.setdefault("UBSAN_OPTIONS", "print_stacktrace=1")
     # At idle priority a backup would hardly get on beside other tests.
     return {**kept, "LANG": "C.UTF-8", "HOME": str(home), "CONFIG_CENTER_BACKUP_PRIORITY": "normal", **more}
@@ -59,9 +72,14 @@ class Node:
     """Settings are given by name, as keyword arguments: server_port=0, security_login_failures=3."""
 
     running = []  # all of them, so that a failing test can show their logs
-    usual = {"server_port": 0, "monitoring_prometheus_port": 0, "server_min_free_disk": "1MiB",
-             "backup_schedule_cron": NOT_DUE, "maintenance_schedule_cron": NOT_DUE,
-             "protocols_nacos": "false"}  # which listens on another port, 1000 higher; tests of it turn it on
+    usual = {
+        "server_port": 0,
+        "monitoring_prometheus_port": 0,
+        "server_min_free_disk": "1MiB",
+        "backup_schedule_cron": NOT_DUE,
+        "maintenance_schedule_cron": NOT_DUE,
+        "protocols_nacos": "false",
+    }  # which listens on another port, 1000 higher; tests of it turn it on
 
     def __init__(self, folder, flags=(), variables=None, admin_password=ADMIN_PASSWORD, **settings):
         self.folder = folder
@@ -88,8 +106,14 @@ class Node:
         self._log_begin = self.log_file.stat().st_size if self.log_file.exists() else 0
         with open(self.log_file, "ab") as log, open(self.output_file, "ab") as output:
             self.process = subprocess.Popen(
-                [*DIES_WITH_THE_TEST, *wrapper, BINARY, "serve", *self.flags], stdin=subprocess.DEVNULL, stdout=output, stderr=log,
-                cwd=self.folder, env=environment(self.folder, **variables, **self.variables), pass_fds=pass_fds)
+                [*DIES_WITH_THE_TEST, *wrapper, BINARY, "serve", *self.flags],
+                stdin=subprocess.DEVNULL,
+                stdout=output,
+                stderr=log,
+                cwd=self.folder,
+                env=environment(self.folder, **variables, **self.variables),
+                pass_fds=pass_fds,
+            )
         Node.running.append(self)
         if wait:
             self.wait_ready()
@@ -123,6 +147,7 @@ class Node:
         connection = http.client.HTTPConnection(self.host, self.port, timeout=timeout)
         if self.settings.get("server_tls_certificate_file"):
             import ssl
+
             context = ssl.create_default_context()
             context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
             connection = http.client.HTTPSConnection(self.host, self.port, timeout=timeout, context=context)
@@ -148,7 +173,9 @@ class Node:
 
     def check_running(self):
         if self.process is not None and (status := self.process.poll()) is not None:
-            raise AssertionError(f"the node in {self.folder} has ended by itself with status {status}:\n{self.log()[-6000:]}")
+            raise AssertionError(
+                f"the node in {self.folder} has ended by itself with status {status}:\n{self.log()[-6000:]}"
+            )
 
     def restart(self, **settings):
         self.stop()
@@ -185,7 +212,7 @@ class Node:
     def check_log(self):
         text = self.log()
         for report in REPORTS:
-            assert report not in text, f"the node's log says:\n{text[text.find(report):][:6000]}"
+            assert report not in text, f"the node's log says:\n{text[text.find(report) :][:6000]}"
 
     # --- status ---
 
@@ -223,5 +250,7 @@ class Node:
         connection.request("GET", "/metrics")
         text = connection.getresponse().read().decode()
         connection.close()
-        return {name: float(value) for name, value in
-                (line.rsplit(" ", 1) for line in text.splitlines() if line and not line.startswith("#"))}
+        return {
+            name: float(value)
+            for name, value in (line.rsplit(" ", 1) for line in text.splitlines() if line and not line.startswith("#"))
+        }

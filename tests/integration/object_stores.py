@@ -38,8 +38,18 @@ class Swift:
         self.type, self.region, self._ports = type, region, Ports()
         self.port = self._ports.take()
         self._process = subprocess.Popen(
-            [*DIES_WITH_THE_TEST, "/usr/bin/python3", pathlib.Path(__file__).with_name("swift_server.py"), folder, str(self.port), region],
-            stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
+            [
+                *DIES_WITH_THE_TEST,
+                "/usr/bin/python3",
+                pathlib.Path(__file__).with_name("swift_server.py"),
+                folder,
+                str(self.port),
+                region,
+            ],
+            stdout=subprocess.PIPE,
+            stderr=subprocess.DEVNULL,
+            text=True,
+        )
         assert self._process.stdout.readline() == "ready\n", "Swift did not start"
         self.client.create_bucket(Bucket=BUCKET)
 
@@ -47,8 +57,13 @@ class Swift:
     def client(self):
         """botocore's."""
         return botocore.session.get_session().create_client(
-            "s3", endpoint_url=f"http://127.0.0.1:{self.port}", region_name=self.region, aws_access_key_id=self.USER,
-            aws_secret_access_key=self.KEY, config=Config(s3={"addressing_style": "path"}, retries={"max_attempts": 0}))
+            "s3",
+            endpoint_url=f"http://127.0.0.1:{self.port}",
+            region_name=self.region,
+            aws_access_key_id=self.USER,
+            aws_secret_access_key=self.KEY,
+            config=Config(s3={"addressing_style": "path"}, retries={"max_attempts": 0}),
+        )
 
     def names(self):
         return sorted(item["Key"] for item in self.client.list_objects_v2(Bucket=BUCKET).get("Contents", ()))
@@ -60,7 +75,12 @@ class Swift:
         return self.client.list_multipart_uploads(Bucket=BUCKET).get("Uploads", [])
 
     def settings(self, port):
-        return {"type": self.type, "endpoint": f"http://127.0.0.1:{port}", "region": self.region, "credentials": f"{self.USER} {self.KEY}"}
+        return {
+            "type": self.type,
+            "endpoint": f"http://127.0.0.1:{port}",
+            "region": self.region,
+            "credentials": f"{self.USER} {self.KEY}",
+        }
 
     def close(self):
         self._process.kill()
@@ -107,7 +127,11 @@ class _InMemory:
         first, last = map(int, found.groups())
         if first >= len(content):
             return handler.reply(416)
-        return handler.reply(206, {"Content-Range": f"bytes {first}-{min(last, len(content) - 1)}/{len(content)}"}, content[first:last + 1])
+        return handler.reply(
+            206,
+            {"Content-Range": f"bytes {first}-{min(last, len(content) - 1)}/{len(content)}"},
+            content[first : last + 1],
+        )
 
 
 class Azure(_InMemory):
@@ -128,9 +152,16 @@ class Azure(_InMemory):
 
     def _is_known(self, handler, query):
         if self.with_sas:
-            return all(query.get(name) == values[0] for name, values in urllib.parse.parse_qs(self.SAS).items()) and "Authorization" not in handler.headers
+            return (
+                all(query.get(name) == values[0] for name, values in urllib.parse.parse_qs(self.SAS).items())
+                and "Authorization" not in handler.headers
+            )
         url = f"http://{handler.headers['Host']}{handler.path}"
-        request = HttpRequest(handler.command, url, headers={name.lower(): value for name, value in handler.headers.items() if name != "Authorization"})
+        request = HttpRequest(
+            handler.command,
+            url,
+            headers={name.lower(): value for name, value in handler.headers.items() if name != "Authorization"},
+        )
         request.query = {name: urllib.parse.quote(value) for name, value in query.items()}
         SharedKeyCredentialPolicy(self.ACCOUNT, self.KEY).on_request(PipelineRequest(request, PipelineContext(None)))
         return request.headers["Authorization"] == handler.headers["Authorization"]
@@ -139,9 +170,11 @@ class Azure(_InMemory):
         parts = urllib.parse.urlsplit(handler.path)
         query = dict(urllib.parse.parse_qsl(parts.query, keep_blank_values=True))
         if not self._is_known(handler, query):
-            return handler.reply(403, {}, b"<Error><Code>AuthenticationFailed</Code><Message>the signature is wrong</Message></Error>")
+            return handler.reply(
+                403, {}, b"<Error><Code>AuthenticationFailed</Code><Message>the signature is wrong</Message></Error>"
+            )
         assert parts.path.startswith(f"/{self.ACCOUNT}/{BUCKET}")
-        name = urllib.parse.unquote(parts.path[len(f"/{self.ACCOUNT}/{BUCKET}/"):])
+        name = urllib.parse.unquote(parts.path[len(f"/{self.ACCOUNT}/{BUCKET}/") :])
         if query.get("comp") == "list":
             return self._list(handler, query)
         if handler.command == "PUT":
@@ -153,15 +186,23 @@ class Azure(_InMemory):
     def _list(self, handler, query):
         """Two at a time."""
         names = [name for name in self.names() if name.startswith(query["prefix"]) and name > query.get("marker", "")]
-        blobs = "".join(f"<Blob><Name>{escape(name)}</Name><Properties><Content-Length>{len(self.objects[name])}</Content-Length></Properties></Blob>"
-                        for name in names[:2])
+        blobs = "".join(
+            f"<Blob><Name>{escape(name)}</Name><Properties><Content-Length>{len(self.objects[name])}</Content-Length></Properties></Blob>"
+            for name in names[:2]
+        )
         more = names[1] if len(names) > 2 else ""
-        handler.reply(200, {}, f"<EnumerationResults><Blobs>{blobs}</Blobs><NextMarker>{more}</NextMarker></EnumerationResults>".encode())
+        handler.reply(
+            200,
+            {},
+            f"<EnumerationResults><Blobs>{blobs}</Blobs><NextMarker>{more}</NextMarker></EnumerationResults>".encode(),
+        )
 
     def _put(self, handler, name, query, body):
         sum_of = base64.b64encode(hashlib.md5(body).digest()).decode()
         if handler.headers["Content-MD5"] != sum_of:
-            return handler.reply(400, {}, b"<Error><Code>Md5Mismatch</Code><Message>it arrived otherwise</Message></Error>")
+            return handler.reply(
+                400, {}, b"<Error><Code>Md5Mismatch</Code><Message>it arrived otherwise</Message></Error>"
+            )
         if query.get("comp") == "block":
             self.blocks[name, query["blockid"]] = body
         elif query.get("comp") == "blocklist":
@@ -178,15 +219,38 @@ class Google(_InMemory):
     EMAIL = "backups@project.iam.example"
 
     def __init__(self, folder):
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=backups", "-days", "2",
-                        "-keyout", folder / "key.pem", "-out", folder / "certificate.pem"], check=True, capture_output=True)
+        subprocess.run(
+            [
+                "openssl",
+                "req",
+                "-x509",
+                "-newkey",
+                "rsa:2048",
+                "-nodes",
+                "-subj",
+                "/CN=backups",
+                "-days",
+                "2",
+                "-keyout",
+                folder / "key.pem",
+                "-out",
+                folder / "certificate.pem",
+            ],
+            check=True,
+            capture_output=True,
+        )
         self._key, self._certificate = ((folder / name).read_text() for name in ("key.pem", "certificate.pem"))
         self.valid, self.given, self._uploads = {}, 0, {}
         super().__init__()
 
     def settings(self, port):
-        account = {"type": "service_account", "client_email": self.EMAIL, "private_key_id": "one", "private_key": self._key,
-                   "token_uri": f"http://127.0.0.1:{self.port}/token"}
+        account = {
+            "type": "service_account",
+            "client_email": self.EMAIL,
+            "private_key_id": "one",
+            "private_key": self._key,
+            "token_uri": f"http://127.0.0.1:{self.port}/token",
+        }
         return {"type": "gcs", "endpoint": f"http://127.0.0.1:{port}", "credentials": json.dumps(account)}
 
     def answer(self, handler, body):
@@ -207,7 +271,7 @@ class Google(_InMemory):
             return self._made(handler, query["name"], body)
         if parts.path == "/storage/v1" + objects:
             return self._list(handler, query)
-        name = urllib.parse.unquote(parts.path[len("/storage/v1" + objects) + 1:])
+        name = urllib.parse.unquote(parts.path[len("/storage/v1" + objects) + 1 :])
         if handler.command == "DELETE":
             return handler.reply(204 if self.objects.pop(name, None) is not None else 404)
         return self.give(handler, name, handler.headers.get("Range"))
@@ -218,30 +282,46 @@ class Google(_InMemory):
     def _token(self, handler, body):
         asked = dict(urllib.parse.parse_qsl(body.decode()))
         try:
-            claim = google.auth.jwt.decode(asked["assertion"], certs={"one": self._certificate}, audience=f"http://127.0.0.1:{self.port}/token")
+            claim = google.auth.jwt.decode(
+                asked["assertion"], certs={"one": self._certificate}, audience=f"http://127.0.0.1:{self.port}/token"
+            )
         except ValueError as wrong:
             return self._reply(handler, 400, {"error": "invalid_grant", "error_description": str(wrong)})
-        assert claim["iss"] == self.EMAIL and "devstorage" in claim["scope"] and asked["grant_type"].endswith("jwt-bearer")
+        assert (
+            claim["iss"] == self.EMAIL and "devstorage" in claim["scope"] and asked["grant_type"].endswith("jwt-bearer")
+        )
         self.given += 1
         self.valid[f"token-{self.given}"] = time.time() + 3600
-        return self._reply(handler, 200, {"access_token": f"token-{self.given}", "expires_in": 3600, "token_type": "Bearer"})
+        return self._reply(
+            handler, 200, {"access_token": f"token-{self.given}", "expires_in": 3600, "token_type": "Bearer"}
+        )
 
     def _go_on(self, handler, upload, body):
         name, has = self._uploads[upload]
         first, last, size = re.fullmatch(r"bytes (?:(\d+)-(\d+)|\*)/(\d+)", handler.headers["Content-Range"]).groups()
         if body:
             assert int(last) - int(first) + 1 == len(body) and int(first) <= len(has)
-            has = self._uploads[upload][1] = has[:int(first)] + body
+            has = self._uploads[upload][1] = has[: int(first)] + body
         if len(has) == int(size):
             return self._made(handler, name, has)
         return handler.reply(308, {"Range": f"bytes=0-{len(has) - 1}"} if has else {})
 
     def _made(self, handler, name, content):
         self.objects[name] = content
-        self._reply(handler, 200, {"name": name, "size": str(len(content)), "md5Hash": base64.b64encode(hashlib.md5(content).digest()).decode()})
+        self._reply(
+            handler,
+            200,
+            {
+                "name": name,
+                "size": str(len(content)),
+                "md5Hash": base64.b64encode(hashlib.md5(content).digest()).decode(),
+            },
+        )
 
     def _list(self, handler, query):
         """Two at a time."""
-        names = [name for name in self.names() if name.startswith(query["prefix"]) and name > query.get("pageToken", "")]
+        names = [
+            name for name in self.names() if name.startswith(query["prefix"]) and name > query.get("pageToken", "")
+        ]
         answer = {"items": [{"name": name, "size": str(len(self.objects[name]))} for name in names[:2]]}
         self._reply(handler, 200, {**answer, **({"nextPageToken": names[1]} if len(names) > 2 else {})})

@@ -24,17 +24,33 @@ def run(folder, script, *, at, before="", own="", path=""):
     files are in `folder`, the binary is in PATH (with `path`), and its network is separate. `before` runs first. Its
     jobs and the processes in `own` end with the session."""
     file = folder / "script"
-    file.write_text("set -eEuo pipefail\ntrap 'echo \"failed: $BASH_COMMAND\"' ERR\n" + before
-                    + f"trap 'kill {own} $(jobs -p) 2>/dev/null || true; wait' EXIT\n" + script)
+    file.write_text(
+        "set -eEuo pipefail\ntrap 'echo \"failed: $BASH_COMMAND\"' ERR\n"
+        + before
+        + f"trap 'kill {own} $(jobs -p) 2>/dev/null || true; wait' EXIT\n"
+        + script
+    )
     variables = environment(folder, TMPDIR=str(folder))
     variables["PATH"] = f"{os.path.dirname(BINARY)}:{path}{variables['PATH']}"
-    session = subprocess.Popen(in_own_network("bash", file), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                               stderr=subprocess.STDOUT, cwd=at, env=variables, text=True, start_new_session=True)
+    session = subprocess.Popen(
+        in_own_network("bash", file),
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        cwd=at,
+        env=variables,
+        text=True,
+        start_new_session=True,
+    )
     try:
         output, _ = session.communicate(timeout=120 * PATIENCE)
     except subprocess.TimeoutExpired as late:
-        logs = "".join(f"\n--- {log}:\n{log.read_text(errors='replace')[-3000:]}" for log in sorted(folder.rglob("*.log")))
-        raise AssertionError(f"not at its end after {late.timeout} s; so far:\n{(late.stdout or b'').decode()}{logs}") from late
+        logs = "".join(
+            f"\n--- {log}:\n{log.read_text(errors='replace')[-3000:]}" for log in sorted(folder.rglob("*.log"))
+        )
+        raise AssertionError(
+            f"not at its end after {late.timeout} s; so far:\n{(late.stdout or b'').decode()}{logs}"
+        ) from late
     finally:
         try:
             os.killpg(session.pid, signal.SIGKILL)  # also ends processes of a failed session

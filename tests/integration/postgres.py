@@ -1,9 +1,9 @@
 """PostgreSQL as an archive's database: a primary and replicas that stream from it, all of a test's own.
 
-    postgres = make_postgres(replicas=2)
-    node = make_node(**postgres.settings())
-    postgres.primary.kill()
-    postgres.promote(postgres.replicas[0])
+postgres = make_postgres(replicas=2)
+node = make_node(**postgres.settings())
+postgres.primary.kill()
+postgres.promote(postgres.replicas[0])
 """
 
 import contextlib
@@ -40,7 +40,9 @@ SETTINGS = {
 }
 
 # A killed server leaves a shared memory segment, which shows whether a process still uses its data.
-FORGET_SEGMENTS = """for file in */disk/data/postmaster.pid; do ipcrm -m "$(sed -n '7s/.* //p' "$file")"; done; umount -l */disk"""
+FORGET_SEGMENTS = (
+    """for file in */disk/data/postmaster.pid; do ipcrm -m "$(sed -n '7s/.* //p' "$file")"; done; umount -l */disk"""
+)
 FIELD, RECORD, NULL = "\x1f", "\x1e", "\x01"
 
 
@@ -58,7 +60,9 @@ class Postgres:
         self._disks = contextlib.ExitStack()
         self.servers = []
         for number in range(1 + replicas):
-            server = Server(f"postgres{number}", self._scratch.path / f"postgres{number}", proxied, log_apart, **settings)
+            server = Server(
+                f"postgres{number}", self._scratch.path / f"postgres{number}", proxied, log_apart, **settings
+            )
             self.servers.append(server)
             if disk:
                 self._disks.enter_context(mounted_disk(server.disk, disk))
@@ -94,8 +98,12 @@ class Postgres:
         running = [replica for replica in self.replicas if replica.alive]
 
         def there():
-            streaming = {slot for slot, in self.primary.sql(
-                "SELECT slot_name FROM pg_stat_replication JOIN pg_replication_slots ON active_pid = pid WHERE state = 'streaming'")}
+            streaming = {
+                slot
+                for (slot,) in self.primary.sql(
+                    "SELECT slot_name FROM pg_stat_replication JOIN pg_replication_slots ON active_pid = pid WHERE state = 'streaming'"
+                )
+            }
             return all(replica.name in streaming and replica.position() >= position for replica in running)
 
         wait_until(there, "the replicas stream and have replayed", 60)
@@ -128,7 +136,12 @@ class Postgres:
 
     def settings(self):
         """Settings for a node that uses it as its archive."""
-        return {"database_host": self.hosts, "database_username": ROLE, "database_password": PASSWORD, "database_database": DATABASE}
+        return {
+            "database_host": self.hosts,
+            "database_username": ROLE,
+            "database_password": PASSWORD,
+            "database_database": DATABASE,
+        }
 
 
 class Server(Daemon):
@@ -142,7 +155,13 @@ class Server(Daemon):
         self.data = self.disk / "data"
         self.log_apart = folder / "pg_wal" if log_apart else None
         self._filler = None
-        self.settings = {**SETTINGS, "port": self.own_port, "unix_socket_directories": folder, "cluster_name": name, **settings}
+        self.settings = {
+            **SETTINGS,
+            "port": self.own_port,
+            "unix_socket_directories": folder,
+            "cluster_name": name,
+            **settings,
+        }
 
     # --- start and stop ---
 
@@ -157,12 +176,28 @@ class Server(Daemon):
         """Copies the data of the primary. The server streams from it when started."""
         self._make_room()
         primary.make_slot(self.name)
-        run_as_owner("pg_basebackup", "-D", self.data, *(["--waldir", self.log_apart] if self.log_apart else []), "-R", "-X", "stream",
-                     "-c", "fast", "-S", self.name, "-d", primary.conninfo(self.name), cwd=self.folder)
+        run_as_owner(
+            "pg_basebackup",
+            "-D",
+            self.data,
+            *(["--waldir", self.log_apart] if self.log_apart else []),
+            "-R",
+            "-X",
+            "stream",
+            "-c",
+            "fast",
+            "-S",
+            self.name,
+            "-d",
+            primary.conninfo(self.name),
+            cwd=self.folder,
+        )
 
     def make_slot(self, name):
-        self.sql(f"SELECT pg_create_physical_replication_slot({literal(name)}) WHERE NOT EXISTS "
-                 f"(SELECT FROM pg_replication_slots WHERE slot_name = {literal(name)})")
+        self.sql(
+            f"SELECT pg_create_physical_replication_slot({literal(name)}) WHERE NOT EXISTS "
+            f"(SELECT FROM pg_replication_slots WHERE slot_name = {literal(name)})"
+        )
 
     def conninfo(self, name):
         """The connection string for a replica with this name."""
@@ -228,27 +263,78 @@ class Server(Daemon):
     def sql(self, text, as_client=False, database=DATABASE, timeout=60):
         """Returns rows of texts, with None for NULL. Runs as the superuser; with `as_client`, over the network with the
         password."""
-        who = ["-h", self.host, "-p", self.port, "-U", ROLE] if as_client else ["-h", self.folder, "-p", self.own_port, "-U", "postgres"]
-        done = subprocess.run([*map(str, [program("psql"), "-X", "-q", "-A", "-t", "-v", "ON_ERROR_STOP=1", "-P", f"null={NULL}", "-F", FIELD,
-                                          "-R", RECORD, *who, "-d", database, "-c", text])],
-                              env=environment(self.folder, PGPASSWORD=PASSWORD), stdin=subprocess.DEVNULL, capture_output=True, text=True,
-                              timeout=timeout * SLOWNESS)
+        who = (
+            ["-h", self.host, "-p", self.port, "-U", ROLE]
+            if as_client
+            else ["-h", self.folder, "-p", self.own_port, "-U", "postgres"]
+        )
+        done = subprocess.run(
+            [
+                *map(
+                    str,
+                    [
+                        program("psql"),
+                        "-X",
+                        "-q",
+                        "-A",
+                        "-t",
+                        "-v",
+                        "ON_ERROR_STOP=1",
+                        "-P",
+                        f"null={NULL}",
+                        "-F",
+                        FIELD,
+                        "-R",
+                        RECORD,
+                        *who,
+                        "-d",
+                        database,
+                        "-c",
+                        text,
+                    ],
+                )
+            ],
+            env=environment(self.folder, PGPASSWORD=PASSWORD),
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            timeout=timeout * SLOWNESS,
+        )
         if done.returncode != 0:
             raise Refused(done.stderr)
         if not done.stdout:
             return []
-        return [tuple(None if field == NULL else field for field in record.split(FIELD))
-                for record in done.stdout.removesuffix("\n").split(RECORD)]
+        return [
+            tuple(None if field == NULL else field for field in record.split(FIELD))
+            for record in done.stdout.removesuffix("\n").split(RECORD)
+        ]
 
     def rows(self, query, **more):
         """Of a SELECT, each {column: value}; times are texts, and so are bytes, as \\x…"""
-        return [json.loads(row) for row, in self.sql(f"SELECT row_to_json(q) FROM ({query}) q", **more)]
+        return [json.loads(row) for (row,) in self.sql(f"SELECT row_to_json(q) FROM ({query}) q", **more)]
 
     @contextlib.contextmanager
     def holding(self, statement):
         """Holds the locks of the statement in an open transaction, which is rolled back at the end."""
-        with subprocess.Popen([program("psql"), "-X", "-q", "-h", str(self.folder), "-p", str(self.own_port), "-U", "postgres", "-d", DATABASE],
-                              env=environment(self.folder), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as session:
+        with subprocess.Popen(
+            [
+                program("psql"),
+                "-X",
+                "-q",
+                "-h",
+                str(self.folder),
+                "-p",
+                str(self.own_port),
+                "-U",
+                "postgres",
+                "-d",
+                DATABASE,
+            ],
+            env=environment(self.folder),
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            text=True,
+        ) as session:
             session.stdin.write(f"BEGIN;\n{statement};\n\\echo held\n")
             session.stdin.flush()
             assert session.stdout.readline() == "held\n"
@@ -311,8 +397,14 @@ def as_owner():
 
 
 def run_as_owner(name, *arguments, cwd):
-    done = subprocess.run([*as_owner(), *DIES_WITH_THE_TEST, program(name), *map(str, arguments)], cwd=cwd, env=environment(cwd),
-                          stdin=subprocess.DEVNULL, capture_output=True, text=True)
+    done = subprocess.run(
+        [*as_owner(), *DIES_WITH_THE_TEST, program(name), *map(str, arguments)],
+        cwd=cwd,
+        env=environment(cwd),
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+    )
     assert done.returncode == 0, f"{name}: {done.stderr}"
 
 
@@ -341,10 +433,27 @@ def template():
     server = Server("template", template_folder().path / "template")
     server.disk.mkdir()
     give_to_owner(server.disk)
-    run_as_owner("initdb", "-D", server.data, "-U", "postgres", "-E", "UTF8", "--locale=C.UTF-8", "--no-sync", "--data-checksums",
-                 "--wal-segsize=1", "--auth-local=trust", "--auth-host=scram-sha-256", cwd=server.folder)
+    run_as_owner(
+        "initdb",
+        "-D",
+        server.data,
+        "-U",
+        "postgres",
+        "-E",
+        "UTF8",
+        "--locale=C.UTF-8",
+        "--no-sync",
+        "--data-checksums",
+        "--wal-segsize=1",
+        "--auth-local=trust",
+        "--auth-host=scram-sha-256",
+        cwd=server.folder,
+    )
     server.start()
-    for statement in (f"CREATE ROLE {ROLE} LOGIN PASSWORD {literal(PASSWORD)}", f"CREATE DATABASE {DATABASE} OWNER {ROLE}"):
+    for statement in (
+        f"CREATE ROLE {ROLE} LOGIN PASSWORD {literal(PASSWORD)}",
+        f"CREATE DATABASE {DATABASE} OWNER {ROLE}",
+    ):
         server.sql(statement, database="postgres")
     server.stop()
     return server.data

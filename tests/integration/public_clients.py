@@ -38,24 +38,54 @@ def go(source, program, package="."):
     cache.mkdir(parents=True, exist_ok=True)
     with open(cache / "config-center.lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        run("go", "build", "-buildvcs=false", "-gcflags=all=-N -l -dwarf=false", "-gcflags=std=", "-ldflags=-w", "-o", program, package,
-            cwd=source, env={**os.environ, "GOGC": "400"})
+        run(
+            "go",
+            "build",
+            "-buildvcs=false",
+            "-gcflags=all=-N -l -dwarf=false",
+            "-gcflags=std=",
+            "-ldflags=-w",
+            "-o",
+            program,
+            package,
+            cwd=source,
+            env={**os.environ, "GOGC": "400"},
+        )
 
 
 def python(folder, *packages):
     """Installs the packages in `folder`, and returns the interpreter that has them. Only what is imported is compiled."""
     program = str(folder / "venv/bin/python")
     run(sys.executable, "-m", "venv", "--without-pip", folder / "venv")
-    run(sys.executable, "-m", "pip", "--python", program, "install", "-q", "--disable-pip-version-check", "--no-compile", *packages)
+    run(
+        sys.executable,
+        "-m",
+        "pip",
+        "--python",
+        program,
+        "install",
+        "-q",
+        "--disable-pip-version-check",
+        "--no-compile",
+        *packages,
+    )
     return program
 
 
 @functools.cache
 def _class_path(clients, *properties):
     with tempfile.NamedTemporaryFile() as file:
-        run("mvn", "-B", "-q", "-f", TESTS / f"{clients}_clients/pom.xml", *properties, f"-Dmdep.outputFile={file.name}",
+        run(
+            "mvn",
+            "-B",
+            "-q",
+            "-f",
+            TESTS / f"{clients}_clients/pom.xml",
+            *properties,
+            f"-Dmdep.outputFile={file.name}",
             "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:build-classpath",
-            env={**os.environ, "MAVEN_OPTS": " ".join(FOR_SHORT_RUNS)})
+            env={**os.environ, "MAVEN_OPTS": " ".join(FOR_SHORT_RUNS)},
+        )
         return pathlib.Path(file.name).read_text()
 
 
@@ -64,6 +94,17 @@ def java(folder, clients, source, *properties):
     "spring"). Returns the command line without the class and its arguments."""
     need("javac", "mvn")
     libraries = _class_path(clients, *properties)
-    run("javac", *(f"-J{option}" for option in FOR_SHORT_RUNS), "-nowarn", "-proc:none", "-encoding", "UTF-8", "-cp", libraries, "-d", folder,
-        source)
+    run(
+        "javac",
+        *(f"-J{option}" for option in FOR_SHORT_RUNS),
+        "-nowarn",
+        "-proc:none",
+        "-encoding",
+        "UTF-8",
+        "-cp",
+        libraries,
+        "-d",
+        folder,
+        source,
+    )
     return ["java", *FOR_SHORT_RUNS, "-Xmx256m", "-Dfile.encoding=UTF-8", "-cp", f"{folder}:{libraries}"]

@@ -1,9 +1,9 @@
 """Redis as the edge copy's cache: a primary, a replica and three Sentinels that watch them, all of a test's own.
 
-    redis = make_redis(replica=True, sentinels=True)
-    node = make_node(**redis.settings())
-    redis.primary.kill()
-    redis.wait_failover()
+redis = make_redis(replica=True, sentinels=True)
+node = make_node(**redis.settings())
+redis.primary.kill()
+redis.wait_failover()
 """
 
 import contextlib
@@ -29,15 +29,27 @@ class Redis:
     connect through proxies, so the network of each server can be interrupted. All servers are at `host`. Without a
     `password`, every client is accepted. Other settings are Redis settings."""
 
-    def __init__(self, replica=False, sentinels=False, proxied=False, host="127.0.0.1", password=PASSWORD, sentinel_password=None,
-                 **settings):
+    def __init__(
+        self,
+        replica=False,
+        sentinels=False,
+        proxied=False,
+        host="127.0.0.1",
+        password=PASSWORD,
+        sentinel_password=None,
+        **settings,
+    ):
         self._scratch = Scratch("redis")
         self.password, self.sentinel_password = password, sentinel_password
-        self.servers = [Server(f"redis{number}", self._scratch.path / f"redis{number}", proxied, host, password, **settings)
-                        for number in range(2 if replica else 1)]
+        self.servers = [
+            Server(f"redis{number}", self._scratch.path / f"redis{number}", proxied, host, password, **settings)
+            for number in range(2 if replica else 1)
+        ]
         self.primary = self.servers[0]
-        self.sentinels = [Sentinel(f"sentinel{number}", self._scratch.path / f"sentinel{number}", self.primary, sentinel_password)
-                          for number in range(SENTINELS if sentinels else 0)]
+        self.sentinels = [
+            Sentinel(f"sentinel{number}", self._scratch.path / f"sentinel{number}", self.primary, sentinel_password)
+            for number in range(SENTINELS if sentinels else 0)
+        ]
 
     @property
     def replicas(self):
@@ -67,9 +79,13 @@ class Redis:
 
         def there():
             primary = self.primary.info("replication")
-            return primary and all(seen and seen["role"] == "slave" and seen["master_link_status"] == "up"
-                                   and seen["slave_repl_offset"] >= primary["master_repl_offset"]
-                                   for seen in (replica.info("replication") for replica in self.replicas if replica.alive))
+            return primary and all(
+                seen
+                and seen["role"] == "slave"
+                and seen["master_link_status"] == "up"
+                and seen["slave_repl_offset"] >= primary["master_repl_offset"]
+                for seen in (replica.info("replication") for replica in self.replicas if replica.alive)
+            )
 
         wait_until(there, "the replica has all that the primary has", 60)
 
@@ -88,8 +104,13 @@ class Redis:
         def agreed():
             for sentinel in running:
                 seen = sentinel.primary()
-                if (seen is None or (seen["ip"], seen["port"]) != (self.primary.host, self.primary.port) or seen["flags"] != "master"
-                        or seen["num-other-sentinels"] < len(running) - 1 or seen["num-slaves"] != len(self.replicas)):
+                if (
+                    seen is None
+                    or (seen["ip"], seen["port"]) != (self.primary.host, self.primary.port)
+                    or seen["flags"] != "master"
+                    or seen["num-other-sentinels"] < len(running) - 1
+                    or seen["num-slaves"] != len(self.replicas)
+                ):
                     return False
             return True
 
@@ -101,7 +122,9 @@ class Redis:
         def moved():
             seen = self.sentinels[0].primary()
             if seen and seen["port"] == self.primary.port and "failover_in_progress" not in seen["flags"]:
-                with contextlib.suppress(redis.exceptions.ResponseError):  # it does not know yet that the replica is well
+                with contextlib.suppress(
+                    redis.exceptions.ResponseError
+                ):  # it does not know yet that the replica is well
                     self.sentinels[0].client().execute_command("SENTINEL", "FAILOVER", NAME)
             return self._other_primary()
 
@@ -151,8 +174,11 @@ class Redis:
 
     def settings(self):
         """Settings for a node that uses it as its cache."""
-        where = ({"cache_sentinels": self.sentinel_addresses()} if self.sentinels
-                 else {"cache_host": self.primary.host, "cache_port": self.primary.port})
+        where = (
+            {"cache_sentinels": self.sentinel_addresses()}
+            if self.sentinels
+            else {"cache_host": self.primary.host, "cache_port": self.primary.port}
+        )
         passwords = {"cache_password": self.password, "cache_sentinel_password": self.sentinel_password}
         return {**where, **{name: value for name, value in passwords.items() if value}}
 
@@ -162,8 +188,18 @@ class _Program(Daemon):
 
     def client(self, **more):
         """A client for text that reconnects, because Sentinels disconnect the clients of a promoted server."""
-        return redis.Redis(self.host, self.own_port, **{"password": self.password, "socket_timeout": 10 * SLOWNESS, "decode_responses": True,
-                                                        "retry": Retry(NoBackoff(), 3), "retry_on_error": [redis.ConnectionError], **more})
+        return redis.Redis(
+            self.host,
+            self.own_port,
+            **{
+                "password": self.password,
+                "socket_timeout": 10 * SLOWNESS,
+                "decode_responses": True,
+                "retry": Retry(NoBackoff(), 3),
+                "retry_on_error": [redis.ConnectionError],
+                **more,
+            },
+        )
 
     def _ready(self):
         try:
@@ -174,7 +210,9 @@ class _Program(Daemon):
 
     def _write(self, *lines):
         self._file = self.folder / "conf"
-        self._file.write_text("\n".join([f"bind {self.host}", f"port {self.own_port}", f"dir {self.folder}", *lines, ""]))
+        self._file.write_text(
+            "\n".join([f"bind {self.host}", f"port {self.own_port}", f"dir {self.folder}", *lines, ""])
+        )
 
 
 class Server(_Program):
@@ -184,9 +222,17 @@ class Server(_Program):
         super().__init__(name, folder, proxied, host)
         self.password = password
         asks_password = [f'requirepass "{password}"', f'masterauth "{password}"'] if password else ["protected-mode no"]
-        self._write("appendonly yes", "appendfsync no", 'save ""', "repl-diskless-sync-delay 0", "repl-ping-replica-period 1",
-                    f"replica-announce-ip {self.host}", f"replica-announce-port {self.port}", *asks_password,
-                    *(f"{setting.replace('_', '-')} {value}" for setting, value in settings.items()))
+        self._write(
+            "appendonly yes",
+            "appendfsync no",
+            'save ""',
+            "repl-diskless-sync-delay 0",
+            "repl-ping-replica-period 1",
+            f"replica-announce-ip {self.host}",
+            f"replica-announce-port {self.port}",
+            *asks_password,
+            *(f"{setting.replace('_', '-')} {value}" for setting, value in settings.items()),
+        )
 
     def restart(self, keep=True):
         """Restarts it cleanly, with its data, or without it like a server without persistence."""
@@ -228,11 +274,14 @@ class Sentinel(_Program):
         super().__init__(name, folder, host=primary.host)
         self.password = password
         asks_password = [f'requirepass "{password}"', f'sentinel sentinel-pass "{password}"'] if password else []
-        self._write(f"sentinel monitor {NAME} {primary.host} {primary.port} {QUORUM}",
-                    f"sentinel down-after-milliseconds {NAME} {DOWN_AFTER}",
-                    f"sentinel failover-timeout {NAME} {3 * DOWN_AFTER}",
-                    f"sentinel parallel-syncs {NAME} 1",
-                    *([f'sentinel auth-pass {NAME} "{primary.password}"'] if primary.password else []), *asks_password)
+        self._write(
+            f"sentinel monitor {NAME} {primary.host} {primary.port} {QUORUM}",
+            f"sentinel down-after-milliseconds {NAME} {DOWN_AFTER}",
+            f"sentinel failover-timeout {NAME} {3 * DOWN_AFTER}",
+            f"sentinel parallel-syncs {NAME} 1",
+            *([f'sentinel auth-pass {NAME} "{primary.password}"'] if primary.password else []),
+            *asks_password,
+        )
 
     def primary(self):
         """Its view of the primary; None if it does not answer."""

@@ -31,8 +31,14 @@ class Scratch:
 
     def __init__(self, name, owner=None, last=":"):
         self.path = pathlib.Path(tempfile.mkdtemp(prefix=f"config-center-test-{name}-", dir=place()))
-        self._keeper = subprocess.Popen(["sh", "-c", KEEPER, "keeper", str(self.path), last], cwd="/", start_new_session=True,
-                                        stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        self._keeper = subprocess.Popen(
+            ["sh", "-c", KEEPER, "keeper", str(self.path), last],
+            cwd="/",
+            start_new_session=True,
+            stdin=subprocess.PIPE,
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.DEVNULL,
+        )
         self.path.chmod(0o711)
         if owner:
             os.chown(self.path, owner.pw_uid, owner.pw_gid)

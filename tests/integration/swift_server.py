@@ -73,7 +73,9 @@ def with_cache(app):
 
 def main(folder, port, region):
     folder.joinpath("disks", "disk").mkdir(parents=True)
-    folder.joinpath("swift.conf").write_text("[swift-hash]\nswift_hash_path_suffix = of the tests\n[storage-policy:0]\nname = memory\ndefault = yes\n")
+    folder.joinpath("swift.conf").write_text(
+        "[swift-hash]\nswift_hash_path_suffix = of the tests\n[storage-policy:0]\nname = memory\ndefault = yes\n"
+    )
     utils.SWIFT_CONF_FILE = str(folder / "swift.conf")
     utils.HASH_PATH_SUFFIX = utils.HASH_PATH_PREFIX = b""
     utils.validate_hash_conf()
@@ -81,7 +83,9 @@ def main(folder, port, region):
     quiet = open("/dev/null", "w")
     for kind, app in SERVERS.items():
         config = folder / f"{kind}.conf"
-        config.write_text(f"[app:main]\nuse = egg:swift#{app}\n[DEFAULT]\ndevices = {folder}/disks\nmount_check = false\nswift_dir = {folder}\nlog_address = {folder}/no-log\n")
+        config.write_text(
+            f"[app:main]\nuse = egg:swift#{app}\n[DEFAULT]\ndevices = {folder}/disks\nmount_check = false\nswift_dir = {folder}\nlog_address = {folder}/no-log\n"
+        )
         socket = eventlet.listen(("127.0.0.1", 0))
         ring(folder, kind, socket.getsockname()[1])
         eventlet.spawn(eventlet.wsgi.server, socket, loadapp(str(config)), quiet)

@@ -15,9 +15,16 @@ class Terminal:
 
     def __init__(self, cli, *arguments, leader=()):
         self.master, self.slave = pty.openpty()
-        self.process = subprocess.Popen([*leader, BINARY, *arguments], stdin=self.slave, stdout=self.slave, stderr=self.slave,
-                                        env=cli.environment(), cwd=cli.home, start_new_session=True,
-                                        preexec_fn=lambda: fcntl.ioctl(0, termios.TIOCSCTTY, 0))
+        self.process = subprocess.Popen(
+            [*leader, BINARY, *arguments],
+            stdin=self.slave,
+            stdout=self.slave,
+            stderr=self.slave,
+            env=cli.environment(),
+            cwd=cli.home,
+            start_new_session=True,
+            preexec_fn=lambda: fcntl.ioctl(0, termios.TIOCSCTTY, 0),
+        )
         self.shown = ""
 
     def read_until(self, true):
@@ -25,6 +32,7 @@ class Terminal:
             if select.select([self.master], [], [], 0.05)[0]:
                 self.shown += os.read(self.master, 4096).decode(errors="replace")
             return true(self.shown)
+
         wait_until(look, "it is shown", 60)
         return self.shown
 
@@ -46,8 +54,16 @@ class Terminal:
 def on_terminal(cli, *arguments, prompt, answer):
     """Runs it on a terminal and types `answer` after `prompt`. Returns (exit status, output)."""
     master, slave = pty.openpty()
-    process = subprocess.Popen([BINARY, *arguments], stdin=slave, stdout=slave, stderr=slave, env=cli.environment(), cwd=cli.home,
-                               start_new_session=True, preexec_fn=lambda: fcntl.ioctl(0, termios.TIOCSCTTY, 0))
+    process = subprocess.Popen(
+        [BINARY, *arguments],
+        stdin=slave,
+        stdout=slave,
+        stderr=slave,
+        env=cli.environment(),
+        cwd=cli.home,
+        start_new_session=True,
+        preexec_fn=lambda: fcntl.ioctl(0, termios.TIOCSCTTY, 0),
+    )
     os.close(slave)
     shown = b""
     try:

@@ -26,8 +26,14 @@ class Running:
 
     def start(self):
         with open(self.output_file, "ab") as output, open(self.log_file, "ab") as log:
-            self.process = subprocess.Popen([*DIES_WITH_THE_TEST, BINARY, *map(str, self.arguments)], stdin=subprocess.DEVNULL,
-                                            stdout=output, stderr=log, cwd=self.folder, env=self.environment)
+            self.process = subprocess.Popen(
+                [*DIES_WITH_THE_TEST, BINARY, *map(str, self.arguments)],
+                stdin=subprocess.DEVNULL,
+                stdout=output,
+                stderr=log,
+                cwd=self.folder,
+                env=self.environment,
+            )
 
     def output(self):
         return self.output_file.read_text()
@@ -40,8 +46,11 @@ class Running:
 
     def wait_for(self, true, what):
         def look():
-            assert self.process.poll() is None or true(), f"it has ended with {self.process.poll()}:\n{self.log()}\n{self.output()}"
+            assert self.process.poll() is None or true(), (
+                f"it has ended with {self.process.poll()}:\n{self.log()}\n{self.output()}"
+            )
             return true()
+
         return wait_until(look, f"{what}\n{self.log()}")
 
     def says(self, text):
@@ -60,7 +69,9 @@ class Running:
 @pytest.fixture
 def reader(command, admin, app):
     """The command line with an access key of the application."""
-    command.variables["CONFIG_CENTER_TOKEN"] = admin.post("/v1/keys", {"application": app, "environment": "dev"}, expect=201).json()["key"]
+    command.variables["CONFIG_CENTER_TOKEN"] = admin.post(
+        "/v1/keys", {"application": app, "environment": "dev"}, expect=201
+    ).json()["key"]
     return command
 
 
@@ -80,6 +91,7 @@ def start(reader):
 @pytest.fixture
 def away(reader):
     """The same command line while no server answers. Each server has its own copies, so the address stays the same."""
+
     def call(*arguments, **more):
         node = reader.node
         node.signal(signal.SIGSTOP)
@@ -87,10 +99,12 @@ def away(reader):
             return reader(*arguments, **more)
         finally:
             node.signal(signal.SIGCONT)
+
     return call
 
 
 # --- run ---
+
 
 def variables_in(text):
     return dict(line.split("=", 1) for line in text.splitlines() if "=" in line)
@@ -102,8 +116,19 @@ def test_run_starts_a_program_with_configs_as_variables(reader, admin, key, app)
     seen = variables_in(reader("run", "--key", f"dev/{app}/default/base.properties", "--key", key, "--", "env").stdout)
     assert (seen["SERVER_PORT"], seen["DBURL"], seen["HOSTS_1_NAME"]) == ("80", "jdbc:80", "two")
     # By name below a prefix. The last given config takes precedence.
-    seen = variables_in(reader("run", "--prefix", f"dev/{app}/default/", "--key", f"dev/{app}/default/base.properties",
-                               "--variable-prefix", "SHOP_", "--", "env").stdout)
+    seen = variables_in(
+        reader(
+            "run",
+            "--prefix",
+            f"dev/{app}/default/",
+            "--key",
+            f"dev/{app}/default/base.properties",
+            "--variable-prefix",
+            "SHOP_",
+            "--",
+            "env",
+        ).stdout
+    )
     assert seen["SHOP_SERVER_PORT"] == "1" and "SERVER_PORT" not in seen
 
 
@@ -131,7 +156,12 @@ def test_run_reports_unreadable_configs(reader, admin, key, app):
     assert "may not read" in reader("run", "--key", "dev/another/default/a.yaml", "--", "env", expect=1).stderr
     reader.variables["CONFIG_CENTER_TOKEN"] = "cck_unknown"
     reader("run", "--key", key, "--start-timeout", "1h", "--", "env", expect=1)
-    for wrong in (["--", "env"], ["--key", key], ["--key", "dev", "--", "env"], ["--key", key, "--signal", "HUPP", "--", "env"]):
+    for wrong in (
+        ["--", "env"],
+        ["--key", key],
+        ["--key", "dev", "--", "env"],
+        ["--key", key, "--signal", "HUPP", "--", "env"],
+    ):
         reader("run", *wrong, expect=2)
 
 
@@ -151,7 +181,16 @@ def test_run_uses_the_last_copy_while_no_server_answers(reader, away, admin, key
 
 def test_run_restarts_the_program_when_its_variables_change(start, admin, key):
     admin.publish(key, b"port: 1\n")
-    running = start("run", "--restart", "--key", key, "--", "sh", "-c", 'trap "echo stopped; exit 3" TERM; echo port $PORT; while :; do sleep 0.01; done')
+    running = start(
+        "run",
+        "--restart",
+        "--key",
+        key,
+        "--",
+        "sh",
+        "-c",
+        'trap "echo stopped; exit 3" TERM; echo port $PORT; while :; do sleep 0.01; done',
+    )
     running.wait_for(lambda: "port 1\n" in running.output(), "it runs")
     admin.publish(key, b"# the same\nport: 1\n")
     admin.publish(key, b"port: 2\n")
@@ -164,7 +203,18 @@ def test_run_restarts_the_program_when_its_variables_change(start, admin, key):
 
 def test_run_kills_a_program_that_does_not_stop_for_a_restart(start, admin, key):
     admin.publish(key, b"port: 1\n")
-    running = start("run", "--restart", "--stop-timeout", "10ms", "--key", key, "--", "sh", "-c", 'trap "" TERM; echo port $PORT; exec sleep 1000')
+    running = start(
+        "run",
+        "--restart",
+        "--stop-timeout",
+        "10ms",
+        "--key",
+        key,
+        "--",
+        "sh",
+        "-c",
+        'trap "" TERM; echo port $PORT; exec sleep 1000',
+    )
     running.wait_for(lambda: "port 1\n" in running.output(), "it runs")
     admin.publish(key, b"port: 2\n")
     running.wait_for(lambda: running.output() == "port 1\nport 2\n", "it runs again")
@@ -173,8 +223,17 @@ def test_run_kills_a_program_that_does_not_stop_for_a_restart(start, admin, key)
 
 def test_run_forwards_signals_and_restarts_once_per_change(start, admin, key):
     admin.publish(key, b"port: 1\n")
-    running = start("run", "--signal", "USR2", "--key", key, "--", "sh", "-c",
-                    'trap "echo changed" USR2; trap "echo hello" HUP; echo runs; while :; do sleep 0.01; done')
+    running = start(
+        "run",
+        "--signal",
+        "USR2",
+        "--key",
+        key,
+        "--",
+        "sh",
+        "-c",
+        'trap "echo changed" USR2; trap "echo hello" HUP; echo runs; while :; do sleep 0.01; done',
+    )
     running.wait_for(lambda: running.output() == "runs\n", "it runs")
     admin.publish(key, b"port: 2\n")
     running.wait_for(lambda: running.output() == "runs\nchanged\n", "it is told")
@@ -184,6 +243,7 @@ def test_run_forwards_signals_and_restarts_once_per_change(start, admin, key):
 
 
 # --- agent ---
+
 
 def settings(folder, text, **values):
     file = folder / "agent.yaml"
@@ -196,31 +256,56 @@ def settings(folder, text, **values):
 def test_agent_writes_files_once(reader, admin, key, app, tmp_path):
     admin.publish(key, b"port: 80\n")
     admin.publish(f"dev/{app}/default/secret.txt", b"x", secret="true")
-    done = reader("agent", "--once", "--file", f"{key}={tmp_path}/a.yaml", "--file", f"dev/{app}/default/secret.txt=relative",
-                  "--command", f"echo told >> {tmp_path}/told")
+    done = reader(
+        "agent",
+        "--once",
+        "--file",
+        f"{key}={tmp_path}/a.yaml",
+        "--file",
+        f"dev/{app}/default/secret.txt=relative",
+        "--command",
+        f"echo told >> {tmp_path}/told",
+    )
     assert (tmp_path / "a.yaml").read_bytes() == b"port: 80\n" and (reader.home / "relative").read_bytes() == b"x"
     assert oct((reader.home / "relative").stat().st_mode & 0o777) == "0o600"
     assert (tmp_path / "told").read_text() == "told\n", "once for all files"
     assert "file replaced" in done.stderr
     assert reader("agent", "--once", "--file", f"{key}={tmp_path}/a.yaml").stderr == "", "nothing is to do"
     assert "there is no config" in reader("agent", "--once", "--file", f"{key}x={tmp_path}/b.yaml", expect=1).stderr
-    for wrong in ([], ["--file", key], ["--file", f"{key}=a", "--config", "b"], ["--config", settings(tmp_path, "files: 1")]):
+    for wrong in (
+        [],
+        ["--file", key],
+        ["--file", f"{key}=a", "--config", "b"],
+        ["--config", settings(tmp_path, "files: 1")],
+    ):
         reader("agent", *wrong, expect=2)
 
 
 def test_agent_updates_files_and_runs_a_command_once_per_change(start, admin, app, tmp_path):
-    admin.post(f"/v1/import/dev/{app}", zipped({"default/one.conf": b"1", "default/two.conf": b"1"}),
-               headers={"Content-Type": "application/zip"}, expect=200)
-    file = settings(tmp_path, """
+    admin.post(
+        f"/v1/import/dev/{app}",
+        zipped({"default/one.conf": b"1", "default/two.conf": b"1"}),
+        headers={"Content-Type": "application/zip"},
+        expect=200,
+    )
+    file = settings(
+        tmp_path,
+        """
 files:
 - {path: <folder>/one, config: dev/<app>/default/one.conf, mode: 0640, command: &tell "cat <folder>/one <folder>/two >> <folder>/told"}
 - {path: <folder>/two, config: dev/<app>/default/two.conf, command: *tell}
-""", app=app)
+""",
+        app=app,
+    )
     told = tmp_path / "told"
     running = start("agent", "--config", file)
     running.wait_for(lambda: told.exists() and told.read_text() == "11", "it is told of the first content")
-    admin.post(f"/v1/import/dev/{app}", zipped({"default/one.conf": b"2", "default/two.conf": b"2"}),
-               headers={"Content-Type": "application/zip"}, expect=200)
+    admin.post(
+        f"/v1/import/dev/{app}",
+        zipped({"default/one.conf": b"2", "default/two.conf": b"2"}),
+        headers={"Content-Type": "application/zip"},
+        expect=200,
+    )
     running.wait_for(lambda: told.read_text() == "1122", "it is told once, when both are there")
     assert oct((tmp_path / "one").stat().st_mode & 0o777) == "0o640"
     admin.delete(config(f"dev/{app}/default/one.conf"), expect=200)
@@ -240,12 +325,20 @@ def test_agent_runs_both_commands_of_a_file_that_is_there_twice(reader, admin, k
 def test_agent_keeps_good_files_when_new_content_is_invalid(start, admin, key, tmp_path):
     admin.publish(key, b"a: good\n")
     target = tmp_path / "a.yaml"
-    running = start("agent", "--file", f"{key}={target}", "--check", 'grep good "$CONFIG_CENTER_FILE" || { echo it is bad; exit 9; }')
+    running = start(
+        "agent",
+        "--file",
+        f"{key}={target}",
+        "--check",
+        'grep good "$CONFIG_CENTER_FILE" || { echo it is bad; exit 9; }',
+    )
     running.wait_for(lambda: target.exists(), "the file is there")
     admin.publish(key, b"a: wrong\n")
     running.says("exit status 9: it is bad")
     # The rejected file is deleted after the message, and exists again during each retry.
-    running.wait_for(lambda: [path.name for path in tmp_path.glob("*a.yaml*")] == ["a.yaml"], "nothing is left beside the file")
+    running.wait_for(
+        lambda: [path.name for path in tmp_path.glob("*a.yaml*")] == ["a.yaml"], "nothing is left beside the file"
+    )
     assert target.read_text() == "a: good\n"
     admin.publish(key, b"a: good again\n")
     running.wait_for(lambda: target.read_text() == "a: good again\n", "the next good one is taken")
@@ -255,14 +348,18 @@ def test_templates_and_formats(reader, start, admin, key, app, tmp_path):
     admin.publish(key, b"port: 80\nhosts: [one, two]\n")
     template = tmp_path / "nginx.template"
     template.write_text("listen {{prot}};\n")
-    file = settings(tmp_path, """
+    file = settings(
+        tmp_path,
+        """
 files:
 - {path: <folder>/nginx.conf, configs: dev/<app>/default/, template: <folder>/nginx.template}
 - {path: <folder>/shop.env, configs: dev/<app>/default/, format: env}
 - {path: <folder>/shop.json, configs: [dev/<app>/default/], format: json}
-""", app=app)
+""",
+        app=app,
+    )
     running = start("agent", "--config", file)
-    running.says("there is no \\\"prot\\\"")
+    running.says('there is no \\"prot\\"')
     running.wait_for(lambda: (tmp_path / "shop.json").exists(), "the other files are written")
     assert not (tmp_path / "nginx.conf").exists()
     assert (tmp_path / "shop.env").read_text() == 'HOSTS_0="one"\nHOSTS_1="two"\nPORT="80"\n'
@@ -276,7 +373,9 @@ files:
 
 def test_agent_repeats_a_failed_command_also_after_a_restart(start, admin, key, tmp_path):
     admin.publish(key, b"a: 1\n")
-    running = start("agent", "--file", f"{key}={tmp_path}/a", "--command", f"cat {tmp_path}/ready && touch {tmp_path}/told")
+    running = start(
+        "agent", "--file", f"{key}={tmp_path}/a", "--command", f"cat {tmp_path}/ready && touch {tmp_path}/told"
+    )
     running.says("command failed")
     running.end(signal.SIGKILL)
     (tmp_path / "ready").write_text("")
@@ -287,7 +386,9 @@ def test_agent_repeats_a_failed_command_also_after_a_restart(start, admin, key, 
 def test_agent_starts_with_the_last_copy_and_catches_up(make_node, tmp_path, app):
     node = make_node(server_port=free_port())  # nobody else gets it while the node is stopped
     admin = Client(node)
-    admin.token = admin.post("/v1/login", {"username": "admin", "password": node.variables["CONFIG_CENTER_ADMIN_PASSWORD"]}, expect=200).json()["token"]
+    admin.token = admin.post(
+        "/v1/login", {"username": "admin", "password": node.variables["CONFIG_CENTER_ADMIN_PASSWORD"]}, expect=200
+    ).json()["token"]
     key = f"dev/{app}/default/a"
     admin.publish(key, b"1")
     ports = Ports()
@@ -316,8 +417,11 @@ def test_agent_uses_the_next_server_if_a_certificate_is_not_trusted(make_node, r
     certificate, private_key = Authority(tmp_path / "authority").issue("server")
     other = make_node(server_tls_certificate_file=certificate, server_tls_key_file=private_key)
     # The first server is chosen at random.
-    command = Command(tmp_path / "home", CONFIG_CENTER_SERVER=",".join([f"https://127.0.0.1:{other.port}"] * 9 + [node.url]),
-                      CONFIG_CENTER_TOKEN=reader.variables["CONFIG_CENTER_TOKEN"])
+    command = Command(
+        tmp_path / "home",
+        CONFIG_CENTER_SERVER=",".join([f"https://127.0.0.1:{other.port}"] * 9 + [node.url]),
+        CONFIG_CENTER_TOKEN=reader.variables["CONFIG_CENTER_TOKEN"],
+    )
     command("agent", "--once", "--file", f"{key}={tmp_path}/a")
     assert (tmp_path / "a").read_bytes() == b"1"
 
@@ -346,7 +450,9 @@ def test_agent_keeps_old_files_on_a_full_disk_and_in_a_missing_folder(start, adm
         assert (disk / "a.yaml").read_bytes() == b"a: 1\n"
         filler.unlink()
         (tmp_path / "later").mkdir()
-        running.wait_for(lambda: (disk / "a.yaml").read_bytes() == long and (tmp_path / "later/a.yaml").exists(), "it is tried again")
+        running.wait_for(
+            lambda: (disk / "a.yaml").read_bytes() == long and (tmp_path / "later/a.yaml").exists(), "it is tried again"
+        )
         running.end()
 
 

@@ -40,10 +40,12 @@ class NameServer:
             if not query:
                 return
             end = query.index(b"\0", 12) + 5
-            question, (kind,) = query[12:end], struct.unpack("!H", query[end - 4:end - 2])
+            question, (kind,) = query[12:end], struct.unpack("!H", query[end - 4 : end - 2])
             self.asked.append(question[1:-5])
             answers = [b"\xc0\x0c" + struct.pack("!HHIH", 1, 1, 60, 4) + bytes([127, 0, 0, 1])] if kind == 1 else []
-            self.socket.sendto(query[:2] + struct.pack("!HHHHH", 0x8580, 1, len(answers), 0, 0) + question + b"".join(answers), sender)
+            self.socket.sendto(
+                query[:2] + struct.pack("!HHHHH", 0x8580, 1, len(answers), 0, 0) + question + b"".join(answers), sender
+            )
 
     def close(self):
         self.socket.sendto(b"", (self.address, 53))
@@ -66,8 +68,14 @@ def in_root(tmp_path):
     shutil.copy(PROGRAM, root / "program")
 
     def run(*arguments, expect=0, **variables):
-        done = subprocess.run(["unshare", "--root", root, "/program", *arguments], stdin=subprocess.DEVNULL, capture_output=True,
-                              text=True, env=variables, timeout=60 * PATIENCE)
+        done = subprocess.run(
+            ["unshare", "--root", root, "/program", *arguments],
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            env=variables,
+            timeout=60 * PATIENCE,
+        )
         if "unshare" in done.stderr and "not permitted" in done.stderr:
             cannot(done.stderr)
         assert done.returncode == expect, f"{done.returncode}\n{done.stdout}\n{done.stderr}"
@@ -96,8 +104,10 @@ def test_connects_by_dns_and_https(make_node, in_root, name_server, tmp_path, ce
     # Libraries that this list names cannot be loaded, and need not be.
     (root / "etc/nsswitch.conf").write_text("hosts: mymachines resolve [!UNAVAIL=return] files myhostname dns\n")
     (root / "etc/resolv.conf").write_text(f"nameserver {name_server.address}\n")
-    variables = {"CONFIG_CENTER_SERVER": f"https://localhost:{node.port}",
-                 "CONFIG_CENTER_TOKEN": admin.json("key", "create", "shop", "--environment", "dev")["key"]}
+    variables = {
+        "CONFIG_CENTER_SERVER": f"https://localhost:{node.port}",
+        "CONFIG_CENTER_TOKEN": admin.json("key", "create", "shop", "--environment", "dev")["key"],
+    }
     write = ["--once", "--file", "dev/shop/default/shop.yaml=/shop.yaml"]
     assert "not trusted" in in_root(*write, expect=1, **variables).stderr
     assert b"localhost" in name_server.asked

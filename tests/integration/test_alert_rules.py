@@ -52,11 +52,22 @@ def test_sends_the_start_and_end_of_an_alert_once(make_alerting, endpoint):
     admin = log_in(node)
     admin.publish("dev/shop/default/a.txt", b"a")
     firing = told(endpoint, "firing")
-    assert (firing["version"], firing["groupLabels"], firing["truncatedAlerts"]) == ("4", {"alertname": "SomethingPublished"}, 0)
+    assert (firing["version"], firing["groupLabels"], firing["truncatedAlerts"]) == (
+        "4",
+        {"alertname": "SomethingPublished"},
+        0,
+    )
     [alert] = firing["alerts"]
-    assert alert["labels"] == {"alertname": "SomethingPublished", "severity": "warning", "host": socket.gethostname(),
-                               "instance": f"127.0.0.1:{node.port}"}
-    assert alert["annotations"] == {"summary": f"{socket.gethostname()} has 1 configs", "runbook": "docs/runbooks/own.md"}
+    assert alert["labels"] == {
+        "alertname": "SomethingPublished",
+        "severity": "warning",
+        "host": socket.gethostname(),
+        "instance": f"127.0.0.1:{node.port}",
+    }
+    assert alert["annotations"] == {
+        "summary": f"{socket.gethostname()} has 1 configs",
+        "runbook": "docs/runbooks/own.md",
+    }
     admin.delete(config("dev/shop/default/a.txt"), expect=200)
     [ended] = told(endpoint, "resolved")["alerts"]
     assert ended["status"] == "resolved" and ended["endsAt"] > ended["startsAt"] == alert["startsAt"]
@@ -70,7 +81,11 @@ def test_repeats_rejected_alerts_in_order(make_alerting, endpoint, status):
     node = make_alerting(endpoint.url)
     admin = log_in(node)
     admin.publish("dev/shop/default/a.txt", b"a")
-    wait_until(lambda: any(each["message"] == "a notification failed and is retried" for each in node.records()), "it is tried again", 60)
+    wait_until(
+        lambda: any(each["message"] == "a notification failed and is retried" for each in node.records()),
+        "it is tried again",
+        60,
+    )
     admin.delete(config("dev/shop/default/a.txt"), expect=200)
     wait_until(lambda: any(each["message"] == "alert resolved" for each in node.records()), "it has ended", 60)
     endpoint.status = 200
@@ -95,9 +110,14 @@ def test_needs_no_metrics_port(make_alerting, endpoint):
     told(endpoint, "firing")
 
 
-@pytest.mark.parametrize("text, said", [
-    ("webhooks: ['http://a']\nrules: [{name: A, expr: 'nothing > 1'}]", "line 2: nodes have no metric"),
-    ("webhooks: ['http://a:b']\nrules: []", "alerts.yml"), ("rules: []", "webhooks must be a list of URLs")])
+@pytest.mark.parametrize(
+    "text, said",
+    [
+        ("webhooks: ['http://a']\nrules: [{name: A, expr: 'nothing > 1'}]", "line 2: nodes have no metric"),
+        ("webhooks: ['http://a:b']\nrules: []", "alerts.yml"),
+        ("rules: []", "webhooks must be a list of URLs"),
+    ],
+)
 def test_rejects_an_invalid_file_with_the_line(make_node, tmp_path, text, said):
     file = tmp_path / "alerts.yml"
     file.write_text(text)

@@ -98,8 +98,13 @@ def wait_for_watchers(node, number):
 
 def test_meta_server_returns_the_address_that_the_client_used(node, apollo):
     services = apollo.get("/services/config", headers={"Host": "config.example:80"}).json()
-    assert services == [{"appName": "apollo-configservice", "instanceId": "config.example:80",
-                         "homepageUrl": "http://config.example:80/apollo/dev/"}]
+    assert services == [
+        {
+            "appName": "apollo-configservice",
+            "instanceId": "config.example:80",
+            "homepageUrl": "http://config.example:80/apollo/dev/",
+        }
+    ]
     tls = apollo.get("/services/config", headers={"Host": "c", "X-Forwarded-Proto": "https"}, appId="a", ip="10.0.0.1")
     assert tls.json()[0]["homepageUrl"] == "https://c/apollo/dev/"
     assert apollo.get("/services/admin").json() == apollo.get("/services/meta").json() == []
@@ -121,9 +126,13 @@ def test_namespace_is_a_config_without_its_extension(apollo, publish, app):
     answer = apollo.configs(app, ip="10.0.0.1", label="", messages="")
     assert answer.headers["Content-Type"] == "application/json"
     assert revisions_of(answer.json()) == [revision]
-    assert answer.json() == {"appId": app, "cluster": "default", "namespaceName": "application",
-                             "configurations": {"greeting": "你好, world", "empty": ""},
-                             "releaseKey": answer.json()["releaseKey"]}
+    assert answer.json() == {
+        "appId": app,
+        "cluster": "default",
+        "namespaceName": "application",
+        "configurations": {"greeting": "你好, world", "empty": ""},
+        "releaseKey": answer.json()["releaseKey"],
+    }
     asked = apollo.configs(app, "Application.properties", headers={"Accept": "text/html, */*; q=0.2"})
     assert asked.json()["namespaceName"] == "Application.properties", "letter for letter"
     assert asked.json()["configurations"]["empty"] == ""
@@ -217,7 +226,11 @@ def test_config_files_have_three_forms(apollo, publish, app):
 
 def test_errors_match_spring_boot(apollo, app):
     error = apollo.configs(app, "none", expect=404).json()
-    assert (error["status"], error["error"], error["path"]) == (404, "Not Found", f"/apollo/dev/configs/{app}/default/none")
+    assert (error["status"], error["error"], error["path"]) == (
+        404,
+        "Not Found",
+        f"/apollo/dev/configs/{app}/default/none",
+    )
 
 
 def test_slash_in_a_name_does_not_reach_another_application(apollo, admin, app):
@@ -234,8 +247,12 @@ def test_poll_without_an_id_is_answered_immediately(apollo, publish, app):
     revision = publish("application.properties", "a=1\n")
     news = apollo.poll(app, {"application": -1, "none": -1}, cluster="north").json()
     label = f"{app}+default+application"
-    assert news == [{"namespaceName": "application", "notificationId": revision, "messages": {"details": {label: revision}}}]
-    one = apollo.get("/notifications", appId=app, cluster="default", namespace="application.properties", notificationId=-1)
+    assert news == [
+        {"namespaceName": "application", "notificationId": revision, "messages": {"details": {label: revision}}}
+    ]
+    one = apollo.get(
+        "/notifications", appId=app, cluster="default", namespace="application.properties", notificationId=-1
+    )
     assert (one.json()["namespaceName"], one.json()["notificationId"]) == ("application", revision)
 
 
@@ -251,8 +268,11 @@ def test_publish_answers_waiting_polls(node, apollo, publish, app):
     seen = publish("application.properties", "a=1\n")
     public = f"{app}.common"
     ids = {"application": seen, public: -1, "rules.yaml": -1}
-    for name, cluster, of, told in [("application.yaml", "default", app, "application"), ("rules.yaml", "north", app, "rules.yaml"),
-                                    (f"{public}.properties", "default", "application", public)]:
+    for name, cluster, of, told in [
+        ("application.yaml", "default", app, "application"),
+        ("rules.yaml", "north", app, "rules.yaml"),
+        (f"{public}.properties", "default", "application", public),
+    ]:
         waiting = in_background(lambda: Apollo(node).poll(app, ids, cluster="north"))
         wait_for_watchers(node, 1)
         publish("application.old.properties", f"a={name}\n")  # begins like a namespace, and is another
@@ -293,7 +313,9 @@ def test_replaces_notification_ids_of_another_server(apollo, publish, app):
 
 def test_rejects_an_invalid_poll(apollo, app):
     for notifications in ("", "x", "{}", "[]", '[{"notificationId":1}]', "[1]"):
-        assert apollo.get("/notifications/v2", appId=app, notifications=notifications, expect=400).json()["status"] == 400
+        assert (
+            apollo.get("/notifications/v2", appId=app, notifications=notifications, expect=400).json()["status"] == 400
+        )
     apollo.get("/notifications/v2", notifications='[{"namespaceName":"application"}]', expect=400)
 
 
@@ -311,8 +333,12 @@ def test_frequent_polls_are_not_answered_with_an_error(make_node):
     node = make_node(security_anonymous_read="true")
     log_in(node).publish("dev/shop/default/application.properties", "a=1\n")
     node.restart(limits_requests_per_address=1)
-    statuses = {result().status for result in
-                [in_background(lambda: Apollo(node).poll("shop", {"application": -1}, expect=(200, 304))) for _ in range(10)]}
+    statuses = {
+        result().status
+        for result in [
+            in_background(lambda: Apollo(node).poll("shop", {"application": -1}, expect=(200, 304))) for _ in range(10)
+        ]
+    }
     assert statuses == {200, 304}
 
 
@@ -339,7 +365,9 @@ def test_ignores_signatures_without_an_access_key(node, publish, app):
     assert Apollo(node, secret="").keys(app) == {"a": "1"}, "some clients always sign"
 
 
-@pytest.mark.parametrize("signs", [lambda target: target, without_base, decoded, lambda target: decoded(without_base(target))])
+@pytest.mark.parametrize(
+    "signs", [lambda target: target, without_base, decoded, lambda target: decoded(without_base(target))]
+)
 def test_accepts_signatures_of_different_clients(node, publish, secret, app, signs):
     publish("订单.properties", "b=1\n")
     client = Apollo(node, secret, signs)
@@ -357,7 +385,10 @@ def test_application_with_an_access_key_rejects_others(node, admin, secret, app)
         client.get("/services/config")
     for late in (-61, 120):  # the request may arrive seconds later
         Apollo(node).configs(app, expect=401, headers=signature(secret, target, time.time() + late))
-    wait_until(lambda: any(app in record["message"] for record in admin.items("/v1/audit", action="authenticate")), "it is audited")
+    wait_until(
+        lambda: any(app in record["message"] for record in admin.items("/v1/audit", action="authenticate")),
+        "it is audited",
+    )
 
 
 def test_access_key_is_required_only_in_its_environment(node, admin, secret, app):

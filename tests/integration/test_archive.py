@@ -17,10 +17,15 @@ FORGETFUL = {"history_releases": 2, "history_audit": "1s"}
 
 def archived(admin):
     """Waits until the archive has everything; its status."""
+
     def there():
         status = admin.get("/v1/archive", expect=200).json()
         revision = admin.get("/v1/cluster", expect=200).json()["revision"]
-        return status if status["revision"] == revision and not status.get("trouble") and status["lag_seconds"] == 0 else None
+        return (
+            status
+            if status["revision"] == revision and not status.get("trouble") and status["lag_seconds"] == 0
+            else None
+        )
 
     return wait_until(there, "the archive has everything", 60)
 
@@ -28,8 +33,10 @@ def archived(admin):
 def wait_until_forgotten(admin, version):
     """Waits until the node has deleted all releases up to this version."""
     for each in range(1, version + 1):
-        wait_until(lambda: admin.get(config(KEY), query={"version": each}, expect=200).headers["X-Config-Source"] != "node",
-                   f"the node has forgotten version {each}")
+        wait_until(
+            lambda: admin.get(config(KEY), query={"version": each}, expect=200).headers["X-Config-Source"] != "node",
+            f"the node has forgotten version {each}",
+        )
 
 
 def verified(admin, tmp_path):
@@ -45,7 +52,7 @@ def verified(admin, tmp_path):
 
 
 def ids(postgres, table):
-    return [int(id) for id, in postgres.sql(f"SELECT id FROM config_center.{table} ORDER BY id")]
+    return [int(id) for (id,) in postgres.sql(f"SELECT id FROM config_center.{table} ORDER BY id")]
 
 
 def assert_all_once(postgres, admin):
@@ -68,6 +75,7 @@ def publish(admin, *contents, key=KEY):
 @pytest.fixture
 def place(make_postgres, make_node):
     """place(replicas=…, settings) → a database, a node with it, and its administrator."""
+
     def make(replicas=0, proxied=False, **settings):
         postgres = make_postgres(replicas=replicas, proxied=proxied)
         node = make_node(**postgres.settings(), **settings)
@@ -79,7 +87,7 @@ def place(make_postgres, make_node):
 def test_contains_all_releases_and_audit_records(place, tmp_path):
     postgres, node, admin = place()
     publish(admin, 1, 2, 3)
-    publish(admin, "it's \\ \"quoted\"\n\t{} é 配置", key="prod/shop/default/odd name.txt")
+    publish(admin, 'it\'s \\ "quoted"\n\t{} é 配置', key="prod/shop/default/odd name.txt")
     publish(admin, 1, key=OTHER)
     admin.delete(config(OTHER), expect=200)
     admin.post(releases(KEY), query={"rollback": 1, "comment": "back 'again'"}, expect=200)
@@ -90,19 +98,37 @@ def test_contains_all_releases_and_audit_records(place, tmp_path):
     archived(admin)
 
     assert_all_once(postgres, admin)
-    rows = postgres.rows("SELECT key, version, deleted, comment, rolled_back_from, convert_from(content, 'UTF8') AS content "
-                         "FROM config_center.release ORDER BY id")
+    rows = postgres.rows(
+        "SELECT key, version, deleted, comment, rolled_back_from, convert_from(content, 'UTF8') AS content "
+        "FROM config_center.release ORDER BY id"
+    )
     assert [(row["key"], row["version"], row["deleted"]) for row in rows] == [
-        (KEY, 1, False), (KEY, 2, False), (KEY, 3, False), ("prod/shop/default/odd name.txt", 1, False), (OTHER, 1, False),
-        (OTHER, 1, True), (KEY, 4, False)]
-    assert rows[3]["content"] == "a: it's \\ \"quoted\"\n\t{} é 配置\n"
+        (KEY, 1, False),
+        (KEY, 2, False),
+        (KEY, 3, False),
+        ("prod/shop/default/odd name.txt", 1, False),
+        (OTHER, 1, False),
+        (OTHER, 1, True),
+        (KEY, 4, False),
+    ]
+    assert rows[3]["content"] == 'a: it\'s \\ "quoted"\n\t{} é 配置\n'
     assert (rows[6]["comment"], rows[6]["rolled_back_from"], rows[6]["content"]) == ("back 'again'", 1, "a: 1\n")
     newest = postgres.rows("SELECT key, version, deleted, release FROM config_center.config ORDER BY key")
-    assert [tuple(row.values()) for row in newest] == [(KEY, 4, False, 7), (OTHER, 1, True, 6), ("prod/shop/default/odd name.txt", 1, False, 4)]
+    assert [tuple(row.values()) for row in newest] == [
+        (KEY, 4, False, 7),
+        (OTHER, 1, True, 6),
+        ("prod/shop/default/odd name.txt", 1, False, 4),
+    ]
     assert postgres.sql("SELECT owner, department FROM config_center.application") == [("zhang", "sales")]
-    assert postgres.sql("SELECT name FROM config_center.environment ORDER BY name") == [("dev",), ("prod",), ("staging",)]
+    assert postgres.sql("SELECT name FROM config_center.environment ORDER BY name") == [
+        ("dev",),
+        ("prod",),
+        ("staging",),
+    ]
     assert postgres.sql("SELECT environment, application, name FROM config_center.cluster ORDER BY 1") == [
-        ("dev", "shop", "default"), ("prod", "shop", "default")]
+        ("dev", "shop", "default"),
+        ("prod", "shop", "default"),
+    ]
     report = verified(admin, tmp_path)
     assert report["equal"] and report["releases"] == 7
 
@@ -131,7 +157,9 @@ def test_returns_history_that_the_node_has_deleted(place):
     admin.put("/v1/users/zhang", {"password": "password of zhang"}, expect=201)
     archived(admin)
     wait_until_forgotten(admin, 5)
-    wait_until(lambda: admin.get("/v1/cluster").json()["counts"]["audit_records"] <= 3, "the node has forgotten who did what")
+    wait_until(
+        lambda: admin.get("/v1/cluster").json()["counts"]["audit_records"] <= 3, "the node has forgotten who did what"
+    )
 
     answer = admin.get(releases(KEY), expect=200)
     assert [item["version"] for item in answer.json()["items"]] == [7, 6, 5, 4, 3, 2, 1]
@@ -147,7 +175,10 @@ def test_returns_history_that_the_node_has_deleted(place):
     assert (back["version"], admin.read(KEY).body) == (8, b"a: 2\n")
 
     postgres.sql("UPDATE config_center.release SET content = 'else' WHERE version = 3")
-    assert "differs from the published one" in admin.get(config(KEY), query={"version": 3}, expect=500).json()["error"]["message"]
+    assert (
+        "differs from the published one"
+        in admin.get(config(KEY), query={"version": 3}, expect=500).json()["error"]["message"]
+    )
 
     archived(admin)
     records = admin.items("/v1/audit", limit=3)
@@ -158,18 +189,24 @@ def test_returns_history_that_the_node_has_deleted(place):
     assert admin.items("/v1/audit", actor="nobody") == []
     first = records[-1]
     assert [record["id"] for record in admin.items("/v1/audit", to=records[-2]["time"], **{"from": first["time"]})] == [
-        record["id"] for record in records if first["time"] <= record["time"] < records[-2]["time"]][::1]
+        record["id"] for record in records if first["time"] <= record["time"] < records[-2]["time"]
+    ][::1]
 
 
 def test_uses_another_server_if_one_is_down(place):
     postgres, node, admin = place(replicas=2)
     publish(admin, 1, 2)
     archived(admin)
+
     def roles():
         return sorted(endpoint["role"] for endpoint in admin.get("/v1/archive").json()["endpoints"])
+
     wait_until(lambda: roles() == ["primary", "replica", "replica"], "all servers are seen")
     # A server is asked only after the node has seen the archive there.
-    wait_until(lambda: all(endpoint["revision"] for endpoint in admin.get("/v1/archive").json()["endpoints"]), "all have the archive")
+    wait_until(
+        lambda: all(endpoint["revision"] for endpoint in admin.get("/v1/archive").json()["endpoints"]),
+        "all have the archive",
+    )
 
     def source():
         answer = admin.get(releases(KEY), expect=200)
@@ -187,7 +224,10 @@ def test_uses_another_server_if_one_is_down(place):
     assert health["status"] == "degraded"
     assert [check["status"] for check in health["checks"] if check["name"] == "archive"] == ["failing"]
     # Until its next attempt, the writer reports the lost connection.
-    wait_until(lambda: "no primary of the archive is reachable" in admin.get("/v1/archive").json().get("trouble", ""), "it says so")
+    wait_until(
+        lambda: "no primary of the archive is reachable" in admin.get("/v1/archive").json().get("trouble", ""),
+        "it says so",
+    )
     publish(admin, 3)
     postgres.primary.start()
     archived(admin)
@@ -198,9 +238,13 @@ def test_writes_missing_data_when_the_database_returns(place, tmp_path):
     postgres, node, admin = place(proxied=True)
     publish(admin, 1)
     archived(admin)
-    for number, (away, back) in enumerate([
-            (postgres.primary.kill, postgres.primary.start), (postgres.primary.pause, postgres.primary.resume),
-            (postgres.primary.cut, postgres.primary.heal)]):
+    for number, (away, back) in enumerate(
+        [
+            (postgres.primary.kill, postgres.primary.start),
+            (postgres.primary.pause, postgres.primary.resume),
+            (postgres.primary.cut, postgres.primary.heal),
+        ]
+    ):
         away()
         publish(admin, *range(10 * number, 10 * number + 10))
         wait_until(lambda: "trouble" in admin.get("/v1/archive").json(), "the trouble is seen", 60)
@@ -284,18 +328,21 @@ def test_reports_each_difference_and_repairs_it_in_a_rebuild(place, tmp_path):
     publish(admin, 1, 2, 3)
     admin.put("/v1/users/zhang", {"password": "password of zhang"}, expect=201)
     archived(admin)
-    for statement in ("UPDATE config_center.release SET content = 'x' WHERE id = 2", "DELETE FROM config_center.release WHERE id = 1",
-                      "UPDATE config_center.release SET secret = true WHERE id = 3",
-                      "UPDATE config_center.audit SET actor = 'li' WHERE id = 3",
-                      "INSERT INTO config_center.audit SELECT id, time + interval '1 second', actor, address, request_id, action, target, "
-                      "outcome, message, before, after, revision, count FROM config_center.audit WHERE id = 4"):
+    for statement in (
+        "UPDATE config_center.release SET content = 'x' WHERE id = 2",
+        "DELETE FROM config_center.release WHERE id = 1",
+        "UPDATE config_center.release SET secret = true WHERE id = 3",
+        "UPDATE config_center.audit SET actor = 'li' WHERE id = 3",
+        "INSERT INTO config_center.audit SELECT id, time + interval '1 second', actor, address, request_id, action, target, "
+        "outcome, message, before, after, revision, count FROM config_center.audit WHERE id = 4",
+    ):
         postgres.sql(statement)
     report = verified(admin, tmp_path)
     assert len(report["differences"]) == 5, report
     assert f"release 1 ({KEY} version 1) is not in the archive" in report["differences"][0]
     assert report["differences"][1].startswith(f"release 2 ({KEY} version 2): content's sha256 is")
     assert report["differences"][2].startswith(f"release 3 ({KEY} version 3): secret is")
-    assert any("actor is" in difference and "in the archive \"li\"" in difference for difference in report["differences"])
+    assert any("actor is" in difference and 'in the archive "li"' in difference for difference in report["differences"])
     assert any("more than once" in difference for difference in report["differences"])
 
     admin.post("/v1/archive/rebuild", {}, expect=202)
@@ -335,11 +382,14 @@ def test_keeps_the_archive_of_another_cluster(make_postgres, make_node):
     assert postgres.rows("SELECT * FROM config_center.position")[0]["cluster_id"] == before[0]["cluster_id"]
 
 
-@pytest.mark.parametrize("settings,says", [
-    ({"database_password": "another"}, "database.password"),
-    ({"database_database": "nowhere"}, "CREATE DATABASE"),
-    ({"database_host": "127.0.0.1:1"}, "no primary of the archive is reachable"),
-])
+@pytest.mark.parametrize(
+    "settings,says",
+    [
+        ({"database_password": "another"}, "database.password"),
+        ({"database_database": "nowhere"}, "CREATE DATABASE"),
+        ({"database_host": "127.0.0.1:1"}, "no primary of the archive is reachable"),
+    ],
+)
 def test_reports_invalid_settings_and_keeps_running(make_postgres, make_node, settings, says):
     postgres = make_postgres()
     node = make_node(**{**postgres.settings(), **settings})
@@ -355,8 +405,10 @@ def test_works_with_one_connection_and_never_opens_more(make_postgres, make_node
     admin = log_in(node)
 
     def connections():
-        return sum(int(server.sql("SELECT count(*) FROM pg_stat_activity WHERE application_name = 'config-center'")[0][0])
-                   for server in postgres.servers)
+        return sum(
+            int(server.sql("SELECT count(*) FROM pg_stat_activity WHERE application_name = 'config-center'")[0][0])
+            for server in postgres.servers
+        )
 
     for number in range(5):
         publish(admin, number)
@@ -384,7 +436,9 @@ def test_readers_of_the_audit_log_do_not_delay_a_new_month(place):
     """Such as a backup, which reads for a long time. Nor does the new partition delay other readers."""
     postgres, _, admin = place()
     archived(admin)
-    for partition, in postgres.sql("SELECT inhrelid::regclass FROM pg_inherits WHERE inhparent = 'config_center.audit'::regclass"):
+    for (partition,) in postgres.sql(
+        "SELECT inhrelid::regclass FROM pg_inherits WHERE inhparent = 'config_center.audit'::regclass"
+    ):
         postgres.sql(f"DROP TABLE {partition}")
     with postgres.primary.holding("LOCK TABLE config_center.audit IN ACCESS SHARE MODE"):
         publish(admin, 1)
@@ -395,11 +449,15 @@ def test_readers_of_the_audit_log_do_not_delay_a_new_month(place):
 def test_replaces_connections_after_their_lifetime(place):
     postgres, node, admin = place(database_max_lifetime="1s")
     archived(admin)
-    begun = {pid for pid, in postgres.sql("SELECT pid FROM pg_stat_activity WHERE application_name = 'config-center'")}
+    begun = {
+        pid for (pid,) in postgres.sql("SELECT pid FROM pg_stat_activity WHERE application_name = 'config-center'")
+    }
 
     def renewed():
         publish(admin, 1)
-        return begun.isdisjoint(pid for pid, in postgres.sql("SELECT pid FROM pg_stat_activity WHERE application_name = 'config-center'"))
+        return begun.isdisjoint(
+            pid for (pid,) in postgres.sql("SELECT pid FROM pg_stat_activity WHERE application_name = 'config-center'")
+        )
 
     wait_until(renewed, "all connections are new ones")
 
@@ -413,13 +471,18 @@ def test_commands(place, tmp_path):
     shown = command("archive", "status").stdout
     assert f"revision  {admin.get('/v1/cluster').json()['revision']}, which is the latest" in shown
     assert "written   by this node, the leader" in shown
-    assert [line.split()[:2] for line in shown.splitlines()[-2:]] == [[server.address, server.role()] for server in postgres.servers]
+    assert [line.split()[:2] for line in shown.splitlines()[-2:]] == [
+        [server.address, server.role()] for server in postgres.servers
+    ]
     assert command.json("archive", "status")["endpoints"][0]["role"] == "primary"
     assert command("archive", "verify").stdout.endswith("no difference to the archive\n")
     assert command("archive", "rebuild", "--dry-run").stdout.startswith("would write all data")
     assert "--yes" in command("archive", "rebuild", expect=2).stderr
     postgres.sql("DELETE FROM config_center.release WHERE id = 1")
-    assert "release 1 (dev/shop/default/application.yaml version 1) is not in the archive\n" in command("archive", "verify", expect=1).stdout
+    assert (
+        "release 1 (dev/shop/default/application.yaml version 1) is not in the archive\n"
+        in command("archive", "verify", expect=1).stdout
+    )
     command("archive", "rebuild", "--yes")
     assert wait_until(lambda: verified(admin, tmp_path), "rebuilding the archive")["equal"]
 

@@ -30,8 +30,10 @@ class Recorded:
         request = f"{self.name}.{self.count}"
         answer = (by or self.admin).send(method, path, body, headers={"X-Request-Id": request}, **more)
         assert answer.status < 300, (action, answer)
-        found = wait_until(lambda: [r for r in audited(self.admin, action=action) if r["request_id"] == request],
-                           f"a record of {action}")
+        found = wait_until(
+            lambda: [r for r in audited(self.admin, action=action) if r["request_id"] == request],
+            f"a record of {action}",
+        )
         assert len(found) == 1, found
         record = found[0]
         assert record["target"] == target, record
@@ -77,13 +79,17 @@ def test_records_every_change_of_an_environment_application_or_cluster(admin, ap
     path, cluster = f"/v1/applications/{app}", f"dev/{app}/c"
     assert do("environment.create", app, "PUT", f"/v1/environments/{app}", {})[:2] == (None, {"description": ""})
     assert do("environment.update", app, "PUT", f"/v1/environments/{app}", {"description": "x"})[:2] == (
-        {"description": ""}, {"description": "x"})
+        {"description": ""},
+        {"description": "x"},
+    )
     assert do("environment.delete", app, "DELETE", f"/v1/environments/{app}")[:2] == ({"description": "x"}, None)
     empty = {"department": "", "owner": "", "description": ""}
     assert do("application.create", app, "PUT", path, {})[:2] == (None, empty)
     assert do("application.update", app, "PUT", path, {"owner": "x"})[:2] == (empty, {**empty, "owner": "x"})
     assert do("cluster.create", cluster, "PUT", f"/v1/clusters/{cluster}", {})[:2] == (None, {"description": ""})
-    assert do("cluster.update", cluster, "PUT", f"/v1/clusters/{cluster}", {"description": "x"})[1] == {"description": "x"}
+    assert do("cluster.update", cluster, "PUT", f"/v1/clusters/{cluster}", {"description": "x"})[1] == {
+        "description": "x"
+    }
     assert do("cluster.delete", cluster, "DELETE", f"/v1/clusters/{cluster}")[:2] == ({"description": "x"}, None)
     make_key(admin, app)
     before, after, revision = do("application.delete", app, "DELETE", path)
@@ -99,10 +105,17 @@ def test_records_every_change_of_a_user_or_access_key(node, admin, app):
     assert do("user.create", app, "PUT", path, {"password": "a good password"})[:2] == (None, enabled)
     assert do("user.update", app, "PUT", path, {"disabled": True})[:2] == (enabled, {**enabled, "disabled": True})
     assert do("user.update", app, "PUT", path, {"disabled": False, "password": "another password"})[1] == {
-        **enabled, "password": "changed"}
+        **enabled,
+        "password": "changed",
+    }
     assert do("grant.add", app, "POST", f"{path}/grants", {"role": "viewer", "environment": "dev"})[:2] == (None, grant)
-    assert do("grant.revoke", app, "DELETE", f"{path}/grants", {"role": "viewer", "environment": "dev"})[:2] == (grant, None)
-    assert do("user.password", app, "PUT", f"{path}/password", {"password": "a better password"})[1] == {"password": "changed"}
+    assert do("grant.revoke", app, "DELETE", f"{path}/grants", {"role": "viewer", "environment": "dev"})[:2] == (
+        grant,
+        None,
+    )
+    assert do("user.password", app, "PUT", f"{path}/password", {"password": "a better password"})[1] == {
+        "password": "changed"
+    }
 
     user = log_in(node, app, "a better password")
     user.name = app
@@ -113,8 +126,15 @@ def test_records_every_change_of_a_user_or_access_key(node, admin, app):
 
     made = make_key(admin, app, description="for the pods")
     created = wait_for_record(admin, action="key.create", target=made["id"])
-    assert (created["actor"], created["after"]["application"], created["after"]["description"]) == ("admin", app, "for the pods")
-    assert do("key.revoke", made["id"], "DELETE", f"/v1/keys/{made['id']}")[:2] == ({"revoked": False}, {"revoked": True})
+    assert (created["actor"], created["after"]["application"], created["after"]["description"]) == (
+        "admin",
+        app,
+        "for the pods",
+    )
+    assert do("key.revoke", made["id"], "DELETE", f"/v1/keys/{made['id']}")[:2] == (
+        {"revoked": False},
+        {"revoked": True},
+    )
 
 
 def test_records_refused_attempts(admin, anyone, make_user, key, app):
@@ -127,8 +147,13 @@ def test_records_refused_attempts(admin, anyone, make_user, key, app):
     record = wait_for_record(admin, action="login", outcome="unauthenticated", target=viewer.name)
     assert record["address"] == "127.0.0.1"
     assert wait_for_record(admin, action="login", outcome="done", target=viewer.name)
-    anyone.get(config(key), headers={"Authorization": "Bearer nonsense", "X-Request-Id": f"bad-token-{app}"}, expect=401)
-    wait_until(lambda: any(r["request_id"] == f"bad-token-{app}" for r in audited(admin, outcome="unauthenticated")), "a record of the bad token")
+    anyone.get(
+        config(key), headers={"Authorization": "Bearer nonsense", "X-Request-Id": f"bad-token-{app}"}, expect=401
+    )
+    wait_until(
+        lambda: any(r["request_id"] == f"bad-token-{app}" for r in audited(admin, outcome="unauthenticated")),
+        "a record of the bad token",
+    )
 
 
 def test_filters_by_time(admin, key):
@@ -152,8 +177,12 @@ def test_exports_one_record_per_line(admin, app):
     for number in range(5):
         admin.publish(f"dev/{app}/default/{number}", b"x")
     wait_until(lambda: len(audited(admin, target=f"dev/{app}/", action="config.publish")) == 5, "all are recorded")
-    answer = admin.get("/v1/audit", query={"target": f"dev/{app}/", "action": "config.publish"},
-                       headers={"Accept": "application/x-ndjson"}, expect=200)
+    answer = admin.get(
+        "/v1/audit",
+        query={"target": f"dev/{app}/", "action": "config.publish"},
+        headers={"Accept": "application/x-ndjson"},
+        expect=200,
+    )
     assert answer.headers["Content-Type"].startswith("application/x-ndjson")
     lines = [json.loads(line) for line in answer.text.splitlines()]
     assert len(lines) == 5
@@ -188,11 +217,20 @@ def test_limits_records_of_many_refused_attempts(make_node):
 
 def test_never_contains_secrets(make_node):
     """Sends all kinds of secrets through a node with debug logs. None of them appears in logs, audit records or errors."""
-    secrets = {"password": "password-of-carla-1", "new password": "password-of-carla-2", "wrong password": "guess-of-mallory",
-               "content": "content-nobody-may-log", "draft": "draft-nobody-may-log", "jwt secret": "jwt-secret-" + "j" * 40,
-               "encryption key": "encryption-key-" + "k" * 40}
-    node = make_node(variables={"LOG_LEVEL": "trace"}, security_jwt_secret=secrets["jwt secret"],
-                     security_encryption_key=secrets["encryption key"])
+    secrets = {
+        "password": "password-of-carla-1",
+        "new password": "password-of-carla-2",
+        "wrong password": "guess-of-mallory",
+        "content": "content-nobody-may-log",
+        "draft": "draft-nobody-may-log",
+        "jwt secret": "jwt-secret-" + "j" * 40,
+        "encryption key": "encryption-key-" + "k" * 40,
+    }
+    node = make_node(
+        variables={"LOG_LEVEL": "trace"},
+        security_jwt_secret=secrets["jwt secret"],
+        security_encryption_key=secrets["encryption key"],
+    )
     admin, anyone = log_in(node), Client(node)
     key = "dev/shop/default/a.yaml"
     admin.publish(key, f"a: {secrets['content']}\n")
@@ -200,22 +238,38 @@ def test_never_contains_secrets(make_node):
     admin.put("/v1/users/carla", {"password": secrets["password"]}, expect=201)
     carla = log_in(node, "carla", secrets["password"])
     carla.put(config(key), f"a: {secrets['content']}\n", expect=403)
-    refused = [admin.put(config(key), f"a: {secrets['content']}\n\tb", expect=400), login(anyone, "carla", secrets["wrong password"]),
-               admin.put("/v1/users/dora", {"password": secrets["password"], "x": 1}),
-               anyone.post("/v1/login", f'{{"username": "carla", "password": "{secrets["password"]}"'.encode(), expect=400)]
-    carla.put("/v1/users/carla/password", {"password": secrets["new password"], "current_password": secrets["password"]}, expect=204)
+    refused = [
+        admin.put(config(key), f"a: {secrets['content']}\n\tb", expect=400),
+        login(anyone, "carla", secrets["wrong password"]),
+        admin.put("/v1/users/dora", {"password": secrets["password"], "x": 1}),
+        anyone.post("/v1/login", f'{{"username": "carla", "password": "{secrets["password"]}"'.encode(), expect=400),
+    ]
+    carla.put(
+        "/v1/users/carla/password",
+        {"password": secrets["new password"], "current_password": secrets["password"]},
+        expect=204,
+    )
     secrets["token"] = carla.token.rsplit(".", 1)[1]
     secrets["admin token"] = admin.token.rsplit(".", 1)[1]
     made = make_key(admin, "shop")
     secrets["access key"] = made["key"].rsplit("_", 1)[1]
     Client(node, made["key"]).get(config(key), expect=200)
     secrets["admin password"] = ADMIN_PASSWORD
-    anyone.get(config(key), headers={"Authorization": f"Bearer {made['key']}x", "X-Request-Id": "the-last-refusal"}, expect=401)
-    wait_until(lambda: any(r["request_id"] == "the-last-refusal" for r in audited(admin, outcome="unauthenticated")),
-               "the last of it is recorded")
+    anyone.get(
+        config(key), headers={"Authorization": f"Bearer {made['key']}x", "X-Request-Id": "the-last-refusal"}, expect=401
+    )
+    wait_until(
+        lambda: any(r["request_id"] == "the-last-refusal" for r in audited(admin, outcome="unauthenticated")),
+        "the last of it is recorded",
+    )
     audit = admin.get("/v1/audit", headers={"Accept": "application/x-ndjson"}, expect=200).text
-    told = {"log": node.log(), "output": node.output(), "audit": audit, "errors": " ".join(r.text for r in refused),
-            "metrics": " ".join(node.metrics())}
+    told = {
+        "log": node.log(),
+        "output": node.output(),
+        "audit": audit,
+        "errors": " ".join(r.text for r in refused),
+        "metrics": " ".join(node.metrics()),
+    }
     assert told["log"] and told["audit"] and told["errors"]
     for place, text in told.items():
         for what, secret in secrets.items():

@@ -22,7 +22,10 @@ ATTEMPTS = {
     "read draft": lambda c, key: c.get(draft(key)),
     "edit draft": lambda c, key: c.put(draft(key), b"a: 3\n", query={"force": "true"}),
     "publish": lambda c, key: c.put(config(key), b"a: 2\n"),
-    "publish draft": lambda c, key: (c.node_admin.put(draft(key), b"a: 4\n", query={"force": "true"}, expect=200), c.put(config(key), query={"from": "draft"}))[1],
+    "publish draft": lambda c, key: (
+        c.node_admin.put(draft(key), b"a: 4\n", query={"force": "true"}, expect=200),
+        c.put(config(key), query={"from": "draft"}),
+    )[1],
     "roll back": lambda c, key: c.post(releases(key), query={"rollback": 1}),
     "import": lambda c, key: c.post(f"/v1/import/dev/{key.split('/')[1]}", zipped_one()),
     "export": lambda c, key: c.get(f"/v1/export/dev/{key.split('/')[1]}"),
@@ -76,8 +79,12 @@ def test_error_names_the_missing_permission_and_the_place(admin, make_user, key)
 @pytest.mark.parametrize("scope", ["environment", "application", "department", "both"])
 def test_grant_applies_only_to_its_scope(admin, make_user, app, scope):
     admin.put(f"/v1/applications/{app}", {"department": f"department of {app}"}, expect=201)
-    grant = {"environment": {"environment": "dev"}, "application": {"application": app},
-             "department": {"department": f"department of {app}"}, "both": {"environment": "dev", "application": app}}[scope]
+    grant = {
+        "environment": {"environment": "dev"},
+        "application": {"application": app},
+        "department": {"department": f"department of {app}"},
+        "both": {"environment": "dev", "application": app},
+    }[scope]
     user = make_user("publisher", **grant)
     allowed = {
         f"dev/{app}/default/a": True,
@@ -126,7 +133,9 @@ def test_grants_take_effect_immediately(admin, make_user, key, app):
     user.get(config(key), expect=403)
     grant = {"role": "viewer", "environment": "dev", "application": app}
     assert len(admin.post(f"/v1/users/{user.name}/grants", grant, expect=200).json()["grants"]) == 1
-    assert len(admin.post(f"/v1/users/{user.name}/grants", grant, expect=200).json()["grants"]) == 1, "the same twice is one"
+    assert len(admin.post(f"/v1/users/{user.name}/grants", grant, expect=200).json()["grants"]) == 1, (
+        "the same twice is one"
+    )
     user.get(config(key), expect=200)
     assert admin.send("DELETE", f"/v1/users/{user.name}/grants", grant, expect=200).json()["grants"] == []
     user.get(config(key), expect=403)
@@ -141,6 +150,7 @@ def test_lists_roles(admin):
 
 
 # --- access keys ---
+
 
 def test_access_key_reads_and_watches_only_its_application(node, admin, key, app):
     admin.publish(key, b"a: 1\n")
@@ -191,7 +201,9 @@ def test_revoked_access_key_is_rejected_immediately(node, admin, key, app):
 
 def test_access_key_expires(node, admin, key, app):
     admin.publish(key, b"a: 1\n")
-    soon = time.strftime("%Y-%m-%dT%H:%M:%S.000Z", time.gmtime(time.time() + 3 * SLOWNESS + 1))  # checked when the key is created
+    soon = time.strftime(
+        "%Y-%m-%dT%H:%M:%S.000Z", time.gmtime(time.time() + 3 * SLOWNESS + 1)
+    )  # checked when the key is created
     client = Client(node, make_key(admin, app, expires_at=soon)["key"])
     later = time.strftime("%Y-%m-%dT%H:%M:%S.000Z", time.gmtime(time.time() + 3600))
     Client(node, make_key(admin, app, expires_at=later)["key"]).get(config(key), expect=200)
@@ -211,7 +223,13 @@ def status_from(node, address, token, path):
 def test_access_key_can_be_limited_to_addresses(node, admin, key, app):
     admin.publish(key, b"a: 1\n")
     made = make_key(admin, app, addresses=["127.0.0.2", "127.0.1.0/24", "fd00::/8"])["key"]
-    for address, status in (("127.0.0.1", 401), ("127.0.0.2", 200), ("127.0.0.3", 401), ("127.0.1.77", 200), ("127.0.2.1", 401)):
+    for address, status in (
+        ("127.0.0.1", 401),
+        ("127.0.0.2", 200),
+        ("127.0.0.3", 401),
+        ("127.0.1.77", 200),
+        ("127.0.2.1", 401),
+    ):
         assert status_from(node, address, made, config(key)) == status, address
     for wrong in ("nowhere", "10.0.0.0/33", "1.2.3", ""):
         admin.post("/v1/keys", {"application": app, "addresses": [wrong]}, expect=400)
@@ -220,15 +238,34 @@ def test_access_key_can_be_limited_to_addresses(node, admin, key, app):
 def test_x_forwarded_for_does_not_bypass_the_address_limit(node, admin, key, app):
     admin.publish(key, b"a: 1\n")
     client = Client(node, make_key(admin, app, addresses=["10.1.2.3"])["key"])
-    client.get(config(key), headers={"X-Forwarded-For": "10.1.2.3", "X-Real-IP": "10.1.2.3", "Forwarded": "for=10.1.2.3"}, expect=401)
+    client.get(
+        config(key),
+        headers={"X-Forwarded-For": "10.1.2.3", "X-Real-IP": "10.1.2.3", "Forwarded": "for=10.1.2.3"},
+        expect=401,
+    )
 
 
 # --- without a token ---
 
+
 def test_without_a_token_nothing_is_readable(admin, anyone, key, contract):
     admin.publish(key, b"a: 1\n")
-    for path in (config(key), "/v1/configs", releases(key), draft(key), "/v1/users", "/v1/roles", "/v1/keys", "/v1/audit",
-                 "/v1/environments", "/v1/applications", "/v1/clusters", "/v1/cluster", "/v1/whoami", "/v1/export/dev"):
+    for path in (
+        config(key),
+        "/v1/configs",
+        releases(key),
+        draft(key),
+        "/v1/users",
+        "/v1/roles",
+        "/v1/keys",
+        "/v1/audit",
+        "/v1/environments",
+        "/v1/applications",
+        "/v1/clusters",
+        "/v1/cluster",
+        "/v1/whoami",
+        "/v1/export/dev",
+    ):
         anyone.get(path, expect=401)
     anyone.put(config(key), b"a: 2\n", expect=401)
     for path in ("/livez", "/readyz", "/healthz", "/openapi.json"):
@@ -240,7 +277,9 @@ def test_without_a_token_the_data_folder_is_not_shown(make_node):
     admin = log_in(node)
     node.restart(server_min_free_disk="1000000GiB")
     anyone = Client(node)
-    health = wait_until(lambda: (h := anyone.get("/healthz", expect=200).json())["status"] == "degraded" and h, "it is degraded")
+    health = wait_until(
+        lambda: (h := anyone.get("/healthz", expect=200).json())["status"] == "degraded" and h, "it is degraded"
+    )
     trouble = admin.get("/v1/cluster", expect=200).json()["trouble"]
     assert str(node.data) in trouble
     assert str(node.data) not in json.dumps(health) and trouble not in json.dumps(health)
@@ -255,8 +294,14 @@ def test_anonymous_reads_if_a_setting_allows_them(make_node):
     assert anyone.get(config(key), expect=200).body == b"x"
     anyone.get("/v1/configs", expect=200)
     assert anyone.post("/v1/watch", {"items": [{"key": key, "revision": 0}]}, expect=200).json()["changes"]
-    for refused in (anyone.put(config(key), b"z"), anyone.get(draft(key)), anyone.get("/v1/users"), anyone.get("/v1/audit"),
-                    anyone.delete(config(key)), anyone.put("/v1/applications/shop", {})):
+    for refused in (
+        anyone.put(config(key), b"z"),
+        anyone.get(draft(key)),
+        anyone.get("/v1/users"),
+        anyone.get("/v1/audit"),
+        anyone.delete(config(key)),
+        anyone.put("/v1/applications/shop", {}),
+    ):
         assert refused.status in (401, 403), refused
     # an invalid token is not treated as anonymous
     anyone.get(config(key), headers={"Authorization": "Bearer nonsense"}, expect=401)
@@ -268,14 +313,29 @@ def test_dns_rebinding_does_not_allow_anonymous_reads(make_node):
     admin, anyone = log_in(node), Client(node, checked=False)
     key = "dev/shop/default/a"
     admin.publish(key, b"x")
-    ways = [config(key), config(key) + "?version=1", "/v1/configs", "/v1/export/dev", "/v1/kv/" + key, "/spring/dev/shop/default",
-            "/apollo/dev/configfiles/raw/shop/default/a", "/apollo/dev/configs/shop/default/a"]
+    ways = [
+        config(key),
+        config(key) + "?version=1",
+        "/v1/configs",
+        "/v1/export/dev",
+        "/v1/kv/" + key,
+        "/spring/dev/shop/default",
+        "/apollo/dev/configfiles/raw/shop/default/a",
+        "/apollo/dev/configs/shop/default/a",
+    ]
     for path in ways:
         assert anyone.get(path).status not in (401, 403), path
-        for headers in ({"Host": "attacker.example"}, {"Host": f"attacker.example:{node.port}"}, {"X-Forwarded-Host": "attacker.example"},
-                        {"X-Forwarded-Host": "localhost, attacker.example"}):
+        for headers in (
+            {"Host": "attacker.example"},
+            {"Host": f"attacker.example:{node.port}"},
+            {"X-Forwarded-Host": "attacker.example"},
+            {"X-Forwarded-Host": "localhost, attacker.example"},
+        ):
             assert anyone.get(path, headers=headers).status in (401, 403), (path, headers)
-    assert "security.anonymous_hosts" in anyone.get(config(key), headers={"Host": "attacker.example"}).json()["error"]["message"]
+    assert (
+        "security.anonymous_hosts"
+        in anyone.get(config(key), headers={"Host": "attacker.example"}).json()["error"]["message"]
+    )
     for host in ("config.example.com", "localhost", "config-center", "10.0.0.5:8848"):
         assert anyone.get(config(key), headers={"Host": host}, expect=200).body == b"x"
     # Logins are allowed with any host name, also in the console.

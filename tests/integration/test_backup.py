@@ -46,7 +46,10 @@ def test_creates_shows_and_verifies_a_backup_of_a_running_node(cli, node, tmp_pa
     shown = cli.json("backup", "show", made["file"], "--data-dir", node.data)
     assert {name: made[name] for name in shown} == shown
     assert "is good" in cli("backup", "verify", made["file"], "--data-dir", node.data).stdout
-    assert cli.json("backup", "verify", made["file"], "--data-dir", node.data, "--level", "checksums")["verified"] == "checksums"
+    assert (
+        cli.json("backup", "verify", made["file"], "--data-dir", node.data, "--level", "checksums")["verified"]
+        == "checksums"
+    )
     again = cli("backup", "create", made["file"], "--data-dir", node.data, expect=1).stderr
     assert "does not overwrite files" in again
     assert publish_some(admin, 1), "the node did not notice"
@@ -69,7 +72,9 @@ def test_temporary_node_uses_no_port_of_the_running_node(make_node, tmp_path):
     settings = {"protocols_apollo_port": free_port(), "protocols_apollo_environment": "dev"}
     node = make_node(**settings)
     publish_some(log_in(node), 3)
-    cli = Command(tmp_path / "home", **{f"CONFIG_CENTER_{name.upper()}": str(value) for name, value in settings.items()})
+    cli = Command(
+        tmp_path / "home", **{f"CONFIG_CENTER_{name.upper()}": str(value) for name, value in settings.items()}
+    )
     made = cli.json("backup", "create", "--data-dir", node.data)
     assert "is good" in cli("backup", "verify", made["name"], "--level", "restored", "--data-dir", node.data).stdout
 
@@ -79,10 +84,14 @@ def test_is_encrypted_unless_disabled(cli, node, tmp_path):
     admin.publish("dev/shop/default/a", b"the content of a config that is secret " * 50)
     made = back_up(cli, node, tmp_path / "backups")
     assert "sealed: use the settings" in cli("backup", "show", made["file"], expect=1).stderr
-    other = Command(tmp_path / "other", CONFIG_CENTER_SECURITY_ENCRYPTION_KEY="the key of another installation altogether")
+    other = Command(
+        tmp_path / "other", CONFIG_CENTER_SECURITY_ENCRYPTION_KEY="the key of another installation altogether"
+    )
     assert "another key" in other("backup", "verify", made["file"], expect=1).stderr
     cli("backup", "create", tmp_path / "open.tar.zst", "--data-dir", node.data, "--unsealed")
-    unpacked = subprocess.run(["tar", "--zstd", "-xOf", tmp_path / "open.tar.zst", "manifest.json"], capture_output=True, check=True)
+    unpacked = subprocess.run(
+        ["tar", "--zstd", "-xOf", tmp_path / "open.tar.zst", "manifest.json"], capture_output=True, check=True
+    )
     assert json.loads(unpacked.stdout)["configs"] == 1
 
 
@@ -171,8 +180,11 @@ def test_restore_notifies_subscriptions_of_the_restored_applications(cli, make_n
     with contextlib.closing(Hook()) as spring, contextlib.closing(Hook()) as other:
         for app, form, address in (("shop", "spring-refresh", spring.at("")), ("mail", "webhook", other.at("/"))):
             admin.publish(f"dev/{app}/default/a.yaml", b"a: 1\n")
-            admin.put(f"/v1/notifications/subscriptions/{app}",
-                      {"environment": "dev", "application": app, "form": form, "address": address}, expect=201)
+            admin.put(
+                f"/v1/notifications/subscriptions/{app}",
+                {"environment": "dev", "application": app, "form": form, "address": address},
+                expect=201,
+            )
         made = back_up(cli, node, tmp_path / "backups")
         admin.publish("dev/shop/default/a.yaml", b"a: 2\n")
         spring.wait_for_count(1, "the publish refreshes it")
@@ -183,7 +195,9 @@ def test_restore_notifies_subscriptions_of_the_restored_applications(cli, make_n
         node.start()
         assert spring.wait_for_count(2, "the restore refreshes it")[1].path == "/actuator/refresh"
         log_in(node).publish("dev/mail/default/a.yaml", b"a: 2\n")
-        assert other.wait_for_count(1)[0].json()["type"] == "config-center.config.publish", "no config of it was restored"
+        assert other.wait_for_count(1)[0].json()["type"] == "config-center.config.publish", (
+            "no config of it was restored"
+        )
 
 
 def test_restores_on_another_machine(cli, node, make_node, tmp_path):
@@ -207,7 +221,10 @@ def test_restores_on_another_machine(cli, node, make_node, tmp_path):
 def test_restores_a_backup_from_before_the_encryption_key_was_changed(make_node, tmp_path):
     """With the old key. The node uses the new one."""
     old, new = "the first encryption key, long enough for it", "the second encryption key, which is as long"
-    with_old, with_new = (Command(tmp_path / name, CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=key) for name, key in (("old", old), ("new", new)))
+    with_old, with_new = (
+        Command(tmp_path / name, CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=key)
+        for name, key in (("old", old), ("new", new))
+    )
     node = make_node(security_encryption_key=old)
     log_in(node).publish("dev/shop/default/a", b"then", secret="true")
     made = back_up(with_old, node, tmp_path / "backups")
@@ -257,9 +274,16 @@ def test_explains_invalid_arguments(cli, node, tmp_path):
     made = back_up(cli, node, tmp_path / "backups")
     (tmp_path / "nothing.json").write_text("{}")
     target = ("--data-dir", tmp_path / "new", "--yes")
-    assert "either --since or" in cli("restore", made["file"], *target, "--since", "-", "--nothing-newer", expect=2).stderr
-    assert "backup compare" in cli("restore", made["file"], *target, "--since", tmp_path / "nothing.json", expect=2).stderr
-    assert "there is no state" in cli("backup", "create", tmp_path / "x", "--data-dir", tmp_path / "nowhere", expect=1).stderr
+    assert (
+        "either --since or" in cli("restore", made["file"], *target, "--since", "-", "--nothing-newer", expect=2).stderr
+    )
+    assert (
+        "backup compare" in cli("restore", made["file"], *target, "--since", tmp_path / "nothing.json", expect=2).stderr
+    )
+    assert (
+        "there is no state"
+        in cli("backup", "create", tmp_path / "x", "--data-dir", tmp_path / "nowhere", expect=1).stderr
+    )
     (tmp_path / "text").write_text("no backup")
     assert "is not a backup" in cli("backup", "show", tmp_path / "text", "--data-dir", node.data, expect=1).stderr
     assert not (tmp_path / "new").exists()
@@ -327,16 +351,28 @@ def test_creates_and_verifies_backups_by_schedule(cli, make_node):
     old = cli.json("backup", "create", "--data-dir", node.data)
     cli("backup", "verify", old["file"], "--data-dir", node.data)
     node.stop()
-    wait_until(lambda: time.time() // 60 > int(datetime.datetime.fromisoformat(old["time"]).timestamp()) // 60, "a minute has passed", 90)
+    wait_until(
+        lambda: time.time() // 60 > int(datetime.datetime.fromisoformat(old["time"]).timestamp()) // 60,
+        "a minute has passed",
+        90,
+    )
     node.settings["backup_schedule_enabled"] = "true"
     node.start()
-    newest = wait_until(lambda: (all := backups_in(cli, node)) and len(all) == 2 and all[0]["verified"] and all[0], "one was made", 30)
+    newest = wait_until(
+        lambda: (all := backups_in(cli, node)) and len(all) == 2 and all[0]["verified"] and all[0], "one was made", 30
+    )
     assert newest["configs"] == 5 and newest["trouble"] == ""
     wait_until(lambda: node.metrics()["config_center_backup_last_bytes"] == newest["size"], "its metrics contain it")
     metrics = node.metrics()
     assert metrics["config_center_backup_success_total"] == 1 and metrics["config_center_backup_failures_total"] == 0
-    assert metrics["config_center_backup_last_verified_timestamp_seconds"] >= metrics["config_center_backup_last_success_timestamp_seconds"] > 0
-    assert [record["file"] for record in node.records() if record["message"] == "created and verified a backup"] == [newest["file"]]
+    assert (
+        metrics["config_center_backup_last_verified_timestamp_seconds"]
+        >= metrics["config_center_backup_last_success_timestamp_seconds"]
+        > 0
+    )
+    assert [record["file"] for record in node.records() if record["message"] == "created and verified a backup"] == [
+        newest["file"]
+    ]
 
 
 def test_keeps_only_the_latest_backup_that_cannot_be_verified(cli, make_node):
@@ -401,7 +437,11 @@ def test_new_cluster_keeps_its_backups_beside_those_of_an_earlier_one(node, make
     (there.data / "secrets" / "encryption_key").write_text((node.data / "secrets" / "encryption_key").read_text())
     there.start()
     log_in(there)
-    cli = Command(tmp_path / "both", CONFIG_CENTER_BACKUP_STORAGE_PATH=str(tmp_path / "backups"), CONFIG_CENTER_BACKUP_RETENTION_MAX_BACKUPS="1")
+    cli = Command(
+        tmp_path / "both",
+        CONFIG_CENTER_BACKUP_STORAGE_PATH=str(tmp_path / "backups"),
+        CONFIG_CENTER_BACKUP_RETENTION_MAX_BACKUPS="1",
+    )
     for data in (node.data, there.data):
         cli("backup", "verify", cli.json("backup", "create", "--data-dir", data)["file"], "--data-dir", data)
     assert cli.json("backup", "prune", "--data-dir", there.data, "--yes")["removed"] == []
@@ -423,7 +463,10 @@ def test_restores_selected_configs_as_new_releases(node, tmp_path):
     assert admin.read(one).body == b"a: 1\n" and admin.read(one).version == 3
     assert admin.read(other).body == b"a: 1\n" and admin.read(hidden).version == 1, "what is the same makes no release"
     assert cli("backup", "export", made["file"], one, "-", *take).stdout == "a: 1\n"
-    assert "there was no config in dev/nothing/" in cli("backup", "export", made["file"], "dev/nothing", tmp_path / "x", *take, expect=1).stderr
+    assert (
+        "there was no config in dev/nothing/"
+        in cli("backup", "export", made["file"], "dev/nothing", tmp_path / "x", *take, expect=1).stderr
+    )
     cli("backup", "export", made["file"], "", tmp_path / "x", *take, expect=2)
 
 

@@ -16,9 +16,11 @@ from test_archive import FORGETFUL, KEY, archived, publish, wait_until_forgotten
 
 __all__ = ["data", "keep", "stores"]  # fixtures: pytest finds them by their names
 
+
 @pytest.fixture
 def place(make_postgres, make_node):
     """place(**settings) → a database, a node that quickly deletes archived history, and its administrator."""
+
     def make(**settings):
         postgres = make_postgres()
         node = make_node(**{**postgres.settings(), **FORGETFUL, **settings})
@@ -30,6 +32,7 @@ def place(make_postgres, make_node):
 @pytest.fixture
 def command_of(tmp_path):
     """command_of(node) → the command line with that node's settings, as its operator has it."""
+
     def make(node, **more):
         variables = {f"CONFIG_CENTER_{name.upper()}": str(value) for name, value in {**node.settings, **more}.items()}
         return Command(tmp_path / "home", DATA_DIR=str(node.data), **variables)
@@ -40,6 +43,7 @@ def command_of(tmp_path):
 @pytest.fixture
 def programs(tmp_path):
     """programs(pg_dump="…") → a folder for PATH with these shell scripts. Other programs do not exist in it."""
+
     def make(**scripts):
         folder = tmp_path / f"programs{len(list(tmp_path.iterdir()))}"
         folder.mkdir()
@@ -72,7 +76,9 @@ def lose(postgres):
 
 
 def schemas(postgres):
-    return sorted(name for name, in postgres.sql("SELECT nspname FROM pg_namespace WHERE nspname LIKE 'config\\_center%'"))
+    return sorted(
+        name for (name,) in postgres.sql("SELECT nspname FROM pg_namespace WHERE nspname LIKE 'config\\_center%'")
+    )
 
 
 def versions(admin):
@@ -88,14 +94,21 @@ def test_restores_a_lost_archive_while_the_node_runs(place, command_of, tmp_path
     assert f"and the archive up to revision {then.position['revision']}," in told
     shown = cli.json("backup", "show", tmp_path / "today.ccbackup")
     assert shown["archive"]["dump_bytes"] > 0
-    assert (shown["archive"]["last_release"], shown["archive"]["last_audit"]) == (then.position["release"], then.position["audit"])
+    assert (shown["archive"]["last_release"], shown["archive"]["last_audit"]) == (
+        then.position["release"],
+        then.position["audit"],
+    )
     assert "included" in cli("backup", "show", tmp_path / "today.ccbackup").stdout
     assert cli.json("backup", "verify", tmp_path / "today.ccbackup")["unread"] == ""
 
     lose(postgres)
-    wait_until(lambda: schemas(postgres) and postgres.sql("SELECT 1 FROM config_center.release"), "the node has begun anew")
+    wait_until(
+        lambda: schemas(postgres) and postgres.sql("SELECT 1 FROM config_center.release"), "the node has begun anew"
+    )
     archived(admin)
-    assert 1 not in [int(id) for id, in postgres.sql("SELECT id FROM config_center.release")], "the node has it no more"
+    assert 1 not in [int(id) for (id,) in postgres.sql("SELECT id FROM config_center.release")], (
+        "the node has it no more"
+    )
     restore = ("restore", tmp_path / "today.ccbackup", "--only-archive")
     assert "To rename and replace it, add --replace" in cli(*restore, "--yes", expect=1).stderr
     assert "would restore the history" in cli(*restore, "--replace", "--dry-run").stdout
@@ -108,7 +121,7 @@ def test_restores_a_lost_archive_while_the_node_runs(place, command_of, tmp_path
     archived(admin)
     now = Rows.of(postgres)
     now.assert_whole()
-    assert now.releases[:len(then.releases)] == then.releases and now.audit[:len(then.audit)] == then.audit
+    assert now.releases[: len(then.releases)] == then.releases and now.audit[: len(then.audit)] == then.audit
     wait_until(lambda: versions(admin) == list(range(9, 0, -1)), "it has reached the archive")
     assert admin.get(config(KEY), query={"version": 1}, expect=200).body == b"a: 1\n"
     assert "--replace" in cli(*restore, "--yes", expect=1).stderr
@@ -122,10 +135,21 @@ def test_restores_nodes_and_archive_on_another_machine(place, command_of, make_n
     then = Rows.of(postgres)
     node.stop()
     lose(postgres)
-    there = make_node(start=False, name="there", **postgres.settings(), **FORGETFUL,
-                      security_encryption_key=(node.data / "secrets" / "encryption_key").read_text().strip())
-    restored = command_of(there).json("restore", tmp_path / "today.ccbackup", "--with-archive", "--nothing-newer", "--yes")
-    assert restored["history"] == {"where": f"{postgres.hosts}/{DATABASE}", "revision": then.position["revision"], "set_aside": ""}
+    there = make_node(
+        start=False,
+        name="there",
+        **postgres.settings(),
+        **FORGETFUL,
+        security_encryption_key=(node.data / "secrets" / "encryption_key").read_text().strip(),
+    )
+    restored = command_of(there).json(
+        "restore", tmp_path / "today.ccbackup", "--with-archive", "--nothing-newer", "--yes"
+    )
+    assert restored["history"] == {
+        "where": f"{postgres.hosts}/{DATABASE}",
+        "revision": then.position["revision"],
+        "set_aside": "",
+    }
     assert Rows.of(postgres) == then
     there.start()
     admin = log_in(there)
@@ -158,9 +182,11 @@ def test_rolls_back_the_nodes_together_with_the_archive(place, command_of, tmp_p
     publish(admin, 8)
     archived(admin)
     rows = Rows.of(postgres)
-    assert rows.releases[:len(then.releases)] == then.releases
+    assert rows.releases[: len(then.releases)] == then.releases
     numbers = [release["id"] for release in rows.releases]
-    assert numbers == sorted(set(numbers)) and len({(each["key"], each["version"]) for each in rows.releases}) == len(numbers)
+    assert numbers == sorted(set(numbers)) and len({(each["key"], each["version"]) for each in rows.releases}) == len(
+        numbers
+    )
     assert admin.read(KEY).body == b"a: 8\n"
     wait_until(lambda: versions(admin)[-7:] == list(range(7, 0, -1)), "it has reached the archive")
     assert b"wrong" not in b"".join(release["content"] for release in rows.releases)
@@ -176,15 +202,22 @@ def test_backup_and_restore_show_where_the_archive_is(place, command_of, make_no
     assert (made["archive"]["hosts"], made["archive"]["database"]) == (postgres.hosts, DATABASE)
     assert made["archive"]["revision"] == made["revision"] and PASSWORD not in json.dumps(made)
     shown = cli("backup", "show", tmp_path / "today.ccbackup").stdout
-    assert f"{postgres.hosts} (port 5432), database {DATABASE}" in shown and f"up to revision {made['revision']}" in shown
+    assert (
+        f"{postgres.hosts} (port 5432), database {DATABASE}" in shown and f"up to revision {made['revision']}" in shown
+    )
     assert "referenced" in shown
     refused = cli("restore", tmp_path / "today.ccbackup", "--only-archive", "--yes", expect=1).stderr
     assert "does not contain the history of the archive" in refused
     node.stop()
-    assert "does not contain the history of the archive" in cli("restore", tmp_path / "today.ccbackup", "--with-archive", "--replace", "--yes",
-                                                    expect=1).stderr
+    assert (
+        "does not contain the history of the archive"
+        in cli("restore", tmp_path / "today.ccbackup", "--with-archive", "--replace", "--yes", expect=1).stderr
+    )
     restore = ("restore", tmp_path / "today.ccbackup", "--replace", "--yes")
-    assert f"the history is in the archive at {postgres.hosts}/{DATABASE}, up to revision {made['revision']}\n" in cli(*restore).stdout
+    assert (
+        f"the history is in the archive at {postgres.hosts}/{DATABASE}, up to revision {made['revision']}\n"
+        in cli(*restore).stdout
+    )
     postgres.sql("UPDATE config_center.position SET revision = 1")
     assert f"the archive ends at revision 1, and the backup at {made['revision']}" in cli(*restore).stdout
     lose(postgres)
@@ -217,7 +250,10 @@ def test_excludes_the_archive_of_another_cluster(place, command_of, make_node, t
     log_in(other)
     cli = command_of(other)
     assert "archive of another cluster" in cli.json("backup", "create", tmp_path / "one.ccbackup")["archive"]["trouble"]
-    assert "archive of another cluster" in cli("backup", "create", tmp_path / "two.ccbackup", "--archive", "included", expect=1).stderr
+    assert (
+        "archive of another cluster"
+        in cli("backup", "create", tmp_path / "two.ccbackup", "--archive", "included", expect=1).stderr
+    )
     cli = command_of(node)
     cli("backup", "create", tmp_path / "three.ccbackup", "--archive", "included")
     key = (node.data / "secrets" / "encryption_key").read_text().strip()
@@ -267,7 +303,9 @@ def test_detects_a_dump_that_pg_restore_cannot_read(place, command_of, programs,
     cli = command_of(node)
     archived(admin)
     broken = command_of(node)
-    broken.variables["PATH"] = programs(pg_dump="for word; do case $word in --file=*) echo nonsense > ${word#--file=};; esac; done\n")
+    broken.variables["PATH"] = programs(
+        pg_dump="for word; do case $word in --file=*) echo nonsense > ${word#--file=};; esac; done\n"
+    )
     broken("backup", "create", tmp_path / "today.ccbackup", "--archive", "included")
     assert "is good" in cli("backup", "verify", tmp_path / "today.ccbackup", "--level", "checksums").stdout
     assert "pg_restore reports" in cli("backup", "verify", tmp_path / "today.ccbackup", expect=1).stderr
@@ -288,7 +326,9 @@ def test_reports_missing_programs(place, command_of, programs, tmp_path):
     refused = bare("restore", tmp_path / "today.ccbackup", "--only-archive", "--replace", "--yes", expect=1).stderr
     assert "pg_restore is not installed on this machine" in refused and schemas(postgres) == ["config_center"]
     old = command_of(node)
-    old.variables["PATH"] = programs(pg_dump='echo "pg_dump: error: aborting because of server version mismatch" >&2; exit 1\n')
+    old.variables["PATH"] = programs(
+        pg_dump='echo "pg_dump: error: aborting because of server version mismatch" >&2; exit 1\n'
+    )
     refused = old("backup", "create", tmp_path / "old.ccbackup", "--archive", "included", expect=1).stderr
     assert "version mismatch" in refused and "of the server's version or a newer one" in refused
 
@@ -298,8 +338,10 @@ def test_dump_contains_only_the_archive_and_hides_the_password(place, command_of
     archived(admin)
     postgres.sql("CREATE TABLE of_somebody_else (a int)")
     cli = command_of(node)
-    cli.variables["PATH"] = programs(pg_dump=f'echo "$@" >> {tmp_path}/arguments\n' + real("pg_dump"),
-                                     pg_restore=f'echo "$@" >> {tmp_path}/arguments\n' + real("pg_restore"))
+    cli.variables["PATH"] = programs(
+        pg_dump=f'echo "$@" >> {tmp_path}/arguments\n' + real("pg_dump"),
+        pg_restore=f'echo "$@" >> {tmp_path}/arguments\n' + real("pg_restore"),
+    )
     cli("backup", "create", tmp_path / "today.tar.zst", "--archive", "included", "--unsealed")
     cli("restore", tmp_path / "today.tar.zst", "--only-archive", "--replace", "--yes")
     arguments = (tmp_path / "arguments").read_text()
@@ -323,9 +365,11 @@ def test_failed_restore_changes_nothing(place, command_of, programs, tmp_path, e
     if empty:
         lose(postgres)
     before = None if empty else Rows.of(postgres)
-    cut.variables["PATH"] = programs(pg_restore='[ "$1" = --version ] && exit 0\n'
-                                     'for last; do :; done\nhead -c $(($(stat -c %s "$last") - 100000)) "$last" > "$last.cut"\n'
-                                     'mv() { cat "$1" > "$2"; }; mv "$last.cut" "$last"\n' + real("pg_restore"))
+    cut.variables["PATH"] = programs(
+        pg_restore='[ "$1" = --version ] && exit 0\n'
+        'for last; do :; done\nhead -c $(($(stat -c %s "$last") - 100000)) "$last" > "$last.cut"\n'
+        'mv() { cat "$1" > "$2"; }; mv "$last.cut" "$last"\n' + real("pg_restore")
+    )
     arguments = ("restore", tmp_path / "today.ccbackup", "--replace", "--yes")
     for how in ("--only-archive", "--with-archive"):
         refused = cut(*arguments, how, expect=1).stderr
@@ -370,7 +414,9 @@ def test_restores_from_an_object_store(place, command_of, keep, tmp_path):
 
 
 def test_scheduled_backup_is_retried_until_it_contains_the_archive(place, command_of):
-    postgres, node, admin = place(backup_archive="included", backup_schedule_cron="* * * * *", backup_schedule_enabled="false")
+    postgres, node, admin = place(
+        backup_archive="included", backup_schedule_cron="* * * * *", backup_schedule_enabled="false"
+    )
     publish(admin, 1)
     archived(admin)
     node.stop()

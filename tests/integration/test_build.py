@@ -20,8 +20,12 @@ def configure(tmp_path):
 
     def run(*options):
         done = subprocess.run(
-            ["cmake", "--preset", "release", "-B", tmp_path / "build", "-DBUILD_TESTING=OFF", *options], cwd=ROOT,
-            env={**os.environ, "PATH": f"{programs}:{os.environ['PATH']}"}, capture_output=True, text=True)
+            ["cmake", "--preset", "release", "-B", tmp_path / "build", "-DBUILD_TESTING=OFF", *options],
+            cwd=ROOT,
+            env={**os.environ, "PATH": f"{programs}:{os.environ['PATH']}"},
+            capture_output=True,
+            text=True,
+        )
         return done.returncode, done.stdout + done.stderr
 
     run.asked = tmp_path / "asked"
@@ -38,4 +42,6 @@ def test_build_with_the_console_rejects_an_old_node_js(configure):
     status, output = configure()
     assert status != 0
     told = " ".join(output.split())
-    assert "Node.js 20.19 or later (found: 18.20.4)" in told and "script/bootstrap" in told and "-DCC_CONSOLE=OFF" in told
+    assert (
+        "Node.js 20.19 or later (found: 18.20.4)" in told and "script/bootstrap" in told and "-DCC_CONSOLE=OFF" in told
+    )

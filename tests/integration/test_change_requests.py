@@ -18,11 +18,22 @@ def test_another_user_reviews_a_change_before_it_is_published(admin, make_user, 
     li, zhang, viewer = make_user("developer"), make_user("publisher"), make_user("viewer")
     other = f"{ENVIRONMENT}/{app}/default/other.json"
     li.put(draft(guarded), b"a: 2\n", expect=200)
-    request = li.post(REQUESTS, {"title": "Raise a", "description": "It is slow.", "configs": [
-        {"key": guarded, "draft_revision": int(li.get(draft(guarded)).headers["X-Config-Revision"])},
-        {"key": other, "content": "{}"}]}, expect=201).json()
+    request = li.post(
+        REQUESTS,
+        {
+            "title": "Raise a",
+            "description": "It is slow.",
+            "configs": [
+                {"key": guarded, "draft_revision": int(li.get(draft(guarded)).headers["X-Config-Revision"])},
+                {"key": other, "content": "{}"},
+            ],
+        },
+        expect=201,
+    ).json()
     assert (request["status"], request["approvals"], request["approvals_needed"]) == ("open", [], 1)
-    assert [each["number"] for each in zhang.items(REQUESTS, environment=ENVIRONMENT, application=app)] == [request["number"]]
+    assert [each["number"] for each in zhang.items(REQUESTS, environment=ENVIRONMENT, application=app)] == [
+        request["number"]
+    ]
     assert viewer.get(REQUESTS).status == 403 and viewer.get(f"{REQUESTS}/{request['number']}").status == 403
 
     seen = read(zhang, request)
@@ -43,7 +54,11 @@ def test_another_user_reviews_a_change_before_it_is_published(admin, make_user, 
     assert newest["change_request"] == request["number"]
     assert admin.get(draft(guarded)).status == 404, "the draft went with it"
     closed = read(li, request)
-    assert closed["status"] == "published" and closed["configs"][0]["version"] == 3 and "content" not in closed["configs"][0]
+    assert (
+        closed["status"] == "published"
+        and closed["configs"][0]["version"] == 3
+        and "content" not in closed["configs"][0]
+    )
     assert [event["what"] for event in closed["events"]] == ["open", "comment", "approve", "publish"]
     publish(zhang, request, expect=412)
 
@@ -55,7 +70,9 @@ def test_authors_cannot_approve(node, admin, make_user, guarded):
     request = open_request(li, guarded)
     assert "somebody else" in review(li, request, expect=403).error[1]
     review(admin, request)
-    request = zhang.put(f"{REQUESTS}/{request['number']}", {"configs": [{"key": guarded, "content": "a: 3\n"}]}, expect=200).json()
+    request = zhang.put(
+        f"{REQUESTS}/{request['number']}", {"configs": [{"key": guarded, "content": "a: 3\n"}]}, expect=200
+    ).json()
     assert request["approvals"] == [], "other contents were approved"
     review(zhang, request, expect=403)
     review(li, request, expect=403)
@@ -70,7 +87,9 @@ def test_authors_cannot_approve(node, admin, make_user, guarded):
 
     wang.put(draft(guarded), b"a: 4\n", expect=200)
     revision = int(wang.get(draft(guarded)).headers["X-Config-Revision"])
-    request = li.post(REQUESTS, {"title": "Wang's", "configs": [{"key": guarded, "draft_revision": revision}]}, expect=201).json()
+    request = li.post(
+        REQUESTS, {"title": "Wang's", "configs": [{"key": guarded, "draft_revision": revision}]}, expect=201
+    ).json()
     review(wang, request, expect=403)
     review(zhang, request)
     admin.send("DELETE", f"/v1/users/{zhang.name}/grants", {"role": "publisher"}, expect=200)
@@ -83,18 +102,26 @@ def test_publishes_exactly_the_approved_content(admin, make_user, guarded):
     li, zhang = make_user("publisher"), make_user("publisher")
     request = open_request(li, guarded)
     seen = dict(request)
-    changed = li.put(f"{REQUESTS}/{request['number']}", {"configs": [{"key": guarded, "content": "a: 666\n"}]}, expect=200).json()
+    changed = li.put(
+        f"{REQUESTS}/{request['number']}", {"configs": [{"key": guarded, "content": "a: 666\n"}]}, expect=200
+    ).json()
     review(zhang, seen, expect=412)
     zhang.post(f"{REQUESTS}/{request['number']}/reviews", {"verdict": "approve"}, expect=400)
     review(zhang, changed)
-    same = li.put(f"{REQUESTS}/{request['number']}", {"title": "Better", "configs": [{"key": guarded, "content": "a: 666\n"}]}, expect=200).json()
+    same = li.put(
+        f"{REQUESTS}/{request['number']}",
+        {"title": "Better", "configs": [{"key": guarded, "content": "a: 666\n"}]},
+        expect=200,
+    ).json()
     assert same["approvals"] == [zhang.name] and same["title"] == "Better", "the contents are those that were approved"
 
     admin.put(config(guarded), b"a: 7\n", headers={"X-Config-Emergency": "hotfix"}, expect=200)
     assert read(li, request)["configs"][0]["outdated"]
     refused = publish(li, request, expect=412)
     assert "admin published version 3" in refused.error[1] and "update" in refused.error[1]
-    newer = li.put(f"{REQUESTS}/{request['number']}", {"configs": [{"key": guarded, "content": "a: 666\n"}]}, expect=200).json()
+    newer = li.put(
+        f"{REQUESTS}/{request['number']}", {"configs": [{"key": guarded, "content": "a: 666\n"}]}, expect=200
+    ).json()
     assert newer["approvals"] == [], "it is another difference"
     review(zhang, newer)
     publish(li, request)
@@ -122,8 +149,17 @@ def test_validates_content_like_a_publish(admin, make_user, guarded, app):
     assert "line 2" in refused.error[1]
     li.post(REQUESTS, {"title": " ", "configs": [{"key": guarded, "content": "a: 2\n"}]}, expect=400)
     li.post(REQUESTS, {"title": "x", "configs": []}, expect=400)
-    li.post(REQUESTS, {"title": "x", "configs": [{"key": guarded, "content": "a: 2\n"}, {"key": f"dev/{app}/default/a.yaml", "content": "a: 2\n"}]},
-            expect=400)
+    li.post(
+        REQUESTS,
+        {
+            "title": "x",
+            "configs": [
+                {"key": guarded, "content": "a: 2\n"},
+                {"key": f"dev/{app}/default/a.yaml", "content": "a: 2\n"},
+            ],
+        },
+        expect=400,
+    )
     li.post(REQUESTS, {"title": "x", "configs": [{"key": guarded + "x", "delete": True}]}, expect=404)
     li.post(REQUESTS, {"title": "x", "configs": [{"key": guarded, "content": "a: 2\n", "if_match": 1}]}, expect=412)
     admin.delete(f"/v1/environments/{ENVIRONMENT}", expect=412)
@@ -183,7 +219,10 @@ def test_new_user_does_not_inherit_from_a_deleted_one_of_the_same_name(node, adm
     successor = replace(li)
     now = read(successor, request)
     assert now["author"] == f"deleted/{li.name}" and now["authors"] == [now["author"]]
-    assert admin.items("/v1/drafts", environment=ENVIRONMENT, application=guarded.split("/")[1])[0]["author"] == now["author"]
+    assert (
+        admin.items("/v1/drafts", environment=ENVIRONMENT, application=guarded.split("/")[1])[0]["author"]
+        == now["author"]
+    )
     review(successor, request)
     publish(successor, request)
 
@@ -217,7 +256,11 @@ def test_approved_request_can_start_a_gray_release(admin, make_user, guarded):
 def open_for_two(client, admin, guarded, other):
     """A change request with the content `c: 1` for both configs, approved and published for half of the instances."""
     admin.put(config(other), b"b: 1\n", headers={"X-Config-Emergency": "a%20test"}, expect=201)
-    request = client.post(REQUESTS, {"title": "Both", "configs": [{"key": each, "content": "c: 1\n"} for each in (guarded, other)]}, expect=201).json()
+    request = client.post(
+        REQUESTS,
+        {"title": "Both", "configs": [{"key": each, "content": "c: 1\n"} for each in (guarded, other)]},
+        expect=201,
+    ).json()
     review(admin, request)
     client.post(f"{REQUESTS}/{request['number']}/publish", {"gray": {"name": "canary", "percent": 50}}, expect=202)
     return request
@@ -226,8 +269,12 @@ def open_for_two(client, admin, guarded, other):
 def test_gray_releases_of_a_request_have_the_same_instances(admin, make_user, guarded, app):
     other = f"{ENVIRONMENT}/{app}/default/other.yaml"
     open_for_two(make_user("publisher"), admin, guarded, other)
-    seen = {tuple(admin.get(config(each), headers={"X-Config-Instance": f"shop-{number}"}).body for each in (guarded, other))
-            for number in range(20)}
+    seen = {
+        tuple(
+            admin.get(config(each), headers={"X-Config-Instance": f"shop-{number}"}).body for each in (guarded, other)
+        )
+        for number in range(20)
+    }
     assert seen == {(b"c: 1\n", b"c: 1\n"), (b"a: 1\n", b"b: 1\n")}
 
 
@@ -236,8 +283,11 @@ def test_gray_releases_of_a_request_change_together(admin, make_user, guarded, a
     request = open_for_two(li, admin, guarded, other)
     gray, canary = f"/v1/gray/{guarded}", {"gray": "canary"}
     of_one = make_user("publisher", application=app)
-    for refused in (of_one.put(gray, {"percent": 80}, query=canary, expect=403), of_one.post(gray, query=canary, expect=403),
-                    of_one.delete(gray, query=canary, expect=403)):
+    for refused in (
+        of_one.put(gray, {"percent": 80}, query=canary, expect=403),
+        of_one.post(gray, query=canary, expect=403),
+        of_one.delete(gray, query=canary, expect=403),
+    ):
         assert f"{app}-other" in refused.text, "the user must be able to change both"
     assert li.put(gray, {"percent": 80}, query=canary, expect=200).json()["together_with"] == [other]
     [changed] = li.get("/v1/gray", query={"key": other}, expect=200).json()["items"]
@@ -263,7 +313,10 @@ def in_an_hour():
 
 def wait_failed(client, request):
     """Waits until the scheduled publish has failed; the reason."""
-    return wait_until(lambda: next((event["text"] for event in read(client, request)["events"] if event["what"] == "fail"), None), "it was tried")
+    return wait_until(
+        lambda: next((event["text"] for event in read(client, request)["events"] if event["what"] == "fail"), None),
+        "it was tried",
+    )
 
 
 def test_is_published_at_its_scheduled_time(admin, make_user, guarded, clock):
@@ -295,9 +348,17 @@ def test_remains_open_with_a_reason_if_it_cannot_be_published_at_its_time(admin,
     assert admin.read(guarded).body == b"a: 7\n"
 
 
-@pytest.mark.parametrize("rules, reason", [
-    ({"freezes": [{"from": "2026-01-01T00:00:00Z", "until": "2096-01-01T00:00:00Z", "reason": "party"}]}, "takes no changes until"),
-    ({"approvals": 2}, "has 1 of 2 approvals")], ids=["freeze", "approvals"])
+@pytest.mark.parametrize(
+    "rules, reason",
+    [
+        (
+            {"freezes": [{"from": "2026-01-01T00:00:00Z", "until": "2096-01-01T00:00:00Z", "reason": "party"}]},
+            "takes no changes until",
+        ),
+        ({"approvals": 2}, "has 1 of 2 approvals"),
+    ],
+    ids=["freeze", "approvals"],
+)
 def test_scheduled_request_obeys_the_rules_of_its_time(admin, make_user, guarded, clock, rules, reason):
     """Those of the time when it was scheduled allowed it."""
     li = make_user("publisher")
@@ -329,7 +390,11 @@ def test_backup_contains_rules_and_requests(make_node, tmp_path):
     admin = log_in(node)
     key = "prod/shop/default/a.yaml"
     admin.publish(key, b"a: 1\n")
-    admin.put("/v1/environments/prod", {"approvals": 2, "add_freezes": [{"weekly": "Fri 16:00-Mon 08:00", "zone": "UTC"}]}, expect=200)
+    admin.put(
+        "/v1/environments/prod",
+        {"approvals": 2, "add_freezes": [{"weekly": "Fri 16:00-Mon 08:00", "zone": "UTC"}]},
+        expect=200,
+    )
     request = open_request(admin, key)
     command = Command(tmp_path / "home")
     made = command.json("backup", "create", tmp_path / "one.ccbackup", "--data-dir", node.data)

@@ -30,14 +30,40 @@ def every(tmp_path_factory):
 
 # --- help, usage, exit statuses ---
 
+
 def test_every_command_has_help_with_examples(every):
     assert len(every) > 40
     for path, text in every.items():
         examples = text.partition("\nExamples:\n")[2]
         assert re.search(rf"(^|[ (]){re.escape('config-center')} ([^|]* )?{path[0]}\b", examples, re.M), path
     top = {path[0] for path in every}
-    assert top >= {"serve", "login", "logout", "whoami", "publish", "get", "draft", "diff", "history", "rollback", "watch", "list",
-                   "delete", "export", "import", "app", "env", "user", "role", "key", "config", "cluster", "audit", "bench", "completion"}
+    assert top >= {
+        "serve",
+        "login",
+        "logout",
+        "whoami",
+        "publish",
+        "get",
+        "draft",
+        "diff",
+        "history",
+        "rollback",
+        "watch",
+        "list",
+        "delete",
+        "export",
+        "import",
+        "app",
+        "env",
+        "user",
+        "role",
+        "key",
+        "config",
+        "cluster",
+        "audit",
+        "bench",
+        "completion",
+    }
 
 
 def test_every_command_is_run_by_these_tests(every):
@@ -70,13 +96,23 @@ def test_missing_and_unknown_commands_are_usage_errors(command):
     command("watch", "dev/shop", "--timeout", "9999999999d", expect=2)
 
 
-@pytest.mark.parametrize("arguments", [
-    ("user", "grant", "li", "publisher", "--environment", ""), ("key", "create", "shop", "--expires", ""),
-    ("key", "create", "", "--role", "publisher", "--environment", "dev"), ("apply", ".", "--to", "dev/shop", "--change-request", "", "--yes"),
-    ("change", "publish", "1", "--at", "", "--yes"), ("draft", "publish", "dev/shop/default/a", "--draft-revision", ""),
-    ("notify", "add", "x", "--environment", "", "--address", "http://localhost"), ("env", "keys", "reset", "--app", ""),
-    ("user", "grant", "li", "publisher", "--environment=", "--application", "shop"),
-    ("change", "list", ""), ("publish", "dev/shop/default/a", "--file", "a", "--server", "")], ids=" ".join)
+@pytest.mark.parametrize(
+    "arguments",
+    [
+        ("user", "grant", "li", "publisher", "--environment", ""),
+        ("key", "create", "shop", "--expires", ""),
+        ("key", "create", "", "--role", "publisher", "--environment", "dev"),
+        ("apply", ".", "--to", "dev/shop", "--change-request", "", "--yes"),
+        ("change", "publish", "1", "--at", "", "--yes"),
+        ("draft", "publish", "dev/shop/default/a", "--draft-revision", ""),
+        ("notify", "add", "x", "--environment", "", "--address", "http://localhost"),
+        ("env", "keys", "reset", "--app", ""),
+        ("user", "grant", "li", "publisher", "--environment=", "--application", "shop"),
+        ("change", "list", ""),
+        ("publish", "dev/shop/default/a", "--file", "a", "--server", ""),
+    ],
+    ids=" ".join,
+)
 def test_empty_value_is_not_the_same_as_no_option(command, arguments):
     """In a script it is an unset variable: the role would apply everywhere, or the change would be published at once."""
     assert ": the value is empty" in command(*arguments, expect=2).stderr
@@ -103,7 +139,10 @@ def test_errors_have_status_1_and_explain_what_to_do(cli, command, key, tmp_path
     stranger.variables = {"CONFIG_CENTER_SERVER": "http://127.0.0.1:1"}
     nobody = Command(tmp_path / "nobody", None, CONFIG_CENTER_SERVER="http://127.0.0.1:1")
     assert "127.0.0.1:1" in nobody("list", expect=1).stderr
-    assert "nonsense://" in Command(tmp_path / "nobody", None, CONFIG_CENTER_SERVER="nonsense://x")("list", expect=2).stderr
+    assert (
+        "nonsense://"
+        in Command(tmp_path / "nobody", None, CONFIG_CENTER_SERVER="nonsense://x")("list", expect=2).stderr
+    )
 
 
 def test_version(command):
@@ -112,6 +151,7 @@ def test_version(command):
 
 
 # --- health ---
+
 
 def test_health_needs_no_login(tmp_path, node):
     stranger = Command(tmp_path / "stranger", node)
@@ -122,8 +162,14 @@ def test_health_needs_no_login(tmp_path, node):
 
 def test_health_explains_a_server_that_is_not_ready_and_reports_a_missing_one(tmp_path, make_node):
     port = free_port()
-    joining = make_node(start=False, server_port=port, raft_node_id=2, raft_address=f"127.0.0.1:{free_port()}",
-                        raft_join="true", raft_secret="s" * 32)
+    joining = make_node(
+        start=False,
+        server_port=port,
+        raft_node_id=2,
+        raft_address=f"127.0.0.1:{free_port()}",
+        raft_join="true",
+        raft_secret="s" * 32,
+    )
     joining.port = port
     joining.start(wait=False)
     wait_until(lambda: joining.probe("/livez") == 200, "the node is alive")
@@ -135,6 +181,7 @@ def test_health_explains_a_server_that_is_not_ready_and_reports_a_missing_one(tm
 
 
 # --- login ---
+
 
 def test_login_protects_the_token_and_logout_revokes_it(command, tmp_path, admin):
     (tmp_path / "password").write_text(ADMIN_PASSWORD)
@@ -177,7 +224,10 @@ def test_login_fails_before_asking_for_the_password_if_it_cannot_be_stored(comma
     folder.mkdir(parents=True)
     (folder / "credentials.json").write_text("{")
     (folder / "credentials.json").chmod(0o600)
-    assert "log in again" in command("login", "--username", "admin", "--password-stdin", input=ADMIN_PASSWORD, expect=1).stderr
+    assert (
+        "log in again"
+        in command("login", "--username", "admin", "--password-stdin", input=ADMIN_PASSWORD, expect=1).stderr
+    )
 
 
 def test_login_explains_what_to_do_without_a_server(tmp_path):
@@ -187,8 +237,9 @@ def test_login_explains_what_to_do_without_a_server(tmp_path):
 
 # --- output ---
 
+
 def test_output_formats(cli, admin, key):
-    admin.publish(key, b"a: 1\n", comment="with: colon, \"quotes\"\nand a line")
+    admin.publish(key, b"a: 1\n", comment='with: colon, "quotes"\nand a line')
     as_json = cli.json("history", key)
     as_yaml = yaml.safe_load(cli("history", key, "-o", "yaml").stdout)
     assert as_yaml == as_json
@@ -207,18 +258,26 @@ def test_output_to_a_file_is_plain(cli, admin, key):
 
 # --- completion ---
 
+
 def test_completion_for_bash(command, tmp_path):
     script = tmp_path / "completion"
     script.write_text(command("completion", "bash").stdout)
 
     def complete(*words):
         line = " ".join(words)
-        program = (f'source {script}; COMP_WORDS=({" ".join(repr(w) for w in words)}); COMP_CWORD={len(words) - 1}; '
-                   f'COMP_LINE={line!r}; COMP_POINT={len(line)}; '
-                   'function_name=$(complete -p config-center | sed -E "s/.*-F ([^ ]+).*/\\1/"); '
-                   '"$function_name" config-center; printf "%s\\n" "${COMPREPLY[@]}"')
-        done = subprocess.run(["bash", "-c", program], capture_output=True, text=True, timeout=60 * PATIENCE,
-                              env={**command.environment(), "PATH": f"{os.path.dirname(BINARY)}:{os.environ['PATH']}"})
+        program = (
+            f"source {script}; COMP_WORDS=({' '.join(repr(w) for w in words)}); COMP_CWORD={len(words) - 1}; "
+            f"COMP_LINE={line!r}; COMP_POINT={len(line)}; "
+            'function_name=$(complete -p config-center | sed -E "s/.*-F ([^ ]+).*/\\1/"); '
+            '"$function_name" config-center; printf "%s\\n" "${COMPREPLY[@]}"'
+        )
+        done = subprocess.run(
+            ["bash", "-c", program],
+            capture_output=True,
+            text=True,
+            timeout=60 * PATIENCE,
+            env={**command.environment(), "PATH": f"{os.path.dirname(BINARY)}:{os.environ['PATH']}"},
+        )
         assert done.returncode == 0, done.stderr
         return set(done.stdout.split())
 

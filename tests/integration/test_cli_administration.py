@@ -92,7 +92,19 @@ def test_roles(cli):
 
 def test_access_keys(cli, command, admin, key, app, tmp_path):
     admin.publish(key, b"a: 1\n")
-    made = cli.json("key", "create", app, "--environment", "dev", "--expires", "1d", "--address", "127.0.0.0/8", "--description", "x")
+    made = cli.json(
+        "key",
+        "create",
+        app,
+        "--environment",
+        "dev",
+        "--expires",
+        "1d",
+        "--address",
+        "127.0.0.0/8",
+        "--description",
+        "x",
+    )
     program = Command(tmp_path / "program", command.node, CONFIG_CENTER_TOKEN=made["key"])
     assert program("get", key).stdout == "a: 1\n"
     program("publish", key, "--file", "-", input="a: 2\n", expect=1)
@@ -102,26 +114,58 @@ def test_access_keys(cli, command, admin, key, app, tmp_path):
     program("get", key, expect=1)
 
 
-@pytest.mark.parametrize("arguments", [
-    ("publish", "nosuchenv/a/default/x", "--file", "-"), ("publish", "KEY", "--file", "-", "--new"),
-    ("publish", "KEY", "--file", "-", "--if-match", "99999"), ("delete", "KEY", "--if-match", "99999"),
-    ("rollback", "KEY", "1", "--if-match", "99999"), ("delete", "dev/no/such/x"), ("draft", "discard", "dev/no/such/x"),
-    ("draft", "save", "nosuchenv/a/default/x", "--file", "-"), ("draft", "save", "KEY", "--file", "-", "--if-match", "7"),
-    ("draft", "publish", "KEY"), ("env", "add", "dev"), ("env", "set", "nosuch", "--description", "x"), ("env", "delete", "nosuch"),
-    ("env", "delete", "dev"), ("app", "delete", "APP"), ("app", "cluster", "delete", "dev", "APP", "default"),
-    ("app", "add", "APP"), ("app", "set", "nosuch", "--owner", "x"), ("app", "delete", "nosuch"),
-    ("app", "cluster", "add", "dev", "APP", "default"), ("app", "cluster", "add", "nosuch", "APP", "beijing"),
-    ("app", "cluster", "add", "dev", "nosuch", "beijing"), ("app", "cluster", "set", "dev", "APP", "typo", "--description", "x"),
-    ("app", "cluster", "delete", "dev", "nosuch", "nosuch"), ("key", "create", "APP", "--expires", "2020-01-01"),
-    ("key", "create", "APP", "--environment", "nosuch"), ("key", "revoke", "ck_nosuch"), ("user", "add", "admin", "--generate"),
-    ("user", "set", "nobody", "--display-name", "x"), ("user", "disable", "nobody"), ("user", "enable", "nobody"),
-    ("user", "password", "nobody"), ("user", "delete", "nobody"), ("user", "grant", "nobody", "viewer"),
-    ("user", "revoke", "nobody", "viewer"), ("user", "revoke", "admin", "viewer"), ("user", "grant", "admin", "viewer", "--environment", "nosuch"),
-    ("user", "delete", "admin"), ("user", "disable", "admin"), ("user", "revoke", "admin", "admin"),
-    ("env", "set", "dev", "--freeze", "2020-01-01T00:00/2020-01-02T00:00"), ("app", "set", "APP", "--reader", "nosuch"),
-    ("key", "create", "APP", "--address", "nowhere"), ("notify", "add", "x", "--environment", "nosuch", "--address", "http://localhost:9/"),
-    ("env", "keys", "add", "x", "--app", "nosuch"), ("import", "nosuchenv/a/default", "FOLDER")],
-    ids=" ".join)
+@pytest.mark.parametrize(
+    "arguments",
+    [
+        ("publish", "nosuchenv/a/default/x", "--file", "-"),
+        ("publish", "KEY", "--file", "-", "--new"),
+        ("publish", "KEY", "--file", "-", "--if-match", "99999"),
+        ("delete", "KEY", "--if-match", "99999"),
+        ("rollback", "KEY", "1", "--if-match", "99999"),
+        ("delete", "dev/no/such/x"),
+        ("draft", "discard", "dev/no/such/x"),
+        ("draft", "save", "nosuchenv/a/default/x", "--file", "-"),
+        ("draft", "save", "KEY", "--file", "-", "--if-match", "7"),
+        ("draft", "publish", "KEY"),
+        ("env", "add", "dev"),
+        ("env", "set", "nosuch", "--description", "x"),
+        ("env", "delete", "nosuch"),
+        ("env", "delete", "dev"),
+        ("app", "delete", "APP"),
+        ("app", "cluster", "delete", "dev", "APP", "default"),
+        ("app", "add", "APP"),
+        ("app", "set", "nosuch", "--owner", "x"),
+        ("app", "delete", "nosuch"),
+        ("app", "cluster", "add", "dev", "APP", "default"),
+        ("app", "cluster", "add", "nosuch", "APP", "beijing"),
+        ("app", "cluster", "add", "dev", "nosuch", "beijing"),
+        ("app", "cluster", "set", "dev", "APP", "typo", "--description", "x"),
+        ("app", "cluster", "delete", "dev", "nosuch", "nosuch"),
+        ("key", "create", "APP", "--expires", "2020-01-01"),
+        ("key", "create", "APP", "--environment", "nosuch"),
+        ("key", "revoke", "ck_nosuch"),
+        ("user", "add", "admin", "--generate"),
+        ("user", "set", "nobody", "--display-name", "x"),
+        ("user", "disable", "nobody"),
+        ("user", "enable", "nobody"),
+        ("user", "password", "nobody"),
+        ("user", "delete", "nobody"),
+        ("user", "grant", "nobody", "viewer"),
+        ("user", "revoke", "nobody", "viewer"),
+        ("user", "revoke", "admin", "viewer"),
+        ("user", "grant", "admin", "viewer", "--environment", "nosuch"),
+        ("user", "delete", "admin"),
+        ("user", "disable", "admin"),
+        ("user", "revoke", "admin", "admin"),
+        ("env", "set", "dev", "--freeze", "2020-01-01T00:00/2020-01-02T00:00"),
+        ("app", "set", "APP", "--reader", "nosuch"),
+        ("key", "create", "APP", "--address", "nowhere"),
+        ("notify", "add", "x", "--environment", "nosuch", "--address", "http://localhost:9/"),
+        ("env", "keys", "add", "x", "--app", "nosuch"),
+        ("import", "nosuchenv/a/default", "FOLDER"),
+    ],
+    ids=" ".join,
+)
 def test_dry_run_rejects_what_the_change_would_reject(cli, command, admin, key, app, tmp_path, arguments):
     admin.publish(key, b"a: 1\n")
     (tmp_path / "folder").mkdir()
@@ -137,9 +181,15 @@ def test_dry_run_rejects_what_the_change_would_reject(cli, command, admin, key, 
 
 
 def test_dry_run_needs_a_token_like_the_change(command, app):
-    for arguments in (("env", "add", app), ("app", "add", app), ("app", "cluster", "add", "dev", app, "x"), ("key", "create", app),
-                      ("user", "add", app, "--generate"), ("draft", "save", f"dev/{app}/default/x", "--file", "-"),
-                      ("publish", f"dev/{app}/default/x", "--file", "-")):
+    for arguments in (
+        ("env", "add", app),
+        ("app", "add", app),
+        ("app", "cluster", "add", "dev", app, "x"),
+        ("key", "create", app),
+        ("user", "add", app, "--generate"),
+        ("draft", "save", f"dev/{app}/default/x", "--file", "-"),
+        ("publish", f"dev/{app}/default/x", "--file", "-"),
+    ):
         assert "log in" in command(*arguments, "--dry-run", expect=1, input="x").stderr.lower(), arguments
 
 
@@ -156,7 +206,10 @@ def test_audit_of_a_target_excludes_similar_names(cli, admin, app):
     for name in (app, app + "2"):
         admin.publish(f"dev/{name}/default/a.yaml", b"a: 1\n")
     wait_until(lambda: cli.json("audit", "--target", f"dev/{app}2"), "the last record is there", 30)
-    assert {each["target"] for each in cli.json("audit", "--target", f"dev/{app}")} == {f"dev/{app}/default", f"dev/{app}/default/a.yaml"}
+    assert {each["target"] for each in cli.json("audit", "--target", f"dev/{app}")} == {
+        f"dev/{app}/default",
+        f"dev/{app}/default/a.yaml",
+    }
 
 
 def test_cluster_status(cli):

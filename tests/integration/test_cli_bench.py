@@ -8,10 +8,15 @@ import pytest
 from node import BINARY, PATIENCE, SLOWNESS, wait_until
 
 
-@pytest.mark.parametrize("arguments", [
-    ("bench", "read", "--connections", "4", "--duration", f"{SLOWNESS}s", "--warmup", "50ms"),
-    ("bench", "publish", "--connections", "4", "--duration", f"{SLOWNESS}s", "--warmup", "50ms"),
-    ("bench", "watch", "--watchers", "50", "--settle", "200ms", "--rounds", "2")], ids=lambda arguments: arguments[1])
+@pytest.mark.parametrize(
+    "arguments",
+    [
+        ("bench", "read", "--connections", "4", "--duration", f"{SLOWNESS}s", "--warmup", "50ms"),
+        ("bench", "publish", "--connections", "4", "--duration", f"{SLOWNESS}s", "--warmup", "50ms"),
+        ("bench", "watch", "--watchers", "50", "--settle", "200ms", "--rounds", "2"),
+    ],
+    ids=lambda arguments: arguments[1],
+)
 def test_reports_throughput_and_latencies_and_cleans_up(cli, arguments):
     told = cli.json(*arguments)
     assert told["requests"] > 0 and told["lost"] == 0
@@ -43,6 +48,15 @@ def test_cleans_up_when_interrupted(cli, app):
 
 
 def test_raises_the_limit_of_open_files_once_for_all_threads(cli):
-    done = subprocess.run(["sh", "-c", f"ulimit -Sn 256 && exec {BINARY} bench read --threads 2 -c 300 --duration {SLOWNESS}s --warmup 0s"],
-                          env=cli.environment(), capture_output=True, text=True, timeout=60 * PATIENCE)
+    done = subprocess.run(
+        [
+            "sh",
+            "-c",
+            f"ulimit -Sn 256 && exec {BINARY} bench read --threads 2 -c 300 --duration {SLOWNESS}s --warmup 0s",
+        ],
+        env=cli.environment(),
+        capture_output=True,
+        text=True,
+        timeout=60 * PATIENCE,
+    )
     assert done.returncode == 0, done.stderr

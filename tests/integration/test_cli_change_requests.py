@@ -23,7 +23,11 @@ def test_takes_a_change_through_its_review(node, admin, make_user, cli, guarded,
     assert "0 of 1" in cli("change", "list", ENVIRONMENT).stdout
     assert "approval" in cli("change", "publish", number, expect=1).stderr, "it does not ask for --yes first"
     shown = cli("change", "show", number)
-    assert "-a: 1\n+a: 2\n" in shown.stdout and "It is slow." in shown.stdout and f"change approve {number} --if-match" in shown.stderr
+    assert (
+        "-a: 1\n+a: 2\n" in shown.stdout
+        and "It is slow." in shown.stdout
+        and f"change approve {number} --if-match" in shown.stderr
+    )
     cli("change", "comment", number, "why 2?", "--on", f"{guarded}:1")
     assert "has no line 99" in cli("change", "comment", number, "why?", "--on", f"{guarded}:99", expect=1).stderr
     cli("change", "send-back", number, "-m", "3 is enough")
@@ -86,7 +90,11 @@ def test_names_the_approvals_that_new_content_removes(cli, make_user, guarded):
 def test_update_replaces_the_named_configs_and_keeps_the_others(cli, admin, make_user, guarded, app):
     """If one of two configs was published in an emergency, only this one must be updated."""
     other, li = f"{ENVIRONMENT}/{app}/default/other.yaml", make_user("developer")
-    request = li.post(REQUESTS, {"title": "Both", "configs": [{"key": key, "content": "a: 2\n"} for key in (guarded, other)]}, expect=201).json()
+    request = li.post(
+        REQUESTS,
+        {"title": "Both", "configs": [{"key": key, "content": "a: 2\n"} for key in (guarded, other)]},
+        expect=201,
+    ).json()
     review(admin, request)
     cli("publish", guarded, "--file", "-", "--emergency", "the shop is down", input="a: 5\n")
     assert f"update change request {request['number']}" in cli("change", "publish", request["number"], expect=1).stderr
@@ -126,11 +134,22 @@ def test_starts_a_gray_release_of_a_request(cli, admin, make_user, guarded):
 def test_names_the_other_configs_of_a_gray_release(cli, admin, make_user, guarded, app):
     other = f"{ENVIRONMENT}/{app}/default/other.yaml"
     admin.put(config(other), b"b: 1\n", headers={"X-Config-Emergency": "a%20test"}, expect=201)
-    request = make_user("developer").post(REQUESTS, {"title": "Both", "configs": [{"key": each, "content": "c: 1\n"} for each in (guarded, other)]},
-                                          expect=201).json()
+    request = (
+        make_user("developer")
+        .post(
+            REQUESTS,
+            {"title": "Both", "configs": [{"key": each, "content": "c: 1\n"} for each in (guarded, other)]},
+            expect=201,
+        )
+        .json()
+    )
     review(admin, request)
     cli("change", "publish", request["number"], "--gray", "canary", "--percent", "20")
-    for action in (("change", guarded, "canary", "--percent", "30"), ("abandon", guarded, "canary", "--dry-run"), ("promote", guarded, "canary")):
+    for action in (
+        ("change", guarded, "canary", "--percent", "30"),
+        ("abandon", guarded, "canary", "--dry-run"),
+        ("promote", guarded, "canary"),
+    ):
         assert f"applies also to {other}" in cli("gray", *action).stderr, action
     assert admin.read(other).body == b"c: 1\n"
 
@@ -149,7 +168,9 @@ def test_apply_keeps_one_open_change_request_for_a_folder(node, admin, guarded, 
     assert number_in(pipeline(*apply).stdout) == number, "the next run updates it"
     request = admin.get(f"{REQUESTS}/{number}", expect=200).json()
     assert request["author"] == "key:" + made["id"]
-    assert {each["key"]: each.get("content") for each in request["configs"] if not each.get("delete")} == {guarded: "a: 3\n"}
+    assert {each["key"]: each.get("content") for each in request["configs"] if not each.get("delete")} == {
+        guarded: "a: 3\n"
+    }
     assert [each["key"] for each in request["configs"] if each.get("delete")] == [old]
     (folder / "default/application.yaml").write_text("a: 1\n")
     (folder / "default/old.yaml").write_text("x: 1\n")

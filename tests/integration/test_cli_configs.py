@@ -60,7 +60,12 @@ def test_config_remains_secret_until_stated_otherwise(cli, key, file, tmp_path):
         where = "/".join(key.split("/")[:2])
         [shown] = [line for line in cli("list", where).stdout.splitlines() if line.startswith(key)]
         [item] = cli.json("list", where)
-        assert (" yes " in shown) == item["secret"] == cli.json("get", key)["secret"] == cli.json("history", key)[0]["secret"]
+        assert (
+            (" yes " in shown)
+            == item["secret"]
+            == cli.json("get", key)["secret"]
+            == cli.json("history", key)[0]["secret"]
+        )
         return item["secret"]
 
     cli("publish", key, "--file", file, "--secret")
@@ -85,9 +90,15 @@ def test_format_error_names_the_position(cli, key, tmp_path):
     assert str(tmp_path / "none") in cli("publish", key, "-f", tmp_path / "none", expect=1).stderr
 
 
-@pytest.mark.parametrize("command_line", [
-    lambda key, file: ("publish", key, "-f", file), lambda key, file: ("delete", key),
-    lambda key, file: ("rollback", key, "1"), lambda key, file: ("draft", "save", key, "-f", file)])
+@pytest.mark.parametrize(
+    "command_line",
+    [
+        lambda key, file: ("publish", key, "-f", file),
+        lambda key, file: ("delete", key),
+        lambda key, file: ("rollback", key, "1"),
+        lambda key, file: ("draft", "save", key, "-f", file),
+    ],
+)
 def test_dry_run_shows_the_change_without_applying_it(cli, admin, key, file, command_line):
     admin.publish(key, b"a: 1\n")
     admin.publish(key, b"a: 2\n")
@@ -162,7 +173,10 @@ def test_rejected_edit_keeps_the_text(cli, admin, key, tmp_path):
     admin.publish(key, b"a: 1\n")
     other = tmp_path / "other.yaml"
     other.write_text("a: 2\n")
-    for editor, why in ((f"sh -c '{BINARY} publish {key} --file {other} && echo b: 1 >> \"$1\"' editor", "revision"), ("sh -c 'echo a: 3 >> \"$1\"' editor", "line")):
+    for editor, why in (
+        (f"sh -c '{BINARY} publish {key} --file {other} && echo b: 1 >> \"$1\"' editor", "revision"),
+        ("sh -c 'echo a: 3 >> \"$1\"' editor", "line"),
+    ):
         cli.variables["VISUAL"] = editor
         refused = cli("edit", key, expect=1).stderr
         assert why in refused
@@ -188,10 +202,15 @@ def test_new_application_is_reported_and_a_similar_name_needs_a_confirmation(cli
     admin.publish("dev/warehouse/default/a.yaml", b"a: 1\n")
     told = cli("publish", "dev/warehuose/default/a.yaml", "--file", file, "--dry-run").stderr
     assert 'makes the application "warehuose"; did you mean "warehouse"?' in told
-    status, shown = on_terminal(cli, "publish", "dev/warehuose/default/a.yaml", "--file", file, prompt="[y/N]", answer="n\n")
+    status, shown = on_terminal(
+        cli, "publish", "dev/warehuose/default/a.yaml", "--file", file, prompt="[y/N]", answer="n\n"
+    )
     assert status == 1 and "warehouse" in shown
     admin.get("/v1/applications/warehuose", expect=404)
-    assert 'the cluster "defualt" of warehouse' in cli("draft", "save", "dev/warehouse/defualt/a.yaml", "--file", file).stderr
+    assert (
+        'the cluster "defualt" of warehouse'
+        in cli("draft", "save", "dev/warehouse/defualt/a.yaml", "--file", file).stderr
+    )
     assert cli("publish", "dev/warehouse/default/b.yaml", "--file", file).stderr == ""
     cli("publish", "dev/warehuose/default/a.yaml", "--file", file)
     admin.get("/v1/applications/warehuose", expect=200)
@@ -221,12 +240,19 @@ def test_search_prints_matching_lines(cli, admin, app):
 
 
 def test_export_and_import_of_folders_and_zips(cli, admin, app, tmp_path):
-    files = {"default/application.yaml": CONTENT.encode(), "default/conf.d/中文.txt": "中文\r\n".encode(), "beijing/a.txt": b""}
+    files = {
+        "default/application.yaml": CONTENT.encode(),
+        "default/conf.d/中文.txt": "中文\r\n".encode(),
+        "beijing/a.txt": b"",
+    }
     for name, content in files.items():
         admin.publish(f"dev/{app}/{name}", content)
     cli("export", f"dev/{app}", tmp_path / "out")
-    assert {p.relative_to(tmp_path / "out").as_posix(): p.read_bytes() for p in (tmp_path / "out").rglob("*")
-            if p.is_file() and p.name != ".config-center.json"} == files
+    assert {
+        p.relative_to(tmp_path / "out").as_posix(): p.read_bytes()
+        for p in (tmp_path / "out").rglob("*")
+        if p.is_file() and p.name != ".config-center.json"
+    } == files
     cli("export", f"dev/{app}", tmp_path / "out.zip")
     with zipfile.ZipFile(tmp_path / "out.zip") as archive:
         assert {name: archive.read(name) for name in archive.namelist() if name != ".config-center.json"} == files

@@ -16,11 +16,13 @@ from node import free_port
 
 # --- playground; more in tests/deploy ---
 
+
 def test_playground_rejects_an_even_number_of_nodes(command):
     assert "odd number" in command("playground", "--nodes", "2", expect=2).stderr
 
 
 # --- containers ---
+
 
 def test_containers_of_one_node_need_no_topology(command, tmp_path):
     dockerfile = command("container", "dockerfile").stdout
@@ -36,9 +38,22 @@ def test_containers_match_the_topology(command, tmp_path):
     command("topology", "init", "--template", "full", "-t", file)
     compose = yaml.safe_load(command("container", "compose", "-t", file).stdout)
     assert set(compose["services"]) == {
-        "haproxy-lb1", "haproxy-lb2", "config-center-app1", "config-center-app2", "config-center-app3", "postgresql-db1",
-        "postgresql-db2", "postgresql-db3", "redis-cache1", "redis-cache2", "sentinel-cache1", "sentinel-cache2",
-        "sentinel-monitor1", "prometheus", "alertmanager"}
+        "haproxy-lb1",
+        "haproxy-lb2",
+        "config-center-app1",
+        "config-center-app2",
+        "config-center-app3",
+        "postgresql-db1",
+        "postgresql-db2",
+        "postgresql-db3",
+        "redis-cache1",
+        "redis-cache2",
+        "sentinel-cache1",
+        "sentinel-cache2",
+        "sentinel-monitor1",
+        "prometheus",
+        "alertmanager",
+    }
     told = command.json("container", "write", tmp_path / "shop", "-t", file)
     assert str(tmp_path / "shop/config/haproxy/haproxy.cfg") in told["written"]
     file.write_text("name: shop\ncontaner: {}\n")
@@ -59,6 +74,7 @@ def test_containers_keep_manually_added_values(command, tmp_path):
 
 # --- topologies, and unreachable installations ---
 
+
 def test_topology_is_created_and_checked(command, tmp_path):
     file = tmp_path / "topology.yaml"
     for template in ("single", "three", "full"):
@@ -77,12 +93,24 @@ def test_topology_is_created_and_checked(command, tmp_path):
     command("topology", "render", tmp_path / "rendered", "-t", file)
     assert (tmp_path / "secrets" / "raft").read_text() == first
     text = file.read_text()
-    file.write_text(text.replace("interface: eth0\n", "interface: eth0\n    prot: 81\n").replace("[app1, app2, app3]", "[app1, app2, app4]"))
+    file.write_text(
+        text.replace("interface: eth0\n", "interface: eth0\n    prot: 81\n").replace(
+            "[app1, app2, app3]", "[app1, app2, app4]"
+        )
+    )
     mistakes = command("topology", "check", "-t", file, expect=2).stderr
     assert "did you mean" in mistakes and 'there is no host "app4"' in mistakes
-    file.write_text(text.replace("# settings:             # of all nodes: config-center config reference", "settings: {server.timout: 1s}"))
+    file.write_text(
+        text.replace(
+            "# settings:             # of all nodes: config-center config reference", "settings: {server.timout: 1s}"
+        )
+    )
     assert 'did you mean "server.timeout"' in command("topology", "check", "-t", file, expect=2).stderr
-    file.write_text(text.replace("# settings:             # of all nodes: config-center config reference", "settings: {raft.node_id: 3}"))
+    file.write_text(
+        text.replace(
+            "# settings:             # of all nodes: config-center config reference", "settings: {raft.node_id: 3}"
+        )
+    )
     assert "omit it" in command("topology", "check", "-t", file, expect=2).stderr
     assert "config-center topology init" in command("topology", "check", "-t", tmp_path / "none.yaml", expect=2).stderr
 
@@ -91,7 +119,9 @@ def test_topology_is_created_and_checked(command, tmp_path):
 def unreachable(command, tmp_path):
     """A topology with one unreachable host, and its arguments for the command line."""
     file = tmp_path / "topology.yaml"
-    file.write_text(f"name: shop\nhosts: {{a: {{address: 127.0.0.1, ssh: {{port: {free_port()}}}}}}}\ncomponents: {{app: {{hosts: [a]}}}}\n")
+    file.write_text(
+        f"name: shop\nhosts: {{a: {{address: 127.0.0.1, ssh: {{port: {free_port()}}}}}}}\ncomponents: {{app: {{hosts: [a]}}}}\n"
+    )
     return lambda *words, **more: command(*words, "-t", file, **more)
 
 
@@ -125,7 +155,9 @@ def test_unreachable_installation_is_not_changed(unreachable, tmp_path):
     assert "no replica" in unreachable("failover", "database", expect=2).stderr
     assert "no Sentinels" in unreachable("failover", "cache", expect=2).stderr
     unreachable("diagnose", "--output-file", tmp_path / "diagnosis.tar.gz")
-    told = subprocess.run(["tar", "-xzOf", tmp_path / "diagnosis.tar.gz", "--wildcards", "*/a.txt"], capture_output=True, check=True).stdout
+    told = subprocess.run(
+        ["tar", "-xzOf", tmp_path / "diagnosis.tar.gz", "--wildcards", "*/a.txt"], capture_output=True, check=True
+    ).stdout
     assert b"a cannot be reached" in told
 
 
@@ -151,8 +183,11 @@ def test_builds_a_package_in_a_clone_of_the_source(unreachable, tmp_path):
     assert "failed with status 3" in failed and "the tests fail" in failed
     (tmp_path / "tree" / "DEBIAN").mkdir(parents=True)
     (tmp_path / "tree" / "DEBIAN" / "control").write_text(
-        "Package: config-center\nVersion: 1\nArchitecture: all\nDepends: libc6\nMaintainer: tests <tests@example>\nDescription: none\n")
-    script.write_text("#!/bin/sh\nset -e\nmkdir -p build/packages\ndpkg-deb -b tree build/packages/made.deb\n"
-                      "cd build/packages; sha256sum made.deb >SHA256SUMS\n")
+        "Package: config-center\nVersion: 1\nArchitecture: all\nDepends: libc6\nMaintainer: tests <tests@example>\nDescription: none\n"
+    )
+    script.write_text(
+        "#!/bin/sh\nset -e\nmkdir -p build/packages\ndpkg-deb -b tree build/packages/made.deb\n"
+        "cd build/packages; sha256sum made.deb >SHA256SUMS\n"
+    )
     assert "a cannot be reached" in unreachable("deploy", "--build", "--no-check", expect=1, cwd=tmp_path).stderr
     assert "excludes" in unreachable("deploy", "--build", "--package", script, expect=2, cwd=tmp_path).stderr

@@ -28,19 +28,43 @@ def cli(command, admin):
 
 # --- output that cannot be written ---
 
-@pytest.mark.parametrize("arguments", [
-    ("get", "KEY"), ("list", "-o", "json"), ("list",), ("export", "dev/APP", "-"), ("audit", "--export", "-"), ("diff", "KEY", "1..2"),
-    ("get", "KEY", "--output-file", "-"), ("watch", "KEY", "--initial"), ("publish", "KEY", "--file", "-", "--dry-run"),
-    ("config", "reference"), ("config", "show"), ("completion", "bash"), ("--help",), ("get", "--help"), ("--version",), ("version",)],
-    ids=" ".join)
+
+@pytest.mark.parametrize(
+    "arguments",
+    [
+        ("get", "KEY"),
+        ("list", "-o", "json"),
+        ("list",),
+        ("export", "dev/APP", "-"),
+        ("audit", "--export", "-"),
+        ("diff", "KEY", "1..2"),
+        ("get", "KEY", "--output-file", "-"),
+        ("watch", "KEY", "--initial"),
+        ("publish", "KEY", "--file", "-", "--dry-run"),
+        ("config", "reference"),
+        ("config", "show"),
+        ("completion", "bash"),
+        ("--help",),
+        ("get", "--help"),
+        ("--version",),
+        ("version",),
+    ],
+    ids=" ".join,
+)
 def test_failed_output_is_an_error(cli, admin, key, app, arguments):
     admin.publish(key, b"a: 1\n")
     admin.publish(key, b"a: 2\n")
     words = [word.replace("KEY", key).replace("APP", app) for word in arguments]
 
     def run(**more):
-        return subprocess.run([BINARY, *words], env=cli.environment(), stderr=subprocess.PIPE, input=b"a: 3\n",
-                              timeout=60 * PATIENCE, **more)
+        return subprocess.run(
+            [BINARY, *words],
+            env=cli.environment(),
+            stderr=subprocess.PIPE,
+            input=b"a: 3\n",
+            timeout=60 * PATIENCE,
+            **more,
+        )
 
     with open("/dev/full", "wb") as full:
         done = run(stdout=full)
@@ -55,6 +79,7 @@ def test_failed_output_is_an_error(cli, admin, key, app, arguments):
 
 
 # --- output files ---
+
 
 def test_output_file_keeps_its_type(cli, admin, key, tmp_path):
     admin.publish(key, b"secret: 1\n")
@@ -82,8 +107,10 @@ def test_output_file_keeps_its_type(cli, admin, key, tmp_path):
 
 def test_new_files_follow_the_umask(cli, admin, key, app, tmp_path):
     admin.publish(key, b"secret: 1\n")
-    script = (f'umask 077; {BINARY} export dev/{app} {tmp_path}/out && {BINARY} export dev/{app} {tmp_path}/out.zip && '
-              f'{BINARY} get {key} --output-file {tmp_path}/a && {BINARY} audit --export {tmp_path}/audit')
+    script = (
+        f"umask 077; {BINARY} export dev/{app} {tmp_path}/out && {BINARY} export dev/{app} {tmp_path}/out.zip && "
+        f"{BINARY} get {key} --output-file {tmp_path}/a && {BINARY} audit --export {tmp_path}/audit"
+    )
     subprocess.run(["sh", "-c", script], env=cli.environment(), check=True, timeout=60 * PATIENCE)
     made = [tmp_path / name for name in ("out", "out/default", "out/default/application.yaml", "out.zip", "a", "audit")]
     assert {path.name: oct(path.stat().st_mode & 0o077) for path in made} == {path.name: "0o0" for path in made}
@@ -105,16 +132,28 @@ HOSTILE = "evil \x1b[31mred\x1b[0m\nFAKE line\r\a \u202e"
 def test_tables_contain_no_control_characters(cli, admin, key, app):
     admin.publish(key, b"a: 1\n", comment=HOSTILE)
     admin.put(f"/v1/applications/{app}", {"description": HOSTILE}, expect=200)
-    for arguments in (("list", f"dev/{app}"), ("history", key), ("app", "list"), ("app", "show", app), ("list", "-o", "json"),
-                      ("history", key, "-o", "yaml")):
+    for arguments in (
+        ("list", f"dev/{app}"),
+        ("history", key),
+        ("app", "list"),
+        ("app", "show", app),
+        ("list", "-o", "json"),
+        ("history", key, "-o", "yaml"),
+    ):
         shown = cli(*arguments).stdout
         assert not set(shown) & set("\x1b\r\a\u202e"), arguments
     assert len(cli("list", f"dev/{app}").stdout.splitlines()) == 2
     assert cli.json("history", key)[0]["comment"] == HOSTILE, "a program gets what was written"
 
 
-@pytest.mark.parametrize("path,body", [("/v1/applications/APP", {"owner": "a\nb"}), ("/v1/applications/APP", {"department": "a\x1b"}),
-                                       ("/v1/users/APP", {"display_name": "\x1b[2J", "password": "a long enough password"})])
+@pytest.mark.parametrize(
+    "path,body",
+    [
+        ("/v1/applications/APP", {"owner": "a\nb"}),
+        ("/v1/applications/APP", {"department": "a\x1b"}),
+        ("/v1/users/APP", {"display_name": "\x1b[2J", "password": "a long enough password"}),
+    ],
+)
 def test_names_of_users_cannot_contain_control_characters(admin, app, path, body):
     admin.put(path.replace("APP", app), body, expect=400)
 
@@ -128,7 +167,9 @@ def test_diff_on_a_terminal_shows_control_characters(cli, admin, key):
         terminal.read_until(lambda shown: "hidden" in shown)
         assert terminal.end() == 0
         assert "\\x1b[1A\\x1b[2K\\rhidden" in terminal.shown
-    assert "\x1b[1A\x1b[2K\rhidden" in cli("diff", key, "1..2", binary=True).stdout.decode(), "a program gets what was written"
+    assert "\x1b[1A\x1b[2K\rhidden" in cli("diff", key, "1..2", binary=True).stdout.decode(), (
+        "a program gets what was written"
+    )
 
 
 @pytest.mark.parametrize("how", ["\x03", signal.SIGTERM, signal.SIGHUP, "\x1c"], ids=["^C", "TERM", "HUP", "^\\"])
@@ -148,7 +189,8 @@ def test_password_prompt_always_restores_the_echo(command, how):
 def test_password_prompt_asks_again_after_a_stop(command, tmp_path):
     """^Z, and fg: this test acts as the shell of the job."""
     leader = tmp_path / "leader.py"
-    leader.write_text(textwrap.dedent("""\
+    leader.write_text(
+        textwrap.dedent("""\
         import os, signal, sys, termios
         signal.signal(signal.SIGTTOU, signal.SIG_IGN)
         child = os.fork()
@@ -163,7 +205,8 @@ def test_password_prompt_asks_again_after_a_stop(command, tmp_path):
         os.kill(child, signal.SIGCONT)
         _, status = os.waitpid(child, 0)
         sys.exit(os.waitstatus_to_exitcode(status))
-        """))
+        """)
+    )
     terminal = Terminal(command, "login", "--username", "admin", leader=(sys.executable, leader))
     terminal.read_until(lambda shown: "assword" in shown)
     terminal.type("\x1a")
@@ -184,6 +227,7 @@ def test_accepts_every_spelling_of_yes(cli, admin, key, answer, status):
 
 
 # --- a server of another product ---
+
 
 @contextlib.contextmanager
 def server_that_answers(body, content_type="application/json"):
@@ -213,20 +257,46 @@ def server_that_answers(body, content_type="application/json"):
             thread.join()
 
 
-@pytest.mark.parametrize("body", [b"{}", b"[1]", b"3", b'{"items": 1}', b'{"items": [1]}', b"<html></html>", b'{"published": {}, "changes": 1}'])
+@pytest.mark.parametrize(
+    "body",
+    [b"{}", b"[1]", b"3", b'{"items": 1}', b'{"items": [1]}', b"<html></html>", b'{"published": {}, "changes": 1}'],
+)
 def test_reports_an_unexpected_response_as_an_error(tmp_path, body):
     (tmp_path / "folder").mkdir()
     (tmp_path / "folder" / "a.txt").write_text("x")
     with server_that_answers(body) as url:
         own = Command(tmp_path / "home", None, CONFIG_CENTER_SERVER=url, CONFIG_CENTER_TOKEN="x")
         key = "dev/shop/default/a"
-        for arguments in (("role", "list"), ("import", "dev/shop/default", tmp_path / "folder"), ("watch", key, "--initial", "--once"),
-                          ("watch", key, "--once", "--timeout", "1s"), ("cluster", "status"), ("key", "list"), ("user", "list"), ("list",),
-                          ("history", key), ("env", "list"), ("app", "cluster", "list"), ("audit",), ("audit", "--export", "-"),
-                          ("user", "revoke", "a", "viewer", "--dry-run"), ("key", "create", "shop"), ("publish", key, "--file", "-"),
-                          ("export", "dev", tmp_path / "out"), ("whoami",), ("diff", key), ("draft", "list")):
-            done = subprocess.run([BINARY, *map(str, arguments)], env=own.environment(), capture_output=True, text=True, input="x",
-                                  timeout=60 * PATIENCE)
+        for arguments in (
+            ("role", "list"),
+            ("import", "dev/shop/default", tmp_path / "folder"),
+            ("watch", key, "--initial", "--once"),
+            ("watch", key, "--once", "--timeout", "1s"),
+            ("cluster", "status"),
+            ("key", "list"),
+            ("user", "list"),
+            ("list",),
+            ("history", key),
+            ("env", "list"),
+            ("app", "cluster", "list"),
+            ("audit",),
+            ("audit", "--export", "-"),
+            ("user", "revoke", "a", "viewer", "--dry-run"),
+            ("key", "create", "shop"),
+            ("publish", key, "--file", "-"),
+            ("export", "dev", tmp_path / "out"),
+            ("whoami",),
+            ("diff", key),
+            ("draft", "list"),
+        ):
+            done = subprocess.run(
+                [BINARY, *map(str, arguments)],
+                env=own.environment(),
+                capture_output=True,
+                text=True,
+                input="x",
+                timeout=60 * PATIENCE,
+            )
             assert done.returncode == 0 or (done.returncode == 1 and done.stderr), (arguments, done.stderr)
             assert "terminate" not in done.stderr, (arguments, done.stderr)
         own("login", "-u", "x", "--password-stdin", input="x", expect=1)
@@ -246,6 +316,7 @@ def test_interrupted_audit_export_fails_and_keeps_the_old_file(tmp_path):
 
 # --- TLS ---
 
+
 @pytest.fixture(scope="module")
 def certificates(tmp_path_factory):
     """ca.pem, and server and client certificates that it signed, as files."""
@@ -257,12 +328,24 @@ def certificates(tmp_path_factory):
 
 
 def test_login_stores_the_tls_files(make_node, certificates, tmp_path):
-    node = make_node(start=False, server_tls_certificate_file=certificates / "server.pem", server_tls_key_file=certificates / "server.key")
+    node = make_node(
+        start=False,
+        server_tls_certificate_file=certificates / "server.pem",
+        server_tls_key_file=certificates / "server.key",
+    )
     node.start()
     own = Command(tmp_path / "home", node)
     refused = own("login", "-u", "admin", "--password-stdin", input=ADMIN_PASSWORD, expect=1)
     assert "--ca-file" in refused.stderr
-    own("login", "-u", "admin", "--password-stdin", "--ca-file", os.path.relpath(certificates / "ca.pem", own.home), input=ADMIN_PASSWORD)
+    own(
+        "login",
+        "-u",
+        "admin",
+        "--password-stdin",
+        "--ca-file",
+        os.path.relpath(certificates / "ca.pem", own.home),
+        input=ADMIN_PASSWORD,
+    )
     assert own.json("whoami", cwd=tmp_path)["name"] == "admin"
     by_variable = Command(tmp_path / "other", node, CONFIG_CENTER_CA_FILE=str(certificates / "ca.pem"))
     assert "log in" in by_variable("whoami", expect=1).stderr.lower()
@@ -271,20 +354,47 @@ def test_login_stores_the_tls_files(make_node, certificates, tmp_path):
 
 
 def test_sends_a_client_certificate(make_node, certificates, tmp_path):
-    node = make_node(start=False, server_tls_certificate_file=certificates / "server.pem", server_tls_key_file=certificates / "server.key",
-                     server_tls_client_ca_file=certificates / "ca.pem")
+    node = make_node(
+        start=False,
+        server_tls_certificate_file=certificates / "server.pem",
+        server_tls_key_file=certificates / "server.key",
+        server_tls_client_ca_file=certificates / "ca.pem",
+    )
     node.start(wait=False)
     wait_until(lambda: any(r["message"] == "serving" for r in node.records()), "it serves")
     port = next(r for r in node.records() if r["message"] == "serving")["address"].rsplit(":", 1)[1]
-    own = Command(tmp_path / "home", None, CONFIG_CENTER_SERVER=f"https://127.0.0.1:{port}", CONFIG_CENTER_CA_FILE=str(certificates / "ca.pem"))
+    own = Command(
+        tmp_path / "home",
+        None,
+        CONFIG_CENTER_SERVER=f"https://127.0.0.1:{port}",
+        CONFIG_CENTER_CA_FILE=str(certificates / "ca.pem"),
+    )
     assert "--cert-file" in own("login", "-u", "admin", "--password-stdin", input=ADMIN_PASSWORD, expect=1).stderr
-    own("login", "-u", "admin", "--password-stdin", "--cert-file", certificates / "client.pem", "--key-file", certificates / "client.key",
-        input=ADMIN_PASSWORD)
+    own(
+        "login",
+        "-u",
+        "admin",
+        "--password-stdin",
+        "--cert-file",
+        certificates / "client.pem",
+        "--key-file",
+        certificates / "client.key",
+        input=ADMIN_PASSWORD,
+    )
     assert own.json("whoami")["name"] == "admin"
-    assert own("get", "dev/a/b/c", "--cert-file", certificates / "client.pem", "--key-file", certificates / "server.key", expect=2).stderr
+    assert own(
+        "get",
+        "dev/a/b/c",
+        "--cert-file",
+        certificates / "client.pem",
+        "--key-file",
+        certificates / "server.key",
+        expect=2,
+    ).stderr
 
 
 # --- confirmations and tables ---
+
 
 def test_tables_fit_the_terminal_and_have_local_times(cli, admin, key):
     admin.publish(key, b"a: 1\n")

@@ -52,7 +52,10 @@ def test_command_does_not_run_with_a_masked_secret(cli, admin, make_user, app, k
     admin.publish(f"dev/{app}/default/z.txt", b"readable")
     out = tmp_path / "out"
     cli.variables["CONFIG_CENTER_TOKEN"] = make_user("viewer").token
-    assert "requires the permission reveal" in cli("watch", key, "--initial", "--once", "--exec", f"cat > {out}", expect=1).stderr
+    assert (
+        "requires the permission reveal"
+        in cli("watch", key, "--initial", "--once", "--exec", f"cat > {out}", expect=1).stderr
+    )
     assert not out.exists()
     told = cli("watch", f"dev/{app}", "--initial", "--timeout", "200ms", "--exec", f"cat >> {out}").stderr
     assert "requires the permission reveal" in told and out.read_text() == "readable"
@@ -100,6 +103,7 @@ def test_ends_at_its_timeout(cli, admin, key):
 
 def test_continues_after_a_restart_of_the_server(make_node, tmp_path):
     from conftest import log_in
+
     node = make_node(server_port=free_port())
     admin = log_in(node)
     key = "dev/shop/default/a.txt"

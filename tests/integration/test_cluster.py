@@ -21,12 +21,16 @@ def cli(tmp_path, node, admin):
 
 # --- reads ---
 
+
 def test_read_waits_for_the_revision_of_the_client(node, admin):
     has = admin.publish(KEY, b"1")["revision"]
     assert admin.read(KEY, min_revision=has).body == b"1"
     answers = []
-    reading = threading.Thread(target=lambda: answers.append(
-        Client(node, admin.token).get(f"/v1/configs/{KEY}", query={"min_revision": has + 1}, expect=200)))
+    reading = threading.Thread(
+        target=lambda: answers.append(
+            Client(node, admin.token).get(f"/v1/configs/{KEY}", query={"min_revision": has + 1}, expect=200)
+        )
+    )
     reading.start()
     published = admin.publish(KEY, b"2")["revision"]
     reading.join(60 * PATIENCE)
@@ -49,7 +53,10 @@ def test_strong_read_includes_acknowledged_changes(node, admin):
     for number in range(20):
         content = f"{number}".encode()
         admin.publish(KEY, content)
-        assert Client(node, admin.token).get(f"/v1/configs/{KEY}", query={"consistency": "strong"}, expect=200).body == content
+        assert (
+            Client(node, admin.token).get(f"/v1/configs/{KEY}", query={"consistency": "strong"}, expect=200).body
+            == content
+        )
     listed = admin.get("/v1/configs", query={"consistency": "strong", "prefix": "a"}, expect=200).json()["items"]
     assert KEY in [each["key"] for each in listed]
     code, message = admin.get(f"/v1/configs/{KEY}", query={"consistency": "weak"}, expect=400).error
@@ -64,6 +71,7 @@ def test_watch_ahead_of_the_node_is_not_sent_back(admin):
 
 # --- status ---
 
+
 def test_node_with_a_leader_is_ready_for_everything_and_not_stale(admin, anyone):
     anyone.get("/readyz", query={"for": "writes"}, expect=200)
     anyone.get("/readyz", query={"for": "reads"}, expect=200)
@@ -75,7 +83,9 @@ def test_node_with_a_leader_is_ready_for_everything_and_not_stale(admin, anyone)
     assert "X-Config-Stale" not in admin.get("/v1/configs", expect=200).headers
     cluster = admin.get("/v1/cluster", expect=200).json()
     assert not cluster["stale"]
-    assert [(each["node"], each["membership"], each["leads"], each["behind"]) for each in cluster["members"]] == [(1, "voter", True, 0)]
+    assert [(each["node"], each["membership"], each["leads"], each["behind"]) for each in cluster["members"]] == [
+        (1, "voter", True, 0)
+    ]
 
 
 def test_node_with_a_full_disk_is_ready_only_for_reads(make_node):
@@ -89,6 +99,7 @@ def test_node_with_a_full_disk_is_ready_only_for_reads(make_node):
 
 
 # --- the commands ---
+
 
 def test_commands_support_read_consistency(cli, admin):
     revision = admin.publish(KEY, b"x")["revision"]
@@ -145,8 +156,10 @@ def test_status_detects_different_data_and_does_not_compare_a_node_with_itself(m
 
 
 def test_changes_of_members_show_their_effect_and_ask(cli):
-    assert "would add node 4 at 10.0.0.4:7848 as an observer" in cli(
-        "cluster", "add", "4@10.0.0.4:7848", "--observer", "--dry-run").stdout
+    assert (
+        "would add node 4 at 10.0.0.4:7848 as an observer"
+        in cli("cluster", "add", "4@10.0.0.4:7848", "--observer", "--dry-run").stdout
+    )
     cli("cluster", "add", "1@10.0.0.4:7848", "--dry-run", expect=1)
     for wrong in ("4", "4@host", "4@host:0", "4@host:99999", "x y@host:1", "0@host:1", "host:1"):
         assert "node-d@10.0.0.4:7848" in cli("cluster", "add", wrong, expect=2).stderr
@@ -159,7 +172,9 @@ def test_changes_of_members_show_their_effect_and_ask(cli):
 
 
 def test_recover_needs_a_stopped_node(cli, node, tmp_path):
-    assert "is in use by another process" in cli("cluster", "recover", "--data-dir", node.data, "--yes", expect=1).stderr
+    assert (
+        "is in use by another process" in cli("cluster", "recover", "--data-dir", node.data, "--yes", expect=1).stderr
+    )
     assert "there is no log" in cli("cluster", "recover", "--data-dir", tmp_path / "mistyped", "--yes", expect=1).stderr
     assert not (tmp_path / "mistyped").exists()
     asked = cli("cluster", "recover", "--data-dir", node.data, expect=2).stderr
@@ -174,8 +189,10 @@ SECRET = "what signs the tokens of all nodes of a group"
 
 def test_login_is_valid_on_a_node_that_proves_its_membership(make_node, tmp_path):
     """Two nodes with the same secret simulate a cluster."""
-    first, second, stranger = (make_node(name=name, security_jwt_secret=secret)
-                               for name, secret in (("first", SECRET), ("second", SECRET), ("stranger", SECRET[::-1])))
+    first, second, stranger = (
+        make_node(name=name, security_jwt_secret=secret)
+        for name, secret in (("first", SECRET), ("second", SECRET), ("stranger", SECRET[::-1]))
+    )
     cli = Command(tmp_path / "home")
     cli("login", "--server", first.url, "-u", "admin", "--password-stdin", input=ADMIN_PASSWORD)
     assert cli.json("whoami", "--server", second.url)["name"] == "admin"

@@ -27,14 +27,21 @@ def compare(admin, left, right, **query):
 def test_compares_keys_and_ignores_their_order(admin, cli, places):
     found, equal = compare(admin, *places)
     assert {name: one["difference"] for name, one in found.items()} == {
-        "default/application.yaml": "keys", "default/log.properties": "text", "default/new.txt": "left_only"}
+        "default/application.yaml": "keys",
+        "default/log.properties": "text",
+        "default/new.txt": "left_only",
+    }
     assert equal == 1
     assert found["default/application.yaml"]["keys"] == [
-        {"key": "cache", "left": "on-disk"}, {"key": "server.port", "left": "8080", "right": "80"}]
+        {"key": "cache", "left": "on-disk"},
+        {"key": "server.port", "left": "8080", "right": "80"},
+    ]
     shown = cli("compare", *places).stdout
     assert "server.port" in shown and "8080" in shown and "3 configs differ, 1 equal" in shown
     assert cli("compare", *places, "--exit-code", expect=1).stdout == shown
-    [only] = cli.json("compare", f"{places[0]}/default/application.yaml", f"{places[1]}/default/application.yaml")["configs"]
+    [only] = cli.json("compare", f"{places[0]}/default/application.yaml", f"{places[1]}/default/application.yaml")[
+        "configs"
+    ]
     assert only["name"] == "" and len(only["keys"]) == 2
 
 
@@ -46,7 +53,10 @@ def test_compares_a_place_with_its_earlier_state(admin, cli, app, places):
     admin.publish(f"{test}/default/later.txt", b"z\n")
     found, _ = compare(admin, test, test, left_at=then)
     assert {name: one["difference"] for name, one in found.items()} == {
-        "default/application.yaml": "keys", "default/new.txt": "left_only", "default/later.txt": "right_only"}
+        "default/application.yaml": "keys",
+        "default/new.txt": "left_only",
+        "default/later.txt": "right_only",
+    }
     assert found["default/application.yaml"]["keys"] == [{"key": "server.port", "left": "8080", "right": "9090"}]
     assert compare(admin, test, test, left_at="2020-01-01T00:00:00Z")[1] == 0
 
@@ -57,7 +67,10 @@ def test_does_not_show_or_confirm_secrets(admin, make_user, places):
     found, _ = compare(admin, *places)
     assert found["default/secret.properties"]["keys"] == [{"key": "password", "left": "***", "right": "***"}]
     found, _ = compare(make_user("viewer"), *places)
-    assert (found["default/secret.properties"]["difference"], found["default/secret.properties"]["keys"]) == ("hidden", [])
+    assert (found["default/secret.properties"]["difference"], found["default/secret.properties"]["keys"]) == (
+        "hidden",
+        [],
+    )
     one_side = make_user("viewer", environment="staging")
     one_side.get("/v1/compare", query={"left": places[0], "right": places[1]}, expect=403)
 
@@ -76,7 +89,9 @@ def test_shows_the_texts_of_configs_with_the_same_keys(admin, cli, places):
     found = {one["name"]: one["diff"] for one in cli.json("compare", *places, "--diff")["configs"]}
     assert found["default/new.txt"].endswith("\n-x\n")
     for place in places:
-        admin.put(config(f"{place}/default/log.properties"), f"a={place}\n".encode(), query={"secret": "true"}, expect=200)
+        admin.put(
+            config(f"{place}/default/log.properties"), f"a={place}\n".encode(), query={"secret": "true"}, expect=200
+        )
     shown = cli("compare", left, right, "--diff").stdout
     assert "secret, content not shown" in shown and f"a={places[0]}" not in shown
 
@@ -85,9 +100,15 @@ def test_mistyped_names_are_an_error(admin, cli, places):
     """Otherwise there would be no differences, and a check in a pipeline would always succeed."""
     test, prod = places
     for left, right, missing in (
-            (test + "x", prod + "x", f"no application {test.split('/')[1]}x"), (test, prod + "x", "no application"),
-            (f"{test}/defualt", f"{prod}/defualt", f"no cluster {test}/defualt"),
-            (f"{test}/default/aplication.yaml", f"{prod}/default/aplication.yaml", f"no config {test}/default/aplication.yaml")):
+        (test + "x", prod + "x", f"no application {test.split('/')[1]}x"),
+        (test, prod + "x", "no application"),
+        (f"{test}/defualt", f"{prod}/defualt", f"no cluster {test}/defualt"),
+        (
+            f"{test}/default/aplication.yaml",
+            f"{prod}/default/aplication.yaml",
+            f"no config {test}/default/aplication.yaml",
+        ),
+    ):
         assert missing in cli("compare", left, right, "--exit-code", expect=1).stderr
     assert "no application" in cli("compare", prod + "x", "--left-at", "2026-01-01", "--exit-code", expect=1).stderr
     # A config or a cluster that only one environment has is a difference.

@@ -26,15 +26,21 @@ CONTENTS = {
     "plain.json": b'{"a": [1, 2.5e3, null, true, "\\u4e2d"]}',
     "scalar.json": b"3\n",
     "bom.json": BOM + b"{}\n",
-    "plain.toml": b"title = \"x\"\n[a]\nb = 1979-05-27T07:32:00Z\n",
+    "plain.toml": b'title = "x"\n[a]\nb = 1979-05-27T07:32:00Z\n',
     "plain.xml": b'<?xml version="1.0" encoding="UTF-8"?>\n<a b="c">&lt;<!-- d --></a>\n',
     "notes.text": b"anything at all:\n\t{ not: [ parsed\n",
     "no-extension": b"\n\n",
     "emoji.txt": "🚀 до свидания\n".encode(),
 }
 
-MEDIA_TYPES = {"yaml": "application/yaml", "json": "application/json", "toml": "application/toml",
-               "xml": "application/xml", "properties": "text/x-java-properties", "text": "text/plain"}
+MEDIA_TYPES = {
+    "yaml": "application/yaml",
+    "json": "application/json",
+    "toml": "application/toml",
+    "xml": "application/xml",
+    "properties": "text/x-java-properties",
+    "text": "text/plain",
+}
 
 
 @pytest.mark.parametrize("name", CONTENTS)
@@ -49,9 +55,20 @@ def test_content_round_trips_byte_for_byte(admin, app, name):
     assert int(answer.headers["Content-Length"]) == len(content)
 
 
-@pytest.mark.parametrize("name,form", [
-    ("a.properties", "properties"), ("a.yaml", "yaml"), ("a.yml", "yaml"), ("a.json", "json"), ("a.toml", "toml"),
-    ("a.xml", "xml"), ("a.txt", "text"), ("a", "text"), ("a.yaml.bak", "text")])
+@pytest.mark.parametrize(
+    "name,form",
+    [
+        ("a.properties", "properties"),
+        ("a.yaml", "yaml"),
+        ("a.yml", "yaml"),
+        ("a.json", "json"),
+        ("a.toml", "toml"),
+        ("a.xml", "xml"),
+        ("a.txt", "text"),
+        ("a", "text"),
+        ("a.yaml.bak", "text"),
+    ],
+)
 def test_name_determines_format_and_media_type(admin, app, name, form):
     content = {"json": b"{}", "xml": b"<a/>"}.get(form, b"")
     key = f"dev/{app}/default/{name}"
@@ -76,8 +93,13 @@ def test_given_format_overrides_the_name_and_is_kept(admin, app):
 
 def test_publish_returns_key_version_revision_and_checksums(admin, key):
     first = admin.put(config(key), b"a: 1\n", query={"comment": "the first"}, expect=201).json()
-    assert first == {"key": key, "version": 1, "revision": first["revision"],
-                     "md5": hashlib.md5(b"a: 1\n").hexdigest(), "sha256": hashlib.sha256(b"a: 1\n").hexdigest()}
+    assert first == {
+        "key": key,
+        "version": 1,
+        "revision": first["revision"],
+        "md5": hashlib.md5(b"a: 1\n").hexdigest(),
+        "sha256": hashlib.sha256(b"a: 1\n").hexdigest(),
+    }
     second = admin.put(config(key), b"a: 2\n", expect=200).json()
     assert second["version"] == 2
     assert second["revision"] > first["revision"]
@@ -96,7 +118,7 @@ def test_head_returns_the_headers_of_get_without_a_body(admin, key):
 def test_matching_etag_returns_304(admin, key):
     admin.publish(key, b"a: 1\n")
     etag = admin.read(key).etag
-    for match in (etag, f'W/{etag}', f'"0", {etag}', "*"):
+    for match in (etag, f"W/{etag}", f'"0", {etag}', "*"):
         answer = admin.get(config(key), headers={"If-None-Match": match}, expect=304)
         assert answer.body == b""
         assert answer.etag == etag
@@ -123,6 +145,7 @@ def test_unknown_configs_return_404(admin, app):
 
 
 # --- conditions ---
+
 
 def test_if_match_rejects_an_outdated_revision(admin, key):
     first = admin.publish(key, b"a: 1\n")
@@ -202,6 +225,7 @@ def test_client_reads_its_own_publish_on_every_connection(node, admin, key):
 
 # --- repeating ---
 
+
 def test_repeated_request_returns_the_first_result(admin, key):
     headers = {"Idempotency-Key": f"test.{uuid.uuid4()}"}
     first = admin.put(config(key), b"a: 1\n", headers=headers)
@@ -238,6 +262,7 @@ def test_error_contains_the_request_id(admin, app):
 
 # --- deleting ---
 
+
 def test_deleted_config_returns_404_with_an_explanation(admin, key):
     published = admin.publish(key, b"a: 1\n")
     deleted = admin.delete(config(key), query={"comment": "no longer needed"}, expect=200).json()
@@ -259,24 +284,29 @@ def test_versions_continue_after_a_deletion(admin, key):
 
 # --- errors ---
 
-@pytest.mark.parametrize("name,content,line,told", [
-    ("a.yaml", b"a: 1\nb: 2\na: 3\n", 3, "duplicate"),
-    ("a.yaml", b"a: 1\n\tb: 2\n", 2, ""),
-    ("a.yaml", b"a: [1, 2\nb: 3\n", None, ""),
-    ("a.yaml", b"a: 1\n---\nb: }\n", 3, ""),
-    ("a.json", b'{\n  "a": 1,\n  "a": 2\n}\n', 3, "duplicate"),
-    ("a.json", b'{"a": 1,}', 1, ""),
-    ("a.json", b'{"a": 1} // no\n', 1, ""),
-    ("a.json", b"", None, ""),
-    ("a.json", b"[" * 200 + b"]" * 200, 1, ""),
-    ("a.toml", b"a = 1\na = 2\n", 2, ""),
-    ("a.toml", b"[a\n", 1, ""),
-    ("a.xml", b"<a>\n<b></a>\n", 2, ""),
-    ("a.xml", b"", None, ""),
-    ("a.properties", b"a=1\nb=\\u12G4\n", 2, ""),
-    ("a.txt", b"fine\n\xff\xfe\n", None, "UTF-8"),
-    ("a.yaml", b"a: \x80\n", None, "UTF-8"),
-], ids=range(16))
+
+@pytest.mark.parametrize(
+    "name,content,line,told",
+    [
+        ("a.yaml", b"a: 1\nb: 2\na: 3\n", 3, "duplicate"),
+        ("a.yaml", b"a: 1\n\tb: 2\n", 2, ""),
+        ("a.yaml", b"a: [1, 2\nb: 3\n", None, ""),
+        ("a.yaml", b"a: 1\n---\nb: }\n", 3, ""),
+        ("a.json", b'{\n  "a": 1,\n  "a": 2\n}\n', 3, "duplicate"),
+        ("a.json", b'{"a": 1,}', 1, ""),
+        ("a.json", b'{"a": 1} // no\n', 1, ""),
+        ("a.json", b"", None, ""),
+        ("a.json", b"[" * 200 + b"]" * 200, 1, ""),
+        ("a.toml", b"a = 1\na = 2\n", 2, ""),
+        ("a.toml", b"[a\n", 1, ""),
+        ("a.xml", b"<a>\n<b></a>\n", 2, ""),
+        ("a.xml", b"", None, ""),
+        ("a.properties", b"a=1\nb=\\u12G4\n", 2, ""),
+        ("a.txt", b"fine\n\xff\xfe\n", None, "UTF-8"),
+        ("a.yaml", b"a: \x80\n", None, "UTF-8"),
+    ],
+    ids=range(16),
+)
 def test_invalid_content_is_rejected_with_its_position(admin, app, name, content, line, told):
     key = f"dev/{app}/default/{name}"
     answer = admin.put(config(key), content, expect=400)
@@ -310,10 +340,20 @@ def test_too_many_configs_are_no_reason_to_repeat_the_request(admin, app):
     admin.post(f"/v1/seal/dev/{app}", b"x" * (16 * 1024 + 1), expect=413)
 
 
-@pytest.mark.parametrize("key", [
-    "dev/shop/default/with blank.yaml", "dev/shop/default/中文/配置.yaml", "dev/shop/default/a/b/c/d.json",
-    "dev/shop/default/100%.txt", "dev/shop/default/a+b&c=d?e#f.txt", "dev/shop/default/..hidden", "dev/s h o p/默认/x",
-    "dev/shop/default/" + "n" * 255 + "/" + "m" * 255], ids=range(8))
+@pytest.mark.parametrize(
+    "key",
+    [
+        "dev/shop/default/with blank.yaml",
+        "dev/shop/default/中文/配置.yaml",
+        "dev/shop/default/a/b/c/d.json",
+        "dev/shop/default/100%.txt",
+        "dev/shop/default/a+b&c=d?e#f.txt",
+        "dev/shop/default/..hidden",
+        "dev/s h o p/默认/x",
+        "dev/shop/default/" + "n" * 255 + "/" + "m" * 255,
+    ],
+    ids=range(8),
+)
 def test_keys_can_contain_any_printable_text(admin, key):
     content = b"{}"
     admin.publish(key, content)
@@ -322,12 +362,31 @@ def test_keys_can_contain_any_printable_text(admin, key):
     admin.delete(config(key), expect=200)
 
 
-@pytest.mark.parametrize("path", [
-    "dev/shop/default/%00", "dev/shop/default/a%0Ab", "dev/shop/default/a%7Fb", "dev/shop/default/a%C2%85b",
-    "dev/shop/default/%FF", "dev/shop/default/..", "dev/shop/default/.", "dev/shop/default/a/../b", "dev/shop/default/a//b",
-    "dev/shop/default/a/", "dev/shop/../b", "dev/%2E%2E/default/b", "dev/a%2Fb/default/c", "dev/shop/default/%zz",
-    "dev/shop/default/%", "dev/" + "a" * 129 + "/default/b", "dev/shop/default/" + "n" * 256, "dev/shop/default/" + "n/" * 256 + "n",
-    "dev/ shop/default/b"], ids=lambda path: path[:40])
+@pytest.mark.parametrize(
+    "path",
+    [
+        "dev/shop/default/%00",
+        "dev/shop/default/a%0Ab",
+        "dev/shop/default/a%7Fb",
+        "dev/shop/default/a%C2%85b",
+        "dev/shop/default/%FF",
+        "dev/shop/default/..",
+        "dev/shop/default/.",
+        "dev/shop/default/a/../b",
+        "dev/shop/default/a//b",
+        "dev/shop/default/a/",
+        "dev/shop/../b",
+        "dev/%2E%2E/default/b",
+        "dev/a%2Fb/default/c",
+        "dev/shop/default/%zz",
+        "dev/shop/default/%",
+        "dev/" + "a" * 129 + "/default/b",
+        "dev/shop/default/" + "n" * 256,
+        "dev/shop/default/" + "n/" * 256 + "n",
+        "dev/ shop/default/b",
+    ],
+    ids=lambda path: path[:40],
+)
 def test_rejects_keys_with_empty_dot_or_control_segments(admin, path):
     path = path.replace(" ", "%20")
     for method, body in (("PUT", b"x"), ("GET", None), ("DELETE", None)):
@@ -354,11 +413,14 @@ def test_comment_has_a_limit(admin, key):
 
 # --- lists and search ---
 
+
 @pytest.fixture(scope="module")
 def many(admin):
     """An application with 25 configs in two clusters."""
     for number in range(20):
-        admin.publish(f"dev/many/default/group{number % 2}/{number:02}.yaml", f"number: {number}\n", comment=f"c{number}")
+        admin.publish(
+            f"dev/many/default/group{number % 2}/{number:02}.yaml", f"number: {number}\n", comment=f"c{number}"
+        )
     for number in range(5):
         admin.publish(f"dev/many/beijing/{number}.txt", f"needle {number}\n")
     return "many"
@@ -371,8 +433,18 @@ def test_list_omits_content(admin, many):
     assert keys == sorted(keys)
     item = next(i for i in items if i["key"] == "dev/many/default/group1/03.yaml")
     read = admin.read(item["key"])
-    assert (item["environment"], item["application"], item["cluster"], item["name"]) == ("dev", "many", "default", "group1/03.yaml")
-    assert (item["version"], item["revision"], item["size"], item["md5"]) == (1, read.revision, len(read.body), read.headers["X-Config-Md5"])
+    assert (item["environment"], item["application"], item["cluster"], item["name"]) == (
+        "dev",
+        "many",
+        "default",
+        "group1/03.yaml",
+    )
+    assert (item["version"], item["revision"], item["size"], item["md5"]) == (
+        1,
+        read.revision,
+        len(read.body),
+        read.headers["X-Config-Md5"],
+    )
     assert (item["author"], item["comment"], item["format"]) == ("admin", "c3", "yaml")
 
 
@@ -380,7 +452,9 @@ def test_list_omits_content(admin, many):
 def test_pages_contain_each_config_once(admin, many, limit):
     keys, cursor = [], None
     while True:
-        page = admin.get("/v1/configs", query={"application": many, "limit": limit, "cursor": cursor}, expect=200).json()
+        page = admin.get(
+            "/v1/configs", query={"application": many, "limit": limit, "cursor": cursor}, expect=200
+        ).json()
         assert len(page["items"]) <= limit
         keys += [item["key"] for item in page["items"]]
         if "next" not in page:
@@ -419,6 +493,10 @@ def test_list_omits_deleted_configs(admin, key, app):
 @pytest.mark.parametrize("path", ["configs", "drafts"])
 def test_browsers_run_no_script_in_published_content(admin, app, path):
     key = f"dev/{app}/default/page.xml"
-    admin.put(f"/v1/{path}/{key}", '<html xmlns="http://www.w3.org/1999/xhtml"><script>alert(1)</script></html>', expect=(200, 201))
+    admin.put(
+        f"/v1/{path}/{key}",
+        '<html xmlns="http://www.w3.org/1999/xhtml"><script>alert(1)</script></html>',
+        expect=(200, 201),
+    )
     headers = admin.get(f"/v1/{path}/{key}", expect=200).headers
     assert headers["Content-Security-Policy"] == "sandbox" and headers["X-Content-Type-Options"] == "nosniff"

@@ -112,11 +112,21 @@ def test_command_line_shows_all_three_versions_of_a_conflict(cli, key):
 
 def test_command_line_repeats_a_request_with_the_same_key(cli, admin, key):
     for _ in range(2):
-        cli("--idempotency-key", f"once-{key}".replace("/", "."), "publish", key, "--file", "-", "--force", input="a: 1\n")
+        cli(
+            "--idempotency-key",
+            f"once-{key}".replace("/", "."),
+            "publish",
+            key,
+            "--file",
+            "-",
+            "--force",
+            input="a: 1\n",
+        )
     assert admin.read(key).version == 1
 
 
 # --- exports ---
+
 
 @pytest.fixture
 def exported(cli, admin, colleague, app, tmp_path):
@@ -151,7 +161,10 @@ def test_import_of_drafts_saves_none_if_one_belongs_to_another_user(cli, admin, 
         (tmp_path / f"files/{name}.yaml").write_text("size: 9\n")
     colleague.put(draft(f"dev/{app}/default/b.yaml"), b"size: 7\n", expect=200)
     for more in (["--dry-run"], []):
-        assert colleague.name in cli("import", f"dev/{app}/default", tmp_path / "files", "--draft", "--yes", *more, expect=1).stderr
+        assert (
+            colleague.name
+            in cli("import", f"dev/{app}/default", tmp_path / "files", "--draft", "--yes", *more, expect=1).stderr
+        )
     assert [each["key"] for each in admin.items("/v1/drafts", application=app)] == [f"dev/{app}/default/b.yaml"]
 
 
@@ -189,6 +202,7 @@ def test_access_key_is_created_once(admin, app):
 
 
 # --- dry runs ---
+
 
 def test_dry_run_rejects_what_the_command_rejects(cli, admin, colleague, key):
     admin.publish(key, b"size: 5\n")

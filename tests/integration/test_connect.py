@@ -39,8 +39,13 @@ def publish(admin, greeting):
 def environment(tmp_path, node, admin):
     publish(admin, "hello")
     key = admin.post("/v1/keys", {"application": "shop", "environment": "prod"}, expect=201).json()["key"]
-    return {**os.environ, "HOME": str(tmp_path), "LANG": "C.UTF-8", "CONFIG_CENTER_KEY": key,
-            "PATH": f"{os.path.dirname(BINARY)}:{os.environ['PATH']}"}
+    return {
+        **os.environ,
+        "HOME": str(tmp_path),
+        "LANG": "C.UTF-8",
+        "CONFIG_CENTER_KEY": key,
+        "PATH": f"{os.path.dirname(BINARY)}:{os.environ['PATH']}",
+    }
 
 
 def pasted(node, language, section):
@@ -51,8 +56,12 @@ def pasted(node, language, section):
 
 def follows(admin, command, folder, environment):
     """Checks that the program, which prints the greeting repeatedly, first prints "hello" and then the published text."""
-    with open(folder / "errors", "w+") as errors, subprocess.Popen(
-            list(map(str, command)), stdout=subprocess.PIPE, stderr=errors, text=True, cwd=folder, env=environment) as program:
+    with (
+        open(folder / "errors", "w+") as errors,
+        subprocess.Popen(
+            list(map(str, command)), stdout=subprocess.PIPE, stderr=errors, text=True, cwd=folder, env=environment
+        ) as program,
+    ):
         seen = []
         try:
             for line in program.stdout:
@@ -76,7 +85,10 @@ def main_of(folder, clients, source):
 
 def test_spring_boot(tmp_path, node, admin, environment):
     (tmp_path / "application.yml").write_text(pasted(node, "yaml", "Spring Boot"))
-    command = main_of(tmp_path, "spring", """
+    command = main_of(
+        tmp_path,
+        "spring",
+        """
         import org.springframework.boot.WebApplicationType;
         import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
         import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -91,12 +103,16 @@ def test_spring_boot(tmp_path, node, admin, environment):
               application.getBean(ContextRefresher.class).refresh();  // as /actuator/refresh does
             }
           }
-        }""")
+        }""",
+    )
     follows(admin, command, tmp_path, environment)
 
 
 def test_java(tmp_path, node, admin, environment):
-    command = main_of(tmp_path, "apollo", """
+    command = main_of(
+        tmp_path,
+        "apollo",
+        """
         import com.ctrip.framework.apollo.*;
 
         public class Main {
@@ -104,14 +120,17 @@ def test_java(tmp_path, node, admin, environment):
             %s
             for (;; Thread.sleep(100)) System.out.println("greeting: " + config.getProperty("greeting", "none"));
           }
-        }""" % pasted(node, "java", "Java"))
+        }"""
+        % pasted(node, "java", "Java"),
+    )
     follows(admin, command, tmp_path, environment)
 
 
 def test_go(tmp_path, node, admin, environment):
     for name in ("go.mod", "go.sum"):
         shutil.copy(ROOT / "tests/apollo_clients" / name, tmp_path)
-    (tmp_path / "main.go").write_text("""
+    (tmp_path / "main.go").write_text(
+        """
         package main
 
         import (
@@ -129,23 +148,31 @@ def test_go(tmp_path, node, admin, environment):
                 fmt.Println("greeting:", greeting)
                 greeting = client.GetStringValue("greeting", "none")
             }
-        }""" % pasted(node, "go", "Go"))
+        }"""
+        % pasted(node, "go", "Go")
+    )
     go(tmp_path, tmp_path / "client")
     follows(admin, [tmp_path / "client"], tmp_path, environment)
 
 
 def test_python(tmp_path, node, admin, environment):
     interpreter = python(tmp_path, "apollo-client-python==0.2.5")
-    (tmp_path / "main.py").write_text("import os, time\nfrom apollo.apollo_client import ApolloClient\n" + pasted(node, "python", "Python")
-                                      + "while True:\n    print('greeting:', client.get_value('greeting'), flush=True)\n    time.sleep(0.1)\n")
+    (tmp_path / "main.py").write_text(
+        "import os, time\nfrom apollo.apollo_client import ApolloClient\n"
+        + pasted(node, "python", "Python")
+        + "while True:\n    print('greeting:', client.get_value('greeting'), flush=True)\n    time.sleep(0.1)\n"
+    )
     follows(admin, [interpreter, "main.py"], tmp_path, environment)
 
 
 def test_node_js(tmp_path, node, admin, environment):
     need("npm")
     run("npm", "install", "--prefix", tmp_path, "--silent", "--no-audit", "--no-fund", "consul@2.0.1")
-    (tmp_path / "main.js").write_text("const Consul = require('consul')\n" + pasted(node, "js", "Node.js")
-                                      + "setInterval(() => console.log('greeting:', settings.greeting), 100)\n")
+    (tmp_path / "main.js").write_text(
+        "const Consul = require('consul')\n"
+        + pasted(node, "js", "Node.js")
+        + "setInterval(() => console.log('greeting:', settings.greeting), 100)\n"
+    )
     follows(admin, ["node", "main.js"], tmp_path, environment)
 
 
@@ -154,45 +181,87 @@ def dotnet(tmp_path):
     if shutil.which("dotnet"):
         return "dotnet"
     need("micromamba")
-    run("micromamba", "create", "-y", "-q", "-p", tmp_path / "dotnet", "-c", "conda-forge", "dotnet-sdk=10.0.100",
-        "dotnet-aspnetcore=10.0.0")
+    run(
+        "micromamba",
+        "create",
+        "-y",
+        "-q",
+        "-p",
+        tmp_path / "dotnet",
+        "-c",
+        "conda-forge",
+        "dotnet-sdk=10.0.100",
+        "dotnet-aspnetcore=10.0.0",
+    )
     return tmp_path / "dotnet/lib/dotnet/dotnet"
 
 
 def test_dot_net(tmp_path, node, admin, environment, dotnet):
-    environment |= {"DOTNET_CLI_TELEMETRY_OPTOUT": "1", "DOTNET_NOLOGO": "1", "DOTNET_ROOT": str(pathlib.Path(dotnet).parent)}
-    (tmp_path / "main.csproj").write_text("""<Project Sdk="Microsoft.NET.Sdk"><PropertyGroup><OutputType>Exe</OutputType>
+    environment |= {
+        "DOTNET_CLI_TELEMETRY_OPTOUT": "1",
+        "DOTNET_NOLOGO": "1",
+        "DOTNET_ROOT": str(pathlib.Path(dotnet).parent),
+    }
+    (
+        tmp_path / "main.csproj"
+    ).write_text("""<Project Sdk="Microsoft.NET.Sdk"><PropertyGroup><OutputType>Exe</OutputType>
         <TargetFramework>net10.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings><UseAppHost>false</UseAppHost>
         <NuGetAudit>false</NuGetAudit><EnableDefaultCompileItems>false</EnableDefaultCompileItems></PropertyGroup>
         <ItemGroup><Compile Include="main.cs"/><FrameworkReference Include="Microsoft.AspNetCore.App"/></ItemGroup></Project>""")
-    (tmp_path / "main.cs").write_text("using Microsoft.Extensions.Configuration;\n" + pasted(node, "csharp", ".NET")
-                                      + 'for (;; Thread.Sleep(100)) Console.WriteLine("greeting: " + config["greeting"]);\n')
+    (tmp_path / "main.cs").write_text(
+        "using Microsoft.Extensions.Configuration;\n"
+        + pasted(node, "csharp", ".NET")
+        + 'for (;; Thread.Sleep(100)) Console.WriteLine("greeting: " + config["greeting"]);\n'
+    )
     run(dotnet, "build", "--nologo", "-o", "out", cwd=tmp_path, env=environment)
-    with subprocess.Popen(["bash", "-c", "set -e; " + pasted(node, "sh", ".NET").replace("config-center agent", "exec config-center agent")],
-                          cwd=tmp_path, env=environment) as agent:
+    with subprocess.Popen(
+        [
+            "bash",
+            "-c",
+            "set -e; " + pasted(node, "sh", ".NET").replace("config-center agent", "exec config-center agent"),
+        ],
+        cwd=tmp_path,
+        env=environment,
+    ) as agent:
         try:
-            follows(admin, ["bash", "-c", f"until [ -e appsettings.json ]; do sleep 0.1; done; exec {dotnet} out/main.dll"], tmp_path,
-                    environment)
+            follows(
+                admin,
+                ["bash", "-c", f"until [ -e appsettings.json ]; do sleep 0.1; done; exec {dotnet} out/main.dll"],
+                tmp_path,
+                environment,
+            )
         finally:
             agent.terminate()
             agent.wait(60 * PATIENCE)
 
 
 def test_shell(tmp_path, node, environment):
-    done = subprocess.run(["bash", "-c", pasted(node, "sh", "Shell")], capture_output=True, text=True, cwd=tmp_path, env=environment)
+    done = subprocess.run(
+        ["bash", "-c", pasted(node, "sh", "Shell")], capture_output=True, text=True, cwd=tmp_path, env=environment
+    )
     assert (done.stdout, done.returncode) == ("hello\n", 0), done.stderr
 
 
 def test_files(tmp_path, node, admin, environment):
-    with subprocess.Popen(["bash", "-c", pasted(node, "sh", "Files").replace("config-center agent", "exec config-center agent")],
-                          cwd=tmp_path, env=environment) as agent:
+    with subprocess.Popen(
+        ["bash", "-c", pasted(node, "sh", "Files").replace("config-center agent", "exec config-center agent")],
+        cwd=tmp_path,
+        env=environment,
+    ) as agent:
         try:
-            follows(admin, ["bash", "-c", "while sleep 0.1; do sed -s 's/=/: /' application.properties; done"], tmp_path, environment)
+            follows(
+                admin,
+                ["bash", "-c", "while sleep 0.1; do sed -s 's/=/: /' application.properties; done"],
+                tmp_path,
+                environment,
+            )
         finally:
             agent.terminate()
             agent.wait(60 * PATIENCE)
 
 
 def test_curl(tmp_path, node, environment):
-    done = subprocess.run(["bash", "-c", pasted(node, "sh", "curl")], capture_output=True, text=True, cwd=tmp_path, env=environment)
+    done = subprocess.run(
+        ["bash", "-c", pasted(node, "sh", "curl")], capture_output=True, text=True, cwd=tmp_path, env=environment
+    )
     assert (done.stdout, done.returncode) == ("greeting=hello\n", 0), done.stderr

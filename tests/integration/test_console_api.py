@@ -17,9 +17,12 @@ def await_newer(client, after, **more):
 
 
 def test_any_commit_ends_the_wait_for_the_next_revision(node, admin, app, key):
-    for change in (lambda: admin.publish(key, b"a: 1\n"), lambda: admin.put(draft(key), b"a: 2\n", expect=200),
-                   lambda: admin.put(f"/v1/users/user-{app}", {"password": "a good password"}, expect=201),
-                   lambda: admin.post("/v1/keys", {"application": app}, expect=201)):
+    for change in (
+        lambda: admin.publish(key, b"a: 1\n"),
+        lambda: admin.put(draft(key), b"a: 2\n", expect=200),
+        lambda: admin.put(f"/v1/users/user-{app}", {"password": "a good password"}, expect=201),
+        lambda: admin.post("/v1/keys", {"application": app}, expect=201),
+    ):
         before = revision(admin)
         waiting = await_newer(Client(node, admin.token), before)
         change()
@@ -57,10 +60,16 @@ def test_search_returns_the_matching_positions(admin, app):
     nested = {"line": 2, "text": "  port: 8080", "key": "server.port"}
     flat = {"line": 2, "text": "server.port=8081", "key": "server.port"}
     assert search(admin, "server.port", "keys", app) == {
-        "a.yaml": [nested], "b.properties": [flat], "secret.yaml": [{"line": 1, "key": "server.port"}]}
+        "a.yaml": [nested],
+        "b.properties": [flat],
+        "secret.yaml": [{"line": 1, "key": "server.port"}],
+    }
     assert search(admin, "PORT", "all", app) == {
-        "a.yaml": [nested], "b.properties": [{"line": 1, "text": "# the Port"}, flat], "port.txt": None,
-        "secret.yaml": [{"line": 1}]}
+        "a.yaml": [nested],
+        "b.properties": [{"line": 1, "text": "# the Port"}, flat],
+        "port.txt": None,
+        "secret.yaml": [{"line": 1}],
+    }
     assert search(admin, "808", "content", app) == {"a.yaml": [nested], "b.properties": [flat]}
     assert search(admin, "Port", "content", app) == {"b.properties": [{"line": 1, "text": "# the Port"}]}
 
@@ -80,7 +89,9 @@ def test_several_drafts_are_published_in_one_commit_with_their_authors(node, adm
     admin.post(f"/v1/users/writer-{app}/grants", {"role": "developer", "application": app}, expect=200)
     writer = log_in(node, f"writer-{app}", "a good password")
     keys = [f"dev/{app}/default/{name}.yaml" for name in "ab"]
-    items = [{"key": key, "draft_revision": writer.put(draft(key), b"a: 1\n", expect=200).json()["revision"]} for key in keys]
+    items = [
+        {"key": key, "draft_revision": writer.put(draft(key), b"a: 1\n", expect=200).json()["revision"]} for key in keys
+    ]
     writer.post("/v1/configs", {"configs": items}, expect=403)
     published = admin.post("/v1/configs", {"configs": items}, expect=200).json()
     assert {each["revision"] for each in published["published"]} == {published["revision"]}
@@ -94,7 +105,11 @@ def test_several_drafts_are_published_in_one_commit_with_their_authors(node, adm
 def test_new_installation_marks_its_production_environment(make_node):
     node = make_node()
     environments = log_in(node).items("/v1/environments")
-    assert [(each["name"], each["production"]) for each in environments] == [("dev", False), ("staging", False), ("prod", True)]
+    assert [(each["name"], each["production"]) for each in environments] == [
+        ("dev", False),
+        ("staging", False),
+        ("prod", True),
+    ]
     assert [(each["order"], each["color"]) for each in environments] == [(1, "green"), (2, "orange"), (3, "red")]
 
 
@@ -109,7 +124,10 @@ def test_node_returns_data_for_charts(node, admin, app):
 
     def tells_of_requests():
         now = admin.get("/v1/metrics/recent", query={"minutes": 1}, expect=200).json()["series"]
-        return max(now["publishes_per_second"]) > 0 and max(now["requests_per_second"]) > 0 and any(now["request_p99_ms"])
+        return (
+            max(now["publishes_per_second"]) > 0 and max(now["requests_per_second"]) > 0 and any(now["request_p99_ms"])
+        )
+
     wait_until(tells_of_requests, "the next sample", 60)
 
 

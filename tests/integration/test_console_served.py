@@ -9,8 +9,14 @@ from client import Client
 from node import SANITIZER
 
 POLICY = {
-    "default-src": "'none'", "script-src": "'self'", "img-src": "'self' data:", "font-src": "'self'", "connect-src": "'self'",
-    "form-action": "'self'", "base-uri": "'none'", "frame-ancestors": "'none'",
+    "default-src": "'none'",
+    "script-src": "'self'",
+    "img-src": "'self' data:",
+    "font-src": "'self'",
+    "connect-src": "'self'",
+    "form-action": "'self'",
+    "base-uri": "'none'",
+    "frame-ancestors": "'none'",
 }
 
 
@@ -73,7 +79,11 @@ def test_assets_are_cached_and_compressed(browser):
 
 
 def test_asset_of_another_version_returns_404(browser):
-    for path in ("/console/assets/index-of-another-version.js", "/console/assets/", "/console/assets/%2e%2e/index.html"):
+    for path in (
+        "/console/assets/index-of-another-version.js",
+        "/console/assets/",
+        "/console/assets/%2e%2e/index.html",
+    ):
         answer = browser.get(path, expect=404)
         assert answer.headers["Cache-Control"] == "no-store"
 

@@ -117,8 +117,12 @@ def test_concurrent_check_and_set_transactions_lose_no_update(node, admin, folde
         while done < 10:
             pair = consul.get(folder + "n").json()[0]
             value = str(int(base64.b64decode(pair["Value"])) + 1)
-            operation = {"Verb": "cas", "Key": folder + "n", "Index": pair["ModifyIndex"],
-                         "Value": base64.b64encode(value.encode()).decode()}
+            operation = {
+                "Verb": "cas",
+                "Key": folder + "n",
+                "Index": pair["ModifyIndex"],
+                "Value": base64.b64encode(value.encode()).decode(),
+            }
             answer = consul.send("PUT", "txn", json.dumps([{"KV": operation}]), expect=(200, 409))
             done += answer.status == 200
         return done
@@ -154,6 +158,10 @@ def test_can_be_disabled(make_node):
 
 def test_go_client_of_consul(tmp_path, node, admin, folder):
     go(CLIENTS, tmp_path / "clients")
-    ran = subprocess.run([str(tmp_path / "clients"), f"http://127.0.0.1:{node.port}", admin.token, folder],
-                         capture_output=True, text=True, timeout=300 * PATIENCE)
+    ran = subprocess.run(
+        [str(tmp_path / "clients"), f"http://127.0.0.1:{node.port}", admin.token, folder],
+        capture_output=True,
+        text=True,
+        timeout=300 * PATIENCE,
+    )
     assert ran.returncode == 0, ran.stdout + ran.stderr

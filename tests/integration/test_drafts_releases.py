@@ -83,13 +83,18 @@ def test_list_omits_the_content_of_drafts(admin, app):
 
 # --- history ---
 
+
 def test_history_shows_author_time_and_comment_latest_first(admin, key):
     for number in range(1, 4):
         admin.publish(key, f"a: {number}\n", comment=f"change {number}")
     admin.delete(config(key), query={"comment": "away"}, expect=200)
     history = admin.items(releases(key))
     assert [(r["version"], r["deleted"], r["comment"]) for r in history] == [
-        (3, True, "away"), (3, False, "change 3"), (2, False, "change 2"), (1, False, "change 1")]
+        (3, True, "away"),
+        (3, False, "change 3"),
+        (2, False, "change 2"),
+        (1, False, "change 1"),
+    ]
     assert [r["revision"] for r in history] == sorted((r["revision"] for r in history), reverse=True)
     released = history[1]
     assert released["author"] == "admin"
@@ -118,6 +123,7 @@ def test_history_of_an_unknown_config_returns_404(admin, key):
 
 # --- diff ---
 
+
 @pytest.fixture
 def changed(admin, key):
     admin.publish(key, "a: 1\nb: 2\nc: 3\n")
@@ -142,13 +148,25 @@ def test_json_diff_numbers_the_lines(admin, changed):
     body = diff(admin, changed, "1..2", output="json").json()
     assert body["equal"] is False
     assert [(line["kind"], line["text"]) for line in body["lines"]] == [
-        ("same", "a: 1"), ("removed", "b: 2"), ("added", "b: 9"), ("same", "c: 3"), ("added", "d: 4")]
+        ("same", "a: 1"),
+        ("removed", "b: 2"),
+        ("added", "b: 9"),
+        ("same", "c: 3"),
+        ("added", "d: 4"),
+    ]
     removed, added = body["lines"][1], body["lines"][2]
     assert removed["old_line"] == 2 and added["new_line"] == 2
 
 
-@pytest.mark.parametrize("span,before,after", [("2..1", "b: 9", "b: 2"), ("draft..1", None, "b: 2"),
-                                               ("published..draft", "b: 9", None), ("1..published", "b: 2", "b: 9")])
+@pytest.mark.parametrize(
+    "span,before,after",
+    [
+        ("2..1", "b: 9", "b: 2"),
+        ("draft..1", None, "b: 2"),
+        ("published..draft", "b: 9", None),
+        ("1..published", "b: 2", "b: 9"),
+    ],
+)
 def test_compares_any_two_versions_and_drafts(admin, changed, span, before, after):
     lines = diff(admin, changed, span).text.splitlines()[2:]
     if before:
@@ -168,6 +186,7 @@ def test_rejects_invalid_ranges(admin, changed, span, status):
 
 
 # --- rollback ---
+
 
 def test_rollback_creates_a_new_release_with_the_old_content(admin, key):
     for number in range(1, 4):

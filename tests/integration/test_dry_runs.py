@@ -10,7 +10,10 @@ from zip_files import zipped
 
 ENVIRONMENT = "/v1/environments/prod"
 FREEZE = [{"from": "2026-01-01T00:00:00Z", "until": "2096-01-01T00:00:00Z", "reason": "party"}]
-RULES = {"approvals": ({"approvals": 1}, "open a change request"), "freeze": ({"freezes": FREEZE}, "takes no changes until")}
+RULES = {
+    "approvals": ({"approvals": 1}, "open a change request"),
+    "freeze": ({"freezes": FREEZE}, "takes no changes until"),
+}
 NEW = "size: 3\n"
 
 
@@ -34,10 +37,18 @@ def folder(key, tmp_path):
 
 def commands(key, folder, revision):
     place = "/".join(key.split("/")[:2])
-    return [("publish", key, "--file", "-"), ("delete", key, "--yes"), ("rollback", key, "1"), ("rollback", "--revision", revision),
-            ("set", key, "size=3"), ("apply", folder, "--to", place), ("import", place, folder),
-            ("draft", "publish", key), ("draft", "publish", f"{place}/*/*", "--yes"),
-            ("gray", "start", key, "--name", "canary", "--file", "-", "--percent", "10")]
+    return [
+        ("publish", key, "--file", "-"),
+        ("delete", key, "--yes"),
+        ("rollback", key, "1"),
+        ("rollback", "--revision", revision),
+        ("set", key, "size=3"),
+        ("apply", folder, "--to", place),
+        ("import", place, folder),
+        ("draft", "publish", key),
+        ("draft", "publish", f"{place}/*/*", "--yes"),
+        ("gray", "start", key, "--name", "canary", "--file", "-", "--percent", "10"),
+    ]
 
 
 @pytest.mark.parametrize("rule", RULES)
@@ -66,25 +77,45 @@ def test_needs_the_permission_of_the_change(admin, make_user, key):
     developer = make_user("developer", environment="prod")
     developer.put(config(key), NEW.encode(), query={"dry_run": "true"}, expect=403)
     place = "/".join(key.split("/")[:2])
-    planned = developer.post(f"/v1/import/{place}", zipped({"default/application.yaml": NEW.encode()}), query={"dry_run": "true"}, expect=200)
+    planned = developer.post(
+        f"/v1/import/{place}", zipped({"default/application.yaml": NEW.encode()}), query={"dry_run": "true"}, expect=200
+    )
     assert planned.json()["refused"]["code"] == "permission_denied", "it may still become a change request"
-    assert "refused" not in admin.post(f"/v1/import/{place}", zipped({"default/application.yaml": NEW.encode()}),
-                                       query={"dry_run": "true"}, expect=200).json()
+    assert (
+        "refused"
+        not in admin.post(
+            f"/v1/import/{place}",
+            zipped({"default/application.yaml": NEW.encode()}),
+            query={"dry_run": "true"},
+            expect=200,
+        ).json()
+    )
 
 
 def test_rejected_dry_run_is_not_recorded_as_a_refused_change(admin, make_user, key):
     developer = make_user("developer", environment="prod")
     place = "/".join(key.split("/")[:2])
-    changes = [lambda **more: developer.put(config(key), NEW.encode(), expect=403, **more),
-               lambda **more: developer.put(f"/v1/schemas/{key}", b"{}", expect=403, **more)]
+    changes = [
+        lambda **more: developer.put(config(key), NEW.encode(), expect=403, **more),
+        lambda **more: developer.put(f"/v1/schemas/{key}", b"{}", expect=403, **more),
+    ]
     for change in changes:
         change(query={"dry_run": "true"})
-    developer.post(f"/v1/import/{place}", zipped({"default/application.yaml": NEW.encode()}), query={"dry_run": "true"}, expect=200)
+    developer.post(
+        f"/v1/import/{place}", zipped({"default/application.yaml": NEW.encode()}), query={"dry_run": "true"}, expect=200
+    )
     for change in changes:
         change()
-    refused = wait_until(lambda: len(found := admin.items("/v1/audit", actor=developer.name, outcome="permission_denied")) >= 2 and found,
-                         "the two changes are recorded")
-    assert sorted((each["action"], each.get("count", 1)) for each in refused) == [("config.publish", 1), ("schema.put", 1)]
+    refused = wait_until(
+        lambda: (
+            len(found := admin.items("/v1/audit", actor=developer.name, outcome="permission_denied")) >= 2 and found
+        ),
+        "the two changes are recorded",
+    )
+    assert sorted((each["action"], each.get("count", 1)) for each in refused) == [
+        ("config.publish", 1),
+        ("schema.put", 1),
+    ]
 
 
 def test_rejects_the_idempotency_key_of_another_request(cli, admin, key):
@@ -131,6 +162,11 @@ def test_changes_of_administrators_are_checked_too(admin, make_user, app):
         client.post(f"/v1/users/{publisher.name}/grants", {"role": "viewer"}, expect=status, **dry)
         client.post("/v1/keys", {"application": app}, expect=status, **dry)
         client.put(f"/v1/notifications/subscriptions/{app}", {"address": "http://localhost:9/"}, expect=status, **dry)
-    for path in (f"environments/env-{app}", f"applications/{app}", f"users/user-{app}", f"notifications/subscriptions/{app}"):
+    for path in (
+        f"environments/env-{app}",
+        f"applications/{app}",
+        f"users/user-{app}",
+        f"notifications/subscriptions/{app}",
+    ):
         admin.get(f"/v1/{path}", expect=404)
     assert not [key for key in admin.items("/v1/keys") if key["application"] == app]

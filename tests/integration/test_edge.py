@@ -66,6 +66,7 @@ def health_of_edge(admin):
 
 # --- content ---
 
+
 def test_copies_content_and_metadata_of_published_configs(admin, copy):
     published = admin.publish(KEY, "greeting: hello\n", comment="the first")
     copy.wait_for(KEY, "greeting: hello\n")
@@ -116,7 +117,9 @@ def test_sends_a_message_for_each_change_in_order_with_its_revision(admin, copy)
     expected = []
     for i in range(50):
         answer = admin.publish(KEY if i % 2 else "dev/shop/default/other.yaml", f"a: {i}\n")
-        expected.append({"key": answer["key"], "revision": answer["revision"], "version": answer["version"], "deleted": False})
+        expected.append(
+            {"key": answer["key"], "revision": answer["revision"], "version": answer["version"], "deleted": False}
+        )
     gone = admin.delete(config(KEY), expect=200).json()
     expected.append({"key": KEY, "revision": gone["revision"], "version": 25, "deleted": True})
     assert [next_message(subscription) for _ in expected] == expected
@@ -139,8 +142,10 @@ def test_position_is_the_revision_of_the_node(admin, copy):
 
 # --- faults of Redis ---
 
+
 def publish_until(done, admin, key=KEY):
     """Publishes continuously on a separate thread. join() returns the number of publishes, or raises the error."""
+
     class Publishing(threading.Thread):
         published, wrong = 0, None
 
@@ -237,8 +242,14 @@ def test_follows_a_failover_and_writes_missing_changes_again(make_node, make_red
     wait_until(lambda: new.is_what_is_published(admin), "all is there")
     status = wait_for_edge(admin, lambda edge: edge["went_back"] == 1 and edge["lag_revisions"] == 0, "it is told")
     # The endpoints are those of the last check, which can be from before the failover.
-    wait_for_edge(admin, lambda edge: "trouble" not in edge
-                  and [(each["address"], each["role"]) for each in edge["endpoints"]][:1] == [(replica.address, "primary")], "it goes on")
+    wait_for_edge(
+        admin,
+        lambda edge: (
+            "trouble" not in edge
+            and [(each["address"], each["role"]) for each in edge["endpoints"]][:1] == [(replica.address, "primary")]
+        ),
+        "it goes on",
+    )
     assert status["writing"]
 
 
@@ -251,6 +262,7 @@ def test_does_not_write_to_a_replica(make_node, make_redis):
 
 # --- copies of other clusters ---
 
+
 def test_keeps_the_copy_of_another_cluster(make_node, cache, redis):
     first = log_in(make_node(**cache.settings()))
     first.publish(KEY, "a: of the first\n")
@@ -261,8 +273,10 @@ def test_keeps_the_copy_of_another_cluster(make_node, cache, redis):
     second.publish(KEY, "a: of the second\n")
     status = wait_for_edge(second, lambda edge: "another cluster" in edge.get("trouble", ""), "it is refused")
     assert "cache.key_prefix" in status["trouble"]
-    levels = wait_until(lambda: [record["level"] for record in node.records() if record["message"] == "cannot write the edge copy"],
-                        "the log says so, too")
+    levels = wait_until(
+        lambda: [record["level"] for record in node.records() if record["message"] == "cannot write the edge copy"],
+        "the log says so, too",
+    )
     assert levels == ["error"]
     assert copy.is_what_is_published(first)
     node.restart(cache_key_prefix="second:")
@@ -296,6 +310,7 @@ def test_continues_at_its_position_after_a_restart(node, admin, copy):
 
 # --- status ---
 
+
 def test_node_without_redis_reports_that(make_node):
     node = make_node()
     assert "cache.host" in log_in(node).get("/v1/edge", expect=404).json()["error"]["message"]
@@ -307,8 +322,15 @@ def test_status_is_in_api_command_health_and_metrics(node, admin, copy, server, 
     revision = admin.publish(KEY, "a: 1\n")["revision"]
     status = wait_for_edge(admin, lambda edge: edge["revision"] >= revision and edge["batches"] >= 1, "all is there")
     assert status["writing"] and status["lag_revisions"] == 0 and status["lag_seconds"] == 0
-    wait_for_edge(admin, lambda edge: edge["endpoints"] and edge["endpoints"][0]["address"] == server.address
-                  and edge["endpoints"][0]["role"] == "primary", "where it is")
+    wait_for_edge(
+        admin,
+        lambda edge: (
+            edge["endpoints"]
+            and edge["endpoints"][0]["address"] == server.address
+            and edge["endpoints"][0]["role"] == "primary"
+        ),
+        "where it is",
+    )
     assert health_of_edge(admin)[1]["status"] == "ok"
     metrics = node.metrics()
     assert metrics["config_center_edge_up"] == 1 and metrics["config_center_edge_batches_total"] >= 1
@@ -344,12 +366,18 @@ PAGE = (pathlib.Path(__file__).parents[2] / "docs/edge.md").read_text()
 
 
 def example(language, server):
-    return re.search(rf"^```{language}\n(.*?)^```", PAGE[PAGE.index("## Client examples"):], re.S | re.M).group(1).replace("6379", str(server.port))
+    return (
+        re.search(rf"^```{language}\n(.*?)^```", PAGE[PAGE.index("## Client examples") :], re.S | re.M)
+        .group(1)
+        .replace("6379", str(server.port))
+    )
 
 
 def test_python_example_of_the_documentation_reads_and_subscribes(admin, copy, server):
     copy.wait_for(admin.publish(KEY, "a: 1\n")["key"], "a: 1\n")
-    program = subprocess.Popen([*DIES_WITH_THE_TEST, "/usr/bin/python3", "-c", example("python", server)], stdout=subprocess.PIPE, text=True)
+    program = subprocess.Popen(
+        [*DIES_WITH_THE_TEST, "/usr/bin/python3", "-c", example("python", server)], stdout=subprocess.PIPE, text=True
+    )
     try:
         assert program.stdout.readline().split(maxsplit=1)[1] == "a: 1\n"
         program.stdout.readline()  # the end of the content

@@ -19,13 +19,17 @@ def by_nacos(admin, method, key):
     """As Nacos' clients send it."""
     environment, application, _, name = key.split("/")
     client = Client(admin.node, checked=False)
-    token = client.post("/nacos/v1/auth/login?" + urllib.parse.urlencode({"username": "admin", "password": ADMIN_PASSWORD}),
-                        expect=200).json()["accessToken"]
-    fields = urllib.parse.urlencode({"tenant": environment, "group": application, "dataId": name, "content": "a: 9\n",
-                                     "accessToken": token})
+    token = client.post(
+        "/nacos/v1/auth/login?" + urllib.parse.urlencode({"username": "admin", "password": ADMIN_PASSWORD}), expect=200
+    ).json()["accessToken"]
+    fields = urllib.parse.urlencode(
+        {"tenant": environment, "group": application, "dataId": name, "content": "a: 9\n", "accessToken": token}
+    )
     if method == "DELETE":
         return client.delete("/nacos/v1/cs/configs?" + fields)
-    return client.post("/nacos/v1/cs/configs", fields.encode(), headers={"Content-Type": "application/x-www-form-urlencoded"})
+    return client.post(
+        "/nacos/v1/cs/configs", fields.encode(), headers={"Content-Type": "application/x-www-form-urlencoded"}
+    )
 
 
 def by_consul(admin, method, path, body=b""):
@@ -50,12 +54,17 @@ WAYS_IN = {
     "delete": lambda admin, key: admin.delete(config(key)),
     "rollback": lambda admin, key: admin.post(releases(key), query={"rollback": 1}),
     "rollback of a revision": roll_back_revision,
-    "import": lambda admin, key: admin.post("/v1/import/" + "/".join(key.split("/")[:2]), zipped({"default/application.yaml": b"a: 9\n"})),
+    "import": lambda admin, key: admin.post(
+        "/v1/import/" + "/".join(key.split("/")[:2]), zipped({"default/application.yaml": b"a: 9\n"})
+    ),
     "Consul": lambda admin, key: by_consul(admin, "PUT", "/v1/kv/" + key, b"a: 9\n"),
     "Consul, deleting": lambda admin, key: by_consul(admin, "DELETE", "/v1/kv/" + key),
-    "Consul, deleting all": lambda admin, key: by_consul(admin, "DELETE", "/v1/kv/" + key.rpartition("/")[0] + "?recurse"),
-    "Consul, transaction": lambda admin, key: by_consul(admin, "PUT", "/v1/txn", json.dumps(
-        [{"KV": {"Verb": "set", "Key": key, "Value": "YTogOQo="}}]).encode()),
+    "Consul, deleting all": lambda admin, key: by_consul(
+        admin, "DELETE", "/v1/kv/" + key.rpartition("/")[0] + "?recurse"
+    ),
+    "Consul, transaction": lambda admin, key: by_consul(
+        admin, "PUT", "/v1/txn", json.dumps([{"KV": {"Verb": "set", "Key": key, "Value": "YTogOQo="}}]).encode()
+    ),
     "Nacos": lambda admin, key: by_nacos(admin, "POST", key),
     "Nacos, deleting": lambda admin, key: by_nacos(admin, "DELETE", key),
 }
@@ -69,8 +78,14 @@ def test_rules_apply_to_each_way_to_change_a_config(admin, guarded, way):
     assert "change open" in refused.text and "1 approval" in refused.text
     assert admin.read(guarded).body == b"a: 1\n"
 
-    admin.put(f"/v1/environments/{ENVIRONMENT}", {"approvals": 0, "add_freezes": [{"from": "2026-01-01T00:00:00Z", "until": "2096-01-01T00:00:00Z",
-                                                                                   "reason": "migration"}]}, expect=200)
+    admin.put(
+        f"/v1/environments/{ENVIRONMENT}",
+        {
+            "approvals": 0,
+            "add_freezes": [{"from": "2026-01-01T00:00:00Z", "until": "2096-01-01T00:00:00Z", "reason": "migration"}],
+        },
+        expect=200,
+    )
     refused = WAYS_IN[way](admin, guarded)
     assert refused.status == 403 and "migration" in refused.text and "2096" in refused.text, refused
     assert admin.read(guarded).body == b"a: 1\n"
@@ -93,7 +108,11 @@ def test_emergency_bypasses_the_rules_and_is_recorded(admin, make_user, guarded)
     admin.post(f"/v1/users/{li.name}/grants", {"role": "emergency", "environment": ENVIRONMENT}, expect=200)
     assert li.put(config(guarded), b"a: 8\n", headers=header, expect=200).json()["emergency"] is True
     assert admin.items(releases(guarded))[0]["emergency"] == "商店宕机"
-    record = next(each for each in admin.items("/v1/audit", target=guarded) if each["outcome"] == "done" and each["action"] == "config.publish")
+    record = next(
+        each
+        for each in admin.items("/v1/audit", target=guarded)
+        if each["outcome"] == "done" and each["action"] == "config.publish"
+    )
     assert record["after"]["emergency"] is True and record["after"]["reason"] == "商店宕机"
 
     request = open_request(li, guarded)
@@ -128,21 +147,49 @@ def test_rules_apply_to_gray_releases(admin, guarded):
 def test_freeze_times_follow_the_clock_of_the_cluster(admin, guarded, clock):
     now = datetime.datetime.now(datetime.timezone.utc)
     begins, ends = (now + datetime.timedelta(days=days) for days in (10, 12))
-    admin.put(f"/v1/environments/{ENVIRONMENT}", {"approvals": 0, "freezes": [
-        {"from": begins.strftime("%Y-%m-%dT%H:%M:%SZ"), "until": ends.strftime("%Y-%m-%dT%H:%M:%SZ"), "reason": "Christmas"}]}, expect=200)
+    admin.put(
+        f"/v1/environments/{ENVIRONMENT}",
+        {
+            "approvals": 0,
+            "freezes": [
+                {
+                    "from": begins.strftime("%Y-%m-%dT%H:%M:%SZ"),
+                    "until": ends.strftime("%Y-%m-%dT%H:%M:%SZ"),
+                    "reason": "Christmas",
+                }
+            ],
+        },
+        expect=200,
+    )
     admin.publish(guarded, b"a: 2\n")
     clock(11 * 86400)
     admin = log_in(admin.node)
     assert "Christmas" in admin.put(config(guarded), b"a: 3\n", expect=403).error[1]
     frozen = admin.get(f"/v1/environments/{ENVIRONMENT}").json()
-    assert frozen["frozen_until"].startswith(ends.strftime("%Y-%m-%dT%H:%M:%S")) and frozen["frozen_reason"] == "Christmas"
+    assert (
+        frozen["frozen_until"].startswith(ends.strftime("%Y-%m-%dT%H:%M:%S")) and frozen["frozen_reason"] == "Christmas"
+    )
     clock(13 * 86400)
     admin = log_in(admin.node)
     admin.publish(guarded, b"a: 3\n")
-    admin.put(f"/v1/environments/{ENVIRONMENT}", {"add_freezes": [{"weekly": "Mon 00:00-Sun 24:00", "zone": "Asia/Shanghai"}]}, expect=400)
-    rules = admin.put(f"/v1/environments/{ENVIRONMENT}", {"add_freezes": [
-        {"weekly": "Mon 00:00-Fri 00:00", "zone": "Asia/Shanghai"}, {"weekly": "Thu 00:00-Mon 01:00", "zone": "UTC"}]}, expect=200).json()
-    assert [freeze["weekly"] for freeze in rules["freezes"]] == ["Mon 00:00-Fri 00:00", "Thu 00:00-Mon 01:00"], "what is over is gone"
+    admin.put(
+        f"/v1/environments/{ENVIRONMENT}",
+        {"add_freezes": [{"weekly": "Mon 00:00-Sun 24:00", "zone": "Asia/Shanghai"}]},
+        expect=400,
+    )
+    rules = admin.put(
+        f"/v1/environments/{ENVIRONMENT}",
+        {
+            "add_freezes": [
+                {"weekly": "Mon 00:00-Fri 00:00", "zone": "Asia/Shanghai"},
+                {"weekly": "Thu 00:00-Mon 01:00", "zone": "UTC"},
+            ]
+        },
+        expect=200,
+    ).json()
+    assert [freeze["weekly"] for freeze in rules["freezes"]] == ["Mon 00:00-Fri 00:00", "Thu 00:00-Mon 01:00"], (
+        "what is over is gone"
+    )
     admin.put(config(guarded), b"a: 4\n", expect=403)
 
 
@@ -151,9 +198,14 @@ def test_command_line_sets_the_rules(cli, admin):
     cli("env", "set", "careful", "--freeze", "2096-12-24T18:00+01:00/2096-12-27T08:00+01:00 Christmas")
     rules = admin.get("/v1/environments/careful", expect=200).json()
     assert rules["approvals"] == 2
-    assert rules["freezes"] == [{"weekly": "Fri 16:00-Mon 08:00", "zone": "Europe/Berlin", "reason": "weekend"},
-                                {"from": "2096-12-24T17:00:00.000Z", "until": "2096-12-27T07:00:00.000Z", "reason": "Christmas"}]
+    assert rules["freezes"] == [
+        {"weekly": "Fri 16:00-Mon 08:00", "zone": "Europe/Berlin", "reason": "weekend"},
+        {"from": "2096-12-24T17:00:00.000Z", "until": "2096-12-27T07:00:00.000Z", "reason": "Christmas"},
+    ]
     cli("env", "set", "careful", "--no-freezes", "--approvals", "0")
     assert "freezes" not in admin.get("/v1/environments/careful").json()
-    assert "Europe/Atlantis" in cli("env", "set", "careful", "--freeze", "Fri 16:00-Mon 08:00 Europe/Atlantis", expect=1).stderr
+    assert (
+        "Europe/Atlantis"
+        in cli("env", "set", "careful", "--freeze", "Fri 16:00-Mon 08:00 Europe/Atlantis", expect=1).stderr
+    )
     assert cli("env", "set", "careful", "--freeze", "Christmas", expect=2)

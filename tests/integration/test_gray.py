@@ -21,7 +21,12 @@ ADDRESSES = [f"10.9.0.{number}" for number in range(1, 101)]
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
-    node = Node(tmp_path_factory.mktemp("gray"), protocols_nacos="true", notifications_receivers="any", server_trusted_proxies="127.0.0.1/32").start()
+    node = Node(
+        tmp_path_factory.mktemp("gray"),
+        protocols_nacos="true",
+        notifications_receivers="any",
+        server_trusted_proxies="127.0.0.1/32",
+    ).start()
     yield node
     node.stop()
     node.check_log()
@@ -53,8 +58,11 @@ class Instance:
         self.app = key.split("/")[1]
         self.access_key = access_key or admin.post("/v1/keys", {"application": self.app}, expect=201).json()["key"]
         self.http = Client(node, checked=False)
-        self.headers = {"Authorization": f"Bearer {self.access_key}", "X-Forwarded-For": address,
-                        **{name.replace("_", "-"): value for name, value in headers.items()}}
+        self.headers = {
+            "Authorization": f"Bearer {self.access_key}",
+            "X-Forwarded-For": address,
+            **{name.replace("_", "-"): value for name, value in headers.items()},
+        }
 
     def at(self, address):
         return Instance(self.http.node, None, self.key, address, self.access_key)
@@ -70,7 +78,9 @@ class Instance:
         return keys(self.get(f"/v1/merged/dev/{self.app}/default").json()["keys"])
 
     def apollo(self):
-        return keys(self.get(f"/apollo/dev/configs/{self.app}/default/application", ip=self.address).json()["configurations"])
+        return keys(
+            self.get(f"/apollo/dev/configs/{self.app}/default/application", ip=self.address).json()["configurations"]
+        )
 
     def apollo_file(self):
         return keys(self.get(f"/apollo/dev/configfiles/json/{self.app}/default/application", ip=self.address).json())
@@ -89,6 +99,7 @@ class Instance:
 
     def consul_folder(self):
         import base64
+
         [pair] = self.get(f"/v1/kv/dev/{self.app}/", recurse="").json()
         return base64.b64decode(pair["Value"])
 
@@ -120,7 +131,10 @@ def test_an_instance_gets_the_same_release_through_every_protocol(admin, instanc
     admin.put(gray(key), {"content": "color=gray\nsize=2\n"}, query={"gray": "canary"}, expect=200)
     for address in ADDRESSES[:20]:
         for way in Instance.WAYS:
-            assert way(instance.at(address)) == (b"color=gray\nsize=2\n" if address in have else MAIN), (way.__name__, address)
+            assert way(instance.at(address)) == (b"color=gray\nsize=2\n" if address in have else MAIN), (
+                way.__name__,
+                address,
+            )
 
 
 def test_users_see_the_published_content_by_default(admin, instance, key, make_user):
@@ -130,7 +144,9 @@ def test_users_see_the_published_content_by_default(admin, instance, key, make_u
     assert admin.read(key, gray="canary").body == GRAY
     assert admin.read(key, gray="canary").headers["X-Config-Gray"] == "canary"
     assert instance.get(config(key), gray="main").body == MAIN
-    assert admin.get(config(key), headers={"X-Config-Instance": "shop-1"}).body == GRAY, "it says that it is an instance"
+    assert admin.get(config(key), headers={"X-Config-Instance": "shop-1"}).body == GRAY, (
+        "it says that it is an instance"
+    )
     admin.get(config(key), query={"gray": "none"}, expect=404)
     make_user("viewer").get(config(key), query={"gray": "canary"}, expect=403)
     instance.get(config(key), gray="canary", expect=403)
@@ -143,6 +159,7 @@ def make_user(node, admin, app):
         admin.put(f"/v1/users/{name}", {"password": "a good password"}, expect=201)
         admin.post(f"/v1/users/{name}/grants", {"role": role}, expect=200)
         return log_in(node, name, "a good password")
+
     return make
 
 
@@ -152,6 +169,7 @@ def test_selects_instances_by_label_address_or_name(node, admin, instance, key):
 
     def seen(address="10.9.0.1", **headers):
         return Instance(node, None, key, address, instance.access_key, **headers).native()
+
     assert seen() == b"color=all\n"
     assert seen(X_Config_Labels="green, blue") == b"color=blue\n", "what names labels is tried first"
     assert seen("10.7.3.4") == b"color=blue\n"
@@ -183,25 +201,47 @@ def test_waiting_clients_are_notified_only_of_their_own_changes(node, admin, ins
         index = int(one.get(f"/v1/kv/{key}").headers["X-Consul-Index"])
         text = GRAY if one is concerned else MAIN
         import hashlib
+
         listened = f"application.properties\x02{one.app}\x02{hashlib.md5(text).hexdigest()}\x01"
         notifications = json.dumps([{"namespaceName": "application", "notificationId": revision}])
 
         def nacos():
             body = urllib.parse.urlencode({"Listening-Configs": listened}).encode()
-            headers = {**one.headers, "Long-Pulling-Timeout": "30000", "Content-Type": "application/x-www-form-urlencoded"}
-            return Client(node, checked=False).post("/nacos/v1/cs/configs/listener", body, headers=headers, expect=200).text
+            headers = {
+                **one.headers,
+                "Long-Pulling-Timeout": "30000",
+                "Content-Type": "application/x-www-form-urlencoded",
+            }
+            return (
+                Client(node, checked=False)
+                .post("/nacos/v1/cs/configs/listener", body, headers=headers, expect=200)
+                .text
+            )
+
         def another():
             return instance.at(one.address)  # a connection of its own
-        return {"native": InBackground(lambda: another().get(config(key), after=revision, wait="60s").status),
-                "consul": InBackground(lambda: int(another().get(f"/v1/kv/{key}", index=index, wait="60s").headers["X-Consul-Index"])),
-                "apollo": InBackground(lambda: another().get("/apollo/dev/notifications/v2", appId=one.app, ip=one.address,
-                                                             notifications=notifications).status),
-                "nacos": InBackground(nacos)}
+
+        return {
+            "native": InBackground(lambda: another().get(config(key), after=revision, wait="60s").status),
+            "consul": InBackground(
+                lambda: int(another().get(f"/v1/kv/{key}", index=index, wait="60s").headers["X-Consul-Index"])
+            ),
+            "apollo": InBackground(
+                lambda: (
+                    another()
+                    .get("/apollo/dev/notifications/v2", appId=one.app, ip=one.address, notifications=notifications)
+                    .status
+                )
+            ),
+            "nacos": InBackground(nacos),
+        }
 
     wait_for_watchers(node, 0)
     waiting, undisturbed = polls(concerned), polls(unconcerned)
     wait_for_watchers(node, 8)
-    changed = admin.put(gray(key), {"content": "color=gray 2\n"}, query={"gray": "canary"}, expect=200).json()["revision"]
+    changed = admin.put(gray(key), {"content": "color=gray 2\n"}, query={"gray": "canary"}, expect=200).json()[
+        "revision"
+    ]
     assert waiting["native"].result() == 200 and waiting["apollo"].result() == 200
     assert waiting["consul"].result() == changed
     assert "application.properties" in waiting["nacos"].result()
@@ -251,7 +291,10 @@ def test_promotion_changes_nothing_for_instances_that_had_it(admin, instance, ke
     assert admin.get("/v1/gray", query={"key": key}, expect=200).json()["items"] == []
     newest = admin.get(f"/v1/releases/{key}", expect=200).json()["items"][0]
     assert newest["comment"] == "no errors"
-    assert [each["action"] for each in admin.items("/v1/audit", target=key) if each["action"].startswith("gray.")] == ["gray.promote", "gray.start"]
+    assert [each["action"] for each in admin.items("/v1/audit", target=key) if each["action"].startswith("gray.")] == [
+        "gray.promote",
+        "gray.start",
+    ]
 
 
 def test_survives_restarts_and_restores(make_node, tmp_path):
@@ -269,6 +312,7 @@ def test_survives_restarts_and_restores(make_node, tmp_path):
     def seen(one):
         answers = {address: one.at(address).get(config(key)) for address in ADDRESSES}
         return {address: (answer.body, answer.revision, answer.etag) for address, answer in answers.items()}
+
     before = seen(instance)
     assert {body for body, _, _ in before.values()} == {GRAY, b"color=second\n", b"color=main 2\n"}
     node.restart()
@@ -283,7 +327,9 @@ def test_survives_restarts_and_restores(make_node, tmp_path):
     restoring("restore", made["file"], "--data-dir", there.data, "--yes")
     there.start()
     restored = seen(Instance(there, log_in(there), key))
-    assert {address: each[0] for address, each in restored.items()} == {address: each[0] for address, each in before.items()}
+    assert {address: each[0] for address, each in restored.items()} == {
+        address: each[0] for address, each in before.items()
+    }
     assert min(each[1] for each in restored.values()) > max(each[1] for each in before.values()), "each is told again"
 
 
@@ -314,11 +360,17 @@ def test_deletion_of_the_config_ends_it(admin, instance, key):
 
 
 def test_rejects_invalid_requests(admin, instance, key):
-    for body, what in (({"content": "a=1\n", "percent": 0}, "0.01 to 100"), ({"content": "a=1\n", "percent": "20"}, "number"),
-                       ({"content": "a=1\n", "addresses": ["10.0.0.1/8"]}, "10.0.0.0/24"), ({"content": "a=1\n", "labels": ["a,b"]}, "label"),
-                       ({"content": "a=1\n", "steps": {"percents": [50, 20], "every": "1m"}}, "more instances"),
-                       ({"content": "a=1\n", "steps": {"percents": [50], "every": "1m", "prometheus": "p"}}, "address"),
-                       ({"content": "{", "format": "json"}, "application.properties"), ({"content": ""}, "empty"), ({"nonsense": 1}, "unknown member")):
+    for body, what in (
+        ({"content": "a=1\n", "percent": 0}, "0.01 to 100"),
+        ({"content": "a=1\n", "percent": "20"}, "number"),
+        ({"content": "a=1\n", "addresses": ["10.0.0.1/8"]}, "10.0.0.0/24"),
+        ({"content": "a=1\n", "labels": ["a,b"]}, "label"),
+        ({"content": "a=1\n", "steps": {"percents": [50, 20], "every": "1m"}}, "more instances"),
+        ({"content": "a=1\n", "steps": {"percents": [50], "every": "1m", "prometheus": "p"}}, "address"),
+        ({"content": "{", "format": "json"}, "application.properties"),
+        ({"content": ""}, "empty"),
+        ({"nonsense": 1}, "unknown member"),
+    ):
         refused = admin.put(gray(key), body, query={"gray": "canary"}, expect=400)
         assert what in refused.error[1], (body, refused)
     admin.put(gray(key), {"content": "a=1\n"}, query={"gray": "main"}, expect=400)
@@ -340,10 +392,14 @@ def test_conditional_write_uses_the_revision_of_the_instance(node, admin, instan
     assert back.body == MAIN and back.revision > admin.read(key).revision
     writer.http.put(config(key), b"color=mine\n", headers={**writer.headers, "If-Match": back.etag}, expect=200)
     index = writer.get(f"/v1/kv/{key}").json()[0]["ModifyIndex"]
-    assert writer.http.put(f"/v1/kv/{key}?cas={index}", b"color=again\n", headers=writer.headers, expect=200).json() is True
+    assert (
+        writer.http.put(f"/v1/kv/{key}?cas={index}", b"color=again\n", headers=writer.headers, expect=200).json()
+        is True
+    )
 
 
 # --- steps ---
+
 
 @pytest.fixture
 def guard():
@@ -359,14 +415,21 @@ def the_only(admin, key):
 
 def test_automatic_steps_start_with_the_first_one(admin, instance, key):
     steps = {"percents": [5, 100], "every": "1h"}
-    refused = admin.put(gray(key), {"content": GRAY.decode(), "percent": 30, "steps": steps}, query={"gray": "canary"}, expect=400)
+    refused = admin.put(
+        gray(key), {"content": GRAY.decode(), "percent": 30, "steps": steps}, query={"gray": "canary"}, expect=400
+    )
     assert "first step" in refused.error[1]
     started = start(admin, key, steps=steps)
     assert (started["percent"], started["steps"]["percents"]) == (5, [100])
 
 
 def test_automatic_steps_end_with_a_promotion(admin, instance, key, guard):
-    start(admin, key, percent=10, steps={"percents": [50, 100], "every": "1s", "webhook": guard.url + "/ok", "then_promote": True})
+    start(
+        admin,
+        key,
+        percent=10,
+        steps={"percents": [50, 100], "every": "1s", "webhook": guard.url + "/ok", "then_promote": True},
+    )
     wait_until(lambda: the_only(admin, key) is None, "it is promoted")
     assert admin.read(key).body == GRAY and admin.read(key).version == 2
     asked = guard.at("/ok")
@@ -387,13 +450,17 @@ def test_automatic_steps_stop_on_errors(admin, instance, key, guard):
 
 def test_automatic_steps_roll_back_on_errors(admin, instance, key, guard):
     guard.status = 409
-    start(admin, key, percent=10, steps={"percents": [100], "every": "1s", "webhook": guard.url, "on_failure": "abandon"})
+    start(
+        admin, key, percent=10, steps={"percents": [100], "every": "1s", "webhook": guard.url, "on_failure": "abandon"}
+    )
     wait_until(lambda: the_only(admin, key) is None, "it is abandoned")
     assert admin.read(key).body == MAIN and not who_has(instance, addresses=ADDRESSES[:20])
 
 
 def test_automatic_steps_wait_for_a_check_that_does_not_answer(admin, instance, key):
-    start(admin, key, percent=10, steps={"percents": [100], "every": "1s", "webhook": f"http://127.0.0.1:{free_port()}"})
+    start(
+        admin, key, percent=10, steps={"percents": [100], "every": "1s", "webhook": f"http://127.0.0.1:{free_port()}"}
+    )
     waits = wait_until(lambda: (now := the_only(admin, key)).get("problem") and now, "it says so")
     assert "no valid response" in waits["problem"] and waits["percent"] == 10 and not waits["held"]
 
@@ -432,9 +499,17 @@ def test_prometheus_can_decide_the_steps(admin, instance, key):
     server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Prometheus)
     threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True).start()
     try:
-        start(admin, key, percent=10, steps={"percents": [*range(50, 100)], "every": "1s",
-                                             "prometheus": f"http://127.0.0.1:{server.server_port}/",
-                                             "query": "rate(errors[1m]) > 5"})
+        start(
+            admin,
+            key,
+            percent=10,
+            steps={
+                "percents": [*range(50, 100)],
+                "every": "1s",
+                "prometheus": f"http://127.0.0.1:{server.server_port}/",
+                "query": "rate(errors[1m]) > 5",
+            },
+        )
         wait_until(lambda: the_only(admin, key)["percent"] >= 50, "it goes on")
         Prometheus.series = [{"metric": {}, "value": [0, "7"]}]
         held = wait_until(lambda: (now := the_only(admin, key))["held"] and now, "it is held")
@@ -445,6 +520,7 @@ def test_prometheus_can_decide_the_steps(admin, instance, key):
 
 
 # --- the command line ---
+
 
 def test_works_on_the_command_line(cli, admin, instance, key, tmp_path):
     new = tmp_path / "new.properties"
@@ -461,9 +537,14 @@ def test_works_on_the_command_line(cli, admin, instance, key, tmp_path):
     assert listed["instances"] == len(have)
     assert cli("get", key, "--gray", "canary", binary=True).stdout == GRAY
     assert cli("instances", key).stdout.count("canary") == len(have)
-    assert "50 %" in cli("gray", "change", key, "canary", "--percent", "50", "--steps", "75,100", "--every", "1h").stdout
+    assert (
+        "50 %" in cli("gray", "change", key, "canary", "--percent", "50", "--steps", "75,100", "--every", "1h").stdout
+    )
     assert "75 % at" in cli("gray", "list", key).stdout
-    assert "label blue, 10.0.0.0/24" in cli("gray", "change", key, "canary", "--label", "blue", "--address", "10.0.0.0/24", "--hold").stdout
+    assert (
+        "label blue, 10.0.0.0/24"
+        in cli("gray", "change", key, "canary", "--label", "blue", "--address", "10.0.0.0/24", "--hold").stdout
+    )
     assert "held" in cli("gray", "list", key.rsplit("/", 1)[0]).stdout
     cli("gray", "change", key, "canary", "--for-all", "--no-steps", "--percent", "12.5")
     assert "12.5" in cli("gray", "list", key).stdout
@@ -479,8 +560,13 @@ def test_works_on_the_command_line(cli, admin, instance, key, tmp_path):
 
 def test_variables_can_name_an_instance(node, admin, instance, key, tmp_path):
     start(admin, key, labels=["blue"])
-    reads = Command(tmp_path / "labelled", node, CONFIG_CENTER_TOKEN=instance.access_key, CONFIG_CENTER_LABELS="blue",
-                    CONFIG_CENTER_INSTANCE="shop-7")
+    reads = Command(
+        tmp_path / "labelled",
+        node,
+        CONFIG_CENTER_TOKEN=instance.access_key,
+        CONFIG_CENTER_LABELS="blue",
+        CONFIG_CENTER_INSTANCE="shop-7",
+    )
     assert reads("get", key, binary=True).stdout == GRAY
     [known] = [each for each in admin.items("/v1/instances", key=key) if each["instance"]]
     assert (known["instance"], known["gray"]) == ("shop-7", "canary")

@@ -22,6 +22,7 @@ def published(admin):
 
 # --- connections ---
 
+
 def test_connection_serves_many_requests(node, admin):
     with Raw(node) as raw:
         for _ in range(100):
@@ -48,7 +49,9 @@ def test_closes_after_http_1_0(node):
 def test_pipelined_requests_are_answered_in_order(node, admin):
     key = "dev/http/default/pipelined"
     path = config(key)
-    burst = b"".join(request("PUT", path, admin.token, b"%d" % n) + request("GET", path, admin.token) for n in range(50))
+    burst = b"".join(
+        request("PUT", path, admin.token, b"%d" % n) + request("GET", path, admin.token) for n in range(50)
+    )
     with Raw(node) as raw:
         raw.send(burst)
         for n in range(50):
@@ -75,6 +78,7 @@ def test_waits_for_the_rest_of_a_pipelined_request(node, admin):
 
 # --- bodies ---
 
+
 def chunked(method, target, token, *chunks, trailer=b""):
     head = request(method, target, token, Transfer_Encoding="chunked")
     return head + b"".join(b"%x\r\n%s\r\n" % (len(c), c) for c in chunks) + b"0\r\n" + trailer + b"\r\n"
@@ -84,7 +88,12 @@ def test_accepts_a_chunked_body(node, admin):
     key = "dev/http/default/chunked"
     with Raw(node) as raw:
         assert raw.send(chunked("PUT", config(key), admin.token, b"one ", b"two ", b"three")).answer()[0] == 201
-        assert raw.send(chunked("PUT", config(key), admin.token, b"with ", b"trailer", trailer=b"X-Sum: 1\r\n")).answer()[0] == 200
+        assert (
+            raw.send(chunked("PUT", config(key), admin.token, b"with ", b"trailer", trailer=b"X-Sum: 1\r\n")).answer()[
+                0
+            ]
+            == 200
+        )
         assert raw.send(request("GET", config(key), admin.token)).answer()[2] == b"with trailer"
 
 
@@ -111,8 +120,16 @@ def test_expect_continue_rejects_a_large_body_before_it_is_sent(node, admin):
         assert raw.head()[0] == 413
 
 
-@pytest.mark.parametrize("target,status", [(PATH, 200), ("/v1/configs/dev/http/default/none", 404), ("/livez", 200), ("/nowhere", 404),
-                                           ("/openapi.json", 200)])
+@pytest.mark.parametrize(
+    "target,status",
+    [
+        (PATH, 200),
+        ("/v1/configs/dev/http/default/none", 404),
+        ("/livez", 200),
+        ("/nowhere", 404),
+        ("/openapi.json", 200),
+    ],
+)
 def test_head_has_no_body(node, admin, target, status):
     with Raw(node) as raw:
         for _ in range(2):  # a body would be parsed as the start of the second response
@@ -122,6 +139,7 @@ def test_head_has_no_body(node, admin, target, status):
 
 # --- compression ---
 
+
 @pytest.fixture(scope="module")
 def large(admin):
     content = b"".join(b"key.%d: the same words again and again\n" % n for n in range(2000))
@@ -129,8 +147,18 @@ def large(admin):
     return "dev/http/default/large.yaml", content
 
 
-@pytest.mark.parametrize("accept,encoding", [("gzip", "gzip"), ("zstd", "zstd"), ("gzip, zstd", "zstd"), ("br, gzip;q=0.5", "gzip"),
-                                             ("identity", None), ("gzip;q=0", None), ("", None)])
+@pytest.mark.parametrize(
+    "accept,encoding",
+    [
+        ("gzip", "gzip"),
+        ("zstd", "zstd"),
+        ("gzip, zstd", "zstd"),
+        ("br, gzip;q=0.5", "gzip"),
+        ("identity", None),
+        ("gzip;q=0", None),
+        ("", None),
+    ],
+)
 def test_compresses_content_if_the_client_accepts_it(admin, large, accept, encoding):
     key, content = large
     answer = admin.get(config(key), headers={"Accept-Encoding": accept}, expect=200)
@@ -148,7 +176,9 @@ def test_does_not_compress_small_content(admin):
 def test_compresses_json(admin):
     for number in range(10):
         admin.publish(f"dev/http-list/default/{number}", b"x")
-    answer = admin.get("/v1/configs", query={"application": "http-list"}, headers={"Accept-Encoding": "gzip"}, expect=200)
+    answer = admin.get(
+        "/v1/configs", query={"application": "http-list"}, headers={"Accept-Encoding": "gzip"}, expect=200
+    )
     assert answer.headers["Content-Encoding"] == "gzip"
     assert len(answer.json()["items"]) == 10
     answer = admin.get("/openapi.json", headers={"Accept-Encoding": "gzip"}, expect=200)
@@ -164,6 +194,7 @@ def test_compressed_responses_keep_the_connection(node, admin, large):
 
 
 # --- limits ---
+
 
 def test_large_header_returns_431(node, admin):
     with Raw(node) as raw:
@@ -192,17 +223,34 @@ def test_large_body_returns_413(node, admin, how):
     assert admin.read(KEY).body == b"a: 1\n"
 
 
-@pytest.mark.parametrize("rude", [
-    b"\r\n\r\n\r\n\r\n", b"\0" * 1000, b"GET\r\n\r\n", b"GET / HTTP/9.9\r\n\r\n", b"GET / HTTP/1.1\nHost: x\n\n", b"get / http/1.1\r\n\r\n",
-    b"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03" + b"\x55" * 500, b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n",
-    b"GET / HTTP/1.1\r\nHost: x\r\nContent-Length: -1\r\n\r\n", b"GET / HTTP/1.1\r\nHost: x\r\nContent-Length: abc\r\n\r\n",
-    b"PUT / HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\nContent-Length: 6\r\n\r\nabcdef",
-    b"PUT / HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n",
-    b"PUT / HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\nffffffffffffffffff\r\n",
-    b"GET / HTTP/1.1\r\nHost : x\r\n\r\n", b"GET / HTTP/1.1\r\nHost: x\r\nBad\0Name: y\r\n\r\n", b"GET / HTTP/1.1\r\nX: a\r\n b\r\n\r\n",
-    b"GET /\x01 HTTP/1.1\r\nHost: x\r\n\r\n", b"GET http:// HTTP/1.1\r\nHost: x\r\n\r\n", b"CONNECT x:1 HTTP/1.1\r\nHost: x\r\n\r\n",
-    b"TRACE / HTTP/1.1\r\nHost: x\r\n\r\n", b"OPTIONS * HTTP/1.1\r\nHost: x\r\n\r\n", b"BREW /pot HTTP/1.1\r\nHost: x\r\n\r\n",
-], ids=lambda rude: rude[:24].decode("latin-1").encode("unicode_escape").decode())
+@pytest.mark.parametrize(
+    "rude",
+    [
+        b"\r\n\r\n\r\n\r\n",
+        b"\0" * 1000,
+        b"GET\r\n\r\n",
+        b"GET / HTTP/9.9\r\n\r\n",
+        b"GET / HTTP/1.1\nHost: x\n\n",
+        b"get / http/1.1\r\n\r\n",
+        b"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03" + b"\x55" * 500,
+        b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n",
+        b"GET / HTTP/1.1\r\nHost: x\r\nContent-Length: -1\r\n\r\n",
+        b"GET / HTTP/1.1\r\nHost: x\r\nContent-Length: abc\r\n\r\n",
+        b"PUT / HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\nContent-Length: 6\r\n\r\nabcdef",
+        b"PUT / HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n",
+        b"PUT / HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\nffffffffffffffffff\r\n",
+        b"GET / HTTP/1.1\r\nHost : x\r\n\r\n",
+        b"GET / HTTP/1.1\r\nHost: x\r\nBad\0Name: y\r\n\r\n",
+        b"GET / HTTP/1.1\r\nX: a\r\n b\r\n\r\n",
+        b"GET /\x01 HTTP/1.1\r\nHost: x\r\n\r\n",
+        b"GET http:// HTTP/1.1\r\nHost: x\r\n\r\n",
+        b"CONNECT x:1 HTTP/1.1\r\nHost: x\r\n\r\n",
+        b"TRACE / HTTP/1.1\r\nHost: x\r\n\r\n",
+        b"OPTIONS * HTTP/1.1\r\nHost: x\r\n\r\n",
+        b"BREW /pot HTTP/1.1\r\nHost: x\r\n\r\n",
+    ],
+    ids=lambda rude: rude[:24].decode("latin-1").encode("unicode_escape").decode(),
+)
 def test_rejects_invalid_input_and_serves_others(node, admin, rude):
     with Raw(node, timeout=15) as raw:
         raw.send(rude)
@@ -241,13 +289,17 @@ def test_unknown_paths_return_404_and_unknown_methods_405(anyone, admin):
         answer = admin.get(path)
         assert answer.status in (404, 400), path
         assert answer.error[0] in ("not_found", "invalid_argument")
-    for method, path, allowed in (("POST", PATH, {"GET", "HEAD", "PUT", "DELETE"}), ("PUT", "/livez", {"GET", "HEAD"}),
-                                  ("DELETE", "/v1/login", {"POST"})):
+    for method, path, allowed in (
+        ("POST", PATH, {"GET", "HEAD", "PUT", "DELETE"}),
+        ("PUT", "/livez", {"GET", "HEAD"}),
+        ("DELETE", "/v1/login", {"POST"}),
+    ):
         answer = admin.send(method, path, expect=405)
         assert set(answer.headers["Allow"].replace(" ", "").split(",")) >= allowed - {"HEAD"}
 
 
 # --- hostile clients ---
+
 
 def test_endless_header_times_out_and_others_are_served(make_node):
     node = make_node(server_header_timeout="500ms")
@@ -300,15 +352,28 @@ def test_anonymous_callers_can_send_only_small_bodies(node, admin):
             raw.send(request("PUT", PATH, token, Transfer_Encoding="chunked") + b"186a0\r\n" + large)
             assert raw.answer()[0] == 401
     with Raw(node) as raw:
-        assert raw.send(request("PUT", config("dev/http/default/from-who-is-known"), admin.token, large)).answer()[0] == 201
-    wait_until(lambda: [r for r in admin.items("/v1/audit", action="authenticate") if r["target"].startswith("PUT /v1/configs/{env}/")],
-               "it is recorded")
+        assert (
+            raw.send(request("PUT", config("dev/http/default/from-who-is-known"), admin.token, large)).answer()[0]
+            == 201
+        )
+    wait_until(
+        lambda: [
+            r
+            for r in admin.items("/v1/audit", action="authenticate")
+            if r["target"].startswith("PUT /v1/configs/{env}/")
+        ],
+        "it is recorded",
+    )
 
 
 def test_limits_json_bodies(admin):
     refused = admin.put("/v1/users/large", {"password": "x" * 70_000}, expect=413)
     assert refused.json()["error"]["details"]["limit_bytes"] == 64 << 10
-    refused = admin.post("/v1/watch", b'{"items":[' + b'{"prefix":"a"},' * 500_000 + b"{}]}", headers={"Content-Type": "application/json"})
+    refused = admin.post(
+        "/v1/watch",
+        b'{"items":[' + b'{"prefix":"a"},' * 500_000 + b"{}]}",
+        headers={"Content-Type": "application/json"},
+    )
     assert refused.status == 400 and "values" in refused.error[1]
 
 

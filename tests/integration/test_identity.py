@@ -18,6 +18,7 @@ from node import ADMIN_PASSWORD, StartFailed, wait_until
 
 # --- the first start ---
 
+
 def test_first_start_creates_an_administrator_and_names_the_password_file(make_node):
     node = make_node(admin_password=None)
     file = node.data / "admin-password"
@@ -34,8 +35,10 @@ def test_first_start_creates_an_administrator_and_names_the_password_file(make_n
 
 def test_installations_have_different_passwords_and_secrets(make_node):
     nodes = [make_node(admin_password=None) for _ in range(2)]
-    first, second = ({path.name: path.read_text() for path in
-                      [node.data / "admin-password", *(node.data / "secrets").iterdir()]} for node in nodes)
+    first, second = (
+        {path.name: path.read_text() for path in [node.data / "admin-password", *(node.data / "secrets").iterdir()]}
+        for node in nodes
+    )
     assert first.keys() == second.keys()
     assert not set(first.values()) & set(second.values())
 
@@ -65,6 +68,7 @@ def test_data_folder_is_not_accessible_for_others(make_node):
 
 # --- login and tokens ---
 
+
 def test_login_returns_a_valid_token(node, anyone):
     answer = login(anyone, "admin", ADMIN_PASSWORD).json()
     assert set(answer) >= {"token", "expires_at", "user"}
@@ -82,8 +86,19 @@ def test_wrong_password_and_unknown_user_return_the_same_error(node, anyone, mak
     assert wrong.error[0] == "unauthenticated"
 
 
-@pytest.mark.parametrize("authorization", [
-    "Bearer", "Bearer ", "Bearer nonsense", "Bearer a.b.c", "Basic YWRtaW46YWRtaW4=", "bearer", "Bearer ck_1_2", "Bearer " + "x" * 5000])
+@pytest.mark.parametrize(
+    "authorization",
+    [
+        "Bearer",
+        "Bearer ",
+        "Bearer nonsense",
+        "Bearer a.b.c",
+        "Basic YWRtaW46YWRtaW4=",
+        "bearer",
+        "Bearer ck_1_2",
+        "Bearer " + "x" * 5000,
+    ],
+)
 def test_invalid_token_returns_401(anyone, authorization):
     answer = anyone.get("/v1/whoami", headers={"Authorization": authorization}, expect=401)
     assert answer.headers["WWW-Authenticate"].startswith("Bearer")
@@ -120,7 +135,7 @@ def test_rejects_forged_tokens(make_node):
     assert status(sign(good, {**claims, "exp": int(time.time()) - 1})) == 401
     assert status(sign(good, {name: value for name, value in claims.items() if name != "exp"})) == 401
     for at in (0, len(token) // 2, len(token) - 2):
-        flipped = token[:at] + ("A" if token[at] != "A" else "B") + token[at + 1:]
+        flipped = token[:at] + ("A" if token[at] != "A" else "B") + token[at + 1 :]
         assert status(flipped) == 401
 
 
@@ -174,7 +189,9 @@ def test_failed_logins_delay_only_that_user(make_node, tmp_path):
     assert login(anyone, "admin", ADMIN_PASSWORD).status == 200
 
     anna = admin.get("/v1/users/anna", expect=200).json()
-    assert anna["failed_logins"] == 3 and anna["locked_until"] > admin.get("/v1/users/anna", expect=200).json()["created"]
+    assert (
+        anna["failed_logins"] == 3 and anna["locked_until"] > admin.get("/v1/users/anna", expect=200).json()["created"]
+    )
     assert "locked_until" not in admin.get("/v1/users/bert", expect=200).json()
     cli = Command(tmp_path / "home", CONFIG_CENTER_SERVER=node.url)
     cli("login", "--username", "admin", "--password-stdin", input=ADMIN_PASSWORD)
@@ -195,13 +212,23 @@ def test_delay_after_failed_logins_ends(make_node):
     assert time.monotonic() > begun + 9, "there was none"
 
 
-@pytest.mark.parametrize("body", [b"", b"{}", b"[]", b'{"username": "admin"}', b'{"username": 1, "password": "x"}',
-                                  b'{"username": "admin", "password": "x", "more": 1}'])
+@pytest.mark.parametrize(
+    "body",
+    [
+        b"",
+        b"{}",
+        b"[]",
+        b'{"username": "admin"}',
+        b'{"username": 1, "password": "x"}',
+        b'{"username": "admin", "password": "x", "more": 1}',
+    ],
+)
 def test_invalid_logins_return_400(anyone, body):
     anyone.post("/v1/login", body, headers={"Content-Type": "application/json"}, expect=400)
 
 
 # --- users ---
+
 
 def test_creates_changes_lists_and_deletes_users(admin, app):
     path = f"/v1/users/user-{app}"
@@ -242,8 +269,11 @@ def test_new_password_ends_all_tokens_of_the_user(admin, anyone, make_user):
 
 def test_user_cannot_set_the_password_of_another(make_user):
     first, second = make_user("publisher"), make_user("viewer")
-    first.put(f"/v1/users/{second.name}/password",
-              {"password": "taken over by first", "current_password": f"password of {second.name}"}, expect=403)
+    first.put(
+        f"/v1/users/{second.name}/password",
+        {"password": "taken over by first", "current_password": f"password of {second.name}"},
+        expect=403,
+    )
     first.put("/v1/users/admin/password", {"password": "taken over by first"}, expect=403)
 
 

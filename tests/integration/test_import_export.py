@@ -7,8 +7,12 @@ from zip_files import unzipped, zipped
 
 BOM = b"\xef\xbb\xbf"
 
-FILES = {"default/application.yaml": b"a: 1\n", "default/conf.d/中文.properties": "键=值\n".encode(),
-         "beijing/application.yaml": BOM + b"a: 2\r\n", "default/empty.txt": b""}
+FILES = {
+    "default/application.yaml": b"a: 1\n",
+    "default/conf.d/中文.properties": "键=值\n".encode(),
+    "beijing/application.yaml": BOM + b"a: 2\r\n",
+    "default/empty.txt": b"",
+}
 
 
 def test_imports_an_application_in_one_commit_and_exports_the_same(admin, app):
@@ -57,13 +61,19 @@ def test_imports_nothing_if_one_file_is_invalid(admin, app):
     assert admin.items("/v1/configs", application=app) == []
 
 
-@pytest.mark.parametrize("name", ["../evil.txt", "default/../../evil.txt", "/etc/passwd", "default/a//b", "top-level.txt", "default/a\x01b"])
+@pytest.mark.parametrize(
+    "name", ["../evil.txt", "default/../../evil.txt", "/etc/passwd", "default/a//b", "top-level.txt", "default/a\x01b"]
+)
 def test_import_rejects_invalid_names(admin, app, name):
     admin.post(f"/v1/import/dev/{app}", zipped({"default/fine.txt": b"x", name: b"x"}), expect=400)
     assert admin.items("/v1/configs", application=app) == []
 
 
-@pytest.mark.parametrize("body", [b"", b"no zip at all", b"PK\x03\x04" + b"\0" * 100, zipped(FILES)[:-30]], ids=["empty", "text", "zeros", "cut off"])
+@pytest.mark.parametrize(
+    "body",
+    [b"", b"no zip at all", b"PK\x03\x04" + b"\0" * 100, zipped(FILES)[:-30]],
+    ids=["empty", "text", "zeros", "cut off"],
+)
 def test_import_rejects_files_that_are_not_zips(admin, app, body):
     assert admin.post(f"/v1/import/dev/{app}", body, expect=400).error[0] == "invalid_argument"
 

@@ -27,8 +27,10 @@ def environment(cli, app):
 
 def contents(cli, environment):
     """{application/cluster/name: (format, content)}"""
-    return {item["key"].partition("/")[2]: (item["format"], cli("get", item["key"], binary=True).stdout.decode())
-            for item in cli.json("list", environment)}
+    return {
+        item["key"].partition("/")[2]: (item["format"], cli("get", item["key"], binary=True).stdout.decode())
+        for item in cli.json("list", environment)
+    }
 
 
 def rows(output):
@@ -45,16 +47,29 @@ def packed(files):
 
 # --- Consul ---
 
-CONSUL = {"config/": "", "config/application/data": "logging.level=info", "config/shop/data": SHOP, "config/shop,dev/data": "server:\n  port: 8081\n"}
-CONSUL_HERE = {"application/default/application.properties": ("properties", "logging.level=info"),
-               "shop/default/application.yml": ("yaml", SHOP),
-               "shop/default/application-dev.yml": ("yaml", "server:\n  port: 8081\n")}
+CONSUL = {
+    "config/": "",
+    "config/application/data": "logging.level=info",
+    "config/shop/data": SHOP,
+    "config/shop,dev/data": "server:\n  port: 8081\n",
+}
+CONSUL_HERE = {
+    "application/default/application.properties": ("properties", "logging.level=info"),
+    "shop/default/application.yml": ("yaml", SHOP),
+    "shop/default/application-dev.yml": ("yaml", "server:\n  port: 8081\n"),
+}
 
 
 def test_repeated_import_keeps_later_changes(cli, admin, environment, tmp_path):
     def write(**values):
-        (tmp_path / "kv.json").write_text(json.dumps(
-            [{"key": f"shop/default/{key}", "flags": 0, "value": base64.b64encode(value.encode()).decode()} for key, value in values.items()]))
+        (tmp_path / "kv.json").write_text(
+            json.dumps(
+                [
+                    {"key": f"shop/default/{key}", "flags": 0, "value": base64.b64encode(value.encode()).decode()}
+                    for key, value in values.items()
+                ]
+            )
+        )
         return "import", environment, tmp_path / "kv.json", "--from", "consul"
 
     def here():
@@ -75,13 +90,21 @@ def test_repeated_import_keeps_later_changes(cli, admin, environment, tmp_path):
 
 def test_export_of_consul_is_listed_before_the_import(cli, environment, tmp_path):
     export = tmp_path / "kv.json"
-    export.write_text(json.dumps([{"key": key, "flags": 0, "value": base64.b64encode(value.encode()).decode()} for key, value in CONSUL.items()]))
+    export.write_text(
+        json.dumps(
+            [
+                {"key": key, "flags": 0, "value": base64.b64encode(value.encode()).decode()}
+                for key, value in CONSUL.items()
+            ]
+        )
+    )
     seen = cli("import", environment, export, "--from", "consul", "--dry-run")
     assert rows(seen.stdout)[:4] == [
         ["SOURCE", "KEY", "FORMAT", "CHANGE"],
         ["config/application/data", f"{environment}/application/default/application.properties", "properties", "new"],
         ["config/shop,dev/data", f"{environment}/shop/default/application-dev.yml", "yaml", "new"],
-        ["config/shop/data", f"{environment}/shop/default/application.yml", "yaml", "new"]]
+        ["config/shop/data", f"{environment}/shop/default/application.yml", "yaml", "new"],
+    ]
     assert "keys of Spring Cloud Consul" in seen.stderr
     assert contents(cli, environment) == {}
 
@@ -107,7 +130,9 @@ def test_reads_a_running_consul_with_a_token_from_a_file(cli, environment, tmp_p
 def test_lists_all_invalid_keys_and_imports_nothing(cli, environment):
     with foreign_servers.consul({"lonely": "x", "shop/a.txt": "x", "shop//b": "x"}) as server:
         refused = cli("import", environment, server.url, "--from", "consul", expect=1).stderr
-        assert "2 of 3 configs" in refused and "lonely: " in refused and "shop//b: " in refused and "--exclude" in refused
+        assert (
+            "2 of 3 configs" in refused and "lonely: " in refused and "shop//b: " in refused and "--exclude" in refused
+        )
         assert contents(cli, environment) == {}
         cli("import", environment, server.url, "--from", "consul", "--exclude", "lonely", "--exclude", "shop//*")
     assert contents(cli, environment) == {"shop/default/a.txt": ("text", "x")}
@@ -123,12 +148,18 @@ def test_imports_everything_as_drafts(cli, environment):
 
 # --- Spring Cloud Config ---
 
-SPRING = {"application.yml": "logging:\n  level: info\n", "shop.yml": SHOP, "shop-dev.yml": "server:\n  port: 8081\n",
-          "order-service.properties": "greeting=hello\n"}
-SPRING_HERE = {"application/default/application.yml": ("yaml", SPRING["application.yml"]),
-               "shop/default/application.yml": ("yaml", SHOP),
-               "shop/default/application-dev.yml": ("yaml", SPRING["shop-dev.yml"]),
-               "order-service/default/application.properties": ("properties", "greeting=hello\n")}
+SPRING = {
+    "application.yml": "logging:\n  level: info\n",
+    "shop.yml": SHOP,
+    "shop-dev.yml": "server:\n  port: 8081\n",
+    "order-service.properties": "greeting=hello\n",
+}
+SPRING_HERE = {
+    "application/default/application.yml": ("yaml", SPRING["application.yml"]),
+    "shop/default/application.yml": ("yaml", SHOP),
+    "shop/default/application-dev.yml": ("yaml", SPRING["shop-dev.yml"]),
+    "order-service/default/application.properties": ("properties", "greeting=hello\n"),
+}
 
 
 @pytest.mark.parametrize("form", ["folder", "zip"])
@@ -145,23 +176,47 @@ def test_imports_a_repository_of_spring(cli, environment, tmp_path, form):
 
 
 def test_reads_files_with_comments_and_placeholders_from_a_spring_server(cli, environment):
-    sources = {("shop", "default"): ["shop.yml", "application.yml"], ("shop", "dev"): ["shop-dev.yml", "shop.yml", "application.yml"],
-               ("order-service", "default"): ["order-service.properties", "application.yml"],
-               ("order-service", "dev"): ["order-service.properties", "application.yml"]}
+    sources = {
+        ("shop", "default"): ["shop.yml", "application.yml"],
+        ("shop", "dev"): ["shop-dev.yml", "shop.yml", "application.yml"],
+        ("order-service", "default"): ["order-service.properties", "application.yml"],
+        ("order-service", "dev"): ["order-service.properties", "application.yml"],
+    }
     with foreign_servers.spring(SPRING, sources) as server:
         refused = cli("import", environment, server.url, "--from", "spring", expect=1)
         assert "--application" in refused.stderr
-        cli("import", environment, server.url, "--from", "spring", "--application", "shop", "--application", "order-service", "--profile", "dev")
+        cli(
+            "import",
+            environment,
+            server.url,
+            "--from",
+            "spring",
+            "--application",
+            "shop",
+            "--application",
+            "order-service",
+            "--profile",
+            "dev",
+        )
     assert contents(cli, environment) == SPRING_HERE
 
 
 def test_reads_the_folder_of_each_application_from_a_spring_server(cli, environment):
     files = {"application.yml": "a: all\n", "shop/application.yml": "a: shop\n", "order/application.yml": "a: order\n"}
-    sources = {(application, "default"): [f"{application}/application.yml", "application.yml"] for application in ("shop", "order")}
+    sources = {
+        (application, "default"): [f"{application}/application.yml", "application.yml"]
+        for application in ("shop", "order")
+    }
     with foreign_servers.spring(files, sources) as server:
         cli("import", environment, server.url, "--from", "spring", "--application", "shop", "--application", "order")
-    assert contents(cli, environment) == {f"{application}/default/application.yml": ("yaml", files[name]) for application, name in
-                                          (("application", "application.yml"), ("shop", "shop/application.yml"), ("order", "order/application.yml"))}
+    assert contents(cli, environment) == {
+        f"{application}/default/application.yml": ("yaml", files[name])
+        for application, name in (
+            ("application", "application.yml"),
+            ("shop", "shop/application.yml"),
+            ("order", "order/application.yml"),
+        )
+    }
 
 
 def test_target_application_imports_only_its_own_configs(cli, environment, tmp_path):
@@ -179,16 +234,20 @@ def test_url_needs_the_kind_of_server(cli, environment):
 
 # --- Apollo ---
 
-APOLLO_HERE = {"application/default/TEST.common.properties": ("properties", "currency=EUR\n"),
-               "shop/default/application.properties": ("properties", "# the shop\n# where it is\nurl=http://x\na=1\n"),
-               "shop/default/rules.yaml": ("yaml", "a: 1 # one\nb: [x]\n"),
-               "shop/north/application.properties": ("properties", "a=2\n")}
+APOLLO_HERE = {
+    "application/default/TEST.common.properties": ("properties", "currency=EUR\n"),
+    "shop/default/application.properties": ("properties", "# the shop\n# where it is\nurl=http://x\na=1\n"),
+    "shop/default/rules.yaml": ("yaml", "a: 1 # one\nb: [x]\n"),
+    "shop/north/application.properties": ("properties", "a=2\n"),
+}
 
 
 @pytest.mark.parametrize("service", ["admin", "portal"])
 def test_reads_releases_of_a_running_apollo_in_order_with_comments(cli, environment, tmp_path, service):
     (tmp_path / "token").write_text("T0KEN")
-    with foreign_servers.recorded(f"apollo-2.5.2-{service}", lambda headers: headers["Authorization"] == "T0KEN") as server:
+    with foreign_servers.recorded(
+        f"apollo-2.5.2-{service}", lambda headers: headers["Authorization"] == "T0KEN"
+    ) as server:
         done = cli("import", environment, server.url, "--from", "apollo", "--token-file", tmp_path / "token")
     assert "1 of 4 have unreleased changes" in done.stderr
     assert contents(cli, environment) == APOLLO_HERE
@@ -197,19 +256,35 @@ def test_reads_releases_of_a_running_apollo_in_order_with_comments(cli, environm
 @pytest.mark.parametrize("how", [(), ("--from", "apollo")], ids=["recognised", "named"])
 def test_export_of_the_apollo_portal_becomes_text(cli, environment, tmp_path, how):
     """Seen with version 2.5.2: a file NAME.properties or NAME.yaml contains the JSON of its items."""
+
     def items(*all):
-        return json.dumps([{"id": 0, "namespaceId": 0, "key": key, "type": 0, "value": value, "comment": comment, "lineNum": line}
-                           for line, (key, value, comment) in enumerate(all, 1)])
+        return json.dumps(
+            [
+                {"id": 0, "namespaceId": 0, "key": key, "type": 0, "value": value, "comment": comment, "lineNum": line}
+                for line, (key, value, comment) in enumerate(all, 1)
+            ]
+        )
+
     folder = "apollo/shop/LOCAL/shop+"
     source = tmp_path / "export.zip"
-    source.write_bytes(packed({
-        "apollo/shop/app.metadata": "{}",
-        "shop+TEST.common.appnamespace.metadata": json.dumps({"name": "TEST.common", "appId": "shop", "format": "properties", "isPublic": True}),
-        folder + "default+application.properties": items(("", "", "# the shop"), ("url", "http://x", "where it is"), ("a", "1", "")),
-        folder + "default+rules.yaml": items(("content", "a: 1 # one\nb: [x]\n", "")),
-        folder + "default+TEST.common.properties": items(("currency", "EUR", "")),
-        folder + "north+application.properties": items(("a", "2", "")),
-        folder + "north+rules.yaml": "", folder + "north+TEST.common.properties": "[]"}))
+    source.write_bytes(
+        packed(
+            {
+                "apollo/shop/app.metadata": "{}",
+                "shop+TEST.common.appnamespace.metadata": json.dumps(
+                    {"name": "TEST.common", "appId": "shop", "format": "properties", "isPublic": True}
+                ),
+                folder + "default+application.properties": items(
+                    ("", "", "# the shop"), ("url", "http://x", "where it is"), ("a", "1", "")
+                ),
+                folder + "default+rules.yaml": items(("content", "a: 1 # one\nb: [x]\n", "")),
+                folder + "default+TEST.common.properties": items(("currency", "EUR", "")),
+                folder + "north+application.properties": items(("a", "2", "")),
+                folder + "north+rules.yaml": "",
+                folder + "north+TEST.common.properties": "[]",
+            }
+        )
+    )
     cli("import", environment, source, *how)
     assert contents(cli, environment) == APOLLO_HERE
 
@@ -219,15 +294,25 @@ def test_export_of_the_apollo_portal_becomes_text(cli, environment, tmp_path, ho
 
 def test_export_of_nacos_keeps_its_types(cli, environment, tmp_path):
     source = tmp_path / "export.zip"
-    source.write_bytes(packed({
-        "ORDERS/shop.yml": "a: 1\n", "ORDERS/plain": "x", "PAY/rates": "eur=1\n",
-        ".metadata.yml": "metadata:\n- {dataId: shop.yml, group: ORDERS, type: text}\n- {dataId: plain, group: ORDERS, type: text}\n"
-                         "- {dataId: rates, group: PAY, type: properties}\n"}))
+    source.write_bytes(
+        packed(
+            {
+                "ORDERS/shop.yml": "a: 1\n",
+                "ORDERS/plain": "x",
+                "PAY/rates": "eur=1\n",
+                ".metadata.yml": "metadata:\n- {dataId: shop.yml, group: ORDERS, type: text}\n- {dataId: plain, group: ORDERS, type: text}\n"
+                "- {dataId: rates, group: PAY, type: properties}\n",
+            }
+        )
+    )
     seen = cli("import", environment, source, "--from", "nacos", "--dry-run").stdout
     assert ["ORDERS/shop.yml", f"{environment}/ORDERS/default/shop.yml", "yaml", "new"] in rows(seen)
     cli("import", environment, source, "--from", "nacos")
-    assert contents(cli, environment) == {"ORDERS/default/shop.yml": ("yaml", "a: 1\n"), "ORDERS/default/plain": ("text", "x"),
-                                          "PAY/default/rates": ("properties", "eur=1\n")}
+    assert contents(cli, environment) == {
+        "ORDERS/default/shop.yml": ("yaml", "a: 1\n"),
+        "ORDERS/default/plain": ("text", "x"),
+        "PAY/default/rates": ("properties", "eur=1\n"),
+    }
     assert "PAY" in cli("import", f"{environment}/shop/default", source, "--from", "nacos", expect=1).stderr
     cli("import", f"{environment}/shop/default", source, "--from", "nacos", "--application", "PAY")
     assert "shop/default/rates" in contents(cli, environment)
@@ -238,17 +323,31 @@ def test_accepts_an_export_of_nacos_without_metadata(cli, environment, tmp_path)
     source = tmp_path / "export.zip"
     source.write_bytes(packed({"ORDERS/shop.yml": "a: 1\n", "PAY/rates": "eur=1\n"}))
     cli("import", environment, source, "--from", "nacos")
-    assert contents(cli, environment) == {"ORDERS/default/shop.yml": ("yaml", "a: 1\n"), "PAY/default/rates": ("text", "eur=1\n")}
+    assert contents(cli, environment) == {
+        "ORDERS/default/shop.yml": ("yaml", "a: 1\n"),
+        "PAY/default/rates": ("text", "eur=1\n"),
+    }
     source.write_bytes(packed({"ORDERS/shop.yml": "a: 1\n", "PAY/one/rates": "eur=1\n"}))
     assert "not an export of Nacos" in cli("import", environment, source, "--from", "nacos", expect=1).stderr
 
 
-NACOS = {("ORDERS", "shop.yml"): ("text", "a: 1\n"), ("ORDERS", "plain"): ("text", "x"), ("PAY", "rates"): ("properties", "eur=1\n")}
+NACOS = {
+    ("ORDERS", "shop.yml"): ("text", "a: 1\n"),
+    ("ORDERS", "plain"): ("text", "x"),
+    ("PAY", "rates"): ("properties", "eur=1\n"),
+}
 
 
 def test_encrypted_configs_of_nacos_become_secret(cli, environment, tmp_path):
     source = tmp_path / "export.zip"
-    source.write_bytes(packed({"PAY/cipher-aes-key": "a password", ".metadata.yml": "metadata:\n- {dataId: cipher-aes-key, group: PAY, type: text}\n"}))
+    source.write_bytes(
+        packed(
+            {
+                "PAY/cipher-aes-key": "a password",
+                ".metadata.yml": "metadata:\n- {dataId: cipher-aes-key, group: PAY, type: text}\n",
+            }
+        )
+    )
     seen = cli("import", environment, source, "--from", "nacos", "--diff")
     assert "content not shown" in seen.stdout and "a password" not in seen.stdout + seen.stderr
     cli("import", environment, source, "--from", "nacos")
@@ -265,9 +364,28 @@ def test_reads_a_running_nacos_after_a_login(cli, environment, tmp_path, version
         assert "imported from the namespace dev" in done.stderr
         assert "secret word" not in done.stdout + done.stderr
         (tmp_path / "wrong").write_text("another word\n")
-        assert "password" in cli("import", environment, server.url, "--from", "nacos", "--user", "nacos", "--password-file", tmp_path / "wrong", expect=1).stderr
-        missing = cli("import", environment, server.url, "--from", "nacos", "--source-environment", "prod", *login, expect=1)
+        assert (
+            "password"
+            in cli(
+                "import",
+                environment,
+                server.url,
+                "--from",
+                "nacos",
+                "--user",
+                "nacos",
+                "--password-file",
+                tmp_path / "wrong",
+                expect=1,
+            ).stderr
+        )
+        missing = cli(
+            "import", environment, server.url, "--from", "nacos", "--source-environment", "prod", *login, expect=1
+        )
         assert "public, dev" in missing.stderr
         assert not any("secret" in path for _, path, _, _ in server.asked), "an address contains no password"
-    assert contents(cli, environment) == {"ORDERS/default/shop.yml": ("yaml", "a: 1\n"), "ORDERS/default/plain": ("text", "x"),
-                                          "PAY/default/rates": ("properties", "eur=1\n")}
+    assert contents(cli, environment) == {
+        "ORDERS/default/shop.yml": ("yaml", "a: 1\n"),
+        "ORDERS/default/plain": ("text", "x"),
+        "PAY/default/rates": ("properties", "eur=1\n"),
+    }

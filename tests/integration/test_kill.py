@@ -29,7 +29,7 @@ class Attempt:
     def send(self, client):
         headers = {"Idempotency-Key": self.request_id}
         if len(self.contents) == 1:
-            (key, content), = self.contents.items()
+            ((key, content),) = self.contents.items()
             answer = client.put(config(key), content, headers=headers)
         else:
             files = {key.split("/", 2)[2]: content for key, content in self.contents.items()}
@@ -51,7 +51,9 @@ class Publisher:
 
     def __init__(self, number, seed, node, token):
         self.number, self.dice = number, random.Random(seed)
-        self.client = Client(node, token, checked=False)  # without checks against the OpenAPI document, which would take too long here
+        self.client = Client(
+            node, token, checked=False
+        )  # without checks against the OpenAPI document, which would take too long here
         self.acknowledged, self.lost, self.failure = [], None, None
         self._thread = threading.Thread(target=self._run)
 

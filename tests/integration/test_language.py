@@ -30,7 +30,9 @@ def test_help_is_in_chinese(chinese):
     assert "\n  config-center publish dev/shop/default/application.yaml --from-draft\n" in usage
     examples = chinese("gray", "start", "--help").stdout + chinese("completion", "--help").stdout
     assert "  当前 shell\n" in examples
-    assert all(len(line.encode("gb18030")) <= 110 for line in usage.splitlines() if not line.startswith("  config-center"))
+    assert all(
+        len(line.encode("gb18030")) <= 110 for line in usage.splitlines() if not line.startswith("  config-center")
+    )
 
 
 def test_messages_tables_and_errors_are_in_chinese(chinese, tmp_path):
@@ -56,16 +58,28 @@ def test_words_of_the_api_are_translated_in_tables(chinese):
 
 
 def test_output_for_programs_is_the_same_in_every_language(cli, chinese):
-    for arguments, status in ((["env", "list"], 0), (["role", "list"], 0), (["env", "lst"], 2), (["get"], 2),
-                              (["delete", "dev/none/default/none.yaml", "--dry-run"], 1)):
+    for arguments, status in (
+        (["env", "list"], 0),
+        (["role", "list"], 0),
+        (["env", "lst"], 2),
+        (["get"], 2),
+        (["delete", "dev/none/default/none.yaml", "--dry-run"], 1),
+    ):
         for form in ("json", "yaml"):
             in_english = cli(*arguments, "-o", form, expect=status)
             in_chinese = chinese(*arguments, "-o", form, expect=status)
             assert (in_chinese.stdout, in_chinese.stderr) == (in_english.stdout, in_english.stderr)
 
 
-@pytest.mark.parametrize("variables", [{"LANG": "C"}, {"LANG": "zh_CN.UTF-8", "LC_ALL": "C"}, {"LANG": "de_DE.UTF-8"},
-                                       {"LANG": "zh_CN.UTF-8", "LANGUAGE": "en"}])
+@pytest.mark.parametrize(
+    "variables",
+    [
+        {"LANG": "C"},
+        {"LANG": "zh_CN.UTF-8", "LC_ALL": "C"},
+        {"LANG": "de_DE.UTF-8"},
+        {"LANG": "zh_CN.UTF-8", "LANGUAGE": "en"},
+    ],
+)
 def test_other_languages_use_english(tmp_path, variables):
     assert Command(tmp_path / "home", **variables)("version", "--help").stdout.startswith("Print the version\n")
 

@@ -29,7 +29,10 @@ def test_limit_of_a_user_returns_retry_after_and_does_not_affect_others(make_nod
     is_refused(ask_until_refused(lambda: lin.get(f"/v1/configs/{KEY}")), "limits.requests_per_user")
     is_refused(ask_until_refused(lambda: lin.get("/v1/whoami")), "limits.requests_per_user")
     again = log_in(node, "lin", "a good password")
-    is_refused(ask_until_refused(lambda: again.get(f"/v1/configs/{KEY}", query={"after": 0, "wait": "0s"})), "limits.requests_per_user")
+    is_refused(
+        ask_until_refused(lambda: again.get(f"/v1/configs/{KEY}", query={"after": 0, "wait": "0s"})),
+        "limits.requests_per_user",
+    )
     wait_until(lambda: lin.get(f"/v1/configs/{KEY}").status == 200, "the time has passed")
     admin.read(KEY)
     assert node.probe("/readyz") == 200

@@ -43,7 +43,8 @@ def test_some_warnings_need_a_given_parser(lint, tmp_path):
     assert told == [
         "a.properties:1:1: warning: key with a value, and with other keys below it; Typesafe Config: no value. Rename one of them [properties-parent-key]",
         "a.yaml:2:1: warning: key that differs from another one only in case; go-yaml: one key when read with viper or agollo. "
-        "Keep one of the two [yaml-case]"]
+        "Keep one of the two [yaml-case]",
+    ]
 
 
 def test_corrects_only_unambiguous_problems(lint, tmp_path):

@@ -26,7 +26,9 @@ def test_resets_a_password_without_a_login(make_node, tmp_path):
     (tmp_path / "new").write_text("a password of my own\n")
     assert "password (shown once)" not in cli(*reset, "--password-file", tmp_path / "new").stdout
     admin = log_in(node, "admin", "a password of my own")
-    assert "there is no user nobody" in cli("user", "reset-password", "nobody", "--data-dir", node.data, expect=1).stderr
+    assert (
+        "there is no user nobody" in cli("user", "reset-password", "nobody", "--data-dir", node.data, expect=1).stderr
+    )
     admin.put("/v1/users/bob", {"password": "password of bob", "disabled": True}, expect=201)
     assert "bob is disabled" in cli("user", "reset-password", "bob", "--data-dir", node.data, expect=1).stderr
     (tmp_path / "short").write_text("short")

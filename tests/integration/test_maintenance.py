@@ -31,7 +31,10 @@ def left(folder, days):
 def pass_days(node, days):
     """So many days pass on the clock that nodes agree on."""
     with contextlib.closing(sqlite3.connect(node.data / "state.db", timeout=30)) as state, state:
-        state.execute("INSERT INTO elapsed SELECT coalesce(max(ms), 0) + ?, (SELECT revision FROM position), 0 FROM elapsed", (days * DAY * 1000,))
+        state.execute(
+            "INSERT INTO elapsed SELECT coalesce(max(ms), 0) + ?, (SELECT revision FROM position), 0 FROM elapsed",
+            (days * DAY * 1000,),
+        )
 
 
 def test_deletes_remains_of_restores_and_crashes_after_a_while(cli, make_node):
@@ -43,12 +46,17 @@ def test_deletes_remains_of_restores_and_crashes_after_a_while(cli, make_node):
     left(new, 0)
     assert not cli.json("maintenance", "run", "--data-dir", node.data)["removed"]
     pass_days(node, 29)
-    crashed, working = left(node.data / "tmp" / "config-center-backup-1", 2), left(node.data / "tmp" / "config-center-backup-2", 0)
+    crashed, working = (
+        left(node.data / "tmp" / "config-center-backup-1", 2),
+        left(node.data / "tmp" / "config-center-backup-2", 0),
+    )
 
     told = cli.json("maintenance", "run", "--data-dir", node.data, "--dry-run")
     assert told["due"] and {each["path"] for each in told["removed"]} == {str(old), str(crashed)}
     assert old.exists() and crashed.exists()
-    assert f"removed {old} (1002 B, set aside by a restore)" in cli("maintenance", "run", "--data-dir", node.data).stdout
+    assert (
+        f"removed {old} (1002 B, set aside by a restore)" in cli("maintenance", "run", "--data-dir", node.data).stdout
+    )
     assert not old.exists() and not crashed.exists() and new.exists() and working.exists()
     assert not cli.json("maintenance", "run", "--data-dir", node.data, "--dry-run")["due"]
     assert log_in(node).read("dev/shop/default/a").body == b"kept"

@@ -65,10 +65,15 @@ def test_records_each_change_with_its_result(admin, observer):
 
     def audited():
         items = admin.items("/v1/audit")
-        return {(each["action"], each["target"], each["outcome"]) for each in items if each["action"].startswith("node.")}
+        return {
+            (each["action"], each["target"], each["outcome"]) for each in items if each["action"].startswith("node.")
+        }
 
-    wanted = {("node.add", f"node 2 at {observer}", "done"), ("node.remove", "node 9", "not_found"),
-              ("node.remove", "node 2", "done")}
+    wanted = {
+        ("node.add", f"node 2 at {observer}", "done"),
+        ("node.remove", "node 9", "not_found"),
+        ("node.remove", "node 2", "done"),
+    }
     wait_until(lambda: audited() == wanted, "all of it is in the audit")
 
 

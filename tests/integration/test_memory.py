@@ -63,8 +63,11 @@ def test_clients_that_do_not_read_use_limited_memory(make_node):
         connection = socket.socket()
         connection.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
         connection.connect(("127.0.0.1", node.port))
-        target = f"GET {config(large)} HTTP/1.1\r\n{authorization}\r\n" if number < 200 else \
-            f"GET {config('dev/shop/default/busy')} HTTP/1.1\r\n{authorization}Accept: text/event-stream\r\n\r\n"
+        target = (
+            f"GET {config(large)} HTTP/1.1\r\n{authorization}\r\n"
+            if number < 200
+            else f"GET {config('dev/shop/default/busy')} HTTP/1.1\r\n{authorization}Accept: text/event-stream\r\n\r\n"
+        )
         connection.sendall(target.encode())
         sockets.append(connection)
     for number in range(2000):

@@ -22,7 +22,9 @@ LABELS, EXPORTED, MOST = {}, {}, {}
 @pytest.fixture(scope="module", autouse=True)
 def catalog():
     """The metrics of a node according to the program: config-center monitoring metrics."""
-    done = subprocess.run([BINARY, "monitoring", "metrics", "-o", "json"], capture_output=True, text=True, timeout=60, check=True)
+    done = subprocess.run(
+        [BINARY, "monitoring", "metrics", "-o", "json"], capture_output=True, text=True, timeout=60, check=True
+    )
     told = json.loads(done.stdout)
     for metric in told["metrics"]:
         TYPES[metric["name"]] = metric["type"]
@@ -31,8 +33,10 @@ def catalog():
     MOST.update((label["name"], label["most"]) for label in told["labels"])
 
 
-LINE = re.compile(r'([a-zA-Z_:][a-zA-Z0-9_:]*)(?:\{((?:[a-zA-Z_][a-zA-Z0-9_]*="(?:[^"\\\n]|\\[\\"n])*",?)*)\})? '
-                  r'([-+]?(?:[0-9.]+(?:[eE][-+]?[0-9]+)?|Inf|NaN))')
+LINE = re.compile(
+    r'([a-zA-Z_:][a-zA-Z0-9_:]*)(?:\{((?:[a-zA-Z_][a-zA-Z0-9_]*="(?:[^"\\\n]|\\[\\"n])*",?)*)\})? '
+    r"([-+]?(?:[0-9.]+(?:[eE][-+]?[0-9]+)?|Inf|NaN))"
+)
 LABEL = re.compile(r'([a-zA-Z_][a-zA-Z0-9_]*)="((?:[^"\\\n]|\\[\\"n])*)"')
 
 
@@ -87,7 +91,9 @@ def test_page_has_the_prometheus_format_and_all_documented_metrics(node, admin, 
     page = scrape(node)
     assert page.types.items() <= TYPES.items()
     alone = ("always", "once there was one", "once there is an environment", "on the leader")
-    missing = {name for name, when in EXPORTED.items() if when in alone} - {family_of(page, name) for name, _ in page.samples}
+    missing = {name for name, when in EXPORTED.items() if when in alone} - {
+        family_of(page, name) for name, _ in page.samples
+    }
     assert not missing
     for name, labels in page.samples:
         assert {label for label, _ in labels} - {"le"} == LABELS[family_of(page, name)], name
@@ -128,8 +134,10 @@ def test_measures_the_delay_of_watchers_after_a_commit(make_node):
     node = make_node()
     admin = log_in(node)
     key = "dev/shop/default/a"
+
     def count():
         return scrape(node).value("config_center_watch_delay_seconds_count")
+
     at = admin.publish(key, b"1")["revision"]
     assert count() == 0  # no request waited
     waiting = [poll(node, admin, key, at) for _ in range(20)]
@@ -162,8 +170,10 @@ def test_counts_reads_logins_and_denials(make_node):
     for _ in range(3):
         vera.get(config(key), expect=403)
     after = scrape(node)
+
     def grown(name, **labels):
         return after.value(name, **labels) - before.value(name, **labels)
+
     assert grown("config_center_reads_total", environment="dev") == 7
     assert grown("config_center_logins_total", outcome="unauthenticated") == 1
     assert grown("config_center_logins_total", outcome="done") == 1
@@ -204,11 +214,17 @@ def test_counts_requests_by_route_method_and_status(make_node):
         admin.get(config("dev/shop/default/none"), expect=404)
     admin.get("/livez")  # earlier requests of this connection are now counted
     after = scrape(node)
-    route = next(dict(labels)["route"] for name, labels in after.samples
-                 if name == "config_center_http_requests_total" and dict(labels)["route"].startswith("/v1/configs/{"))
+    route = next(
+        dict(labels)["route"]
+        for name, labels in after.samples
+        if name == "config_center_http_requests_total" and dict(labels)["route"].startswith("/v1/configs/{")
+    )
+
     def grown(**labels):
-        return (after.value("config_center_http_requests_total", route=route, **labels)
-                                  - before.value("config_center_http_requests_total", route=route, **labels))
+        return after.value("config_center_http_requests_total", route=route, **labels) - before.value(
+            "config_center_http_requests_total", route=route, **labels
+        )
+
     assert grown(method="PUT", status="201") == 5
     assert grown(method="GET", status="404") == 7
     assert after.value("config_center_publishes_total", environment="dev") == 5
@@ -225,14 +241,18 @@ def test_unknown_paths_do_not_become_labels(make_node):
     client = Client(node, checked=False)
     for number in range(200):
         client.get(f"/nowhere/{number}")
-    routes = {dict(labels)["route"] for name, labels in scrape(node).samples if name == "config_center_http_requests_total"}
+    routes = {
+        dict(labels)["route"] for name, labels in scrape(node).samples if name == "config_center_http_requests_total"
+    }
     assert not any("nowhere" in route for route in routes)
 
 
 def test_counts_waiting_requests(node, admin, key):
     def timed():
-        return scrape(node).value("config_center_http_request_duration_seconds_count",
-                                           route="/v1/configs/{env}/{app}/{cluster}/{name...}")
+        return scrape(node).value(
+            "config_center_http_request_duration_seconds_count", route="/v1/configs/{env}/{app}/{cluster}/{name...}"
+        )
+
     at = admin.publish(key, b"a: 1\n")["revision"]
     admin.get("/livez")  # earlier requests of this connection are now counted
     before = timed()
@@ -293,7 +313,12 @@ def test_can_be_disabled(make_node):
 def test_metrics_have_their_own_address_and_tls(make_node, tmp_path):
     authority = Authority(tmp_path / "authority")
     certificate, key = authority.issue("server")
-    node = make_node(monitoring_host="127.0.0.2", monitoring_tls="true", server_tls_certificate_file=certificate, server_tls_key_file=key)
+    node = make_node(
+        monitoring_host="127.0.0.2",
+        monitoring_tls="true",
+        server_tls_certificate_file=certificate,
+        server_tls_key_file=key,
+    )
     context = authority.trust()
     context.check_hostname = False
     connection = http.client.HTTPSConnection("127.0.0.2", node.metrics_port, timeout=30, context=context)

@@ -41,11 +41,20 @@ def test_render_writes_files_for_the_programs(command, tmp_path):
     said = command("monitoring", "render", "-o", "rendered").stdout
     assert "/etc/prometheus/prometheus.yml" in said and "below rendered" in said
     place = tmp_path / "rendered/monitor1/etc/prometheus"
-    assert yaml.safe_load((place / "prometheus.yml").read_text())["global"]["external_labels"] == {"installation": "shop"}
-    assert {each["name"] for each in yaml.safe_load((place / "alertmanager.yml").read_text())["receivers"]} == {"nobody", "operators"}
+    assert yaml.safe_load((place / "prometheus.yml").read_text())["global"]["external_labels"] == {
+        "installation": "shop"
+    }
+    assert {each["name"] for each in yaml.safe_load((place / "alertmanager.yml").read_text())["receivers"]} == {
+        "nobody",
+        "operators",
+    }
     assert json.loads((place / "targets/config-center.json").read_text())[0]["targets"] == ["10.0.0.1:8849"]
     told = json.loads(command("-o", "json", "monitoring", "render", "-o", "again").stdout)
-    assert told["folder"] == "again" and {"host": "monitor1", "file": "/etc/prometheus/prometheus.yml", "mode": "0644", "owner": "root"} in told["files"]
+    assert (
+        told["folder"] == "again"
+        and {"host": "monitor1", "file": "/etc/prometheus/prometheus.yml", "mode": "0644", "owner": "root"}
+        in told["files"]
+    )
 
 
 def test_render_and_check_report_missing_values(command):
@@ -62,13 +71,19 @@ def test_check_names_missing_programs_and_their_packages(command):
 
 def test_check_finds_errors(command, tmp_path):
     file = tmp_path / "topology.yaml"
-    file.write_text(file.read_text() + "    rules: [{name: Slow, expr: 'sum(x', duration: 5m}]\n"
-                                       "    routes: [{receiver: operators, matchers: ['severity']}]\n")
+    file.write_text(
+        file.read_text() + "    rules: [{name: Slow, expr: 'sum(x', duration: 5m}]\n"
+        "    routes: [{receiver: operators, matchers: ['severity']}]\n"
+    )
     done = command("monitoring", "check", expect=1)
     if "is not installed here" in done.stdout:
         cannot("promtool or amtool is not installed (script/bootstrap)")
     wrong = {line.split()[1]: line for line in done.stdout.splitlines() if " fail " in line}
-    assert wrong.keys() == {"/etc/prometheus/rules/topology.rules.yml", "/etc/prometheus/prometheus.yml", "/etc/prometheus/alertmanager.yml"}
+    assert wrong.keys() == {
+        "/etc/prometheus/rules/topology.rules.yml",
+        "/etc/prometheus/prometheus.yml",
+        "/etc/prometheus/alertmanager.yml",
+    }
     assert "unclosed left parenthesis" in wrong["/etc/prometheus/rules/topology.rules.yml"]
 
 
@@ -87,9 +102,14 @@ def test_test_alert_needs_an_alertmanager(command):
 
 def test_test_alert_reports_another_receiver(command):
     """An Alertmanager with other routes than ours."""
-    settings = "route: {receiver: everybody}\nreceivers: [{name: everybody, webhook_configs: [{url: 'http://a'}]}, " \
-               "{name: operators, webhook_configs: [{url: 'http://b'}]}]\n"
-    answers = {"/api/v2/status": {"config": {"original": settings}}, "/api/v2/alerts": [{"receivers": [{"name": "everybody"}]}]}
+    settings = (
+        "route: {receiver: everybody}\nreceivers: [{name: everybody, webhook_configs: [{url: 'http://a'}]}, "
+        "{name: operators, webhook_configs: [{url: 'http://b'}]}]\n"
+    )
+    answers = {
+        "/api/v2/status": {"config": {"original": settings}},
+        "/api/v2/alerts": [{"receivers": [{"name": "everybody"}]}],
+    }
 
     class Answering(http.server.BaseHTTPRequestHandler):
         def do_GET(self):

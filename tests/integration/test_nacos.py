@@ -27,14 +27,17 @@ def nacos(node):
         target = path + ("?" + urllib.parse.urlencode(query) if query else "")
         body = urllib.parse.urlencode(form).encode() if form else b""
         return client.send(method, target, body, headers=headers, expect=expect)
+
     return send
 
 
 def test_login_accepts_the_password_in_every_position(nacos):
-    for path, query, form in ((LOGIN, {"username": "admin"}, {"password": ADMIN_PASSWORD}),
-                              (LOGIN, {}, {"username": "admin", "password": ADMIN_PASSWORD}),
-                              ("/nacos/v1/auth/login", {"username": "admin", "password": ADMIN_PASSWORD}, {}),
-                              ("/nacos/v3/auth/user/login", {"username": "admin"}, {"password": ADMIN_PASSWORD})):
+    for path, query, form in (
+        (LOGIN, {"username": "admin"}, {"password": ADMIN_PASSWORD}),
+        (LOGIN, {}, {"username": "admin", "password": ADMIN_PASSWORD}),
+        ("/nacos/v1/auth/login", {"username": "admin", "password": ADMIN_PASSWORD}, {}),
+        ("/nacos/v3/auth/user/login", {"username": "admin"}, {"password": ADMIN_PASSWORD}),
+    ):
         login = nacos("POST", path, form, **query).json()
         assert login["tokenTtl"] > 3600 and login["globalAdmin"] is True
         nacos("GET", CONFIGS, dataId="none", group="g", accessToken=login["accessToken"], expect=404)
@@ -55,7 +58,10 @@ def test_passwords_in_a_query_are_not_logged(node, nacos):
     nacos("GET", CONFIGS, dataId="a", group="g", accessToken="a-wrong-token", expect=403)
     nacos("POST", LOGIN, username="admin", password="a-wrong-password", expect=403)
     nacos("POST", LOGIN, username="a-password-as-name", password="x", expect=403)
-    wait_until(lambda: len(admin.items("/v1/audit", action="login", outcome="unauthenticated")) >= 2, "both logins are recorded")
+    wait_until(
+        lambda: len(admin.items("/v1/audit", action="login", outcome="unauthenticated")) >= 2,
+        "both logins are recorded",
+    )
     records = json.dumps(admin.items("/v1/audit", limit=1000))
     for secret in ("a-wrong-password", "a-password-as-name", "a-wrong-token"):
         assert secret not in node.log() + records

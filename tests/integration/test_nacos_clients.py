@@ -37,26 +37,39 @@ def change(admin, app):
 def test_java(tmp_path, node, app, change, version):
     command = java(tmp_path, "nacos", CLIENTS / "NacosClient.java", f"-Dnacos.version={version}")
     folders = [f"-Duser.home={tmp_path}", f"-DJM.LOG.PATH={tmp_path}", f"-DJM.SNAPSHOT.PATH={tmp_path}"]
-    hears_a_change([*command, *folders, "NacosClient", f"127.0.0.1:{node.port}", app, "admin", ADMIN_PASSWORD, version], tmp_path,
-                  change)
+    hears_a_change(
+        [*command, *folders, "NacosClient", f"127.0.0.1:{node.port}", app, "admin", ADMIN_PASSWORD, version],
+        tmp_path,
+        change,
+    )
 
 
 @pytest.mark.parametrize("version, program", [("2.0.11", "http_client.py"), ("3.2.0", "grpc_client.py")])
 def test_python(tmp_path, tmp_path_factory, node, app, change, version, program):
     # One folder for both versions: pip takes 20 s to look up their sixty dependencies.
-    interpreter = python(tmp_path_factory.getbasetemp(), "-c", CLIENTS / "constraints.txt", f"nacos-sdk-python=={version}")
-    hears_a_change([interpreter, str(CLIENTS / program), f"127.0.0.1:{node.port}", app, "admin", ADMIN_PASSWORD], tmp_path, change)
+    interpreter = python(
+        tmp_path_factory.getbasetemp(), "-c", CLIENTS / "constraints.txt", f"nacos-sdk-python=={version}"
+    )
+    hears_a_change(
+        [interpreter, str(CLIENTS / program), f"127.0.0.1:{node.port}", app, "admin", ADMIN_PASSWORD], tmp_path, change
+    )
 
 
 def test_go(tmp_path, node, app, change):
     go(CLIENTS, tmp_path / "client")
-    hears_a_change([str(tmp_path / "client"), "127.0.0.1", str(node.port), app, "admin", ADMIN_PASSWORD], tmp_path, change)
+    hears_a_change(
+        [str(tmp_path / "client"), "127.0.0.1", str(node.port), app, "admin", ADMIN_PASSWORD], tmp_path, change
+    )
 
 
 def test_spring_cloud_alibaba(tmp_path, node, admin, app, change):
     key = admin.post("/v1/keys", {"application": app, "environment": "dev"}, expect=201).json()["key"]
     command = java(tmp_path, "nacos_spring", CLIENTS / "../nacos_spring_clients/NacosSpring.java")
-    settings = [f"--spring.config.import=nacos:app.yaml?group={app}&refreshEnabled=true", "--spring.cloud.nacos.config.namespace=dev",
-                f"--spring.cloud.nacos.config.server-addr=127.0.0.1:{node.port}", "--spring.cloud.nacos.config.username=key",
-                f"--spring.cloud.nacos.config.password={key}"]
+    settings = [
+        f"--spring.config.import=nacos:app.yaml?group={app}&refreshEnabled=true",
+        "--spring.cloud.nacos.config.namespace=dev",
+        f"--spring.cloud.nacos.config.server-addr=127.0.0.1:{node.port}",
+        "--spring.cloud.nacos.config.username=key",
+        f"--spring.cloud.nacos.config.password={key}",
+    ]
     hears_a_change([*command, f"-Duser.home={tmp_path}", "NacosSpring", *settings], tmp_path, change)

@@ -14,9 +14,12 @@ NAMES = ("node-a", "node-b", "db3.example.org")
 def nodes(tmp_path):
     addresses = {name: f"127.0.0.1:{free_port()}" for name in NAMES}
     peers = ",".join(f"{name}@{address}" for name, address in addresses.items())
-    nodes = {name: Node(tmp_path / name, raft_node_id=name, raft_peers=peers, raft_secret=SECRET,
-                        raft_election_timeout="5s")  # so that a busy machine does not change the leader
-             for name in NAMES}
+    nodes = {
+        name: Node(
+            tmp_path / name, raft_node_id=name, raft_peers=peers, raft_secret=SECRET, raft_election_timeout="5s"
+        )  # so that a busy machine does not change the leader
+        for name in NAMES
+    }
     for node in nodes.values():
         node.start(wait=False)
     for node in nodes.values():
@@ -50,4 +53,6 @@ def test_cluster_of_named_nodes(nodes, tmp_path):
 def test_rejects_invalid_names_with_an_explanation(make_node, name):
     with pytest.raises(StartFailed) as failed:
         make_node(raft_node_id=name)
-    assert "raft.node_id" in failed.value.output and ("node-a" in failed.value.output or "between 1" in failed.value.output)
+    assert "raft.node_id" in failed.value.output and (
+        "node-a" in failed.value.output or "between 1" in failed.value.output
+    )

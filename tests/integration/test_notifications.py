@@ -28,8 +28,12 @@ def hook():
 def node(tmp_path_factory):
     """Its receivers are on this machine, which is not permitted by default."""
     from node import Node
-    node = Node(tmp_path_factory.mktemp("shared"), notifications_receivers="any",
-                notifications_console_url="https://config.example.com").start()
+
+    node = Node(
+        tmp_path_factory.mktemp("shared"),
+        notifications_receivers="any",
+        notifications_console_url="https://config.example.com",
+    ).start()
     yield node
     node.stop()
     node.check_log()
@@ -47,17 +51,25 @@ def is_signed(posted, secret):
     """As the libraries of Standard Webhooks check it."""
     key = base64.b64decode(secret.removeprefix("whsec_"))
     signed = f"{posted.headers['webhook-id']}.{posted.headers['webhook-timestamp']}.".encode() + posted.body
-    return posted.headers["webhook-signature"] == "v1," + base64.b64encode(hmac.new(key, signed, hashlib.sha256).digest()).decode()
+    return (
+        posted.headers["webhook-signature"]
+        == "v1," + base64.b64encode(hmac.new(key, signed, hashlib.sha256).digest()).decode()
+    )
 
 
 # --- webhooks ---
+
 
 def test_sends_each_change_once_signed_and_in_order(admin, app, hook):
     admin.put(f"/v1/applications/{app}", {}, expect=201)
     admin.publish(f"dev/{app}/default/before.txt", b"no subscription yet")
     secret = subscribe(admin, app, hook.at("/changes"), application=app)["secret"]
     for number in range(20):
-        admin.publish(f"dev/{app}/default/a.yaml", f"server: {{port: {number}}}\npassword: p{number}\n", comment=f"number {number}")
+        admin.publish(
+            f"dev/{app}/default/a.yaml",
+            f"server: {{port: {number}}}\npassword: p{number}\n",
+            comment=f"number {number}",
+        )
     admin.delete(config(f"dev/{app}/default/a.yaml"), expect=200)
     told = hook.wait_for_count(21)
     events = [posted.json() for posted in told]
@@ -66,10 +78,16 @@ def test_sends_each_change_once_signed_and_in_order(admin, app, hook):
     assert all(is_signed(posted, secret) for posted in told)
     assert len({posted.headers["webhook-id"] for posted in told}) == 21
     event = events[1]
-    assert event["specversion"] == "1.0" and event["subject"] == f"dev/{app}/default/a.yaml" and event["id"] == told[1].headers["webhook-id"]
+    assert (
+        event["specversion"] == "1.0"
+        and event["subject"] == f"dev/{app}/default/a.yaml"
+        and event["id"] == told[1].headers["webhook-id"]
+    )
     assert event["data"]["actor"] == "admin" and event["data"]["version"] == 2
-    assert event["data"]["changed_keys"] == [{"key": "password", "before": "***", "after": "***"},
-                                             {"key": "server.port", "before": "0", "after": "1"}]
+    assert event["data"]["changed_keys"] == [
+        {"key": "password", "before": "***", "after": "***"},
+        {"key": "server.port", "before": "0", "after": "1"},
+    ]
     assert event["data"]["url"] == f"https://config.example.com/console/apps/{app}/dev/default/a.yaml"
     assert told[1].headers["Content-Type"].startswith("application/cloudevents+json")
 
@@ -128,7 +146,9 @@ def test_killed_node_loses_no_message(make_node, hook):
     told = hook.wait_for_count(10)
     assert [posted.json()["data"]["version"] for posted in told][:10] == list(range(1, 11))
     assert all(is_signed(posted, secret) for posted in told)
-    wait_until(lambda: node.metrics()["config_center_notifications_delivered_total"] == 10, "the node has the last answer")
+    wait_until(
+        lambda: node.metrics()["config_center_notifications_delivered_total"] == 10, "the node has the last answer"
+    )
     node.stop()
     before = len(hook.requests)
     node.start()
@@ -185,7 +205,11 @@ def test_lists_each_failed_message_of_a_large_commit(make_node, hook):
     admin.put("/v1/applications/shop", {}, expect=201)
     hook.status = 404
     subscribe(admin, "shop", hook.at("/"), application="shop", events=["publish"])
-    admin.post("/v1/configs", {"configs": [{"key": f"dev/shop/default/{n}.txt", "content": "x"} for n in range(250)]}, expect=(200, 201))
+    admin.post(
+        "/v1/configs",
+        {"configs": [{"key": f"dev/shop/default/{n}.txt", "content": "x"} for n in range(250)]},
+        expect=(200, 201),
+    )
     wait_until(lambda: len(deliveries(admin, "shop", state="failed", limit=1000)) == 250, "all are given up", 120)
     hook.status = 200
     admin.post(f"{SUBSCRIPTIONS}/shop/retry", {}, expect=200)
@@ -223,7 +247,9 @@ def test_reviews_are_sent_only_to_the_applications_of_the_change_request(admin, 
 def test_details_of_a_change_request_are_sent_only_to_subscriptions_of_all_its_applications(admin, app, hook):
     admin.put(f"/v1/applications/{app}", {}, expect=201)
     subscribe(admin, app, hook.at("/"), application=app)
-    configs = [{"key": f"dev/{application}/default/a.yaml", "content": "a: 1\n"} for application in (app, f"{app}-other")]
+    configs = [
+        {"key": f"dev/{application}/default/a.yaml", "content": "a: 1\n"} for application in (app, f"{app}-other")
+    ]
     request = admin.post(REQUESTS, {"title": "Change both", "configs": configs}, expect=201).json()
     review(admin, request, "comment", text=f"about {app}-other")
     told = [posted.json()["data"] for posted in hook.wait_for_count(2)]
@@ -279,7 +305,10 @@ def test_last_message_reports_the_deletion_of_the_scope(admin, app, hook):
     subscribe(admin, app, hook.at("/again"), application=app, events=["application"])
     admin.put(f"/v1/applications/{app}", {"owner": "another-team"}, expect=200)
     told = hook.wait_for_count(2)
-    assert [(posted.path, posted.json()["data"]["action"]) for posted in told] == [("/", "application.delete"), ("/again", "application.update")]
+    assert [(posted.path, posted.json()["data"]["action"]) for posted in told] == [
+        ("/", "application.delete"),
+        ("/again", "application.update"),
+    ]
 
 
 def test_repeated_deletion_gets_its_first_result(admin, app, hook):
@@ -292,8 +321,13 @@ def test_repeated_deletion_gets_its_first_result(admin, app, hook):
 
 # --- chats, mails, Spring ---
 
-ACCEPTED = {"slack": b"ok", "teams": b"", "dingtalk": b'{"errcode":0,"errmsg":"ok"}', "wecom": b'{"errcode":0,"errmsg":"ok"}',
-            "feishu": b'{"code":0,"msg":"success"}'}
+ACCEPTED = {
+    "slack": b"ok",
+    "teams": b"",
+    "dingtalk": b'{"errcode":0,"errmsg":"ok"}',
+    "wecom": b'{"errcode":0,"errmsg":"ok"}',
+    "feishu": b'{"code":0,"msg":"success"}',
+}
 
 
 @pytest.mark.parametrize("form", ACCEPTED)
@@ -302,7 +336,11 @@ def test_sends_one_chat_message_per_commit(admin, app, hook, form):
     hook.answer = ACCEPTED[form]
     secret = {"secret": "SEC123"} if form in ("dingtalk", "feishu") else {}
     subscribe(admin, app, hook.at("/robot/send?access_token=x"), application=app, form=form, language="zh", **secret)
-    admin.post("/v1/configs", {"configs": [{"key": f"dev/{app}/default/{n}.txt", "content": "x"} for n in range(30)]}, expect=(200, 201))
+    admin.post(
+        "/v1/configs",
+        {"configs": [{"key": f"dev/{app}/default/{n}.txt", "content": "x"} for n in range(30)]},
+        expect=(200, 201),
+    )
     admin.publish(f"dev/{app}/default/0.txt", "y", comment="二")
     told = hook.wait_for_count(1)
     text = json.dumps(told[0].json(), ensure_ascii=False)
@@ -329,9 +367,13 @@ def test_sends_mails_after_starttls_and_a_login(make_node, tmp_path):
     certificate, key = authority.issue("mail")
     with contextlib.closing(SecureMailServer(certificate, key)) as server:
         port = server.address.rsplit(":")[-1]
-        node = make_node(notifications_mail_server=f"smtp://localhost:{port}", notifications_ca_file=authority.certificate,
-                         notifications_mail_username="center", notifications_mail_password="a password for mails",
-                         notifications_mail_from="center@example.com")
+        node = make_node(
+            notifications_mail_server=f"smtp://localhost:{port}",
+            notifications_ca_file=authority.certificate,
+            notifications_mail_username="center",
+            notifications_mail_password="a password for mails",
+            notifications_mail_from="center@example.com",
+        )
         admin = log_in(node)
         subscribe(admin, "ops", "ops@example.com, lead@example.com", form="email")
         admin.publish("prod/shop/default/a.yaml", "a: 1", comment="über Nacht")
@@ -344,13 +386,17 @@ def test_sends_mails_after_starttls_and_a_login(make_node, tmp_path):
 
 def test_uses_a_mail_server_without_tls_only_if_allowed(make_node):
     with contextlib.closing(MailServer()) as server:
-        admin = log_in(make_node(notifications_mail_server=f"smtp://{server.address}", notifications_mail_starttls="never"))
+        admin = log_in(
+            make_node(notifications_mail_server=f"smtp://{server.address}", notifications_mail_starttls="never")
+        )
         subscribe(admin, "ops", "ops@example.com", form="email")
         assert admin.post(f"{SUBSCRIPTIONS}/ops/test", expect=200).json()["accepted"]
         assert "ops" in server.received[0]["Subject"]
 
 
-@pytest.mark.parametrize("form, path", [("spring-refresh", "/actuator/refresh"), ("spring-bus-refresh", "/actuator/busrefresh")])
+@pytest.mark.parametrize(
+    "form, path", [("spring-refresh", "/actuator/refresh"), ("spring-bus-refresh", "/actuator/busrefresh")]
+)
 def test_refreshes_spring_applications_after_a_publish(admin, app, hook, form, path):
     admin.put(f"/v1/applications/{app}", {}, expect=201)
     hook.answer = b'["server.port"]'
@@ -363,6 +409,7 @@ def test_refreshes_spring_applications_after_a_publish(admin, app, hook, form, p
 
 # --- permissions and the command line ---
 
+
 def test_application_administrators_manage_its_subscriptions(admin, make_user, app, hook):
     admin.put(f"/v1/applications/{app}", {}, expect=201)
     manager, other = make_user("admin", application=app), make_user("admin", application="elsewhere")
@@ -374,18 +421,30 @@ def test_application_administrators_manage_its_subscriptions(admin, make_user, a
     assert app not in [each["name"] for each in other.get(SUBSCRIPTIONS, expect=200).json()["items"]]
 
 
-@pytest.mark.parametrize("body, said", [
-    ({}, "address"), ({"address": "hooks.example.com"}, "https://HOST/PATH"), ({"address": "https://a/", "form": "slak"}, "slack"),
-    ({"address": "https://a/", "events": ["publsh"]}, "rollback"), ({"address": "https://a/", "events": []}, "give at least one"),
-    ({"address": "https://a/", "form": "slack", "secret": "x"}, "not signed"), ({"address": "https://a/", "secret": "short"}, "whsec_"),
-    ({"address": "ops@example.com", "form": "email"}, "notifications.mail.server")])
+@pytest.mark.parametrize(
+    "body, said",
+    [
+        ({}, "address"),
+        ({"address": "hooks.example.com"}, "https://HOST/PATH"),
+        ({"address": "https://a/", "form": "slak"}, "slack"),
+        ({"address": "https://a/", "events": ["publsh"]}, "rollback"),
+        ({"address": "https://a/", "events": []}, "give at least one"),
+        ({"address": "https://a/", "form": "slack", "secret": "x"}, "not signed"),
+        ({"address": "https://a/", "secret": "short"}, "whsec_"),
+        ({"address": "ops@example.com", "form": "email"}, "notifications.mail.server"),
+    ],
+)
 def test_errors_name_the_problem(admin, body, said):
     assert said in admin.put(f"{SUBSCRIPTIONS}/wrong", body, expect=400).error[1]
 
 
 def test_repeated_request_creates_one_subscription_with_one_secret(admin, app, hook):
-    made = [admin.put(f"{SUBSCRIPTIONS}/{app}", {"address": hook.at("/")}, headers={"Idempotency-Key": app}, expect=201).json()
-            for _ in range(2)]
+    made = [
+        admin.put(
+            f"{SUBSCRIPTIONS}/{app}", {"address": hook.at("/")}, headers={"Idempotency-Key": app}, expect=201
+        ).json()
+        for _ in range(2)
+    ]
     assert made[0]["secret"] == made[1]["secret"]
     assert "secret" not in admin.put(f"{SUBSCRIPTIONS}/{app}", {"events": ["delete"]}, expect=200).json()
 

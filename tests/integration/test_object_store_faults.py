@@ -28,7 +28,9 @@ def test_retries_temporary_network_and_server_errors(keep, name, kind):
     assert kept.proxy.clear() == 0
     listed = kept.list()
     assert [each["file"] for each in listed] == [made["file"]] and listed[0]["verified"]
-    assert sorted(kept.names()) == [f"{made['name']}.ccbackup", f"{made['name']}.ccbackup.verified"] and not kept.uploads()
+    assert (
+        sorted(kept.names()) == [f"{made['name']}.ccbackup", f"{made['name']}.ccbackup.verified"] and not kept.uploads()
+    )
 
 
 @pytest.mark.parametrize("kind", ("lost", "503", "other sum"))
@@ -71,7 +73,11 @@ def test_killed_upload_leaves_no_backup(keep):
     process.kill()
     process.communicate()
     kept.proxy.release.set()
-    assert kept.list() == [] and len(kept.uploads()) == 1 and len(list((kept.data / "tmp").glob("config-center-backup-*"))) == 1
+    assert (
+        kept.list() == []
+        and len(kept.uploads()) == 1
+        and len(list((kept.data / "tmp").glob("config-center-backup-*"))) == 1
+    )
     kept.cli("backup", "prune", "--yes")
     assert len(kept.uploads()) == 1, "it might still go on"
     kept.proxy.fault("old", path="uploads=")
@@ -98,7 +104,9 @@ def test_replaces_a_revoked_token(keep):
 def test_killed_pruning_continues_later(keep):
     """The note of a deleted backup is deleted later, and the latest backup stays."""
     kept = keep("s3")
-    old, new = (kept.cli.json("backup", "create")["name"] for _ in range(2) if not time.sleep(1.1))  # named by the second
+    old, new = (
+        kept.cli.json("backup", "create")["name"] for _ in range(2) if not time.sleep(1.1)
+    )  # named by the second
     for name in (old, new):
         kept.cli("backup", "verify", name)
     kept.cli.variables["CONFIG_CENTER_BACKUP_RETENTION_MAX_BACKUPS"] = "1"

@@ -54,8 +54,10 @@ def test_stores_backups(keep, make_node, tmp_path, name):
     assert sorted(kept.names()) == [f"{newer}.ccbackup", f"{newer}.ccbackup.verified"]
 
 
-@pytest.mark.parametrize("name, wrong", (("s3", f"{Swift.USER} {Swift.KEY}-not"), ("azure", None), ("azure with a signature", None),
-                                         ("gcs", None)))
+@pytest.mark.parametrize(
+    "name, wrong",
+    (("s3", f"{Swift.USER} {Swift.KEY}-not"), ("azure", None), ("azure with a signature", None), ("gcs", None)),
+)
 def test_missing_permission_is_reported_immediately_without_secrets(keep, tmp_path, name, wrong):
     kept = keep(name)
     given = kept.cli.variables["CONFIG_CENTER_BACKUP_STORAGE_CREDENTIALS"]
@@ -65,7 +67,9 @@ def test_missing_permission_is_reported_immediately_without_secrets(keep, tmp_pa
         wrong = given.replace("sig=c2", "sig=d3")
     elif name == "gcs":
         wrong = Google(tmp_path).settings(0)["credentials"].replace("certificate", "")
-        wrong = wrong.replace(wrong[wrong.index("http://"):wrong.index("/token")], given[given.index("http://"):given.index("/token")])
+        wrong = wrong.replace(
+            wrong[wrong.index("http://") : wrong.index("/token")], given[given.index("http://") : given.index("/token")]
+        )
     kept.cli.variables["CONFIG_CENTER_BACKUP_STORAGE_CREDENTIALS"] = wrong
     told = kept.cli("backup", "list", expect=1).stderr
     assert "the store responds with status 40" in told and len(kept.proxy.requests) <= 1
@@ -109,7 +113,10 @@ def test_connects_only_to_a_trusted_store(stores, keep, tmp_path):
 
 def test_supports_the_bucket_in_the_host_name(keep):
     kept = keep("s3")
-    kept.cli.variables.update(CONFIG_CENTER_BACKUP_STORAGE_ENDPOINT=f"http://localhost:{kept.proxy.port}", CONFIG_CENTER_BACKUP_STORAGE_ADDRESSING="virtual")
+    kept.cli.variables.update(
+        CONFIG_CENTER_BACKUP_STORAGE_ENDPOINT=f"http://localhost:{kept.proxy.port}",
+        CONFIG_CENTER_BACKUP_STORAGE_ADDRESSING="virtual",
+    )
     made = kept.cli.json("backup", "create")
     assert kept.names() == [f"{made['name']}.ccbackup"]
     assert all(not request.path.startswith(f"/{BUCKET}") for request in kept.proxy.requests)
@@ -118,10 +125,13 @@ def test_supports_the_bucket_in_the_host_name(keep):
 
 def test_rejects_an_unusable_storage(keep, tmp_path):
     file = tmp_path / "settings.yaml"
-    for storage, why in (("{type: s3, path: bucket}", "credentials are missing"), ("{type: s3, credentials: a b}", "backup.storage.path is missing"),
-                         ("{type: s3, path: bucket, credentials: a b, endpoint: nowhere}", "is not http://host"),
-                         ("{type: azure, path: bucket, credentials: a b}", "not a connection string"),
-                         ("{type: gcs, path: bucket, credentials: '{}'}", "has no client_email")):
+    for storage, why in (
+        ("{type: s3, path: bucket}", "credentials are missing"),
+        ("{type: s3, credentials: a b}", "backup.storage.path is missing"),
+        ("{type: s3, path: bucket, credentials: a b, endpoint: nowhere}", "is not http://host"),
+        ("{type: azure, path: bucket, credentials: a b}", "not a connection string"),
+        ("{type: gcs, path: bucket, credentials: '{}'}", "has no client_email"),
+    ):
         file.write_text(f"backup: {{schedule: {{enabled: true}}, storage: {storage}}}\n")
         told = Command(tmp_path / "home")("config", "check", "--config", file, expect=2).stderr
         assert why in told and "backup.storage" in told
@@ -137,18 +147,32 @@ def shifted(tmp_path, seconds):
 def test_stores_verifies_and_prunes_scheduled_backups(keep, make_node, tmp_path, name):
     """One backup is also restored into a temporary node, which is recorded before the old backup is deleted."""
     kept = keep(name)
-    node = make_node(backup_schedule_enabled="false", backup_retention_max_backups=1, backup_verify_restored_every="7d", **kept.settings)
+    node = make_node(
+        backup_schedule_enabled="false",
+        backup_retention_max_backups=1,
+        backup_verify_restored_every="7d",
+        **kept.settings,
+    )
     admin = log_in(node)
     admin.publish("dev/shop/default/a", b"a: 1\n")
     past = Command(tmp_path / "past", DATA_DIR=str(node.data), **kept.variables)
-    here = Command(tmp_path / "local", DATA_DIR=str(node.data), **shifted(tmp_path, -3 * 86400)).json("backup", "create")
+    here = Command(tmp_path / "local", DATA_DIR=str(node.data), **shifted(tmp_path, -3 * 86400)).json(
+        "backup", "create"
+    )
     kept.store.put(f"{kept.prefix}/{here['name']}.ccbackup", pathlib.Path(here["file"]).read_bytes())
     past("backup", "verify", here["name"])
     node.stop()
     node.settings["backup_schedule_enabled"] = "true"
     node.start()
-    listed = wait_until(lambda: (all := past.json("backup", "list")) and len(all) == 1 and all[0]["name"] != here["name"] and all, "one was made, and the old one went", 60)
+    listed = wait_until(
+        lambda: (all := past.json("backup", "list")) and len(all) == 1 and all[0]["name"] != here["name"] and all,
+        "one was made, and the old one went",
+        60,
+    )
     assert listed[0]["verified"] and listed[0]["restored"] and listed[0]["configs"] == 1
     assert node.metrics()["config_center_backup_success_total"] == 1
-    assert any(request.method == "GET" and "range" not in request.path and listed[0]["name"] in request.path for request in kept.proxy.requests), "read back"
+    assert any(
+        request.method == "GET" and "range" not in request.path and listed[0]["name"] in request.path
+        for request in kept.proxy.requests
+    ), "read back"
     assert kept.variables["CONFIG_CENTER_BACKUP_STORAGE_CREDENTIALS"] not in node.log()

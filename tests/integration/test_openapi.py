@@ -10,8 +10,21 @@ import jsonschema
 import pytest
 
 from api_operations import (
-    CHANGES_THE_GROUP, CONFIG, DOCUMENT, DOES, ENDS_THE_LOGIN, NEED_A_DATABASE, ONLY_A_COOKIE, ONLY_ANSWERS, OPERATIONS, PROBES, USED,
-    fill, open_change, start_gray_release)
+    CHANGES_THE_GROUP,
+    CONFIG,
+    DOCUMENT,
+    DOES,
+    ENDS_THE_LOGIN,
+    NEED_A_DATABASE,
+    ONLY_A_COOKIE,
+    ONLY_ANSWERS,
+    OPERATIONS,
+    PROBES,
+    USED,
+    fill,
+    open_change,
+    start_gray_release,
+)
 from client import Answer, Client, contract_of
 from conftest import log_in
 from contract import METHODS
@@ -123,10 +136,19 @@ class Sweep:
         admin.delete(f"/v1/drafts/{key}", headers={"If-Match": '"1"'}, expect=412)
         start_gray_release(admin, "particular")
         for method, body in (("PUT", {"percent": 20}), ("POST", b""), ("DELETE", b"")):
-            admin.send(method, "/v1/gray/" + fill(CONFIG, "particular"), body, query={"gray": "canary"}, headers={"If-Match": '"1"'}, expect=412)
+            admin.send(
+                method,
+                "/v1/gray/" + fill(CONFIG, "particular"),
+                body,
+                query={"gray": "canary"},
+                headers={"If-Match": '"1"'},
+                expect=412,
+            )
         admin.put("/v1/users/drafter", {"password": "password of drafter"}, expect=201)
         admin.post("/v1/users/drafter/grants", {"role": "developer"}, expect=200)
-        log_in(self.node, "drafter", "password of drafter").put("/v1/drafts/staging/particular/default/a.yaml", b"a: 9\n", expect=200)
+        log_in(self.node, "drafter", "password of drafter").put(
+            "/v1/drafts/staging/particular/default/a.yaml", b"a: 9\n", expect=200
+        )
         admin.post("/v1/promote", {"from": "dev/particular", "to": "staging"}, expect=412)
         admin.post("/v1/configs", {"configs": [{"key": key, "content": "a: 4\n", "if_match": 1}]}, expect=412)
         admin.post("/v1/configs", {"configs": [{"key": "nowhere/a/b/c.yaml", "content": "a: 4\n"}]}, expect=404)
@@ -159,7 +181,11 @@ class Sweep:
         admin.post(f"{request}/publish", {"at": "2096-01-01T00:00:00Z"}, expect=202)
         admin.post(f"{request}/reviews", {"verdict": "withdraw"}, expect=200)
         admin.delete(f"{request}/publish", expect=412)
-        admin.post("/v1/change-requests", {"title": "x", "configs": [{"key": key, "content": "a: 9\n", "if_match": 1}]}, expect=412)
+        admin.post(
+            "/v1/change-requests",
+            {"title": "x", "configs": [{"key": key, "content": "a: 9\n", "if_match": 1}]},
+            expect=412,
+        )
         for path in ("/v1/environments/dev", "/v1/applications/particular", "/v1/clusters/dev/particular/default"):
             admin.delete(path, expect=412)
         admin.delete("/v1/users/admin", expect=412)
@@ -181,13 +207,17 @@ class Sweep:
         """408: the body never arrives."""
         node = self.make_node(name="slow")
         token = log_in(node, checked=False).token
-        node.restart(server_timeout="300ms")  # restarted now, so that this timeout applies only to the following requests
+        node.restart(
+            server_timeout="300ms"
+        )  # restarted now, so that this timeout applies only to the following requests
         sent = {}
         for (method, template), operation in DOES.items():
             if "408" in self.contract.operations[method, template]["responses"]:
                 path = operation.kwargs(self.number())["path"]
-                sent[method, template] = path, InBackground(
-                    lambda m=method, p=path: raw_answer(node, m, p, "", "Content-Length: 10\r\n", token))
+                sent[method, template] = (
+                    path,
+                    InBackground(lambda m=method, p=path: raw_answer(node, m, p, "", "Content-Length: 10\r\n", token)),
+                )
         for (method, template), (path, waiting) in sent.items():
             answer = waiting.result()
             assert answer.status == 408, (method, template, answer)
@@ -208,8 +238,13 @@ class Sweep:
 
     def without_a_cluster(self):
         """503 of health checks: the node waits for others. 503 of all operations: no memory for requests."""
-        waiting = self.make_node(name="waiting", start=False, raft_join="true", raft_address=f"127.0.0.1:{free_port()}",
-                                 raft_secret="a long enough secret, made by nobody else 1")
+        waiting = self.make_node(
+            name="waiting",
+            start=False,
+            raft_join="true",
+            raft_address=f"127.0.0.1:{free_port()}",
+            raft_secret="a long enough secret, made by nobody else 1",
+        )
         waiting.settings["server_port"] = free_port()
         waiting.start(wait=False)
         waiting.port = waiting.settings["server_port"]
@@ -226,7 +261,10 @@ class Sweep:
 
     def without_room(self):
         """503 of changes: no disk space, not even for changes that would free some."""
-        with tempfile.TemporaryDirectory() as folder, machine.mounted_disk(pathlib.Path(folder) / "disk", "128m") as disk:
+        with (
+            tempfile.TemporaryDirectory() as folder,
+            machine.mounted_disk(pathlib.Path(folder) / "disk", "128m") as disk,
+        ):
             node = self.make_node(name="full", variables={"DATA_DIR": str(disk / "data")})
             admin = log_in(node, checked=False)
             prepared = {}
@@ -238,7 +276,11 @@ class Sweep:
             machine.fill(disk, leave=4 << 20)
             client = Client(node, admin.token, checked=False)
             for (method, template), operation in DOES.items():
-                if method in ("GET", "HEAD") or template in ONLY_ANSWERS or (method, template) in CHANGES_THE_GROUP | NEED_A_DATABASE | ONLY_A_COOKIE:
+                if (
+                    method in ("GET", "HEAD")
+                    or template in ONLY_ANSWERS
+                    or (method, template) in CHANGES_THE_GROUP | NEED_A_DATABASE | ONLY_A_COOKIE
+                ):
                     continue
                 kwargs = operation.kwargs(*prepared[method, template])
                 answer = client.send(method, **kwargs)
@@ -250,6 +292,7 @@ class Sweep:
 @pytest.fixture(scope="module")
 def seen(tmp_path_factory):
     from node import Node
+
     nodes = []
 
     def make_node(name, start=True, **settings):
@@ -264,6 +307,7 @@ def seen(tmp_path_factory):
 
 
 # --- the document itself ---
+
 
 def test_serves_the_document_of_the_repository(admin):
     answer = admin.get("/openapi.json", expect=200)
@@ -297,12 +341,19 @@ def test_each_operation_is_described(method, template):
     assert operation["summary"] or operation["description"]
     assert operation["operationId"]
     resolver = jsonschema.RefResolver("", DOCUMENT)
-    parameters = [resolver.resolve(p["$ref"])[1] if "$ref" in p else p for p in item.get("parameters", []) + operation.get("parameters", [])]
+    parameters = [
+        resolver.resolve(p["$ref"])[1] if "$ref" in p else p
+        for p in item.get("parameters", []) + operation.get("parameters", [])
+    ]
     in_path = {p["name"] for p in parameters if p["in"] == "path"}
     assert in_path == set(re.findall(r"\{(\w+)\}", template)), "path parameters"
     for parameter in parameters:
         assert parameter["description"], parameter["name"]
-    if method in ("PUT", "POST") and template.startswith(("/v1/users", "/v1/keys", "/v1/login", "/v1/watch")) and not template.endswith("/unlock"):
+    if (
+        method in ("PUT", "POST")
+        and template.startswith(("/v1/users", "/v1/keys", "/v1/login", "/v1/watch"))
+        and not template.endswith("/unlock")
+    ):
         assert "requestBody" in operation
 
 
@@ -313,22 +364,29 @@ def test_operation_ids_are_unique():
 
 # --- the document and the server ---
 
+
 def test_tests_cover_exactly_the_documented_operations():
     assert set(OPERATIONS) == set(DOES)
 
 
 def documented():
-    return [(method, template, status) for method, template in OPERATIONS
-            for status in DOCUMENT["paths"][template][method.lower()]["responses"]]
+    return [
+        (method, template, status)
+        for method, template in OPERATIONS
+        for status in DOCUMENT["paths"][template][method.lower()]["responses"]
+    ]
 
 
 COINCIDENCES = {
-    ("POST", "/v1/keys", "409"), ("POST", "/v1/keys", "412"),  # a random id that was given before
+    ("POST", "/v1/keys", "409"),
+    ("POST", "/v1/keys", "412"),  # a random id that was given before
     ("PUT", "/v1/applications/{app}", "409"),  # created by another user at the same time, in another department
     ("PUT", "/v1/users/{name}/password", "412"),  # changed by another user during the check of the current one
     # deleted by another user between the change and its response
-    ("PUT", "/v1/environments/{env}", "412"), ("PUT", "/v1/applications/{app}", "412"),
-    ("PUT", "/v1/clusters/{env}/{app}/{cluster}", "412"), ("PUT", "/v1/users/{name}", "404"),
+    ("PUT", "/v1/environments/{env}", "412"),
+    ("PUT", "/v1/applications/{app}", "412"),
+    ("PUT", "/v1/clusters/{env}/{app}/{cluster}", "412"),
+    ("PUT", "/v1/users/{name}", "404"),
 }
 
 
@@ -346,7 +404,11 @@ def test_server_returns_each_documented_status(seen, method, template, status):
 
 
 # Rotating the encryption key returns the state of the encryption instead.
-REPEATABLE = [(method, template) for method, template, status in documented() if status == "422" and template != "/v1/encryption/rotate"]
+REPEATABLE = [
+    (method, template)
+    for method, template, status in documented()
+    if status == "422" and template != "/v1/encryption/rotate"
+]
 
 
 @pytest.mark.parametrize("method,template", REPEATABLE)

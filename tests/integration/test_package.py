@@ -24,7 +24,9 @@ pytestmark = pytest.mark.skipif(bool(SANITIZER), reason="a program with sanitize
 
 
 def run(*arguments, **more):
-    done = subprocess.run([str(argument) for argument in arguments], stdin=subprocess.DEVNULL, capture_output=True, text=True, **more)
+    done = subprocess.run(
+        [str(argument) for argument in arguments], stdin=subprocess.DEVNULL, capture_output=True, text=True, **more
+    )
     assert done.returncode == 0, f"{' '.join(map(str, arguments))}: {done.returncode}\n{done.stdout}\n{done.stderr}"
     return done.stdout
 
@@ -34,8 +36,15 @@ def package(folder, program, **surroundings):
     (folder / "tmp").mkdir(parents=True)
     kept = {name: value for name, value in os.environ.items() if name not in ("SOURCE_DATE_EPOCH", "TZ", "LC_ALL")}
     variables = {**kept, **TRUSTED, "HOME": str(folder / "home"), "TMPDIR": str(folder / "tmp"), **surroundings}
-    return subprocess.Popen([ROOT / "script/package", "--binary", program, "--agent", AGENT, "--output", "out"], cwd=folder, env=variables,
-                            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    return subprocess.Popen(
+        [ROOT / "script/package", "--binary", program, "--agent", AGENT, "--output", "out"],
+        cwd=folder,
+        env=variables,
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+    )
 
 
 @pytest.fixture(scope="module")
@@ -45,8 +54,10 @@ def outputs(tmp_path_factory):
     program = other / "a program"
     shutil.copyfile(BINARY, program)
     program.chmod(0o700)
-    runs = [package(one / "x", BINARY),
-            package(other / "another folder", program, TZ="Asia/Shanghai", LANG="zh_CN.UTF-8", LC_ALL="C.UTF-8")]
+    runs = [
+        package(one / "x", BINARY),
+        package(other / "another folder", program, TZ="Asia/Shanghai", LANG="zh_CN.UTF-8", LC_ALL="C.UTF-8"),
+    ]
     for one_run in runs:
         said, _ = one_run.communicate()
         assert one_run.returncode == 0, said
@@ -83,8 +94,12 @@ def installed(debian, tmp_path_factory):
 
 
 def test_builds_are_reproducible(outputs, architecture):
-    names = ["SHA256SUMS", f"config-center-{VERSION}-{architecture}.tar.gz", f"config-center-agent-{VERSION}-{architecture}",
-             f"config-center_{VERSION}_{architecture}.deb"]
+    names = [
+        "SHA256SUMS",
+        f"config-center-{VERSION}-{architecture}.tar.gz",
+        f"config-center-agent-{VERSION}-{architecture}",
+        f"config-center_{VERSION}_{architecture}.deb",
+    ]
     for folder in outputs:
         assert sorted(path.name for path in folder.iterdir()) == names
         run("sha256sum", "--check", "--strict", "SHA256SUMS", cwd=folder)
@@ -111,13 +126,22 @@ def test_manifest_lists_every_file(unpacked, architecture):
     manifest = json.loads((unpacked / "manifest.json").read_text())
     assert (manifest["version"], manifest["architecture"]) == (VERSION, architecture)
     assert re.fullmatch(r"[0-9a-f]{40}(-modified)?", manifest["commit"])
-    found = {str(path.relative_to(unpacked)): {"sha256": hashlib.sha256(path.read_bytes()).hexdigest()}
-             for path in unpacked.rglob("*") if path.is_file() and path.name != "manifest.json"}
+    found = {
+        str(path.relative_to(unpacked)): {"sha256": hashlib.sha256(path.read_bytes()).hexdigest()}
+        for path in unpacked.rglob("*")
+        if path.is_file() and path.name != "manifest.json"
+    }
     assert manifest["files"] == found
-    assert {"bin/config-center", "share/config-center/config-center.service", "share/config-center/config.yaml",
-            "share/bash-completion/completions/config-center", "share/zsh/site-functions/_config-center",
-            "share/doc/config-center/LICENSE", "share/doc/config-center/README.md",
-            "share/doc/config-center/CHANGELOG.md"} <= found.keys()
+    assert {
+        "bin/config-center",
+        "share/config-center/config-center.service",
+        "share/config-center/config.yaml",
+        "share/bash-completion/completions/config-center",
+        "share/zsh/site-functions/_config-center",
+        "share/doc/config-center/LICENSE",
+        "share/doc/config-center/README.md",
+        "share/doc/config-center/CHANGELOG.md",
+    } <= found.keys()
 
 
 def test_archive_members_belong_to_root_and_have_the_time_of_the_commit(outputs, architecture):
@@ -143,8 +167,22 @@ def test_installed_settings_are_valid(installed, tmp_path):
     (tmp_path / "config.yaml").write_text(re.sub(r"/etc/config-center", str(tmp_path), example))
     for name in ("raft_secret", "jwt_secret", "encryption_key"):
         (tmp_path / name).write_text(os.urandom(32).hex())
-    run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-subj", "/CN=node",
-        "-keyout", tmp_path / "server.key", "-out", tmp_path / "server.pem")
+    run(
+        "openssl",
+        "req",
+        "-x509",
+        "-newkey",
+        "ec",
+        "-pkeyopt",
+        "ec_paramgen_curve:prime256v1",
+        "-nodes",
+        "-subj",
+        "/CN=node",
+        "-keyout",
+        tmp_path / "server.key",
+        "-out",
+        tmp_path / "server.pem",
+    )
     shown = run(installed / PROGRAM, "config", "show", tmp_path / "config.yaml", env=variables)
     assert "production" in shown and "2@10.0.0.2:7848" in shown and "server.pem" in shown
 
@@ -165,8 +203,13 @@ def test_debian_package_declares_dependencies_and_configuration_files(debian, in
     assert (installed / "usr/share/doc/config-center/copyright").exists()
 
 
-@pytest.mark.parametrize("shell, file", [("bash", "usr/share/bash-completion/completions/config-center"),
-                                         ("zsh", "usr/share/zsh/vendor-completions/_config-center")])
+@pytest.mark.parametrize(
+    "shell, file",
+    [
+        ("bash", "usr/share/bash-completion/completions/config-center"),
+        ("zsh", "usr/share/zsh/vendor-completions/_config-center"),
+    ],
+)
 def test_completions_match_the_program(installed, shell, file):
     assert (installed / file).read_text() == run(installed / PROGRAM, "completion", shell)
     run(shell, "-n", installed / file)
@@ -174,19 +217,34 @@ def test_completions_match_the_program(installed, shell, file):
 
 def test_unit_is_valid_and_restricted(installed, unpacked, tmp_path):
     unit = ROOT / "packaging/config-center.service"
-    assert (installed / UNIT).read_bytes() == (unpacked / "share/config-center/config-center.service").read_bytes() == unit.read_bytes()
+    assert (
+        (installed / UNIT).read_bytes()
+        == (unpacked / "share/config-center/config-center.service").read_bytes()
+        == unit.read_bytes()
+    )
     if not shutil.which("systemd-analyze"):
         pytest.skip("there is no systemd-analyze (Debian's package systemd); the unit is not checked")
     copy = tmp_path / "config-center.service"  # with the program where it is here
     copy.write_text(unit.read_text().replace("/usr/bin/config-center", str(installed / PROGRAM)))
-    done = subprocess.run(["systemd-analyze", "verify", "--man=no", "--recursive-errors=no", copy], capture_output=True, text=True)
+    done = subprocess.run(
+        ["systemd-analyze", "verify", "--man=no", "--recursive-errors=no", copy], capture_output=True, text=True
+    )
     assert (done.returncode, done.stdout + done.stderr) == (0, "")
     run("systemd-analyze", "security", "--offline=true", "--no-pager", "--threshold=20", unit)
 
 
 def test_rejects_invalid_arguments(tmp_path):
-    for arguments, said in ((["--outptu", "x"], "--outptu"), (["--output"], "needs a value"), (["--binary", "/bin/true"], "VERSION says")):
-        done = subprocess.run([ROOT / "script/package", *arguments], capture_output=True, text=True, cwd=tmp_path,
-                              env={**os.environ, **TRUSTED})
+    for arguments, said in (
+        (["--outptu", "x"], "--outptu"),
+        (["--output"], "needs a value"),
+        (["--binary", "/bin/true"], "VERSION says"),
+    ):
+        done = subprocess.run(
+            [ROOT / "script/package", *arguments],
+            capture_output=True,
+            text=True,
+            cwd=tmp_path,
+            env={**os.environ, **TRUSTED},
+        )
         assert done.returncode != 0 and said in done.stderr
     assert list(tmp_path.iterdir()) == []

@@ -17,7 +17,9 @@ FILES = {path.name: path.read_bytes() for path in SOURCE.glob("*.yml")}
 
 def test_input_is_unchanged():
     assert len(FILES) == 9
-    assert sum(content.startswith(b"\xef\xbb\xbf") for content in FILES.values()) > 0, "some begin with a byte order mark"
+    assert sum(content.startswith(b"\xef\xbb\xbf") for content in FILES.values()) > 0, (
+        "some begin with a byte order mark"
+    )
     assert sum(b"\n---" in content for content in FILES.values()) > 0, "some hold several documents"
 
 
@@ -43,8 +45,9 @@ def test_petclinic(make_node, tmp_path, how):
     for name, content in FILES.items():
         assert cli("get", f"{where}/{name}", binary=True).stdout == content
     cli("export", where, tmp_path / "back")
-    assert {path.name: path.read_bytes() for path in (tmp_path / "back").iterdir()
-            if path.name != ".config-center.json"} == FILES
+    assert {
+        path.name: path.read_bytes() for path in (tmp_path / "back").iterdir() if path.name != ".config-center.json"
+    } == FILES
 
     # changes a draft, publishes it, and rolls back; a watcher gets both changes
     key = f"{where}/api-gateway.yml"

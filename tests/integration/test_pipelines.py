@@ -48,7 +48,10 @@ def test_target_comes_from_the_export_or_the_folder_name(cli, admin, app, key, t
 
 def test_access_key_has_its_role_only_in_its_place(pipeline, admin, make_user, app, key):
     admin.publish(key, b"a: 1\n")
-    assert "may not" in pipeline("publish", f"prod/{app}/default/application.yaml", "--file", "-", input="a: 1\n", expect=1).stderr
+    assert (
+        "may not"
+        in pipeline("publish", f"prod/{app}/default/application.yaml", "--file", "-", input="a: 1\n", expect=1).stderr
+    )
     admin.put(config(key), b"password: x\n", query={"secret": "true"}, expect=200)
     assert pipeline("get", key).stdout.strip() == "***", "a pipeline publishes, and is no application"
     assert "may not" in pipeline("user", "list", expect=1).stderr
@@ -88,10 +91,16 @@ def test_stored_output_contains_no_secrets(pipeline, cli, admin, app, key, tmp_p
 
 # --- change requests ---
 
+
 def change_requests(admin, app):
     """The contents of the open requests, by their titles."""
-    return {request["title"]: {config["key"]: config.get("content") for config in admin.get(f"/v1/change-requests/{request['number']}").json()["configs"]}
-            for request in admin.items("/v1/change-requests", application=app)}
+    return {
+        request["title"]: {
+            config["key"]: config.get("content")
+            for config in admin.get(f"/v1/change-requests/{request['number']}").json()["configs"]
+        }
+        for request in admin.items("/v1/change-requests", application=app)
+    }
 
 
 def test_folders_with_the_same_title_share_a_change_request(pipeline, admin, app, tmp_path):
@@ -119,7 +128,9 @@ def test_dry_run_of_a_change_request_fails_for_the_same_reason(pipeline, admin, 
     folder.mkdir()
     (folder / "application.yaml").write_text("a: 2\n")
     for more in (["--dry-run"], []):
-        refused = pipeline("apply", folder, "--to", f"dev/{app}/default", "--change-request", "x" * 300, *more, expect=1)
+        refused = pipeline(
+            "apply", folder, "--to", f"dev/{app}/default", "--change-request", "x" * 300, *more, expect=1
+        )
         assert "the title has 300 bytes" in refused.stderr
     assert change_requests(admin, app) == {}
 

@@ -49,16 +49,27 @@ def test_application_becomes_drafts_with_the_addresses_of_the_target(admin, cli,
     planned = promote(admin, app, dry_run=True)
     assert planned["saved"] is False and planned["missing"] == []
     assert {name: one["result"] for name, one in by_name(planned).items()} == {
-        "application.yaml": "keys", "new.yaml": "new", "same.txt": "unchanged", "there.txt": "target_only"}
+        "application.yaml": "keys",
+        "new.yaml": "new",
+        "same.txt": "unchanged",
+        "there.txt": "target_only",
+    }
     changed = by_name(planned)["application.yaml"]
-    assert changed["keys"] == [{"key": "cache", "after": "on-disk"}, {"key": "old", "before": "1"},
-                               {"key": "server.port", "before": "8080", "after": "8090"}]
+    assert changed["keys"] == [
+        {"key": "cache", "after": "on-disk"},
+        {"key": "old", "before": "1"},
+        {"key": "server.port", "before": "8080", "after": "8090"},
+    ]
     assert changed["kept"] == ["spring.datasource.url", "spring.datasource.password"]
     assert (changed["from_version"], changed["version"]) == (1, 1)
     assert admin.items("/v1/drafts", application=app) == []
 
     shown = cli("promote", f"staging/{app}", "prod", "--dry-run", "--diff").stdout
-    assert "server.port" in shown and "-  port: 8080" in shown and "2 configs would change, 1 unchanged; nothing was saved" in shown
+    assert (
+        "server.port" in shown
+        and "-  port: 8080" in shown
+        and "2 configs would change, 1 unchanged; nothing was saved" in shown
+    )
     assert "unchanged in prod: default/application.yaml: spring.datasource.url" in shown
     shown = cli("promote", f"staging/{app}", "prod").stdout
     assert "saved as drafts in prod" in shown and f"config-center draft publish 'prod/{app}/*/*'" in shown
@@ -71,19 +82,30 @@ def test_application_becomes_drafts_with_the_addresses_of_the_target(admin, cli,
     cli("draft", "publish", f"prod/{app}/*/*", "--yes")
     again = promote(admin, app)
     assert not again["saved"] and {one["result"] for one in again["configs"]} == {"unchanged", "target_only"}
-    [left] = [one for one in admin.get("/v1/compare", query={"left": f"staging/{app}", "right": f"prod/{app}"}).json()["configs"]
-              if one["difference"] == "keys"]
+    [left] = [
+        one
+        for one in admin.get("/v1/compare", query={"left": f"staging/{app}", "right": f"prod/{app}"}).json()["configs"]
+        if one["difference"] == "keys"
+    ]
     assert {each["key"] for each in left["keys"]} == {"spring.datasource.url", "spring.datasource.password"}
 
 
 def test_selected_keys_are_copied_into_the_text_of_the_target(admin, cli, app, keys):
     cli("promote", f"staging/{app}", "prod", "--config", "application.yaml", "--key", "server.port", "cache")
-    assert admin.get(draft(keys[1]), expect=200).body == TARGET.replace(b"8080", b"8090").replace(b"old: 1", b"cache: on-disk\nold: 1")
+    assert admin.get(draft(keys[1]), expect=200).body == TARGET.replace(b"8080", b"8090").replace(
+        b"old: 1", b"cache: on-disk\nold: 1"
+    )
     # Further keys are added to the same draft.
     promote(admin, app, keys=["old"])
-    assert admin.get(draft(keys[1]), expect=200).body == TARGET.replace(b"8080", b"8090").replace(b"old: 1", b"cache: on-disk")
-    assert "'server.*'" in cli("promote", f"staging/{app}", "prod", "--key", "server", expect=1).stderr.replace('"', "'")
-    assert cli("promote", f"staging/{app}", "prod", "--key", "none.*", expect=1).stderr.endswith('no config has a key "none.*"\n')
+    assert admin.get(draft(keys[1]), expect=200).body == TARGET.replace(b"8080", b"8090").replace(
+        b"old: 1", b"cache: on-disk"
+    )
+    assert "'server.*'" in cli("promote", f"staging/{app}", "prod", "--key", "server", expect=1).stderr.replace(
+        '"', "'"
+    )
+    assert cli("promote", f"staging/{app}", "prod", "--key", "none.*", expect=1).stderr.endswith(
+        'no config has a key "none.*"\n'
+    )
     cli("promote", f"staging/{app}", "prod", "--config", "none.yaml", expect=1)
 
 
@@ -105,7 +127,10 @@ def test_promotion_can_open_a_change_request(admin, cli, app, keys):
         assert "to be deleted" in cli("promote", f"staging/{app}", "prod", "--prune", *title, "--dry-run").stdout
         assert "opened change request" in cli("promote", f"staging/{app}", "prod", "--prune", *title).stdout
         request = cli.json("promote", f"staging/{app}", "prod", "--prune", *title)
-        assert {config["key"]: config.get("delete", False) for config in request["configs"]} == {keys[1]: False, only_there: True}
+        assert {config["key"]: config.get("delete", False) for config in request["configs"]} == {
+            keys[1]: False,
+            only_there: True,
+        }
         [request] = admin.items("/v1/change-requests", application=app)
         assert request["title"] == f"Release of {app}", "it was updated, not opened again"
         assert "--change-request" in cli("promote", f"staging/{app}", "prod", "--prune", expect=2).stderr
@@ -167,9 +192,14 @@ def test_asks_for_missing_environment_specific_keys(admin, cli, app):
     text = admin.get(draft(key), expect=200).text
     assert "url: jdbc:prod" in text and "password: typed" in text and "staging" not in text.replace("# of staging", "")
 
-    cli("promote", f"staging/{app}", "prod", "--set", "spring.datasource.url=x", "--unset", "spring.datasource.password")
+    cli(
+        "promote", f"staging/{app}", "prod", "--set", "spring.datasource.url=x", "--unset", "spring.datasource.password"
+    )
     assert "password" not in admin.get(draft(key), expect=200).text
-    assert "no promoted config has this key" in cli("promote", f"staging/{app}", "prod", "--set", "nonsense=1", expect=1).stderr
+    assert (
+        "no promoted config has this key"
+        in cli("promote", f"staging/{app}", "prod", "--set", "nonsense=1", expect=1).stderr
+    )
 
 
 def test_environment_specific_keys_can_be_set_globally_and_per_application(admin, cli, make_user, app, keys):
@@ -178,7 +208,9 @@ def test_environment_specific_keys_can_be_set_globally_and_per_application(admin
     [changed] = promote(admin, app, dry_run=True)["configs"]
     assert changed["kept"] == ["server.port", "spring.datasource.url"]
     cli("env", "keys", "remove", "server.port", "--app", app)
-    assert "there is no pattern server.port" in cli("env", "keys", "remove", "server.port", "--app", app, expect=1).stderr
+    assert (
+        "there is no pattern server.port" in cli("env", "keys", "remove", "server.port", "--app", app, expect=1).stderr
+    )
     cli("env", "keys", "reset", "--app", app)
     try:
         admin.put("/v1/environment-keys", {"patterns": []}, expect=200)
@@ -188,7 +220,9 @@ def test_environment_specific_keys_can_be_set_globally_and_per_application(admin
         cli("env", "keys", "reset")
     assert admin.get("/v1/environment-keys", expect=200).json()["default"] is True
     admin.put("/v1/environment-keys", {"patterns": ["a\nb"]}, expect=400)
-    make_user("publisher", application=app).put("/v1/environment-keys", {"application": app, "patterns": []}, expect=403)
+    make_user("publisher", application=app).put(
+        "/v1/environment-keys", {"application": app, "patterns": []}, expect=403
+    )
     assert admin.items("/v1/audit", action="environment_keys.update", target=app)
 
 
@@ -213,7 +247,11 @@ def test_needs_read_access_to_the_source_and_draft_access_to_the_target(admin, m
     promote(viewer, app, expect=403)
     promote(make_user("developer", application=app), app)
     assert admin.items("/v1/audit", action="draft.promote", target=keys[1])[0]["after"]
-    for body in ({"from": "staging", "to": "prod"}, {"from": f"staging/{app}", "to": "staging"}, {"from": f"staging/{app}"}):
+    for body in (
+        {"from": "staging", "to": "prod"},
+        {"from": f"staging/{app}", "to": "staging"},
+        {"from": f"staging/{app}"},
+    ):
         admin.post("/v1/promote", body, expect=400)
     for body in ({"from": f"staging/{app}", "to": "pord"}, {"from": "staging/none-such", "to": "prod"}):
         admin.post("/v1/promote", body, expect=404)
@@ -228,6 +266,7 @@ def test_repeated_request_returns_the_first_result(admin, app, keys):
 
 
 # --- secrets ---
+
 
 def test_secret_config_stays_secret_and_needs_the_permission(admin, make_user, app):
     name = "passwords.properties"
@@ -259,11 +298,13 @@ def test_single_encrypted_values_are_encrypted_for_the_target(admin, cli, make_u
     sealed = cli("seal", f"staging/{app}", input="correct-horse\n").stdout.strip()
     admin.publish(source, f"pin: {sealed}\npool: 1\n".encode())
     developer = make_user("developer", application=app)
-    assert promote(developer, app, dry_run=True)["missing"] == [{"config": target, "key": "pin"}], "it may not be seen, so not be taken"
+    assert promote(developer, app, dry_run=True)["missing"] == [{"config": target, "key": "pin"}], (
+        "it may not be seen, so not be taken"
+    )
     promote(admin, app)
     assert admin.get(draft(target), expect=200).text.startswith("pin: SEALED(")
     admin.put(config(target), query={"from": "draft"}, expect=201)
-    assert admin.get(config(target), expect=200).text == "pin: \"correct-horse\"\npool: 1\n"
+    assert admin.get(config(target), expect=200).text == 'pin: "correct-horse"\npool: 1\n'
     assert not promote(admin, app)["saved"], "the same value is no change"
 
     admin.publish(source, f"pin: {sealed}\npool: 2\n".encode())

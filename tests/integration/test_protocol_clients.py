@@ -14,7 +14,9 @@ from public_clients import TESTS, go, java, need, python, run
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
-    node = Node(tmp_path_factory.mktemp("clients"), security_anonymous_read="true", notifications_receivers="any").start()
+    node = Node(
+        tmp_path_factory.mktemp("clients"), security_anonymous_read="true", notifications_receivers="any"
+    ).start()
     yield node
     node.stop()
     node.check_log()
@@ -28,8 +30,18 @@ def admin(node):
 def hears_a_change(command, folder, change):
     """The client prints that it is ready, and ends with "done" after the change."""
     environment = {**os.environ, "HOME": str(folder), "LANG": "C.UTF-8"}
-    with open(folder / "errors", "w+") as errors, subprocess.Popen(
-            command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors, text=True, cwd=folder, env=environment) as client:
+    with (
+        open(folder / "errors", "w+") as errors,
+        subprocess.Popen(
+            command,
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            stderr=errors,
+            text=True,
+            cwd=folder,
+            env=environment,
+        ) as client,
+    ):
         said = []
         try:
             for line in client.stdout:  # libraries write there, too
@@ -61,15 +73,19 @@ def change(admin, app):
     key = f"dev/{app}/default/"
     admin.publish(key + "application.properties", "greeting=你好, world\nlines=one\\ntwo\nsame=1\n")
     admin.publish(key + "rules.yaml", "server:\n  port: 8080\n  hosts: [a, b]\n")
-    admin.publish(key + "limits.json", "{\n  \"limit\": 10\r\n}\n")
+    admin.publish(key + "limits.json", '{\n  "limit": 10\r\n}\n')
     admin.publish("dev/application/default/TEST.common.properties", "from=all\n")
     return lambda: admin.publish(key + "application.properties", "greeting=bye\nsame=1\nnew=1\n")
 
 
 def test_apollo_client_for_java(tmp_path, node, app, secret, change):
     command = java(tmp_path, "apollo", TESTS / "apollo_clients/ApolloClient.java")
-    settings = [f"-Dapp.id={app}", f"-Dapollo.meta={node.url}/apollo/dev", f"-Dapollo.cache-dir={tmp_path}",
-                f"-Dapollo.access-key.secret={secret}"]
+    settings = [
+        f"-Dapp.id={app}",
+        f"-Dapollo.meta={node.url}/apollo/dev",
+        f"-Dapollo.cache-dir={tmp_path}",
+        f"-Dapollo.access-key.secret={secret}",
+    ]
     hears_a_change([*command, *settings, "ApolloClient"], tmp_path, change)
 
 
@@ -80,7 +96,11 @@ def test_agollo_for_go(tmp_path, node, app, secret, change):
 
 def test_apollo_client_for_python(tmp_path, node, app, secret, change):
     interpreter = python(tmp_path, "apollo-client-python==0.2.5")
-    hears_a_change([interpreter, str(TESTS / "apollo_clients" / "client.py"), f"{node.url}/apollo/dev", app, secret], tmp_path, change)
+    hears_a_change(
+        [interpreter, str(TESTS / "apollo_clients" / "client.py"), f"{node.url}/apollo/dev", app, secret],
+        tmp_path,
+        change,
+    )
 
 
 def test_ctrip_apollo_for_node(tmp_path, node, app, change):
@@ -97,11 +117,19 @@ def test_ctrip_apollo_for_node(tmp_path, node, app, change):
 def test_spring_boot_applications(tmp_path, node, admin, app, boot, cloud):
     key = f"dev/{app}/default/"
     admin.publish("dev/application/default/application.yml", "who: all\nfrom: all\n")
-    admin.publish(key + "application.yml", "who: app\nhosts: [a, b]\nref: '${who} ${absent:none}'\n---\ngreeting: 你好\n")
+    admin.publish(
+        key + "application.yml", "who: app\nhosts: [a, b]\nref: '${who} ${absent:none}'\n---\ngreeting: 你好\n"
+    )
     admin.publish(key + "application.properties", "temporary=1\n")
     admin.publish(key + "application-dev.yml", "who: app-dev\nhosts: [z]\n")
     admin.publish(key + "application-b.yml", "who: app-b\n")
-    command = java(tmp_path, "spring", TESTS / "spring_clients/SpringClient.java", f"-Dboot.version={boot}", f"-Dcloud.version={cloud}")
+    command = java(
+        tmp_path,
+        "spring",
+        TESTS / "spring_clients/SpringClient.java",
+        f"-Dboot.version={boot}",
+        f"-Dcloud.version={cloud}",
+    )
 
     def change():
         admin.publish(key + "application.yml", "who: app\ngreeting: bye\nhosts: [a, b]\nref: '${who} ${absent:none}'\n")
@@ -111,7 +139,11 @@ def test_spring_boot_applications(tmp_path, node, admin, app, boot, cloud):
 
 
 def test_notification_refreshes_a_spring_boot_application(tmp_path, node, admin, app):
-    key, subscription, port = f"dev/{app}/default/application.yml", f"/v1/notifications/subscriptions/{app}", free_port()
+    key, subscription, port = (
+        f"dev/{app}/default/application.yml",
+        f"/v1/notifications/subscriptions/{app}",
+        free_port(),
+    )
     admin.publish(key, "greeting: hello\n")
     command = java(tmp_path, "spring", TESTS / "spring_clients/RefreshedClient.java", "-Pweb")
 
@@ -124,10 +156,21 @@ def test_notification_refreshes_a_spring_boot_application(tmp_path, node, admin,
     def deliveries():
         return admin.get(f"{subscription}/deliveries", expect=200).json()["items"]
 
-    hears_a_change([*command, "RefreshedClient", f"--spring.application.name={app}", f"--server.port={port}",
-                    f"--spring.config.import=configserver:{node.url}/spring/dev", "--management.endpoints.web.exposure.include=refresh",
-                    "--spring.security.user.name=operator", "--spring.security.user.password=correct-horse", "--logging.level.root=off"],
-                   tmp_path, change)
+    hears_a_change(
+        [
+            *command,
+            "RefreshedClient",
+            f"--spring.application.name={app}",
+            f"--server.port={port}",
+            f"--spring.config.import=configserver:{node.url}/spring/dev",
+            "--management.endpoints.web.exposure.include=refresh",
+            "--spring.security.user.name=operator",
+            "--spring.security.user.password=correct-horse",
+            "--logging.level.root=off",
+        ],
+        tmp_path,
+        change,
+    )
     [delivery] = deliveries()
     # On a busy machine the first attempt may refresh and time out. The next one then finds no changed key.
     assert "greeting" in delivery["answer"] or delivery["attempts"] > 1
@@ -140,7 +183,14 @@ def test_petclinic_services_start_with_configs_of_a_node(tmp_path, node, admin):
     cli = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)
     cli("import", "petclinic", files, "--from", "spring", "--include", "*.yml")
     command = java(tmp_path, "spring", TESTS / "spring_clients/PetClinic.java")
-    seen = run(*command, "PetClinic", f"{node.url}/spring/petclinic", str(files), *services, env={**os.environ, "LANG": "C.UTF-8"})
+    seen = run(
+        *command,
+        "PetClinic",
+        f"{node.url}/spring/petclinic",
+        str(files),
+        *services,
+        env={**os.environ, "LANG": "C.UTF-8"},
+    )
     told = {tuple(line.split()[:2]): int(line.split()[2]) for line in seen.splitlines() if line.count(" ") == 2}
     assert set(told) == {(service, profile) for service in services for profile in ("default", "docker")}
     assert min(told.values()) > 10, told

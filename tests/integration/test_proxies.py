@@ -47,8 +47,11 @@ class HAProxy(Daemon):
         if self._program is None:
             cannot("haproxy is not installed")
         self._stats = self._ports.take()
-        (folder / "haproxy.cfg").write_text(CONFIGURATION.format(stats=self._stats, mode=mode, port=self.port, node=node.port,
-                                                                 option=option, server=server))
+        (folder / "haproxy.cfg").write_text(
+            CONFIGURATION.format(
+                stats=self._stats, mode=mode, port=self.port, node=node.port, option=option, server=server
+            )
+        )
 
     def _command(self):
         return [self._program, "-db", "-f", "haproxy.cfg"]
@@ -106,6 +109,7 @@ def make_proxied(make_node, tmp_path):
             certificate, key = Authority(tmp_path / "authority").issue("node")
             more = {"server_tls_certificate_file": certificate, "server_tls_key_file": key}
         return make_node(server_trusted_proxies=trusted, security_login_failures=2, security_login_lock="24h", **more)
+
     return make
 
 
@@ -133,12 +137,16 @@ def test_limits_access_keys_and_audit_records_use_the_address_of_the_client(make
     assert ask(before, ANN, "/v1/whoami", Authorization=f"Bearer {key}")[0] == 200
     assert ask(before, BOB, "/v1/whoami", Authorization=f"Bearer {key}")[0] == 401
     forged = {"X_Forwarded_For": ANN}
-    assert ask(before, BOB, "/v1/whoami", Authorization=f"Bearer {key}", **forged)[0] == 401, "a client cannot say who it is"
+    assert ask(before, BOB, "/v1/whoami", Authorization=f"Bearer {key}", **forged)[0] == 401, (
+        "a client cannot say who it is"
+    )
 
     assert [log_in_as(before, BOB, "wrong") for _ in range(3)] == [401, 401, 429]
     assert log_in_as(before, ANN, "password of lin") == 200
-    wait_until(lambda: {BOB, ANN} == {record["address"] for record in admin.items("/v1/audit", action="login", target="lin")},
-               "records have the addresses of the clients")
+    wait_until(
+        lambda: {BOB, ANN} == {record["address"] for record in admin.items("/v1/audit", action="login", target="lin")},
+        "records have the addresses of the clients",
+    )
 
 
 def test_ignores_fields_from_untrusted_addresses(make_proxied, proxy):
@@ -147,12 +155,21 @@ def test_ignores_fields_from_untrusted_addresses(make_proxied, proxy):
     admin.put("/v1/users/lin", {"password": "password of lin"}, expect=201)
     plain = proxy(node, option="option forwardfor")
     assert log_in_as(plain, ANN, "wrong", Forwarded=f"for={ANN}") == 401
-    wait_until(lambda: [record["address"] for record in admin.items("/v1/audit", action="login", target="lin")] == ["127.0.0.1"],
-               "the proxy is the client")
+    wait_until(
+        lambda: (
+            [record["address"] for record in admin.items("/v1/audit", action="login", target="lin")] == ["127.0.0.1"]
+        ),
+        "the proxy is the client",
+    )
     with_header = proxy(node, server="send-proxy-v2")
     assert with_header.check() != "L7OK"
-    wait_until(lambda: any("server.trusted_proxies" in record["message"] and record["address"] == "127.0.0.1" for record in node.records()),
-               "the log says why")
+    wait_until(
+        lambda: any(
+            "server.trusted_proxies" in record["message"] and record["address"] == "127.0.0.1"
+            for record in node.records()
+        ),
+        "the log says why",
+    )
 
 
 def test_rejects_invalid_ranges(make_node):

@@ -62,6 +62,7 @@ def node(request, make_node):
 
 # --- state file and log ---
 
+
 @pytest.mark.parametrize("end", ["stop", "kill"])
 def test_rebuilds_a_missing_state_from_the_log(node, end):
     admin = log_in(node)
@@ -182,7 +183,7 @@ def test_rejects_a_state_of_a_newer_version(node):
     log_in(node)
     node.stop()
     with sqlite3.connect(node.data / "state.db") as state:
-        version, = state.execute("PRAGMA user_version").fetchone()
+        (version,) = state.execute("PRAGMA user_version").fetchone()
         assert version > 0
         state.execute(f"PRAGMA user_version = {version + 1000}")
     assert "newer" in refused(node)
@@ -190,7 +191,10 @@ def test_rejects_a_state_of_a_newer_version(node):
 
 def written_segment(node):
     """The segment of the log that was being written, and where its entries end."""
-    segment = max((path for path in (node.data / "raft").glob("open-*") if path.read_bytes().strip(b"\0")), key=lambda path: path.name)
+    segment = max(
+        (path for path in (node.data / "raft").glob("open-*") if path.read_bytes().strip(b"\0")),
+        key=lambda path: path.name,
+    )
     return segment, len(segment.read_bytes().rstrip(b"\0"))
 
 
@@ -247,11 +251,14 @@ def test_node_id_of_a_data_folder_cannot_change(make_node):
 
 # --- kill -9 ---
 
+
 def test_repeated_request_after_a_kill_returns_the_first_result(make_node):
     node = make_node()
     admin = log_in(node)
     ids = [str(uuid.uuid4()) for _ in range(20)]
-    first = [admin.put(config(f"dev/shop/default/{n}"), b"x", headers={"Idempotency-Key": ids[n]}).json() for n in range(20)]
+    first = [
+        admin.put(config(f"dev/shop/default/{n}"), b"x", headers={"Idempotency-Key": ids[n]}).json() for n in range(20)
+    ]
     node.kill()
     node.start()
     again = Client(node, admin.token)
@@ -280,6 +287,7 @@ def test_killed_first_start_is_completed_by_the_next(make_node):
 
 # --- full disks, missing permissions ---
 
+
 @pytest.fixture
 def small_disk(tmp_path):
     """A file system of 64 MiB, for the data folder."""
@@ -289,8 +297,12 @@ def small_disk(tmp_path):
 
 @pytest.mark.parametrize("guard", ["16MiB", "0"], ids=["the guard refuses", "the disk refuses"])
 def test_full_disk_allows_reads_and_explains_rejected_writes(make_node, small_disk, guard):
-    node = make_node(start=False, server_min_free_disk=guard, raft_snapshot_entries=64,
-                     variables={"DATA_DIR": str(small_disk / "data")})
+    node = make_node(
+        start=False,
+        server_min_free_disk=guard,
+        raft_snapshot_entries=64,
+        variables={"DATA_DIR": str(small_disk / "data")},
+    )
     node.data = small_disk / "data"
     node.start()
     admin = log_in(node)
@@ -321,14 +333,18 @@ def test_full_disk_allows_reads_and_explains_rejected_writes(make_node, small_di
         # A node opens its log again, and finds the disk full at the next write.
         made.pop("dev/shop/default/full0", None)
         admin.put(config("dev/shop/default/full0"), os.urandom(20_000).hex().encode())
-        return node.metrics()["config_center_log_trouble"] == 1 and admin.get("/v1/cluster", expect=200).json()["trouble"]
+        return (
+            node.metrics()["config_center_log_trouble"] == 1 and admin.get("/v1/cluster", expect=200).json()["trouble"]
+        )
 
     wait_until(reports_trouble, "metrics and status report the trouble")
     # the node recovers with free space
     filler.unlink()
     content = b"room again"
-    healed = wait_until(lambda: (a := admin.put(config("dev/shop/default/healed"), content)).status in (200, 201) and a.json(),
-                        "writes are taken again")
+    healed = wait_until(
+        lambda: (a := admin.put(config("dev/shop/default/healed"), content)).status in (200, 201) and a.json(),
+        "writes are taken again",
+    )
     made["dev/shop/default/healed"] = healed["revision"], content
     assert watching.result().revision == healed["revision"]
     assert healed["revision"] > at
@@ -399,7 +415,9 @@ def test_accepts_changes_that_free_space_while_others_are_rejected(make_node):
     admin.put("/v1/drafts/" + key, b"draft", expect=200)
     node.restart(server_min_free_disk="1000000GiB", history_releases=2)
     assert admin.put(config(key), b"more").status == 503
-    wait_until(lambda: len(admin.get("/v1/releases/" + key, expect=200).json()["items"]) == 2, "older releases are forgotten")
+    wait_until(
+        lambda: len(admin.get("/v1/releases/" + key, expect=200).json()["items"]) == 2, "older releases are forgotten"
+    )
     admin.delete("/v1/drafts/" + key, expect=200)
     admin.delete(config(other), expect=200)
     assert admin.get(config(other)).status == 404

@@ -10,7 +10,19 @@ from conftest import log_in
 
 # `key` belongs to the requested application, `elsewhere` to another one; users without `elsewhere` have their role
 # everywhere.
-KINDS = ("nobody", "forged", "stranger", "viewer", "developer", "publisher", "operator", "admin elsewhere", "key", "key elsewhere", "admin")
+KINDS = (
+    "nobody",
+    "forged",
+    "stranger",
+    "viewer",
+    "developer",
+    "publisher",
+    "operator",
+    "admin elsewhere",
+    "key",
+    "key elsewhere",
+    "admin",
+)
 # Lists require permission for a part of them, and contain only that part.
 EVERYBODY = set(KINDS)
 LOGGED_IN = EVERYBODY - {"nobody", "forged"}
@@ -181,8 +193,15 @@ def test_allows_exactly_the_documented_callers(operation, node, admin, log_in_as
     assert may == MAY[operation]
 
 
-@pytest.mark.parametrize("path", ["/v1/session?min_revision=99999999", "/v1/configs?min_revision=99999999",
-                                  "/v1/kv/?recurse&index=999999&wait=10m", "/v1/kv/dev?keys&index=999999&wait=10m"])
+@pytest.mark.parametrize(
+    "path",
+    [
+        "/v1/session?min_revision=99999999",
+        "/v1/configs?min_revision=99999999",
+        "/v1/kv/?recurse&index=999999&wait=10m",
+        "/v1/kv/dev?keys&index=999999&wait=10m",
+    ],
+)
 def test_callers_without_permission_cannot_hold_a_connection_by_waiting(path, node):
     # A wait would be longer than the client's own limit.
     assert Client(node, checked=False, timeout=20).get(path).status in (200, 401, 403, 404)

@@ -8,12 +8,21 @@ from client import Client, config, log_in
 from node import SANITIZER
 from zip_files import zipped
 
-SCHEMA = {"type": "object", "required": ["server"], "properties": {"server": {
-    "type": "object", "required": ["port"], "additionalProperties": False,
-    "properties": {"port": {"type": "integer", "maximum": 65535}, "host": {"type": "string"}}}}}
+SCHEMA = {
+    "type": "object",
+    "required": ["server"],
+    "properties": {
+        "server": {
+            "type": "object",
+            "required": ["port"],
+            "additionalProperties": False,
+            "properties": {"port": {"type": "integer", "maximum": 65535}, "host": {"type": "string"}},
+        }
+    },
+}
 GOOD = b"server:\n  port: 80\n"
 BAD = b"server:\n  port: eighty\n  hots: a\n"
-TOLD = ["server.port must be an integer, not \"eighty\"", "server.hots is not known; did you mean \"host\"?"]
+TOLD = ['server.port must be an integer, not "eighty"', 'server.hots is not known; did you mean "host"?']
 
 
 def put_schema(admin, pattern, schema, expect=(200, 201), **query):
@@ -21,7 +30,12 @@ def put_schema(admin, pattern, schema, expect=(200, 201), **query):
 
 
 def import_file(admin, app, content, **more):
-    return admin.post(f"/v1/import/dev/{app}", zipped({"default/application.yaml": content}), headers={"Content-Type": "application/zip"}, **more)
+    return admin.post(
+        f"/v1/import/dev/{app}",
+        zipped({"default/application.yaml": content}),
+        headers={"Content-Type": "application/zip"},
+        **more,
+    )
 
 
 def test_apply_to_every_way_to_publish(node, admin, cli, app, key, tmp_path):
@@ -31,11 +45,18 @@ def test_apply_to_every_way_to_publish(node, admin, cli, app, key, tmp_path):
 
     def refused(answer):
         assert answer.status == 400, answer
-        assert answer.error[0] == "invalid_argument" and "line 2, column 9" in answer.error[1] and TOLD[0] in answer.error[1]
+        assert (
+            answer.error[0] == "invalid_argument"
+            and "line 2, column 9" in answer.error[1]
+            and TOLD[0] in answer.error[1]
+        )
         return answer.json()["error"]["details"]
 
     details = refused(admin.put(config(key), BAD))
-    assert [(one["line"], one["column"], one["reason"]) for one in details["problems"]] == [(2, 9, TOLD[0]), (3, 3, TOLD[1])]
+    assert [(one["line"], one["column"], one["reason"]) for one in details["problems"]] == [
+        (2, 9, TOLD[0]),
+        (3, 3, TOLD[1]),
+    ]
     refused(admin.post("/v1/configs", {"configs": [{"key": key, "content": BAD.decode()}]}))
     refused(import_file(admin, app, BAD))
     refused(admin.post(f"/v1/releases/{key}", query={"rollback": 1}))
@@ -79,11 +100,18 @@ def test_keywords_without_effect_are_reported(admin, cli, app, tmp_path):
     """findings/json-schema-beside-ref.sh"""
     pattern, file = f"*/{app}/*/a.yaml", tmp_path / "schema.json"
     port = {"$ref": "#/definitions/port", "maximum": 1023, "description": "a privileged one"}
-    schema = {"$schema": "http://json-schema.org/draft-07/schema#", "definitions": {"port": {"type": "integer"}}, "properties": {"port": port}}
+    schema = {
+        "$schema": "http://json-schema.org/draft-07/schema#",
+        "definitions": {"port": {"type": "integer"}},
+        "properties": {"port": port},
+    }
     file.write_text(json.dumps(schema, indent=1))
     for dry_run in (["--dry-run"], []):
         told = cli("schema", "put", pattern, "--file", file, *dry_run).stderr
-        assert f"warning: {pattern}:11:4: up to draft 7, JSON Schema ignores keywords beside $ref: maximum. Put the $ref into allOf" in told
+        assert (
+            f"warning: {pattern}:11:4: up to draft 7, JSON Schema ignores keywords beside $ref: maximum. Put the $ref into allOf"
+            in told
+        )
     [warning] = put_schema(admin, pattern, schema, dry_run="true")["warnings"]
     assert (warning["severity"], warning["code"], warning["line"]) == ("warning", "schema-ignored-keywords", 1)
     admin.publish(f"dev/{app}/default/a.yaml", b"port: 8080\n")
@@ -105,7 +133,10 @@ def test_can_check_a_file_without_a_server(cli, tmp_path):
     (tmp_path / "bad.yaml").write_bytes(BAD)
     (tmp_path / "good.properties").write_text("server.port=80\n")
     done = cli("lint", "--schema", "schema.json", "bad.yaml", "good.properties", cwd=tmp_path, expect=1)
-    assert done.stdout.splitlines() == [f"bad.yaml:2:9: error: {TOLD[0]} [schema]", f"bad.yaml:3:3: error: {TOLD[1]} [schema]"]
+    assert done.stdout.splitlines() == [
+        f"bad.yaml:2:9: error: {TOLD[0]} [schema]",
+        f"bad.yaml:3:3: error: {TOLD[1]} [schema]",
+    ]
     (tmp_path / "none.json").write_text('{"type": "int"}')
     assert "type must be" in cli("lint", "--schema", "none.json", "bad.yaml", cwd=tmp_path, expect=2).stderr
 
@@ -119,12 +150,15 @@ def test_survive_restarts_and_repeated_requests(make_node):
     assert log_in(node).put(config("dev/shop/default/a.yaml"), BAD).status == 400
 
 
-@pytest.mark.parametrize("schema, reason", [
-    ({"$ref": "https://example.com/schema.json"}, "Nothing is fetched"),
-    ({"pattern": "(?=x)"}, "cannot be used"),
-    ({"$ref": "#"}, "has no end"),
-    ({"unevaluatedProperties": False}, "is not supported"),
-])
+@pytest.mark.parametrize(
+    "schema, reason",
+    [
+        ({"$ref": "https://example.com/schema.json"}, "Nothing is fetched"),
+        ({"pattern": "(?=x)"}, "cannot be used"),
+        ({"$ref": "#"}, "has no end"),
+        ({"unevaluatedProperties": False}, "is not supported"),
+    ],
+)
 def test_rejects_invalid_schemas(admin, app, schema, reason):
     answer = admin.put(f"/v1/schemas/dev/{app}/default/a.yaml", schema, expect=400)
     assert reason in answer.error[1]

@@ -54,7 +54,11 @@ def test_documented_command_publishes_a_secret_config(node, admin, command):
 
 
 def reveals(admin, key):
-    return {record["actor"] for record in admin.items("/v1/audit", action="config.reveal", target=key) if record["outcome"] == "done"}
+    return {
+        record["actor"]
+        for record in admin.items("/v1/audit", action="config.reveal", target=key)
+        if record["outcome"] == "done"
+    }
 
 
 def assert_tells_nothing(answer):
@@ -79,7 +83,11 @@ def test_audit_log_contains_each_reveal_to_a_user(admin, viewer, application, se
 
 def test_lists_history_and_differences_reveal_nothing_to_others(admin, viewer, app, secret):
     admin.publish(secret, b"password: second\n")
-    for path, query in [("/v1/configs", {"application": app}), (releases(secret), {}), ("/v1/configs", {"q": "horse", "in": "all", "application": app})]:
+    for path, query in [
+        ("/v1/configs", {"application": app}),
+        (releases(secret), {}),
+        ("/v1/configs", {"q": "horse", "in": "all", "application": app}),
+    ]:
         for item in assert_tells_nothing(viewer.get(path, query=query, expect=200)).json()["items"]:
             assert (item["size"], item["md5"], item["sha256"]) == (0, "", "")
     assert viewer.items("/v1/configs", q="password", **{"in": "content"}, application=app) == []
@@ -96,7 +104,12 @@ def test_responses_do_not_confirm_a_guess(admin, make_user, app, secret):
     editor.put(draft(secret), SECRET.encode(), expect=200)
     right = editor.get(releases(secret), query={"diff": "draft..published", "output": "json"}, expect=200).json()
     assert not right["equal"]
-    imported = editor.post(f"/v1/import/dev/{app}", zip_of({"default/application.yaml": SECRET.encode()}), query={"dry_run": "true"}, expect=200)
+    imported = editor.post(
+        f"/v1/import/dev/{app}",
+        zip_of({"default/application.yaml": SECRET.encode()}),
+        query={"dry_run": "true"},
+        expect=200,
+    )
     assert [one["unchanged"] for one in imported.json()["published"]] == [False]
 
 
@@ -108,7 +121,10 @@ def test_change_request_does_not_confirm_a_guess(admin, make_user, app, secret):
     request = developer.post("/v1/change-requests", {"title": "x", "configs": [hidden]}, expect=201).json()
     for guess in ("password: old\n", "password: new\n"):
         for proposed in ({"key": secret, "content": guess, "secret": True}, hidden):
-            before, request = request, developer.put(f"/v1/change-requests/{request['number']}", {"configs": [proposed]}, expect=200).json()
+            before, request = (
+                request,
+                developer.put(f"/v1/change-requests/{request['number']}", {"configs": [proposed]}, expect=200).json(),
+            )
             assert request["revision"] > before["revision"], guess
 
 
@@ -158,9 +174,9 @@ def test_authors_see_their_drafts(admin, make_user, app, secret):
 
 def test_watchers_get_no_checksums(admin, viewer, app, secret):
     items = {"items": [{"prefix": f"dev/{app}/", "revision": 0}]}
-    change, = viewer.post("/v1/watch", items, expect=200).json()["changes"]
+    (change,) = viewer.post("/v1/watch", items, expect=200).json()["changes"]
     assert (change["secret"], change["size"], change["md5"], change["sha256"]) == (True, 0, "", "")
-    change, = admin.post("/v1/watch", items, expect=200).json()["changes"]
+    (change,) = admin.post("/v1/watch", items, expect=200).json()["changes"]
     assert change["size"] == len(SECRET) and change["md5"]
     assert viewer.get(config(secret), query={"after": "0", "wait": "1s"}, expect=200).body == MASK
 
@@ -179,14 +195,22 @@ def test_audit_records_do_not_help_to_guess_secrets(admin, app, secret):
 def test_clients_of_other_protocols_see_only_permitted_content(node, admin, viewer, application, app, secret):
     token, access_key = viewer.token, application.token
     plain = Client(node, checked=False)
+
     def consul(token, path):
         return plain.get("/v1/kv/" + path, headers={"X-Consul-Token": token})
+
     assert consul(token, secret).status == 403
     assert consul(token, f"dev/{app}/?recurse").status == 404
     assert base64.b64decode(consul(access_key, secret).json()[0]["Value"]) == SECRET.encode()
-    got = plain.put("/v1/txn", json.dumps([{"KV": {"Verb": "get", "Key": secret}}]).encode(), headers={"X-Consul-Token": token})
+    got = plain.put(
+        "/v1/txn", json.dumps([{"KV": {"Verb": "get", "Key": secret}}]).encode(), headers={"X-Consul-Token": token}
+    )
     assert got.status == 409 and "correct-horse" not in got.text
-    for path in (f"/spring/dev/{app}/default", f"/spring/dev/{app}/default/default/application.yaml", f"/apollo/dev/configs/{app}/default/application.yaml"):
+    for path in (
+        f"/spring/dev/{app}/default",
+        f"/spring/dev/{app}/default/default/application.yaml",
+        f"/apollo/dev/configs/{app}/default/application.yaml",
+    ):
         refused = plain.get(path, headers={"Authorization": f"Bearer {token}"})
         assert refused.status == 403, path
         shown = plain.get(path, headers={"Authorization": f"Bearer {access_key}"}, expect=200)
@@ -203,7 +227,9 @@ def test_files_with_secrets_are_readable_only_by_their_owner(cli, tmp_path, app,
     cli("export", f"dev/{app}", tmp_path / "folder")
     cli("export", f"dev/{app}", tmp_path / "all.zip")
     cli("get", f"dev/{app}", "--merged", "--output-file", tmp_path / "merged")
-    assert {mode(tmp_path / name) for name in ("one", "folder/default/application.yaml", "all.zip", "merged")} == {"0o600"}
+    assert {mode(tmp_path / name) for name in ("one", "folder/default/application.yaml", "all.zip", "merged")} == {
+        "0o600"
+    }
 
 
 def test_anonymous_callers_see_no_secret(tmp_path):
@@ -213,10 +239,26 @@ def test_anonymous_callers_see_no_secret(tmp_path):
         admin.publish("dev/shop/default/application.yaml", SECRET.encode(), secret="true")
         admin.publish("dev/shop/default/plain.yaml", b"a: 1\n")
         key = "dev/shop/default/application.yaml"
-        for path in (config(key), config(key) + "?after=0&wait=0s", config(key) + "?version=1", releases(key) + "?version=1", releases(key) + "?diff=1..published",
-                     releases(key), "/v1/configs", "/v1/configs?in=all&q=horse", "/v1/revisions/1", "/v1/revisions/2", "/v1/export/dev", "/v1/merged/dev/shop/default",
-                     "/v1/kv/" + key, "/v1/kv/dev/?recurse", "/v1/kv/dev/?keys", "/spring/dev/shop/default", "/apollo/dev/configs/shop/default/application.yaml",
-                     "/apollo/dev/configfiles/raw/shop/default/application.yaml"):
+        for path in (
+            config(key),
+            config(key) + "?after=0&wait=0s",
+            config(key) + "?version=1",
+            releases(key) + "?version=1",
+            releases(key) + "?diff=1..published",
+            releases(key),
+            "/v1/configs",
+            "/v1/configs?in=all&q=horse",
+            "/v1/revisions/1",
+            "/v1/revisions/2",
+            "/v1/export/dev",
+            "/v1/merged/dev/shop/default",
+            "/v1/kv/" + key,
+            "/v1/kv/dev/?recurse",
+            "/v1/kv/dev/?keys",
+            "/spring/dev/shop/default",
+            "/apollo/dev/configs/shop/default/application.yaml",
+            "/apollo/dev/configfiles/raw/shop/default/application.yaml",
+        ):
             answer = anyone.get(path)
             assert b"correct-horse" not in answer.body and b"Y29ycmVjdC1ob3JzZ" not in answer.body, path
             assert answer.status in (200, 304, 401, 403, 404), (path, answer)
@@ -304,7 +346,9 @@ def test_postgresql_gets_only_encrypted_contents(make_postgres, make_node):
         admin.publish("dev/shop/default/password.txt", content, secret="true")
     archived(admin)
     assert postgres.sql("SELECT count(*) FROM config_center.release") == [("2",)]
-    assert not postgres.rows("SELECT id FROM config_center.release WHERE position('correct-horse' in encode(content, 'escape')) > 0")
+    assert not postgres.rows(
+        "SELECT id FROM config_center.release WHERE position('correct-horse' in encode(content, 'escape')) > 0"
+    )
 
 
 def test_encryption_key_can_be_changed_while_the_node_runs(make_node, tmp_path):
@@ -359,14 +403,23 @@ def test_single_value_of_a_readable_config_can_be_secret(admin, viewer, applicat
     assert seen.body.startswith(b"pool: 20\npassword: SEALED(") and "X-Config-Masked" not in seen.headers
     wait_until(lambda: reveals(admin, with_value) == {"admin"}, "the reveal is recorded")
     plain = Client(node, checked=False)
-    for path in (f"/spring/dev/{app}/default", f"/apollo/dev/configs/{app}/default/application.yaml", f"/apollo/dev/configs/{app}/default/application"):
+    for path in (
+        f"/spring/dev/{app}/default",
+        f"/apollo/dev/configs/{app}/default/application.yaml",
+        f"/apollo/dev/configs/{app}/default/application",
+    ):
         for client, sees in ((application, True), (viewer, False), (application, True), (viewer, False)):
             answer = plain.get(path, headers={"Authorization": f"Bearer {client.token}"}, expect=200)
             assert ("correct-horse" in answer.text) == sees, (path, answer)
     for client, sees in ((application, True), (viewer, False)):
-        pair, = plain.get("/v1/kv/" + with_value, headers={"X-Consul-Token": client.token}, expect=200).json()
+        (pair,) = plain.get("/v1/kv/" + with_value, headers={"X-Consul-Token": client.token}, expect=200).json()
         assert (b"correct-horse" in base64.b64decode(pair["Value"])) == sees
-        got = plain.put("/v1/txn", json.dumps([{"KV": {"Verb": "get", "Key": with_value}}]).encode(), headers={"X-Consul-Token": client.token}, expect=200)
+        got = plain.put(
+            "/v1/txn",
+            json.dumps([{"KV": {"Verb": "get", "Key": with_value}}]).encode(),
+            headers={"X-Consul-Token": client.token},
+            expect=200,
+        )
         assert (b"correct-horse" in base64.b64decode(got.json()["Results"][0]["KV"]["Value"])) == sees
 
 
@@ -375,8 +428,13 @@ def test_documented_command_encrypts_a_value(node, admin, cli, tmp_path):
     admin.publish(key, b"db:\n  password: changeit  # of the database\n")
     command = tmp_path / "config-center"
     command.symlink_to(BINARY)
-    subprocess.run(["bash", "-euc", "config-center " + commands_of_the_page()[1]], input=PASSWORD, text=True, check=True,
-                   env={**cli.environment(), "PATH": f"{tmp_path}:/usr/bin:/bin"})
+    subprocess.run(
+        ["bash", "-euc", "config-center " + commands_of_the_page()[1]],
+        input=PASSWORD,
+        text=True,
+        check=True,
+        env={**cli.environment(), "PATH": f"{tmp_path}:/usr/bin:/bin"},
+    )
     assert admin.get(config(key), expect=200).text == f"db:\n  password: {json.dumps(PASSWORD)}  # of the database\n"
     assert "SEALED(" in admin.get(config(key), headers={"X-Config-Values": "sealed"}, expect=200).text
 
@@ -384,7 +442,10 @@ def test_documented_command_encrypts_a_value(node, admin, cli, tmp_path):
 def test_programs_can_read_single_values_as_published(admin, viewer, with_value):
     published = viewer.get(config(with_value), expect=200).body
     for query in ({}, {"consistency": "strong"}, {"after": "0"}, {"after": "0", "wait": "1s"}):
-        assert admin.get(config(with_value), query=query, headers={"X-Config-Values": "sealed"}, expect=200).body == published, query
+        assert (
+            admin.get(config(with_value), query=query, headers={"X-Config-Values": "sealed"}, expect=200).body
+            == published
+        ), query
 
 
 def test_value_that_is_read_and_published_again_stays_encrypted(admin, viewer, cli, tmp_path, with_value):
@@ -407,7 +468,9 @@ def test_responses_do_not_confirm_a_guess_of_a_single_value(admin, make_user, ap
     publisher = make_user("publisher", application=app)
     sealed = publisher.get(config(with_value), expect=200).text.split()[-1]
     both = {f"{sealed}": 1, f"{sealed} ": 2}
-    refused = publisher.put(config(f"dev/{app}/default/x.json"), json.dumps(both).replace('} "', '}"').encode(), expect=400)
+    refused = publisher.put(
+        config(f"dev/{app}/default/x.json"), json.dumps(both).replace('} "', '}"').encode(), expect=400
+    )
     assert "correct" not in refused.text
     right, wrong = (f"pool: 20\npassword: {json.dumps(guess)}\n".encode() for guess in (PASSWORD, "staple"))
     refused = {publisher.put(config(with_value), content, expect=400).error[1] for content in (right, wrong)}
@@ -419,13 +482,19 @@ WAYS_TO_PUBLISH = {
     "publish": lambda client, key, content: client.put(config(key), content.encode()),
     "another format": lambda client, key, content: client.put(config(key), content.encode(), query={"format": "text"}),
     "commit": lambda client, key, content: client.post("/v1/configs", {"configs": [{"key": key, "content": content}]}),
-    "draft": lambda client, key, content: (client.put(draft(key), content.encode(), expect=200),
-                                           client.put(config(key), query={"from": "draft"}))[1],
-    "change request": lambda client, key, content: client.post("/v1/change-requests", {
-        "title": "x", "configs": [{"key": key, "content": content}]}),
-    "import": lambda client, key, content: client.post("/v1/import/" + "/".join(key.split("/")[:2]), zip_of(
-        {"/".join(key.split("/")[2:]): content.encode()})),
-    "gray release": lambda client, key, content: client.put(f"/v1/gray/{key}", {"content": content}, query={"gray": "canary"}),
+    "draft": lambda client, key, content: (
+        client.put(draft(key), content.encode(), expect=200),
+        client.put(config(key), query={"from": "draft"}),
+    )[1],
+    "change request": lambda client, key, content: client.post(
+        "/v1/change-requests", {"title": "x", "configs": [{"key": key, "content": content}]}
+    ),
+    "import": lambda client, key, content: client.post(
+        "/v1/import/" + "/".join(key.split("/")[:2]), zip_of({"/".join(key.split("/")[2:]): content.encode()})
+    ),
+    "gray release": lambda client, key, content: client.put(
+        f"/v1/gray/{key}", {"content": content}, query={"gray": "canary"}
+    ),
 }
 
 

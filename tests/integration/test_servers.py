@@ -13,7 +13,7 @@ from postgres import PASSWORD, Refused
 
 
 def rows(server):
-    return [int(row) for row, in server.sql("SELECT n FROM t ORDER BY n")]
+    return [int(row) for (row,) in server.sql("SELECT n FROM t ORDER BY n")]
 
 
 def insert(server, number, **more):
@@ -36,8 +36,12 @@ def table():
 
 def test_clients_authenticate_with_their_password(make_postgres):
     postgres = make_postgres()
-    assert postgres.sql("SELECT current_user, current_database(), NULL, ''", as_client=True) == [("config_center", "config_center", None, "")]
-    assert postgres.rows("SELECT 1 AS one, 'a\nb' AS text, '\\x00ff'::bytea AS bytes") == [{"one": 1, "text": "a\nb", "bytes": "\\x00ff"}]
+    assert postgres.sql("SELECT current_user, current_database(), NULL, ''", as_client=True) == [
+        ("config_center", "config_center", None, "")
+    ]
+    assert postgres.rows("SELECT 1 AS one, 'a\nb' AS text, '\\x00ff'::bytea AS bytes") == [
+        {"one": 1, "text": "a\nb", "bytes": "\\x00ff"}
+    ]
     assert postgres.sql("SELECT WHERE false") == []
     assert postgres.settings()["database_password"] == PASSWORD
     with pytest.raises(Refused, match="no such table|does not exist"):
@@ -216,7 +220,9 @@ time.sleep(1000)
 
 def test_killed_test_leaves_nothing():
     """Also not of paused processes."""
-    with subprocess.Popen([sys.executable, "-c", KILLED, os.path.dirname(__file__)], stdout=subprocess.PIPE, text=True) as test:
+    with subprocess.Popen(
+        [sys.executable, "-c", KILLED, os.path.dirname(__file__)], stdout=subprocess.PIPE, text=True
+    ) as test:
         postgres, redis, *processes = test.stdout.readline().split()
         test.kill()
     wait_until(lambda: not os.path.exists(postgres) and not os.path.exists(redis), "the folders are gone")

@@ -87,7 +87,9 @@ def test_pages_of_other_sites_cannot_change_anything(node, key):
     Client(node).delete("/v1/session", headers=console.cookie, expect=403)
     console.get("/v1/whoami", expect=200)
     # A form can send any text, with the type text/plain, but not JSON as such.
-    Client(node).post("/v1/session", json.dumps(LOGIN), headers={"Content-Type": "text/plain", "Origin": "http://evil"}, expect=400)
+    Client(node).post(
+        "/v1/session", json.dumps(LOGIN), headers={"Content-Type": "text/plain", "Origin": "http://evil"}, expect=400
+    )
     wait_until(lambda: console.items("/v1/audit", action="authenticate"), "the attempt is recorded")
 
 
@@ -124,8 +126,15 @@ def test_disabled_user_is_logged_out(node, admin, make_user):
 def pair(tmp_path):
     peers = [f"127.0.0.1:{free_port()}" for _ in range(2)]
     group = ",".join(f"{number}@{address}" for number, address in enumerate(peers, 1))
-    nodes = [Node(tmp_path / f"node{number}", raft_node_id=number, raft_peers=group,
-                  raft_secret="the nodes of one group know this, and nobody else") for number in (1, 2)]
+    nodes = [
+        Node(
+            tmp_path / f"node{number}",
+            raft_node_id=number,
+            raft_peers=group,
+            raft_secret="the nodes of one group know this, and nobody else",
+        )
+        for number in (1, 2)
+    ]
     for node in nodes:
         node.start(wait=False)
     for node in nodes:

@@ -29,6 +29,7 @@ def file(tmp_path):
         path = tmp_path / "settings.yaml"
         path.write_text(text)
         return path
+
     return write
 
 
@@ -38,27 +39,32 @@ def shown(command, path=None, **variables):
 
 
 def test_accepts_a_valid_file(command, file):
-    done = command("config", "check", file("server:\n  port: 9000\n  tls:\n    certificate_file: ''\nlog:\n  level: debug\n"))
+    done = command(
+        "config", "check", file("server:\n  port: 9000\n  tls:\n    certificate_file: ''\nlog:\n  level: debug\n")
+    )
     assert "valid" in done.stdout
 
 
-@pytest.mark.parametrize("text,line,told", [
-    ("server:\n  prot: 9000\n", 2, "port"),
-    ("sever:\n  port: 9000\n", 1, "sever"),
-    ("server:\n  port: 9000\n  port: 9001\n", 3, "duplicate"),
-    ("server:\n  host: x\n  port: many\n", 3, "many"),
-    ("server:\n  port: 70000\n", 2, "70000"),
-    ("server:\n  timeout: 30\n", 2, "timeout"),
-    ("raft:\n  peers: [1@a:1]\n\nsecurity:\n  jwt_expirations: 1h\n", 5, "jwt_expiration"),
-    ("log:\n  level: loud\n", 2, "loud"),
-    ("server:\n  host:\n", 2, "0.0.0.0"),
-    ("server:\n  port: {a: 1}\n", 2, "takes a value"),
-    ("server.port: 1\nserver: {port: 2}\n", 2, "twice"),
-    ("server: {port: 1}\n---\nserver: {port: 2}\n", 3, "second document"),
-    ("backup:\n  schedule:\n    cron: nonsense\n", 3, "cron"),
-    ("server: [1\n", None, "line"),
-    ("- server\n", 1, "section"),
-])
+@pytest.mark.parametrize(
+    "text,line,told",
+    [
+        ("server:\n  prot: 9000\n", 2, "port"),
+        ("sever:\n  port: 9000\n", 1, "sever"),
+        ("server:\n  port: 9000\n  port: 9001\n", 3, "duplicate"),
+        ("server:\n  host: x\n  port: many\n", 3, "many"),
+        ("server:\n  port: 70000\n", 2, "70000"),
+        ("server:\n  timeout: 30\n", 2, "timeout"),
+        ("raft:\n  peers: [1@a:1]\n\nsecurity:\n  jwt_expirations: 1h\n", 5, "jwt_expiration"),
+        ("log:\n  level: loud\n", 2, "loud"),
+        ("server:\n  host:\n", 2, "0.0.0.0"),
+        ("server:\n  port: {a: 1}\n", 2, "takes a value"),
+        ("server.port: 1\nserver: {port: 2}\n", 2, "twice"),
+        ("server: {port: 1}\n---\nserver: {port: 2}\n", 3, "second document"),
+        ("backup:\n  schedule:\n    cron: nonsense\n", 3, "cron"),
+        ("server: [1\n", None, "line"),
+        ("- server\n", 1, "section"),
+    ],
+)
 def test_reports_errors_in_a_file_with_the_line(command, file, text, line, told):
     path = file(text)
     done = command("config", "check", path, expect=2)
@@ -69,11 +75,19 @@ def test_reports_errors_in_a_file_with_the_line(command, file, text, line, told)
     assert told in serve.stderr
 
 
-@pytest.mark.parametrize("text,told", [
-    ("raft: {peers: junk}", "raft.peers"), ("server: {host: no-such-host.invalid}", "no-such-host.invalid"),
-    ("server: {tls: {certificate_file: /nowhere, key_file: /nowhere}}", "/nowhere"),
-    ("security: {jwt_secret: short}", "32"), ("raft: {peers: [1@a:1, 2@b:1]}", "raft.secret"), ("raft: {join: true}", "openssl rand -hex 32"),
-    (f"raft: {{address: 'a:2', peers: [1@a:1, 2@b:1], secret: '{SECRET}'}}", "a:2"), ("monitoring: {alert_rules: /nowhere}", "/nowhere")])
+@pytest.mark.parametrize(
+    "text,told",
+    [
+        ("raft: {peers: junk}", "raft.peers"),
+        ("server: {host: no-such-host.invalid}", "no-such-host.invalid"),
+        ("server: {tls: {certificate_file: /nowhere, key_file: /nowhere}}", "/nowhere"),
+        ("security: {jwt_secret: short}", "32"),
+        ("raft: {peers: [1@a:1, 2@b:1]}", "raft.secret"),
+        ("raft: {join: true}", "openssl rand -hex 32"),
+        (f"raft: {{address: 'a:2', peers: [1@a:1, 2@b:1], secret: '{SECRET}'}}", "a:2"),
+        ("monitoring: {alert_rules: /nowhere}", "/nowhere"),
+    ],
+)
 def test_check_rejects_what_serve_rejects_in_a_file(command, file, text, told):
     path = file(text)
     for arguments in (("config", "check", path), ("serve", "--config", path)):
@@ -93,7 +107,16 @@ def test_show_prints_every_setting_as_a_valid_file(command, file, tmp_path):
     expected = {
         "server": {"host", "port", "workers", "max_connections", "timeout", "tls"},
         "database": {"host", "port", "username", "password", "database", "pool_size", "max_lifetime"},
-        "cache": {"host", "port", "password", "pool_size", "key_prefix", "sentinels", "sentinel_primary", "sentinel_password"},
+        "cache": {
+            "host",
+            "port",
+            "password",
+            "pool_size",
+            "key_prefix",
+            "sentinels",
+            "sentinel_primary",
+            "sentinel_password",
+        },
         "raft": {"node_id", "address", "peers", "election_timeout", "heartbeat_interval"},
         "security": {"jwt_secret", "jwt_expiration", "encryption_key"},
         "monitoring": {"prometheus_port", "metrics_path", "alert_rules"},
@@ -108,7 +131,7 @@ def test_reference_matches_the_end_of_the_documentation(command):
 
 
 def test_prints_settings_as_json(command, file):
-    path = file(f"server: {{port: 9000}}\nsecurity: {{jwt_secret: \"{SECRET}\"}}\n")
+    path = file(f'server: {{port: 9000}}\nsecurity: {{jwt_secret: "{SECRET}"}}\n')
     settings = command.json("config", "show", path)
     assert settings["server.port"] == {"value": "9000", "origin": f"{path} line 1"}
     assert settings["security.jwt_secret"]["value"] == "***" and settings["log.level"]["origin"] == "default"
@@ -121,16 +144,24 @@ def test_prints_settings_as_json(command, file):
 
 
 def test_chinese_page_has_the_same_settings_and_defaults():
-    rows = {name: re.findall(r"^\| (`[a-z._]+`(?: \(`\w+`\))?) \| (.*?) \| .+ \|$", (DOCS / name).read_text(), re.M)
-            for name in ("settings.md", "settings.zh-CN.md")}
+    rows = {
+        name: re.findall(r"^\| (`[a-z._]+`(?: \(`\w+`\))?) \| (.*?) \| .+ \|$", (DOCS / name).read_text(), re.M)
+        for name in ("settings.md", "settings.zh-CN.md")
+    }
     assert len(rows["settings.md"]) > 50
-    assert rows["settings.zh-CN.md"] == [(name, default.replace("cores", "核数")) for name, default in rows["settings.md"]]
+    assert rows["settings.zh-CN.md"] == [
+        (name, default.replace("cores", "核数")) for name, default in rows["settings.md"]
+    ]
 
 
 def test_later_source_overrides_earlier_ones(command, file):
     path = file("server:\n  port: 1001\n  host: from-file\n  timeout: 11s\n")
     sections = shown(command, path, CONFIG_CENTER_SERVER_PORT="1002", CONFIG_CENTER_SERVER_TIMEOUT="12s")
-    assert (sections["server"]["port"], sections["server"]["host"], sections["server"]["timeout"]) == (1002, "from-file", "12s")
+    assert (sections["server"]["port"], sections["server"]["host"], sections["server"]["timeout"]) == (
+        1002,
+        "from-file",
+        "12s",
+    )
     assert shown(command, None, CONFIG_PATH=str(path))["server"]["port"] == 1001
 
 
@@ -138,7 +169,9 @@ def test_flags_override_everything(make_node, tmp_path):
     port = free_port()
     path = tmp_path / "settings.yaml"
     path.write_text("server:\n  port: 1\n")
-    node = make_node(start=False, server_port=2, flags=["--config", str(path), "--server-port", str(port), "--log-level", "debug"])
+    node = make_node(
+        start=False, server_port=2, flags=["--config", str(path), "--server-port", str(port), "--log-level", "debug"]
+    )
     node.settings["server_port"] = 2
     node.start(wait=False)
     wait_until(lambda: any(r["message"] == "serving" for r in node.records()), "it serves")
@@ -149,25 +182,34 @@ def test_flags_override_everything(make_node, tmp_path):
 def test_masks_secrets(command, file, tmp_path):
     secret_file = tmp_path / "secret"
     secret_file.write_text("password-from-a-file\n")
-    path = file(f"security:\n  jwt_secret: {SECRET}\n  encryption_key_file: {secret_file}\ndatabase:\n  password: hunter2-hunter2\n")
+    path = file(
+        f"security:\n  jwt_secret: {SECRET}\n  encryption_key_file: {secret_file}\ndatabase:\n  password: hunter2-hunter2\n"
+    )
     command.variables = {"CONFIG_CENTER_CACHE_PASSWORD": "redis-password"}
     text = command("config", "show", path).stdout
     for secret in (SECRET, "password-from-a-file", "hunter2-hunter2", "redis-password"):
         assert secret not in text
     assert text.count("***") == 4
-    refused = subprocess.run([BINARY, "config", "check", str(file("security:\n  jwt_secrett: " + SECRET + "\n"))],
-                             env=command.environment(), capture_output=True, text=True)
+    refused = subprocess.run(
+        [BINARY, "config", "check", str(file("security:\n  jwt_secrett: " + SECRET + "\n"))],
+        env=command.environment(),
+        capture_output=True,
+        text=True,
+    )
     assert refused.returncode != 0 and SECRET not in refused.stderr
 
 
-@pytest.mark.parametrize("given,told", [
-    ({}, "jwt_secret"),
-    ({"security_jwt_secret": "short"}, "jwt_secret"),
-    ({"security_jwt_secret": "x" * 64}, "jwt_secret"),
-    ({"security_jwt_secret": "please-changeme-please-changeme-please"}, "jwt_secret"),
-    ({"security_jwt_secret": SECRET}, "encryption_key"),
-    ({"security_jwt_secret": SECRET, "security_encryption_key": "short"}, "encryption_key"),
-])
+@pytest.mark.parametrize(
+    "given,told",
+    [
+        ({}, "jwt_secret"),
+        ({"security_jwt_secret": "short"}, "jwt_secret"),
+        ({"security_jwt_secret": "x" * 64}, "jwt_secret"),
+        ({"security_jwt_secret": "please-changeme-please-changeme-please"}, "jwt_secret"),
+        ({"security_jwt_secret": SECRET}, "encryption_key"),
+        ({"security_jwt_secret": SECRET, "security_encryption_key": "short"}, "encryption_key"),
+    ],
+)
 def test_production_rejects_missing_short_and_well_known_secrets(make_node, given, told):
     node = make_node(start=False, variables={"APP_ENV": "production"}, **given)
     with pytest.raises(StartFailed) as failed:
@@ -182,8 +224,11 @@ def test_production_starts_with_good_secrets_from_files(make_node, tmp_path):
     (tmp_path / "key").write_text(SECRET[::-1] + "\n")
     for name in ("jwt", "key"):
         (tmp_path / name).chmod(0o600)
-    node = make_node(variables={"APP_ENV": "production"}, security_jwt_secret_file=tmp_path / "jwt",
-                     security_encryption_key_file=tmp_path / "key")
+    node = make_node(
+        variables={"APP_ENV": "production"},
+        security_jwt_secret_file=tmp_path / "jwt",
+        security_encryption_key_file=tmp_path / "key",
+    )
     log_in(node)
     assert not (node.data / "secrets").exists()
 
@@ -198,7 +243,9 @@ def open_folder():
 
 def test_production_rejects_a_settings_file_with_secrets_that_others_can_read(command, open_folder):
     path = open_folder / "config.yaml"
-    path.write_text(f"app_env: production\nsecurity: {{jwt_secret: '{SECRET}', encryption_key: '{SECRET[::-1]}'}}\ndata_dir: {open_folder}/data\n")
+    path.write_text(
+        f"app_env: production\nsecurity: {{jwt_secret: '{SECRET}', encryption_key: '{SECRET[::-1]}'}}\ndata_dir: {open_folder}/data\n"
+    )
     path.chmod(0o644)
     refused = command("config", "check", path, expect=2).stderr
     assert str(path) in refused and "chmod" in refused
@@ -227,7 +274,9 @@ def test_warns_of_a_certificate_that_clients_will_reject(command, file, tmp_path
     """Before the node runs: the same is in its log."""
     authority = Authority(tmp_path / "authority")
     certificate, key = authority.issue("server", names="DNS:elsewhere.invalid")
-    [warning] = command.json("config", "check", file(f"server: {{tls: {{certificate_file: {certificate}, key_file: {key}}}}}\n"))["warnings"][-1:]
+    [warning] = command.json(
+        "config", "check", file(f"server: {{tls: {{certificate_file: {certificate}, key_file: {key}}}}}\n")
+    )["warnings"][-1:]
     assert "elsewhere.invalid" in warning and str(certificate) in warning
 
 
@@ -255,11 +304,15 @@ def test_check_rejects_what_serve_rejects_in_variables(make_node, tmp_path):
     """Typing errors in variables are reported, and an unusable data folder is found before the start."""
     file = tmp_path / "file"
     file.write_text("")
-    for number, variables in enumerate(({"CONFIG_CENTER_SERVER_PROT": "1"}, {"DATA_DIR": f"{file}/data"}, {"DATA_DIR": "/proc/none/data"})):
+    for number, variables in enumerate(
+        ({"CONFIG_CENTER_SERVER_PROT": "1"}, {"DATA_DIR": f"{file}/data"}, {"DATA_DIR": "/proc/none/data"})
+    ):
         name, value = next(iter(variables.items()))
         with pytest.raises(StartFailed) as failed:
             make_node(name=f"wrong{number}", variables=variables)
-        checked = subprocess.run([BINARY, "config", "check"], env=environment(tmp_path, **variables), capture_output=True, text=True)
+        checked = subprocess.run(
+            [BINARY, "config", "check"], env=environment(tmp_path, **variables), capture_output=True, text=True
+        )
         assert checked.returncode == 2
         # A folder may be mounted later: with 1 the service manager tries again.
         assert failed.value.status == (1 if name == "DATA_DIR" else 2)

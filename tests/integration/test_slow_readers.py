@@ -108,10 +108,13 @@ def test_returns_503_when_memory_is_exhausted(make_node):
 
     def refused():
         raw = Raw(node, receive_buffer=4096)
-        raw.send(request("GET", f"{releases(LARGE)}?diff=1..2&output=json", token=admin.token, Accept_Encoding="identity"))
+        raw.send(
+            request("GET", f"{releases(LARGE)}?diff=1..2&output=json", token=admin.token, Accept_Encoding="identity")
+        )
         status, headers = raw.head()
         slow.append(raw)
         return status == 503 and headers
+
     headers = wait_until(refused, "there is no more memory")
     assert int(headers["retry-after"]) >= 1
     assert admin.read(LARGE).body == lines(2)

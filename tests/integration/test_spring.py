@@ -23,7 +23,9 @@ class Spring:
 
     def sources(self, path):
         """[(name without the environment, {key: value})] of all sources with keys, the first wins."""
-        sources = [(one["name"].removeprefix("dev/"), one["source"]) for one in self.get(path).json()["propertySources"]]
+        sources = [
+            (one["name"].removeprefix("dev/"), one["source"]) for one in self.get(path).json()["propertySources"]
+        ]
         assert len(sources) == len(dict(sources)), "clients lose one of two sources of the same name"
         return [(name, source) for name, source in sources if source]
 
@@ -33,7 +35,9 @@ class Spring:
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
-    node = Node(tmp_path_factory.mktemp("spring"), security_anonymous_read="true", security_shared_application="all").start()
+    node = Node(
+        tmp_path_factory.mktemp("spring"), security_anonymous_read="true", security_shared_application="all"
+    ).start()
     yield node
     node.stop()
     node.check_log()
@@ -71,17 +75,32 @@ def test_response_matches_the_real_server(spring, publish, app):
     revision = publish("application.yml", "server: {port: 8080}\nhosts: [a, 你]\nnone: ~\n")
     answer = spring.get(f"/{app}/default")
     assert answer.headers["Content-Type"] == VERSIONED
-    assert answer.json() == {"name": app, "profiles": ["default"], "label": None, "version": str(revision), "state": None,
-                             "propertySources": [{"name": f"dev/{app}/default/application.yml",
-                                                  "source": {"server.port": "8080", "hosts[0]": "a", "hosts[1]": "你", "none": ""}}]}
+    assert answer.json() == {
+        "name": app,
+        "profiles": ["default"],
+        "label": None,
+        "version": str(revision),
+        "state": None,
+        "propertySources": [
+            {
+                "name": f"dev/{app}/default/application.yml",
+                "source": {"server.port": "8080", "hosts[0]": "a", "hosts[1]": "你", "none": ""},
+            }
+        ],
+    }
     assert spring.get(f"/{app}/default", Accept="application/json").headers["Content-Type"] == "application/json"
 
 
 def test_sources_have_the_order_of_their_precedence(spring, publish, shared, app):
     for profile in ("", "-dev", "-b"):
         publish(f"application{profile}.yml", f"who: app{profile}\n")
-    expected = [f"{app}/default/application-b.yml", f"{app}/default/application-dev.yml", "all/default/application-dev.yml",
-                f"{app}/default/application.yml", "all/default/application.yml"]
+    expected = [
+        f"{app}/default/application-b.yml",
+        f"{app}/default/application-dev.yml",
+        "all/default/application-dev.yml",
+        f"{app}/default/application.yml",
+        "all/default/application.yml",
+    ]
     assert spring.names(f"/{app}/dev,b") == expected
     assert spring.names(f"/{app}/default") == expected[3:]
     assert spring.names(f"/{app}/Dev") == expected[3:], "profiles compare exactly"
@@ -92,12 +111,21 @@ def test_sources_have_the_order_of_their_precedence(spring, publish, shared, app
 def test_last_of_several_names_takes_precedence(spring, publish, app):
     publish("application.yml", "a: 1\n")
     publish("application.yml", "a: 2\n", of=app + "-other")
-    assert spring.names(f"/{app},{app}-other/default") == [f"{app}-other/default/application.yml", f"{app}/default/application.yml"]
+    assert spring.names(f"/{app},{app}-other/default") == [
+        f"{app}-other/default/application.yml",
+        f"{app}/default/application.yml",
+    ]
 
 
 def test_reads_all_formats_with_keys_in_the_order_of_spring_boot(spring, publish, app):
-    for name, content in [("application.toml", "a = 1\n"), ("application.json", '{"a": 1}'), ("application.yaml", "a: 1\n"),
-                          ("application.yml", "a: 1\n"), ("application.properties", "a=1\n"), ("application.xml", "<a/>")]:
+    for name, content in [
+        ("application.toml", "a = 1\n"),
+        ("application.json", '{"a": 1}'),
+        ("application.yaml", "a: 1\n"),
+        ("application.yml", "a: 1\n"),
+        ("application.properties", "a=1\n"),
+        ("application.xml", "<a/>"),
+    ]:
         publish(name, content)
     endings = [name.rsplit(".", 1)[1] for name in spring.names(f"/{app}/default")]
     assert endings == ["properties", "yml", "yaml", "json", "toml"]
@@ -119,7 +147,10 @@ def test_label_is_a_cluster(spring, publish, admin, app):
 
 def test_documents_of_a_config_are_one_source_but_for_those_of_some_profiles(spring, publish, app):
     condition = "spring.config.activate.on-profile"
-    publish("application.yml", f"a: 1\nhosts: [x, y]\n---\na: 2\nhosts: [z]\n---\n{condition}: '!dev'\na: 3\n---\n{condition}: dev & eu\na: 4\n")
+    publish(
+        "application.yml",
+        f"a: 1\nhosts: [x, y]\n---\na: 2\nhosts: [z]\n---\n{condition}: '!dev'\na: 3\n---\n{condition}: dev & eu\na: 4\n",
+    )
     name = f"{app}/default/application.yml"
     always = (name, {"a": "2", "hosts[0]": "z"})
     assert spring.sources(f"/{app}/default") == [(name + " (document #2)", {condition: "!dev", "a": "3"}), always]
@@ -137,8 +168,11 @@ def test_configs_without_keys_remain_empty_sources(spring, publish, admin, app):
     publish("application.properties", "# a=2\n")
     sources = [(one["name"], one["source"]) for one in spring.get(f"/{app}/dev/north").json()["propertySources"]]
     assert [source for source in sources if f"/{app}/" in source[0]] == [
-        (f"dev/{app}/default/application-dev.yml", {}), (f"dev/{app}/north/application.yml", {"a": "4"}),
-        (f"dev/{app}/default/application.properties", {}), (f"dev/{app}/default/application.yml", {})]
+        (f"dev/{app}/default/application-dev.yml", {}),
+        (f"dev/{app}/north/application.yml", {"a": "4"}),
+        (f"dev/{app}/default/application.properties", {}),
+        (f"dev/{app}/default/application.yml", {}),
+    ]
 
 
 def test_version_comes_from_the_sources_of_the_application(spring, publish, app):
@@ -153,15 +187,25 @@ def test_version_comes_from_the_sources_of_the_application(spring, publish, app)
 
 @pytest.fixture
 def merged(publish, shared, app):
-    publish("application.yml", "hosts: [a, b, c]\nserver: {port: 1, name: 'a: b'}\nref: ${who} ${absent} ${absent:x}\n中: '012'\n")
+    publish(
+        "application.yml",
+        "hosts: [a, b, c]\nserver: {port: 1, name: 'a: b'}\nref: ${who} ${absent} ${absent:x}\n中: '012'\n",
+    )
     publish("application-dev.yml", "who: app-dev\nhosts: [z]\n")
 
 
 def test_returns_all_sources_as_one_file(spring, merged, app):
     text = spring.get(f"/{app}-dev.properties").text
     assert sorted(text.splitlines()) == sorted(
-        ["hosts[0]=z", "server.port=1", "server.name=a\\: b", "ref=app-dev ${absent} x", "中=012", "who=app-dev"])
-    expected = {"hosts": ["z"], "server": {"port": 1, "name": "a: b"}, "ref": "app-dev ${absent} x", "中": "012", "who": "app-dev"}
+        ["hosts[0]=z", "server.port=1", "server.name=a\\: b", "ref=app-dev ${absent} x", "中=012", "who=app-dev"]
+    )
+    expected = {
+        "hosts": ["z"],
+        "server": {"port": 1, "name": "a: b"},
+        "ref": "app-dev ${absent} x",
+        "中": "012",
+        "who": "app-dev",
+    }
     assert spring.get(f"/{app}-dev.json").json() == expected
     for ending in ("yml", "yaml"):
         lines = spring.get(f"/default/{app}-dev.{ending}").text.splitlines()
@@ -202,8 +246,10 @@ def test_accepts_an_access_key_in_every_position(make_node):
     for headers in ({}, basic("admin", "correct horse battery staple"), {"X-Config-Token": "x"}):
         error = Spring(node, headers).get("/shop/default", expect=401).json()
         assert (error["status"], error["error"], error["path"]) == (401, "Unauthorized", "/spring/dev/shop/default")
-    wait_until(lambda: any("shop" in record["target"] for record in admin.items("/v1/audit", outcome="unauthenticated")),
-               "it is audited: the application may not say why it has no configuration")
+    wait_until(
+        lambda: any("shop" in record["target"] for record in admin.items("/v1/audit", outcome="unauthenticated")),
+        "it is audited: the application may not say why it has no configuration",
+    )
 
 
 def test_slash_in_a_name_does_not_reach_another_application(spring, publish, app):

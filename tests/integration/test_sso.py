@@ -50,7 +50,9 @@ class Browser:
 @pytest.fixture(scope="module")
 def installed(tmp_path_factory):
     folder = tmp_path_factory.mktemp("provider")
-    subprocess.run(["npm", "install", "--prefix", folder, "--silent", "--no-audit", "--no-fund", "oidc-provider@8.8.1"], check=True)
+    subprocess.run(
+        ["npm", "install", "--prefix", folder, "--silent", "--no-audit", "--no-fund", "oidc-provider@8.8.1"], check=True
+    )
     return folder
 
 
@@ -61,8 +63,14 @@ def provider_port():
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory, provider_port):
-    node = Node(tmp_path_factory.mktemp("sso"), server_port=free_port(), sso_issuer=f"http://127.0.0.1:{provider_port}",
-                sso_client_secret="a secret, with & and %", sso_name="Company login", sso_grants=GRANTS).start()
+    node = Node(
+        tmp_path_factory.mktemp("sso"),
+        server_port=free_port(),
+        sso_issuer=f"http://127.0.0.1:{provider_port}",
+        sso_client_secret="a secret, with & and %",
+        sso_name="Company login",
+        sso_grants=GRANTS,
+    ).start()
     yield node
     node.stop()
     node.check_log()
@@ -71,9 +79,17 @@ def node(tmp_path_factory, provider_port):
 @pytest.fixture(scope="module")
 def provider(installed, provider_port, node):
     process = subprocess.Popen(
-        ["node", f"{__file__.rpartition('/')[0]}/openid_provider.mjs", str(provider_port), json.dumps(GROUPS),
-         json.dumps([f"http://127.0.0.1:{node.port}/v1/sso/callback"])],
-        cwd=installed, stdout=subprocess.PIPE, text=True)
+        [
+            "node",
+            f"{__file__.rpartition('/')[0]}/openid_provider.mjs",
+            str(provider_port),
+            json.dumps(GROUPS),
+            json.dumps([f"http://127.0.0.1:{node.port}/v1/sso/callback"]),
+        ],
+        cwd=installed,
+        stdout=subprocess.PIPE,
+        text=True,
+    )
     assert process.stdout.readline().strip() == "ready"
     yield process
     process.terminate()
@@ -107,7 +123,9 @@ def test_creates_users_at_login_with_the_roles_of_their_groups(node, provider):
 def test_next_login_updates_roles_of_groups_and_keeps_others(node, provider, admin):
     Browser().sign_on(node, "tom")
     admin.post("/v1/users/tom/grants", {"role": "viewer"}, expect=200)  # a role that groups can grant
-    admin.post("/v1/users/tom/grants", {"role": "developer", "environment": "dev"}, expect=200)  # and one that they do not grant
+    admin.post(
+        "/v1/users/tom/grants", {"role": "developer", "environment": "dev"}, expect=200
+    )  # and one that they do not grant
     again = Browser()
     again.sign_on(node, "tom")
     assert roles(again.user(node)) == [("developer", "dev", "")]
@@ -134,8 +152,13 @@ def test_disabled_user_cannot_log_in(node, provider, admin):
 def test_response_of_the_provider_is_valid_once_in_one_browser(node, provider):
     victim, thief = Browser(), Browser()
     seen = []
-    victim.opener.add_handler(type("Note", (urllib.request.BaseHandler,), {
-        "http_request": lambda self, request: seen.append(request.full_url) or request})())
+    victim.opener.add_handler(
+        type(
+            "Note",
+            (urllib.request.BaseHandler,),
+            {"http_request": lambda self, request: seen.append(request.full_url) or request},
+        )()
+    )
     victim.sign_on(node, "li")
     answer = next(url for url in seen if "/v1/sso/callback?" in url)
     assert "login=expired" in thief.open(answer)[0]

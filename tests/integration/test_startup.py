@@ -32,9 +32,16 @@ def test_serve_works_without_settings(tmp_path):
         "    except OSError:\n"
         "        pass\n"
         "server.terminate()\n"
-        "sys.exit(server.wait())\n")
-    done = subprocess.run(in_own_network("/usr/bin/python3", "-c", script), cwd=tmp_path, env=environment(tmp_path),
-                          capture_output=True, text=True, timeout=90 * PATIENCE)
+        "sys.exit(server.wait())\n"
+    )
+    done = subprocess.run(
+        in_own_network("/usr/bin/python3", "-c", script),
+        cwd=tmp_path,
+        env=environment(tmp_path),
+        capture_output=True,
+        text=True,
+        timeout=90 * PATIENCE,
+    )
     assert done.returncode == 0, done.stderr
     assert done.stdout.count("200") >= 2
     assert (tmp_path / "config-center-data").is_dir()
@@ -50,9 +57,16 @@ def password_told(node):
     return password
 
 
-@pytest.mark.parametrize("what,setting,other", [
-    ("server_port", "server.port", "prometheus_port"), ("monitoring_prometheus_port", "monitoring.prometheus_port", "server.port")])
-def test_first_start_names_the_setting_of_a_port_in_use_and_the_next_shows_the_password(make_node, what, setting, other):
+@pytest.mark.parametrize(
+    "what,setting,other",
+    [
+        ("server_port", "server.port", "prometheus_port"),
+        ("monitoring_prometheus_port", "monitoring.prometheus_port", "server.port"),
+    ],
+)
+def test_first_start_names_the_setting_of_a_port_in_use_and_the_next_shows_the_password(
+    make_node, what, setting, other
+):
     node = make_node(start=False, admin_password=None)
     with socket.socket() as taken:
         taken.bind(("127.0.0.1", 0))
@@ -72,7 +86,12 @@ def test_first_start_names_the_setting_of_a_port_in_use_and_the_next_shows_the_p
 
 
 def test_first_start_with_invalid_tls_files_creates_nothing(make_node, tmp_path):
-    node = make_node(start=False, admin_password=None, server_tls_certificate_file=tmp_path / "no", server_tls_key_file=tmp_path / "no")
+    node = make_node(
+        start=False,
+        admin_password=None,
+        server_tls_certificate_file=tmp_path / "no",
+        server_tls_key_file=tmp_path / "no",
+    )
     with pytest.raises(StartFailed):
         node.start()
     node.settings.update(server_tls_certificate_file="", server_tls_key_file="")
@@ -115,7 +134,7 @@ def test_idle_connections_leave_files_for_changes(make_node):
     node = make_node(start=False)
     node.start(wrapper=["bash", "-c", 'ulimit -n 150 && exec "$@"', "bash"])
     admin = log_in(node)
-    told, = [r for r in node.records() if "limit of open files" in r["message"]]
+    (told,) = [r for r in node.records() if "limit of open files" in r["message"]]
     assert (told["connections"], told["open_files"], told["level"]) == (75, 150, "info")
     admin.close()  # the node would close this connection for a newer one, perhaps just when it is used again
     idle = [socket.create_connection(("127.0.0.1", port)) for port in [node.port] * 150 + [node.metrics_port] * 60]
@@ -131,7 +150,7 @@ def test_idle_connections_leave_files_for_changes(make_node):
 def test_warns_if_the_limit_of_open_files_is_below_the_configured_connections(make_node):
     node = make_node(start=False, server_max_connections=1000)
     node.start(wrapper=["bash", "-c", 'ulimit -n 1024 && exec "$@"', "bash"])
-    told, = [r for r in node.records() if "limit of open files" in r["message"]]
+    (told,) = [r for r in node.records() if "limit of open files" in r["message"]]
     assert (told["connections"], told["max_connections"], told["level"]) == (768, 1000, "warn")
 
 
@@ -209,8 +228,14 @@ def test_logs_are_json_except_on_a_terminal_or_by_setting(make_node):
 
 def test_logs_are_text_on_a_terminal(tmp_path):
     master, slave = pty.openpty()
-    variables = {"DATA_DIR": str(tmp_path / "data"), "CONFIG_CENTER_SERVER_PORT": "0", "CONFIG_CENTER_MONITORING_PROMETHEUS_PORT": "0"}
-    process = subprocess.Popen([BINARY, "serve"], stdin=slave, stdout=slave, stderr=slave, env=environment(tmp_path, **variables))
+    variables = {
+        "DATA_DIR": str(tmp_path / "data"),
+        "CONFIG_CENTER_SERVER_PORT": "0",
+        "CONFIG_CENTER_MONITORING_PROMETHEUS_PORT": "0",
+    }
+    process = subprocess.Popen(
+        [BINARY, "serve"], stdin=slave, stdout=slave, stderr=slave, env=environment(tmp_path, **variables)
+    )
     os.close(slave)
     seen = b""
     while b"serving" not in seen or b"serves http" not in seen:
@@ -224,7 +249,9 @@ def test_logs_are_text_on_a_terminal(tmp_path):
     assert process.wait(30 * PATIENCE) == 0
     assert b'{"time"' not in seen
     [shown] = re.findall(rb"password +(\S+) +\(shown once", seen)
-    assert shown == (tmp_path / "data" / "admin-password").read_bytes().strip(), "the first password is printed on a terminal"
+    assert shown == (tmp_path / "data" / "admin-password").read_bytes().strip(), (
+        "the first password is printed on a terminal"
+    )
     os.close(master)
 
 

@@ -23,8 +23,9 @@ def test_stopping_node_answers_its_watchers(make_node, number):
     admin = log_in(node)
     at = admin.publish(KEY, b"a: 1\n")["revision"]
     poll = InBackground(lambda: Client(node, admin.token).get(PATH, query={"after": at, "wait": "5m"}))
-    watching = InBackground(lambda: Client(node, admin.token).post(
-        "/v1/watch", {"wait": "5m", "items": [{"key": KEY, "revision": at}]}))
+    watching = InBackground(
+        lambda: Client(node, admin.token).post("/v1/watch", {"wait": "5m", "items": [{"key": KEY, "revision": at}]})
+    )
     stream = Client(node, admin.token).events(PATH)
     stream.next()
     wait_for_watchers(node, 3)
@@ -105,6 +106,7 @@ def test_stopped_node_refuses_connections(make_node):
 
 def test_two_nodes_cannot_share_a_port(make_node):
     from node import StartFailed
+
     port = free_port()
     make_node(server_port=port)
     with pytest.raises(StartFailed) as failed:

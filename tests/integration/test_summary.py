@@ -62,4 +62,7 @@ def test_last_lines_of_a_test_that_crashed(summary_of):
 
 def test_skipped_cases_of_a_green_run(summary_of, tmp_path):
     (tmp_path / "test_disk.py").write_text("import pytest\ndef test_disk():\n    pytest.skip('needs root')\n")
-    assert summary_of(sys.executable, "-m", "pytest", "-q", "-rs", "test_disk.py") == "\nSkipped cases: 1\n    1  needs root\n"
+    assert (
+        summary_of(sys.executable, "-m", "pytest", "-q", "-rs", "test_disk.py")
+        == "\nSkipped cases: 1\n    1  needs root\n"
+    )

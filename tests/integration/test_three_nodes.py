@@ -41,7 +41,10 @@ def test_load_balancer_example_is_valid_and_a_rolling_restart_fails_no_request(t
     if shutil.which("haproxy", path=f"{os.environ['PATH']}:/usr/sbin") is None:
         cannot("haproxy is not installed")
     start, publish = pasted.blocks("README.md", "three nodes")[:2]
-    output = run(start + publish + r"""
+    output = run(
+        start
+        + publish
+        + r"""
 haproxy -c -f haproxy.cfg
 haproxy -f haproxy.cfg > haproxy.log 2>&1 & haproxy=$!
 front=http://127.0.0.1:8800
@@ -76,7 +79,9 @@ rm working
 wait $writes || { cat writes; exit 1; }
 wait $reads || { cat reads; exit 1; }
 cat writes reads
-""", tmp_path)
+""",
+        tmp_path,
+    )
     done = dict(re.findall(r"^(writes|reads): (\d+)$", output, re.M))
     assert int(done["writes"]) > 10 and int(done["reads"]) > 10
 

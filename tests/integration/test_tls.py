@@ -116,10 +116,15 @@ def test_sighup_keeps_the_old_certificate_if_the_new_one_is_invalid(tls):
 
 def test_expired_certificate_is_reported_and_does_not_replace_a_valid_one(tls):
     node, authority = tls
-    assert any("certificate" in r["message"] and "expires" in r["message"] for r in node.records()), "it is valid for two days only"
+    assert any("certificate" in r["message"] and "expires" in r["message"] for r in node.records()), (
+        "it is valid for two days only"
+    )
     authority.issue("second", into="server", days=-1)
     node.signal(signal.SIGHUP)
-    wait_until(lambda: any(r["level"] == "error" and "expired" in str(r) for r in node.records()), "the log says why it is not used")
+    wait_until(
+        lambda: any(r["level"] == "error" and "expired" in str(r) for r in node.records()),
+        "the log says why it is not used",
+    )
     with Raw(node, authority.trust()) as raw:
         assert name_of(raw) == "first"
 
@@ -128,8 +133,12 @@ def test_clients_need_a_certificate_if_configured(make_node, tmp_path):
     authority = Authority(tmp_path / "authority")
     certificate, key = authority.issue("server")
     client = authority.issue("client")
-    node = make_node(start=False, server_tls_certificate_file=certificate, server_tls_key_file=key,
-                     server_tls_client_ca_file=authority.certificate)
+    node = make_node(
+        start=False,
+        server_tls_certificate_file=certificate,
+        server_tls_key_file=key,
+        server_tls_client_ca_file=authority.certificate,
+    )
     node.start(wait=False)
     wait_until(lambda: node._serving(), "the node serves")
     node.port = int(node._serving()["address"].rsplit(":", 1)[1])
@@ -142,10 +151,29 @@ def test_clients_need_a_certificate_if_configured(make_node, tmp_path):
 
 def test_tls_1_2_has_forward_secrecy(make_node, tmp_path):
     certificate, key = tmp_path / "server.pem", tmp_path / "server.key"
-    openssl("req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=localhost", "-days", "2", "-keyout", key, "-out", certificate)
+    openssl(
+        "req",
+        "-x509",
+        "-newkey",
+        "rsa:2048",
+        "-nodes",
+        "-subj",
+        "/CN=localhost",
+        "-days",
+        "2",
+        "-keyout",
+        key,
+        "-out",
+        certificate,
+    )
     node = make_node(server_tls_certificate_file=certificate, server_tls_key_file=key)
-    for ciphers, taken in (("ECDHE-RSA-AES128-GCM-SHA256", True), ("ECDHE-RSA-CHACHA20-POLY1305", True), ("AES128-GCM-SHA256", False),
-                           ("AES256-SHA256", False), ("ECDHE-RSA-AES128-SHA256", False)):
+    for ciphers, taken in (
+        ("ECDHE-RSA-AES128-GCM-SHA256", True),
+        ("ECDHE-RSA-CHACHA20-POLY1305", True),
+        ("AES128-GCM-SHA256", False),
+        ("AES256-SHA256", False),
+        ("ECDHE-RSA-AES128-SHA256", False),
+    ):
         context = ssl.create_default_context()
         context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
         context.maximum_version = ssl.TLSVersion.TLSv1_2
@@ -161,6 +189,7 @@ def test_tls_1_2_has_forward_secrecy(make_node, tmp_path):
 @pytest.mark.parametrize("missing", ["certificate", "key", "mismatch"])
 def test_invalid_tls_files_prevent_the_start(make_node, tmp_path, missing):
     from node import StartFailed
+
     authority = Authority(tmp_path / "authority")
     certificate, key = authority.issue("server")
     if missing == "certificate":

@@ -9,7 +9,14 @@ import pytest
 from command import Command
 from conftest import log_in
 
-CONTENT = {"properties": "键=值\r\n", "yaml": "a: 1\n# 中文\n", "json": '{"a": 1}', "toml": "a = 1\n", "xml": "<a/>", "text": "\ufeff any\ttext"}
+CONTENT = {
+    "properties": "键=值\r\n",
+    "yaml": "a: 1\n# 中文\n",
+    "json": '{"a": 1}',
+    "toml": "a = 1\n",
+    "xml": "<a/>",
+    "text": "\ufeff any\ttext",
+}
 EXTENSIONS = ("", ".yaml", ".yml", ".json", ".properties", ".toml", ".xml", ".txt", ".zip", ".env")
 
 
@@ -23,6 +30,7 @@ def cli(command, admin):
 def empty(tmp_path_factory):
     """Another node, and its command line, as the administrator."""
     from node import Node
+
     node = Node(tmp_path_factory.mktemp("empty")).start()
     yield Command(node.folder / "home", node, CONFIG_CENTER_TOKEN=log_in(node).token)
     node.stop()
@@ -32,8 +40,23 @@ def empty(tmp_path_factory):
 def hostile_names(dice, count):
     """Names that are legal, and that file systems, shells, zips and JSON have opinions on; none is the folder of another."""
     letters = list("abcXYZ019 .-_~%#:;,'\"\\*?[]{}()<>|&$!@=+^`") + ["中", "é", "🎉", "ä"]
-    names = {".env", ".git/config", "conf/.hidden/x.txt", "-rf", "a b", "CON", "settings", "%2e%2e", "..a", "a..", "~", "日本/語.yaml",
-             "s" * 255, "/".join(["d" * 100] * 5), ".config-center.json.txt"}
+    names = {
+        ".env",
+        ".git/config",
+        "conf/.hidden/x.txt",
+        "-rf",
+        "a b",
+        "CON",
+        "settings",
+        "%2e%2e",
+        "..a",
+        "a..",
+        "~",
+        "日本/語.yaml",
+        "s" * 255,
+        "/".join(["d" * 100] * 5),
+        ".config-center.json.txt",
+    }
     while len(names) < count:
         segments = ["".join(dice.choices(letters, k=dice.randint(1, 20))).strip() for _ in range(dice.randint(1, 4))]
         if all(segment and segment not in (".", "..") for segment in segments):
@@ -55,7 +78,13 @@ def test_export_and_import_round_trip_any_names(cli, empty, admin, app, tmp_path
     environment = f"env-{app}-{form}"
     cli("env", "add", environment)
     empty("env", "add", environment)
-    clusters = ["shop/default", ".hidden shop/.cluster", "shop/中 文"] if depth == 1 else ["shop/default", "shop/.c"] if depth == 2 else ["shop/default"]
+    clusters = (
+        ["shop/default", ".hidden shop/.cluster", "shop/中 文"]
+        if depth == 1
+        else ["shop/default", "shop/.c"]
+        if depth == 2
+        else ["shop/default"]
+    )
     for cluster in clusters:
         for name in hostile_names(dice, 40):
             if (depth, form) == (3, "zip") and "\\" in name and "/" not in name:
@@ -138,7 +167,10 @@ def test_other_programs_can_read_the_zip(cli, admin, app, tmp_path):
         assert sorted(archive.namelist()) == [".config-center.json", "default/a.yaml", "default/settings"]
         listing = json.loads(archive.read(".config-center.json"))
     assert listing["from"]["place"] == f"dev/{app}"
-    assert {name: config["format"] for name, config in listing["configs"].items()} == {"default/a.yaml": "yaml", "default/settings": "json"}
+    assert {name: config["format"] for name, config in listing["configs"].items()} == {
+        "default/a.yaml": "yaml",
+        "default/settings": "json",
+    }
 
 
 def test_import_that_is_too_large_explains_what_to_do(make_node, tmp_path):
@@ -147,7 +179,9 @@ def test_import_that_is_too_large_explains_what_to_do(make_node, tmp_path):
     dice = random.Random(1)
     for application in ("shop", "mail"):
         (tmp_path / "big" / application / "default").mkdir(parents=True)
-        (tmp_path / "big" / application / "default" / "a.txt").write_text("".join(dice.choices("abcdefghijklmnop", k=1_000_000)))
+        (tmp_path / "big" / application / "default" / "a.txt").write_text(
+            "".join(dice.choices("abcdefghijklmnop", k=1_000_000))
+        )
     refused = own("import", "dev", tmp_path / "big", expect=1).stderr
     assert "server.max_body" in refused and "--by-application" in refused
     assert own.json("list", "dev") == []
@@ -173,7 +207,9 @@ def test_large_import_is_divided_into_several_requests(make_node, tmp_path):
     # Exports of any size can be imported.
     own("export", "dev/shop", tmp_path / "out")
     for number in range(5):
-        (tmp_path / "out" / "default" / f"{number}.txt").write_text("".join(dice.choices("abcdefghijklmnop", k=900_000)))
+        (tmp_path / "out" / "default" / f"{number}.txt").write_text(
+            "".join(dice.choices("abcdefghijklmnop", k=900_000))
+        )
     assert len(own.json("import", "dev/shop", tmp_path / "out", "--in-parts")["published"]) == 5
 
 
@@ -204,7 +240,10 @@ def test_import_does_not_overwrite_later_changes_of_others(cli, node, admin, app
     for more in ((), ("--dry-run",)):
         refused = cli("import", where, to, *more, expect=1).stderr
         assert "2 of 3 files were changed since they were exported" in refused and "(hotfix)" in refused
-        assert "default/a.txt: anna published version 2" in refused and "default/b.txt: anna published version 2" in refused
+        assert (
+            "default/a.txt: anna published version 2" in refused
+            and "default/b.txt: anna published version 2" in refused
+        )
     assert cli("get", f"{where}/a.txt").stdout == "hers\n"
     cli("import", where, to, "--force")
     assert cli("get", f"{where}/a.txt").stdout == "first\n"
@@ -231,18 +270,44 @@ def test_names_all_invalid_files(cli, app, tmp_path):
 
 
 def test_imports_zips_of_other_systems_and_products(cli, app, tmp_path):
-    done = cli("import", f"dev/{app}", zip_of(tmp_path / "mac.zip", {
-        "default/カ\u3099.yaml": "a: 1\n", "default/.DS_Store": b"\0\0\0\1Bud1", "__MACOSX/default/._a": b"\0\5", "default/Thumbs.db": b"\xd0"}))
+    done = cli(
+        "import",
+        f"dev/{app}",
+        zip_of(
+            tmp_path / "mac.zip",
+            {
+                "default/カ\u3099.yaml": "a: 1\n",
+                "default/.DS_Store": b"\0\0\0\1Bud1",
+                "__MACOSX/default/._a": b"\0\5",
+                "default/Thumbs.db": b"\xd0",
+            },
+        ),
+    )
     assert "created by an operating system: " in done.stderr and "Thumbs.db" in done.stderr
     assert [item["name"] for item in cli.json("list", f"dev/{app}")] == ["ガ.yaml"]
 
-    done = cli("import", f"dev/{app}", zip_of(tmp_path / "nacos.zip", {
-        "G/order-service": "pool: 5\n", ".metadata.yml": "metadata:\n- {dataId: order-service, group: G, type: yaml}\n"}))
+    done = cli(
+        "import",
+        f"dev/{app}",
+        zip_of(
+            tmp_path / "nacos.zip",
+            {
+                "G/order-service": "pool: 5\n",
+                ".metadata.yml": "metadata:\n- {dataId: order-service, group: G, type: yaml}\n",
+            },
+        ),
+    )
     assert "export of Nacos" in done.stderr
     assert configs_of(cli, f"dev/{app}/G")[f"{app}/G/order-service"][0] == "yaml"
 
-    cli("import", f"dev/{app}", zip_of(tmp_path / "apollo.zip", {
-        f"me/{app}/app.metadata": "{}", f"me/{app}/DEV/{app}+default+application.properties": "a = 1\n"}))
+    cli(
+        "import",
+        f"dev/{app}",
+        zip_of(
+            tmp_path / "apollo.zip",
+            {f"me/{app}/app.metadata": "{}", f"me/{app}/DEV/{app}+default+application.properties": "a = 1\n"},
+        ),
+    )
     assert cli("get", f"dev/{app}/default/application.properties").stdout == "a = 1\n"
 
 
@@ -275,7 +340,10 @@ def test_deletes_configs_missing_from_the_folder_on_request(cli, app, tmp_path):
     assert "would be deleted" in cli("import", where, tmp_path, "--prune", "--dry-run").stderr
     assert cli("get", f"{where}/a.txt").stdout == "x\n"
     cli("import", where, tmp_path, "--prune", "--yes")
-    assert [item["key"].removeprefix(f"dev/{app}/") for item in cli.json("list", f"dev/{app}")] == ["default/a.txt", "other/c.txt"]
+    assert [item["key"].removeprefix(f"dev/{app}/") for item in cli.json("list", f"dev/{app}")] == [
+        "default/a.txt",
+        "other/c.txt",
+    ]
 
 
 def test_keeps_configs_whose_files_are_links_to_other_folders(cli, app, tmp_path):

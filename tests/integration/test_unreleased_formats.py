@@ -29,8 +29,10 @@ def snapshot(folder):
 
 def write_old_state(folder, schema):
     with contextlib.closing(sqlite3.connect(folder / "state.db")) as state:
-        state.executescript("PRAGMA journal_mode = WAL; CREATE TABLE position (one INTEGER);"
-                            f"PRAGMA application_id = 0x43437374; PRAGMA user_version = {schema}")
+        state.executescript(
+            "PRAGMA journal_mode = WAL; CREATE TABLE position (one INTEGER);"
+            f"PRAGMA application_id = 0x43437374; PRAGMA user_version = {schema}"
+        )
 
 
 def write_old_log(folder):
@@ -79,8 +81,13 @@ def test_commands_refuse_an_old_folder(cli, make_node, tmp_path):
     write_old_log(folder)
     write_old_state(folder, 26)
     before = snapshot(folder)
-    for command in (["cluster", "recover", "--yes"], ["backup", "create", tmp_path / "copy.ccbackup", "--unsealed"],
-                    ["backup", "compare", new], ["restore", new, "--replace", "--yes"], ["maintenance", "run"]):
+    for command in (
+        ["cluster", "recover", "--yes"],
+        ["backup", "create", tmp_path / "copy.ccbackup", "--unsealed"],
+        ["backup", "compare", new],
+        ["restore", new, "--replace", "--yes"],
+        ["maintenance", "run"],
+    ):
         assert names_the_way_out(cli(*command, "--data-dir", folder, expect=1).stderr), command
         assert snapshot(folder) == before, command
 
@@ -99,8 +106,12 @@ def test_old_backups_are_listed_and_never_deleted(make_node, tmp_path):
     old = write_old_backup(tmp_path / "backups/20200101T000000Z-r5.ccbackup")
     node = make_node()
     admin = log_in(node)
-    cli = Command(tmp_path / "home", DATA_DIR=str(node.data),
-                  CONFIG_CENTER_BACKUP_STORAGE_PATH=str(old.parent), CONFIG_CENTER_BACKUP_RETENTION_MAX_BACKUPS="1")
+    cli = Command(
+        tmp_path / "home",
+        DATA_DIR=str(node.data),
+        CONFIG_CENTER_BACKUP_STORAGE_PATH=str(old.parent),
+        CONFIG_CENTER_BACKUP_RETENTION_MAX_BACKUPS="1",
+    )
     for content in (b"1", b"2"):
         admin.publish("dev/shop/default/a", content)
         cli("backup", "verify", cli.json("backup", "create")["file"])

@@ -20,8 +20,10 @@ def waiting(make_node):
         settings = {"raft_peers": f"1@127.0.0.1:{free_port()},2@{other}", "raft_secret": SECRET, **more}
         node = make_node(start=False, **settings)
         node.start(wait=False)
-        record = wait_until(lambda: next((r for r in node.records() if r["message"].startswith("listening; not ready yet")), None),
-                            "it says that it waits")
+        record = wait_until(
+            lambda: next((r for r in node.records() if r["message"].startswith("listening; not ready yet")), None),
+            "it says that it waits",
+        )
         node.port, node.metrics_port = int(record["address"].rsplit(":", 1)[1]), record["metrics_port"]
         node.other, node.waits_for = other, record["waits_for"]
         return node
@@ -44,8 +46,13 @@ def test_waiting_node_is_alive_but_not_ready_and_says_why(waiting):
     assert node.probe("/livez") == 200
     status, _, text = ask(node, "GET", "/readyz")
     assert status == 503 and node.other in text
-    for method, path, body in (("GET", "/healthz", None), ("GET", "/v1/whoami", None), ("POST", "/v1/login", "{}"),
-                               ("PUT", "/v1/configs/dev/a/default/b", "x" * 1_000_000), ("DELETE", "/v1/users/x", None)):
+    for method, path, body in (
+        ("GET", "/healthz", None),
+        ("GET", "/v1/whoami", None),
+        ("POST", "/v1/login", "{}"),
+        ("PUT", "/v1/configs/dev/a/default/b", "x" * 1_000_000),
+        ("DELETE", "/v1/users/x", None),
+    ):
         status, headers, text = ask(node, method, path, body)
         assert status == 503 and int(headers["Retry-After"]) > 0, (path, text)
         assert '"unavailable"' in text and node.other in text

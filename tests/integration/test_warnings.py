@@ -20,7 +20,9 @@ def test_every_way_to_publish_returns_the_same_warnings(admin, cli, app, key, tm
 
     saved = admin.put(f"/v1/drafts/{key}", b"# draft\n" + AMBIGUOUS, expect=200).json()
     assert saved["valid"] and codes(saved["warnings"]) == [("yaml-leading-zero", 3, 7)]
-    assert codes(admin.put(config(key), query={"from": "draft"}, expect=200).json()["warnings"]) == [("yaml-leading-zero", 3, 7)]
+    assert codes(admin.put(config(key), query={"from": "draft"}, expect=200).json()["warnings"]) == [
+        ("yaml-leading-zero", 3, 7)
+    ]
 
     folder = tmp_path / "configs"
     (folder / "default").mkdir(parents=True)
@@ -75,7 +77,9 @@ def test_parsers_are_detected_from_connected_clients(admin, make_user, app, key)
     [warning] = admin.publish(key, norway)["warnings"]
     assert {tuple(one["readers"]) for one in warning["readings"]} == {("PyYAML",), ("go-yaml",)}
     reader.get(config(key), headers={"User-Agent": "unknown"}, expect=200)
-    assert "Spring Boot" in str(admin.publish(key, norway + b"#\n")["warnings"]), "the parser of that application is unknown"
+    assert "Spring Boot" in str(admin.publish(key, norway + b"#\n")["warnings"]), (
+        "the parser of that application is unknown"
+    )
 
 
 @pytest.fixture
@@ -109,4 +113,6 @@ def test_environment_can_reject_warnings(admin, cli, app, strict, tmp_path):
 
 
 def test_every_way_to_publish_rejects_what_no_common_parser_accepts(admin, key):
-    assert "line 2, column 1: key 0x1 is the same value" in admin.put(config(key), b"1: a\n0x1: b\n", expect=400).error[1]
+    assert (
+        "line 2, column 1: key 0x1 is the same value" in admin.put(config(key), b"1: a\n0x1: b\n", expect=400).error[1]
+    )

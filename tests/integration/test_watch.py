@@ -60,6 +60,7 @@ def watch(client, items, wait="0s", expect=200):
 
 # --- long poll ---
 
+
 def test_next_publish_answers_a_poll(node, admin, key):
     first = admin.publish(key, b"a: 1\n")
     waiting = poll(node, admin, key, first["revision"])
@@ -99,7 +100,10 @@ def test_deletion_answers_a_poll(node, admin, key):
     answer = waiting.result()
     assert (answer.status, answer.headers["X-Config-Deleted"], answer.revision) == (404, "true", deleted["revision"])
     # and a later request is answered at once
-    assert admin.get(config(key), query={"after": published["revision"], "wait": "60s"}, expect=404).revision == deleted["revision"]
+    assert (
+        admin.get(config(key), query={"after": published["revision"], "wait": "60s"}, expect=404).revision
+        == deleted["revision"]
+    )
     # nothing is newer than the deletion
     assert admin.get(config(key), query={"after": deleted["revision"]}).status == 304
 
@@ -137,14 +141,24 @@ def test_answers_many_waiting_clients(node, admin, key):
     wait_for_watchers(node, 0)
 
 
-@pytest.mark.parametrize("query", [{"after": "x"}, {"after": -1}, {"after": 1, "wait": "30"}, {"after": 1, "wait": "6m"},
-                                   {"after": 1, "wait": "-1s"}, {"wait": "x"}])
+@pytest.mark.parametrize(
+    "query",
+    [
+        {"after": "x"},
+        {"after": -1},
+        {"after": 1, "wait": "30"},
+        {"after": 1, "wait": "6m"},
+        {"after": 1, "wait": "-1s"},
+        {"wait": "x"},
+    ],
+)
 def test_rejects_invalid_polls(admin, key, query):
     admin.publish(key, b"a: 1\n")
     admin.get(config(key), query=query, expect=400)
 
 
 # --- no missed changes ---
+
 
 def test_no_change_is_missed_between_check_and_wait(node, admin, app):
     """A client publishes as soon as its watcher has the last change, so each publish competes with the watcher's next
@@ -215,7 +229,9 @@ def test_every_watcher_gets_the_latest_release_under_concurrent_publishes(node, 
             revisions = [c["revision"] for c in answer["changes"]]
             assert revisions == sorted(revisions) and revisions[0] > revision
             revision = answer["revision"]
-            ended |= {change["key"]: change["revision"] for change in answer["changes"] if change["size"] == len("last")}
+            ended |= {
+                change["key"]: change["revision"] for change in answer["changes"] if change["size"] == len("last")
+            }
         return ended
 
     def by_stream(key):
@@ -240,22 +256,38 @@ def test_every_watcher_gets_the_latest_release_under_concurrent_publishes(node, 
 
 # --- POST /v1/watch ---
 
+
 def test_watch_of_several_configs_returns_newer_ones_oldest_first(admin, app):
     keys = [f"dev/{app}/default/{n}" for n in range(4)]
     published = [admin.publish(key, b"x") for key in keys]
     answer = watch(admin, [{"key": key, "revision": 0} for key in reversed(keys)]).json()
     assert [c["key"] for c in answer["changes"]] == keys
     assert [c["revision"] for c in answer["changes"]] == [p["revision"] for p in published]
-    assert answer["changes"][0] == {"key": keys[0], "revision": published[0]["revision"], "version": 1, "format": "text",
-                                    "md5": published[0]["md5"], "sha256": published[0]["sha256"], "size": 1, "deleted": False, "secret": False}
+    assert answer["changes"][0] == {
+        "key": keys[0],
+        "revision": published[0]["revision"],
+        "version": 1,
+        "format": "text",
+        "md5": published[0]["md5"],
+        "sha256": published[0]["sha256"],
+        "size": 1,
+        "deleted": False,
+        "secret": False,
+    }
     assert answer["revision"] >= published[-1]["revision"]
 
 
 def test_each_item_has_its_own_revision(admin, app):
     keys = [f"dev/{app}/default/{n}" for n in range(3)]
     revisions = [admin.publish(key, b"x")["revision"] for key in keys]
-    answer = watch(admin, [{"key": keys[0], "revision": revisions[0]}, {"key": keys[1], "revision": revisions[1] - 1},
-                           {"key": keys[2], "revision": revisions[2]}]).json()
+    answer = watch(
+        admin,
+        [
+            {"key": keys[0], "revision": revisions[0]},
+            {"key": keys[1], "revision": revisions[1] - 1},
+            {"key": keys[2], "revision": revisions[2]},
+        ],
+    ).json()
     assert [c["key"] for c in answer["changes"]] == [keys[1]]
 
 
@@ -281,14 +313,18 @@ def test_prefix_includes_later_configs(node, admin, app):
 def test_change_that_matches_two_items_is_returned_once(admin, app):
     key = f"dev/{app}/default/a"
     admin.publish(key, b"x")
-    items = [{"key": key, "revision": 0}, {"prefix": f"dev/{app}/", "revision": 0}, {"prefix": f"dev/{app}/def", "revision": 0}]
+    items = [
+        {"key": key, "revision": 0},
+        {"prefix": f"dev/{app}/", "revision": 0},
+        {"prefix": f"dev/{app}/def", "revision": 0},
+    ]
     assert [c["key"] for c in watch(admin, items).json()["changes"]] == [key]
 
 
 def test_deletion_is_a_change(admin, key):
     admin.publish(key, b"a: 1\n")
     deleted = admin.delete(config(key), expect=200).json()
-    change, = watch(admin, [{"key": key, "revision": deleted["revision"] - 1}]).json()["changes"]
+    (change,) = watch(admin, [{"key": key, "revision": deleted["revision"] - 1}]).json()["changes"]
     assert (change["deleted"], change["revision"]) == (True, deleted["revision"])
 
 
@@ -308,30 +344,55 @@ def test_accepts_up_to_ten_thousand_items(node, admin, app):
     watch(admin, items + [{"key": "dev/a/b/c", "revision": 0}], expect=400)
 
 
-@pytest.mark.parametrize("body", [
-    b"{}", b'{"items": []}', b'{"items": [{}]}', b'{"items": [{"key": "dev/a/b/c"}], "wait": "6m"}',
-    b'{"items": [{"key": "dev/a/b/c", "prefix": "dev/"}]}', b'{"items": [{"key": "no-key", "revision": 0}]}',
-    b'{"items": [{"key": "dev/a/b/c", "revision": "1"}]}', b'{"items": [{"key": "dev/a/b/c", "revision": -1}]}',
-    b'{"items": "all"}', b'{"items": [{"key": "dev/a/b/c", "revison": 1}]}'])
+@pytest.mark.parametrize(
+    "body",
+    [
+        b"{}",
+        b'{"items": []}',
+        b'{"items": [{}]}',
+        b'{"items": [{"key": "dev/a/b/c"}], "wait": "6m"}',
+        b'{"items": [{"key": "dev/a/b/c", "prefix": "dev/"}]}',
+        b'{"items": [{"key": "no-key", "revision": 0}]}',
+        b'{"items": [{"key": "dev/a/b/c", "revision": "1"}]}',
+        b'{"items": [{"key": "dev/a/b/c", "revision": -1}]}',
+        b'{"items": "all"}',
+        b'{"items": [{"key": "dev/a/b/c", "revison": 1}]}',
+    ],
+)
 def test_rejects_invalid_watches(admin, body):
-    assert admin.post("/v1/watch", body, headers={"Content-Type": "application/json"}, expect=400).error[0] == "invalid_argument"
+    assert (
+        admin.post("/v1/watch", body, headers={"Content-Type": "application/json"}, expect=400).error[0]
+        == "invalid_argument"
+    )
 
 
 # --- server-sent events ---
+
 
 def test_stream_sends_each_change(admin, key):
     first = admin.publish(key, b"a: 1\n")
     with admin.events(config(key)) as events:
         assert events.status == 200
         assert events.headers["Content-Type"].startswith("text/event-stream")
-        assert "no-cache" in (events.headers["Cache-Control"] or "") or "no-store" in (events.headers["Cache-Control"] or "")
+        assert "no-cache" in (events.headers["Cache-Control"] or "") or "no-store" in (
+            events.headers["Cache-Control"] or ""
+        )
         event = events.next()
         assert (event["event"], int(event["id"])) == ("published", first["revision"])
         for number in range(2, 5):
             published = admin.publish(key, f"a: {number}\n")
             event = events.next()
-            assert event["data"] == {"key": key, "revision": published["revision"], "version": number, "format": "yaml",
-                                     "md5": published["md5"], "sha256": published["sha256"], "size": 5, "deleted": False, "secret": False}
+            assert event["data"] == {
+                "key": key,
+                "revision": published["revision"],
+                "version": number,
+                "format": "yaml",
+                "md5": published["md5"],
+                "sha256": published["sha256"],
+                "size": 5,
+                "deleted": False,
+                "secret": False,
+            }
         deleted = admin.delete(config(key), expect=200).json()
         event = events.next()
         assert (event["event"], int(event["id"]), event["data"]["deleted"]) == ("deleted", deleted["revision"], True)
@@ -366,10 +427,14 @@ def test_stream_of_many_configs_sends_the_latest_releases_in_order(admin, app):
 
 def test_client_far_behind_gets_everything_once_and_in_order(admin, app):
     names = [f"{number:04}" for number in range(3000)]
-    first = admin.post(f"/v1/import/dev/{app}", zipped({f"default/{name}": name.encode() for name in names[:2000]}), expect=200).json()
+    first = admin.post(
+        f"/v1/import/dev/{app}", zipped({f"default/{name}": name.encode() for name in names[:2000]}), expect=200
+    ).json()
     for name in names[2000:2050]:
         admin.publish(f"dev/{app}/default/{name}", name.encode())
-    last = admin.post(f"/v1/import/dev/{app}", zipped({f"default/{name}": name.encode() for name in names[2050:]}), expect=200).json()
+    last = admin.post(
+        f"/v1/import/dev/{app}", zipped({f"default/{name}": name.encode() for name in names[2050:]}), expect=200
+    ).json()
     everything = [f"dev/{app}/default/{name}" for name in names]
     with admin.events("/v1/watch", {"items": [{"prefix": f"dev/{app}/", "revision": 0}]}, method="POST") as events:
         told = [events.next()["data"] for _ in names]
@@ -391,6 +456,7 @@ def test_idle_stream_sends_keepalives(admin, key):
 
 
 # --- permissions ---
+
 
 def test_watch_needs_read_permission(admin, anyone, make_user, key, app):
     admin.publish(key, b"a: 1\n")
@@ -419,7 +485,9 @@ def test_client_that_loses_its_permission_gets_no_content(node, admin, make_user
     at = admin.read(key).revision
     viewer = make_user("viewer", application=app)
     waiting = InBackground(lambda: Client(node, viewer.token).get(config(key), query={"after": at, "wait": "60s"}))
-    watching = InBackground(lambda: watch(Client(node, viewer.token), [{"key": key, "revision": at}], "60s", expect=(401, 403)))
+    watching = InBackground(
+        lambda: watch(Client(node, viewer.token), [{"key": key, "revision": at}], "60s", expect=(401, 403))
+    )
     wait_for_watchers(node, 2)
     if end == "grant":
         admin.send("DELETE", f"/v1/users/{viewer.name}/grants", {"role": "viewer", "application": app}, expect=200)
@@ -447,9 +515,12 @@ def test_stream_ends_with_its_permission(admin, make_user, key, app):
 
 # --- slow and disconnected clients ---
 
+
 def test_disconnected_clients_are_forgotten(node, admin, key):
     at = admin.publish(key, b"a: 1\n")["revision"]
-    request = (f"GET {config(key)}?after={at}&wait=5m HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer {admin.token}\r\n\r\n").encode()
+    request = (
+        f"GET {config(key)}?after={at}&wait=5m HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer {admin.token}\r\n\r\n"
+    ).encode()
     sockets = []
     for _ in range(300):
         connection = socket.create_connection(("127.0.0.1", node.port))

@@ -45,7 +45,9 @@ def test_keeps_audit_records_and_revoked_tokens(make_node, shift):
     ahead.post("/v1/logout", expect=204)
     shift.set(0)
     assert gone.get("/v1/whoami").status == 401, "it was revoked, and is not valid again"
-    actions = [record["action"] for record in log_in(node).get("/v1/audit", query={"limit": 1000}, expect=200).json()["items"]]
+    actions = [
+        record["action"] for record in log_in(node).get("/v1/audit", query={"limit": 1000}, expect=200).json()["items"]
+    ]
     assert "initialize" in actions and actions.count("config.publish") == 2
 
 
@@ -67,8 +69,10 @@ def test_newest_backup_has_the_highest_revision(make_node, tmp_path, shift):
 def test_scheduled_backups_continue_after_the_clock_is_corrected(make_node, shift):
     shift.set(YEAR)
     node = make_node(variables=shift.environment, backup_schedule_cron="* * * * *")
+
     def made():
         return node.metrics()["config_center_backup_success_total"]
+
     wait_until(lambda: made() >= 1, "one was made", 90)
     shift.set(0)
     before = made()

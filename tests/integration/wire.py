@@ -44,7 +44,9 @@ class Listener:
                 return
             if kind != OUTGOING and len(packet) >= 40 and packet[0] >> 4 == 4 and packet[9] == TCP:
                 begin = (packet[0] & 15) * 4
-                self.streams[packet[12:20] + packet[begin:begin + 4]] += packet[begin + (packet[begin + 12] >> 4) * 4:]
+                self.streams[packet[12:20] + packet[begin : begin + 4]] += packet[
+                    begin + (packet[begin + 12] >> 4) * 4 :
+                ]
 
     def has(self, words):
         one_of = re.compile(b"|".join(re.escape(word.encode()) for word in words))
@@ -52,4 +54,9 @@ class Listener:
 
     def ports(self, words):
         """Where these words were sent: (word, from port, to port)."""
-        return {(word, *struct.unpack("!HH", at[8:12])) for word in words for at, stream in list(self.streams.items()) if word.encode() in stream}
+        return {
+            (word, *struct.unpack("!HH", at[8:12]))
+            for word in words
+            for at, stream in list(self.streams.items())
+            if word.encode() in stream
+        }

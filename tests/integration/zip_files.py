@@ -16,7 +16,11 @@ def unzipped(content):
     """The configs in it; an export lists them in .config-center.json, too."""
     with zipfile.ZipFile(io.BytesIO(content)) as archive:
         assert archive.testzip() is None
-        return {name: archive.read(name) for name in archive.namelist() if not name.endswith("/") and name != ".config-center.json"}
+        return {
+            name: archive.read(name)
+            for name in archive.namelist()
+            if not name.endswith("/") and name != ".config-center.json"
+        }
 
 
 def zipped_one():

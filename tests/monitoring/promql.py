@@ -6,10 +6,30 @@ import re
 
 # Keywords that are followed by a list of labels in parentheses.
 GROUPING = {"by", "without", "on", "ignoring", "group_left", "group_right"}
-WORDS = GROUPING | {"and", "or", "unless", "bool", "offset", "inf", "nan",
-                    "sum", "min", "max", "avg", "count", "group", "stddev", "stdvar", "topk", "bottomk", "quantile", "count_values"}
+WORDS = GROUPING | {
+    "and",
+    "or",
+    "unless",
+    "bool",
+    "offset",
+    "inf",
+    "nan",
+    "sum",
+    "min",
+    "max",
+    "avg",
+    "count",
+    "group",
+    "stddev",
+    "stdvar",
+    "topk",
+    "bottomk",
+    "quantile",
+    "count_values",
+}
 
-TOKEN = re.compile(r"""
+TOKEN = re.compile(
+    r"""
     (?P<text>"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`)
   | (?P<range>\[[^\]]*\])
   | (?P<variable>\$\w+)
@@ -17,13 +37,15 @@ TOKEN = re.compile(r"""
   | (?P<name>[a-zA-Z_:][\w:]*)
   | (?P<sign>=~|!~|!=|==|<=|>=|[-+*/%^<>=(){},@])
   | (?P<blank>\s+)
-""", re.X)
+""",
+    re.X,
+)
 
 
 @dataclasses.dataclass
 class Named:
     metrics: dict  # metric → its required labels
-    labels: set    # that are grouped by
+    labels: set  # that are grouped by
 
 
 def tokens_of(expression):

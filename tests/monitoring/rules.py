@@ -38,12 +38,20 @@ def recordings():
 @functools.cache
 def own_metrics():
     """The series of a node with their labels, from the catalog of the program."""
-    done = subprocess.run([BINARY, "monitoring", "metrics", "-o", "json"], capture_output=True, text=True, timeout=60, check=True)
+    done = subprocess.run(
+        [BINARY, "monitoring", "metrics", "-o", "json"], capture_output=True, text=True, timeout=60, check=True
+    )
     series = {}
     for metric in json.loads(done.stdout)["metrics"]:
         labels = set(metric["labels"])
         if metric["type"] == "histogram":
-            series.update({metric["name"] + "_bucket": labels | {"le"}, metric["name"] + "_sum": labels, metric["name"] + "_count": labels})
+            series.update(
+                {
+                    metric["name"] + "_bucket": labels | {"le"},
+                    metric["name"] + "_sum": labels,
+                    metric["name"] + "_count": labels,
+                }
+            )
         else:
             series[metric["name"]] = labels
     return series
@@ -52,8 +60,12 @@ def own_metrics():
 @functools.cache
 def others_metrics():
     """The series of other programs, recorded from real ones (tests/monitoring/test_with_real_programs.py)."""
-    series = {"up": set(), "scrape_duration_seconds": set(), "scrape_samples_scraped": set(),
-              "node_textfile_mtime_seconds": {"file"}}  # exists only if there is such a file
+    series = {
+        "up": set(),
+        "scrape_duration_seconds": set(),
+        "scrape_samples_scraped": set(),
+        "node_textfile_mtime_seconds": {"file"},
+    }  # exists only if there is such a file
     for file in DATA.glob("*.metrics"):
         for line in file.read_text().splitlines():
             if not line.startswith("#"):

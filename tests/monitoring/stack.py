@@ -53,13 +53,26 @@ class Stack:
 
     def __init__(self, folder, monitoring, nodes=(), waits="2s"):
         self.folder = folder
-        self.prometheus = Program("prometheus", folder / "prometheus", [
-            f"--config.file={folder}/prometheus.yml", f"--storage.tsdb.path={folder}/prometheus/data",
-            # Alerts from before Prometheus has found Alertmanager are lost, and by default repeated only after a
-            # minute.
-            "--rules.alert.resend-delay=5s"])
-        self.alertmanager = Program("prometheus-alertmanager", folder / "alertmanager", [
-            f"--config.file={folder}/alertmanager.yml", f"--storage.path={folder}/alertmanager/data", "--cluster.listen-address="])
+        self.prometheus = Program(
+            "prometheus",
+            folder / "prometheus",
+            [
+                f"--config.file={folder}/prometheus.yml",
+                f"--storage.tsdb.path={folder}/prometheus/data",
+                # Alerts from before Prometheus has found Alertmanager are lost, and by default repeated only after a
+                # minute.
+                "--rules.alert.resend-delay=5s",
+            ],
+        )
+        self.alertmanager = Program(
+            "prometheus-alertmanager",
+            folder / "alertmanager",
+            [
+                f"--config.file={folder}/alertmanager.yml",
+                f"--storage.path={folder}/alertmanager/data",
+                "--cluster.listen-address=",
+            ],
+        )
         self.topology = folder / "topology.yaml"
         self.topology.write_text(f"""
 name: shop
@@ -78,8 +91,9 @@ monitoring:
         for path in sorted(rendered.rglob("*")):
             if path.is_file():
                 self._adapt(path, folder / path.relative_to(rendered), waits)
-        (folder / "targets/config-center.json").write_text(json.dumps(
-            [{"targets": [f"127.0.0.1:{port}"], "labels": {"host": host}} for host, port in nodes]))
+        (folder / "targets/config-center.json").write_text(
+            json.dumps([{"targets": [f"127.0.0.1:{port}"], "labels": {"host": host}} for host, port in nodes])
+        )
 
     def _adapt(self, path, to, waits):
         to.parent.mkdir(exist_ok=True)
@@ -89,8 +103,14 @@ monitoring:
         to.write_text(text)
 
     def command(self, *arguments, expect=0):
-        done = subprocess.run([BINARY, *map(str, arguments)], capture_output=True, text=True, timeout=120, cwd=self.folder,
-                              env=environment(self.folder))
+        done = subprocess.run(
+            [BINARY, *map(str, arguments)],
+            capture_output=True,
+            text=True,
+            timeout=120,
+            cwd=self.folder,
+            env=environment(self.folder),
+        )
         assert done.returncode == expect, f"{arguments}: exit status {done.returncode}\n{done.stdout}{done.stderr}"
         return done.stdout + done.stderr
 
@@ -101,8 +121,13 @@ monitoring:
 
     def post_alerts(self, alerts):
         """As Prometheus does: pairs of labels and annotations."""
-        post(f"{self.alertmanager.url}/api/v2/alerts", [{"labels": {"installation": "shop", **labels}, "annotations": annotations}
-                                                        for labels, annotations in alerts])
+        post(
+            f"{self.alertmanager.url}/api/v2/alerts",
+            [
+                {"labels": {"installation": "shop", **labels}, "annotations": annotations}
+                for labels, annotations in alerts
+            ],
+        )
 
     def close(self):
         for each in (self.prometheus, self.alertmanager):

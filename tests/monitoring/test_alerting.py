@@ -60,7 +60,9 @@ def make_stack(tmp_path, endpoint, mail_server):
         folder.mkdir()
         (folder / "slack_url").write_text(f"{endpoint.url}/slack")
         (folder / "pagerduty_key").write_text("a-routing-key")
-        stacks.append(Stack(folder, MONITORING.format(http=endpoint.url, smtp=mail_server.address, folder=folder), nodes))
+        stacks.append(
+            Stack(folder, MONITORING.format(http=endpoint.url, smtp=mail_server.address, folder=folder), nodes)
+        )
         return stacks[-1]
 
     yield make
@@ -82,7 +84,9 @@ def is_of(name, status="firing"):
 def alert_of(name, **labels):
     """The alert of a rule, with its own labels."""
     rule = next(each for each in rules.alerts() if each["alert"] == name)
-    annotations = {key: text.replace("{{ $labels.host }}", labels.get("host", "")) for key, text in rule["annotations"].items()}
+    annotations = {
+        key: text.replace("{{ $labels.host }}", labels.get("host", "")) for key, text in rule["annotations"].items()
+    }
     return {"alertname": name, **rule["labels"], **labels}, annotations
 
 
@@ -97,14 +101,21 @@ def kill_all_in(folder):
 
 
 def metrics_port(log):
-    return next(record["metrics_port"] for record in map(json.loads, log.read_text().splitlines()) if record["message"] == "serving")
+    return next(
+        record["metrics_port"]
+        for record in map(json.loads, log.read_text().splitlines())
+        if record["message"] == "serving"
+    )
 
 
 def test_a_node_that_dies_is_told_of_and_that_it_is_back(play, make_stack, endpoint):
     cluster = play("--nodes", 3)
     logs = pathlib.Path(cluster.told["logs"])
     stack = make_stack([(f"app{number}", metrics_port(logs / f"node{number}.log")) for number in (1, 2, 3)]).start()
-    wait_until(lambda: b'"value"' in fetch(f"{stack.prometheus.url}/api/v1/query", query='sum(up{job="config-center"}) == 3'), "all are up")
+    wait_until(
+        lambda: b'"value"' in fetch(f"{stack.prometheus.url}/api/v1/query", query='sum(up{job="config-center"}) == 3'),
+        "all are up",
+    )
     endpoint.wait_at("/watchdog", is_of("Watchdog"), "the watchdog alert arrives")
     assert {body["commonLabels"]["alertname"] for body in endpoint.at("/operators")} <= rules.SLOW
 
@@ -112,7 +123,11 @@ def test_a_node_that_dies_is_told_of_and_that_it_is_back(play, make_stack, endpo
     with Meanwhile(0.02, lambda: kill_all_in(f"{cluster.folder}/node2")):
         told = endpoint.wait_at("/operators", is_of("ConfigCenterNodeDown"), "the alert arrives", 30)
     [alert] = told["alerts"]
-    assert alert["labels"]["host"] == "app2" and alert["labels"]["severity"] == "critical" and alert["labels"]["installation"] == "shop"
+    assert (
+        alert["labels"]["host"] == "app2"
+        and alert["labels"]["severity"] == "critical"
+        and alert["labels"]["installation"] == "shop"
+    )
     assert alert["annotations"]["summary"] == "The node on app2 is down"
     assert alert["annotations"]["runbook"] == "docs/runbooks/ConfigCenterNodeDown.md"
 
@@ -178,12 +193,20 @@ def test_pagerduty_event_contains_the_necessary_information(alertmanager, endpoi
 # --- the tools ---
 
 
-@pytest.mark.parametrize("receiver, way", [("operators", "webhook"), ("chat", "slack"), ("on-call", "pagerduty"), ("mail", "email")])
+@pytest.mark.parametrize(
+    "receiver, way", [("operators", "webhook"), ("chat", "slack"), ("on-call", "pagerduty"), ("mail", "email")]
+)
 def test_test_alert_reaches_only_its_receiver(alertmanager, endpoint, mail_server, receiver, way):
-    told = json.loads(alertmanager.command("monitoring", "test-alert", receiver, "--alertmanager", alertmanager.alertmanager.url, "-o", "json"))
+    told = json.loads(
+        alertmanager.command(
+            "monitoring", "test-alert", receiver, "--alertmanager", alertmanager.alertmanager.url, "-o", "json"
+        )
+    )
     assert told["receiver"] == receiver and told["by"] == [way]
     paths = {path for path, _ in endpoint.received}
-    assert paths == {"operators": {"/operators"}, "chat": {"/slack"}, "on-call": {"/pagerduty"}, "mail": set()}[receiver]
+    assert (
+        paths == {"operators": {"/operators"}, "chat": {"/slack"}, "on-call": {"/pagerduty"}, "mail": set()}[receiver]
+    )
     assert len(mail_server.received) == (receiver == "mail")
     # A second one is sent although it is identical.
     alertmanager.command("monitoring", "test-alert", receiver, "--alertmanager", alertmanager.alertmanager.url)
@@ -192,27 +215,44 @@ def test_test_alert_reaches_only_its_receiver(alertmanager, endpoint, mail_serve
 
 def test_test_alert_that_does_not_arrive_fails(alertmanager, endpoint):
     endpoint.status = 400
-    said = alertmanager.command("monitoring", "test-alert", "operators", "--alertmanager", alertmanager.alertmanager.url, "--timeout", "6s",
-                                expect=1)
+    said = alertmanager.command(
+        "monitoring",
+        "test-alert",
+        "operators",
+        "--alertmanager",
+        alertmanager.alertmanager.url,
+        "--timeout",
+        "6s",
+        expect=1,
+    )
     assert "sending by webhook failed" in said
-    said = alertmanager.command("monitoring", "test-alert", "opreators", "--alertmanager", alertmanager.alertmanager.url, expect=1)
+    said = alertmanager.command(
+        "monitoring", "test-alert", "opreators", "--alertmanager", alertmanager.alertmanager.url, expect=1
+    )
     assert 'no receiver "opreators"; it has: nobody, operators, chat, on-call, mail, watchdog' in said
 
 
 def test_accepts_the_example_of_the_documentation(tmp_path):
     section = re.search(r"```yaml\n(monitoring:.*?)```", (rules.ROOT / "docs/monitoring.md").read_text(), re.S)[1]
-    (tmp_path / "topology.yaml").write_text("name: shop\nhosts: {one: {address: 10.0.0.1}}\ncomponents: {app: {hosts: [one]}, "
-                                            "prometheus: {host: one}, alertmanager: {host: one}, grafana: {host: one}}\n" + section)
+    (tmp_path / "topology.yaml").write_text(
+        "name: shop\nhosts: {one: {address: 10.0.0.1}}\ncomponents: {app: {hosts: [one]}, "
+        "prometheus: {host: one}, alertmanager: {host: one}, grafana: {host: one}}\n" + section
+    )
     assert " 0 failed, 0 not tested" in Command(tmp_path)("monitoring", "check").stdout
 
 
 def test_check_and_routes_agree_with_the_programs(alertmanager):
     assert "0 failed, 0 not tested" in alertmanager.command("monitoring", "check")
-    for labels, receivers in ((["severity=critical"], ["operators"]), (["team=chat"], ["chat"]), (["team=on-call"], ["on-call"]),
-                              (["team=mail", "severity=critical"], ["mail"]),
-                              (["alertname=Watchdog"], ["watchdog"]), (["severity=none"], ["operators"]),
-                              (["alertname=ConfigCenterTest", "receiver=chat"], ["chat"]),
-                              (["alertname=ConfigCenterTest", "receiver=another"], ["nobody"])):
+    for labels, receivers in (
+        (["severity=critical"], ["operators"]),
+        (["team=chat"], ["chat"]),
+        (["team=on-call"], ["on-call"]),
+        (["team=mail", "severity=critical"], ["mail"]),
+        (["alertname=Watchdog"], ["watchdog"]),
+        (["severity=none"], ["operators"]),
+        (["alertname=ConfigCenterTest", "receiver=chat"], ["chat"]),
+        (["alertname=ConfigCenterTest", "receiver=another"], ["nobody"]),
+    ):
         told = json.loads(alertmanager.command("monitoring", "routes", *labels, "-o", "json"))
         assert [each["receiver"] for each in told["receivers"]] == receivers, labels
         assert told["labels"] == [*labels, "installation=shop"]

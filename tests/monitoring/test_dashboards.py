@@ -15,8 +15,12 @@ from test_rules import all_series, complaints_about, promtool
 FOLDER = rules.ROOT / "tests/deploy/golden/monitor1/var/lib/grafana/dashboards/config-center"
 DASHBOARDS = {path.stem: json.loads(path.read_text()) for path in sorted(FOLDER.glob("*.json"))}
 # With those that a topology adds, of a second host.
-ALL = {f"{path.parts[-8]} {path.stem}": json.loads(path.read_text())
-       for path in sorted((rules.ROOT / "tests/deploy/golden").glob("monitor*/var/lib/grafana/dashboards/config-center/*.json"))}
+ALL = {
+    f"{path.parts[-8]} {path.stem}": json.loads(path.read_text())
+    for path in sorted(
+        (rules.ROOT / "tests/deploy/golden").glob("monitor*/var/lib/grafana/dashboards/config-center/*.json")
+    )
+}
 PANELS = [(name, panel) for name, dashboard in DASHBOARDS.items() for panel in dashboard["panels"]]
 TARGETS = [(name, panel["title"], target) for name, panel in PANELS for target in panel["targets"]]
 # Of Grafana's, those that are used here.
@@ -53,15 +57,28 @@ def test_grafana_accepts_them(dashboard):
         assert len(set(names)) == len(names)
 
 
-@pytest.mark.parametrize("member, value", [("schemaVersion", 16), ("uid", "a b"), ("refresh", "often"), ("panels", []), ("panels", [{"type": "graph"}]),
-                                           ("panels", [{"type": "gauge", "title": "x"}]), ("tilte", "x")])
+@pytest.mark.parametrize(
+    "member, value",
+    [
+        ("schemaVersion", 16),
+        ("uid", "a b"),
+        ("refresh", "often"),
+        ("panels", []),
+        ("panels", [{"type": "graph"}]),
+        ("panels", [{"type": "gauge", "title": "x"}]),
+        ("tilte", "x"),
+    ],
+)
 def test_detects_what_grafana_does_not_accept(member, value):
     assert grafana.mistakes_in({**DASHBOARDS["nodes"], member: value})
 
 
 def test_includes_each_type_of_panel():
-    types = {panel["type"] for path in (rules.ROOT / "monitoring/dashboards").iterdir()
-             for panel in yaml.safe_load(path.read_text())["panels"]}
+    types = {
+        panel["type"]
+        for path in (rules.ROOT / "monitoring/dashboards").iterdir()
+        for panel in yaml.safe_load(path.read_text())["panels"]
+    }
     assert types == {"graph", "gauge", "table", "heatmap"}
     assert {panel["type"] for _, panel in PANELS} == {"timeseries", "gauge", "table", "heatmap"}
 
@@ -82,7 +99,12 @@ def test_uids_and_titles_are_unique():
 @pytest.mark.parametrize("dashboard", DASHBOARDS.values(), ids=DASHBOARDS.keys())
 def test_data_source_job_and_instance_can_be_selected(dashboard):
     source, *choices = dashboard["templating"]["list"]
-    assert (source["name"], source["type"], source["label"], source["query"]) == ("datasource", "datasource", "Data source", "prometheus")
+    assert (source["name"], source["type"], source["label"], source["query"]) == (
+        "datasource",
+        "datasource",
+        "Data source",
+        "prometheus",
+    )
     assert [each["name"] for each in choices] == ["job", "instance"]
     for each in choices:
         assert each["label"] == each["name"].capitalize() and each["datasource"] == TEMPLATED
@@ -107,7 +129,9 @@ def test_panels_do_not_overlap(dashboard):
     taken = set()
     for panel in dashboard["panels"]:
         grid = panel["gridPos"]
-        cells = {(x, y) for x in range(grid["x"], grid["x"] + grid["w"]) for y in range(grid["y"], grid["y"] + grid["h"])}
+        cells = {
+            (x, y) for x in range(grid["x"], grid["x"] + grid["w"]) for y in range(grid["y"], grid["y"] + grid["h"])
+        }
         assert not cells & taken and max(x for x, _ in cells) < 24
         taken |= cells
     assert len({panel["id"] for panel in dashboard["panels"]}) == len(dashboard["panels"])
@@ -150,8 +174,12 @@ def test_queries_use_only_exported_metrics(name, title, target):
     legend = set(re.findall(r"\{\{(\w+)\}\}", target["legendFormat"]))
     there = rules.TARGET.union(*(series[metric] for metric, _ in selectors_in(target["expr"])))
     assert legend <= there
-    grouped = [list_in(tokens, at + 1, ")")[0] for tokens in [tokens_of(worked_out(target["expr"]))]
-               for at, (_, word) in enumerate(tokens) if word == "by"]
+    grouped = [
+        list_in(tokens, at + 1, ")")[0]
+        for tokens in [tokens_of(worked_out(target["expr"]))]
+        for at, (_, word) in enumerate(tokens)
+        if word == "by"
+    ]
     if grouped:
         assert legend <= set(grouped[0]), "the legend names a label that aggregation takes away"
 
@@ -159,6 +187,19 @@ def test_queries_use_only_exported_metrics(name, title, target):
 def test_prometheus_accepts_the_queries(tmp_path):
     """Checks them as recording rules, because promtool checks no single queries."""
     file = tmp_path / "queries.rules.yml"
-    file.write_text(json.dumps({"groups": [{"name": "queries", "rules": [
-        {"record": f"query:number:{number}", "expr": worked_out(target["expr"])} for number, (_, _, target) in enumerate(TARGETS)]}]}))
+    file.write_text(
+        json.dumps(
+            {
+                "groups": [
+                    {
+                        "name": "queries",
+                        "rules": [
+                            {"record": f"query:number:{number}", "expr": worked_out(target["expr"])}
+                            for number, (_, _, target) in enumerate(TARGETS)
+                        ],
+                    }
+                ]
+            }
+        )
+    )
     assert f"{len(TARGETS)} rules found" in promtool("check", "rules", file)

@@ -21,7 +21,14 @@ BOOKS = rules.ROOT / "docs/runbooks"
 
 def promtool(*arguments, **more):
     program = shutil.which("promtool") or cannot("promtool is not installed (script/bootstrap)")
-    done = subprocess.run([program, *map(str, arguments)], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=300, **more)
+    done = subprocess.run(
+        [program, *map(str, arguments)],
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        timeout=300,
+        **more,
+    )
     assert done.returncode == 0, f"promtool ends with status {done.returncode}:\n{done.stdout}"
     return done.stdout
 
@@ -107,7 +114,9 @@ def test_commands_in_runbooks_exist(path):
     for command in commands_in(text):
         words = command.split()
         path_of_it = []
-        while words and re.search(rf"^  {re.escape(words[0])} ", help_of(*path_of_it).partition("Subcommands:")[2], re.M):
+        while words and re.search(
+            rf"^  {re.escape(words[0])} ", help_of(*path_of_it).partition("Subcommands:")[2], re.M
+        ):
             path_of_it.append(words.pop(0))
         assert path_of_it, f"there is no command {command!r}"
         known = set(re.findall(r"(?<![\w-])--?[a-z][-a-z]*", help_of(*path_of_it))) | shared_options() | {"--help"}
@@ -157,14 +166,20 @@ def test_rules_use_only_exported_metrics(rule):
     assert list(complaints_about(rule["expr"], all_series())) == []
 
 
-@pytest.mark.parametrize("expression, complaint", [
-    ("config_center_typo > 1", "nothing exports config_center_typo"),
-    ("rate(config_center_http_request_duration_seconds[5m])", "nothing exports config_center_http_request_duration_seconds"),
-    ("config_center_raft_peer_lag{node=\"2\"} > 1", "config_center_raft_peer_lag has no label node"),
-    ("sum by (environment) (rate(config_center_logins_total[5m]))", "there is no label environment to group by"),
-    ("up == 0 and on (host, peer) pg_up", "there is no label peer to group by"),
-    ("abs(node_timex_offset) > 1", "nothing exports node_timex_offset"),
-])
+@pytest.mark.parametrize(
+    "expression, complaint",
+    [
+        ("config_center_typo > 1", "nothing exports config_center_typo"),
+        (
+            "rate(config_center_http_request_duration_seconds[5m])",
+            "nothing exports config_center_http_request_duration_seconds",
+        ),
+        ('config_center_raft_peer_lag{node="2"} > 1', "config_center_raft_peer_lag has no label node"),
+        ("sum by (environment) (rate(config_center_logins_total[5m]))", "there is no label environment to group by"),
+        ("up == 0 and on (host, peer) pg_up", "there is no label peer to group by"),
+        ("abs(node_timex_offset) > 1", "nothing exports node_timex_offset"),
+    ],
+)
 def test_detects_a_wrong_metric_name(expression, complaint):
     assert list(complaints_about(expression, all_series())) == [complaint]
 

@@ -52,7 +52,9 @@ class Prometheus:
         self.url = url
 
     def ask(self, path, **arguments):
-        with urllib.request.urlopen(f"{self.url}/api/v1/{path}?{urllib.parse.urlencode(arguments)}", timeout=60) as answer:
+        with urllib.request.urlopen(
+            f"{self.url}/api/v1/{path}?{urllib.parse.urlencode(arguments)}", timeout=60
+        ) as answer:
             return json.load(answer)["data"]
 
     def query(self, expression):
@@ -81,7 +83,11 @@ def prometheus(play):
     wait_until(lambda: found.query("min(count_over_time(up[5m])) >= 4"), "each was asked four times", 60)
     for _ in range(2):  # the next one may have begun before
         before = found.evaluations()
-        wait_until(lambda: all(now != then for now, then in zip(found.evaluations(), before)), "the rules are evaluated again", 60)
+        wait_until(
+            lambda: all(now != then for now, then in zip(found.evaluations(), before)),
+            "the rules are evaluated again",
+            60,
+        )
     yield found
     full.stop()
 
@@ -90,10 +96,13 @@ def test_rules_work_with_the_real_prometheus(prometheus):
     write_down_what_others_export(prometheus)
 
     groups = prometheus.ask("rules")["groups"]
-    unwell = [(rule["name"], rule.get("lastError")) for group in groups for rule in group["rules"] if rule["health"] != "ok"]
+    unwell = [
+        (rule["name"], rule.get("lastError")) for group in groups for rule in group["rules"] if rule["health"] != "ok"
+    ]
     assert unwell == []
-    assert {rule["name"] for group in groups for rule in group["rules"]} == \
-           {rule.get("alert") or rule["record"] for rule in rules.all_rules()}
+    assert {rule["name"] for group in groups for rule in group["rules"]} == {
+        rule.get("alert") or rule["record"] for rule in rules.all_rules()
+    }
 
     named = {metric for rule in rules.all_rules() for metric in named_in(rule["expr"]).metrics}
     empty = {metric for metric in named if not prometheus.query(f"count({metric})")}
@@ -109,7 +118,13 @@ def test_rules_work_with_the_real_prometheus(prometheus):
     # always fires.
     firing = {alert["labels"]["alertname"] for alert in prometheus.ask("alerts")["alerts"]}
     assert firing >= {"Watchdog"}
-    about_the_machine = rules.SLOW | {"HostBusy", "HostMemoryLow", "HostClockNotSynchronised", "DiskNearlyFull", "DiskFillingUp"}
+    about_the_machine = rules.SLOW | {
+        "HostBusy",
+        "HostMemoryLow",
+        "HostClockNotSynchronised",
+        "DiskNearlyFull",
+        "DiskFillingUp",
+    }
     assert firing - {"Watchdog"} <= about_the_machine
 
 

@@ -20,7 +20,10 @@ def typed(value):
         case float():
             return {"$float": repr(value)}
         case dict():
-            return {key if isinstance(key, str) else f"!{type(key).__name__} {key}": typed(each) for key, each in value.items()}
+            return {
+                key if isinstance(key, str) else f"!{type(key).__name__} {key}": typed(each)
+                for key, each in value.items()
+            }
         case list() | tuple():
             return [typed(each) for each in value]
         case set():
@@ -31,8 +34,14 @@ def typed(value):
 
 
 READERS = {
-    "yaml": {"PyYAML": yaml.safe_load, "ruamel.yaml": lambda content: ruamel.yaml.YAML(typ="safe", pure=True).load(content)},
-    "toml": {"tomllib": lambda content: tomllib.loads(content.decode()), "tomli": lambda content: tomli.loads(content.decode())},
+    "yaml": {
+        "PyYAML": yaml.safe_load,
+        "ruamel.yaml": lambda content: ruamel.yaml.YAML(typ="safe", pure=True).load(content),
+    },
+    "toml": {
+        "tomllib": lambda content: tomllib.loads(content.decode()),
+        "tomli": lambda content: tomli.loads(content.decode()),
+    },
     "json": {"Python json": json.loads},
 }
 
