@@ -21,6 +21,7 @@ Error shut_down() {
 
 std::vector<NodeId> nodes_of(const Members& members) {
   std::vector<NodeId> nodes;
+  nodes.reserve(members.all.size());
   for (const Member& member : members.all)
     nodes.push_back(member.node);
   return nodes;
