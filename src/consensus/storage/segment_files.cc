@@ -172,7 +172,7 @@ Result<bool> close_open_segments(const Path& folder) {
 
 Result<StoredEntries> load_segments(const Path& folder, const SnapshotPoint& snapshot) {
   TRY(const SegmentList list, list_segments(folder));
-  const StoredEntries none{.first = snapshot.index + 1};
+  StoredEntries none{.first = snapshot.index + 1};
   if (list.closed.empty()) return none;
   // Old segments are removed without a sync after each, so a crash can leave gaps between them.
   auto begin = std::prev(list.closed.end());
