@@ -9,7 +9,7 @@ import time
 
 import pytest
 
-from bed import PREFIX, Bed, run
+from bed import PREFIX, Bed, require_privileges, run
 from node import free_port, wait_until
 from proxy import Proxy
 
@@ -71,15 +71,10 @@ def test_loses_some_packets(three):
 
 
 def test_does_not_change_the_networks_of_the_machine():
+    require_privileges()
     with subprocess.Popen(["cat"], stdin=subprocess.PIPE) as outside, socket.create_server(("127.0.0.1", 0)) as server:
-        links = [
-            "nsenter",
-            f"--net=/proc/{outside.pid}/ns/net",
-            "--",
-            "ip",
-            "-brief",
-            "address",
-        ]  # without the lifetime of addresses
+        # -brief: without the lifetime of addresses
+        links = ["nsenter", f"--net=/proc/{outside.pid}/ns/net", "--", "ip", "-brief", "address"]
         before = run(*links).stdout
         with Bed() as bed:
             command = bed.inside(1)
@@ -92,6 +87,7 @@ def test_does_not_change_the_networks_of_the_machine():
 
 
 def test_cleans_up_after_a_killed_test():
+    require_privileges()
     gone = subprocess.Popen(["true"])
     gone.wait()
     left = f"{PREFIX}{gone.pid}-0-1"
