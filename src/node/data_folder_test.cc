@@ -54,7 +54,7 @@ TEST(DataFolder, AcceptsALogWithoutAStateOnlyIfItHasOpenedTheFolderBefore) {
     ASSERT_TRUE(make_directories(folder / "raft" / "lost+found"));
   ASSERT_TRUE(DataFolder::open(ours.path())) << "an empty disk for the log";
   for (const Path& folder : {ours.path(), old.path()})
-    ASSERT_TRUE(write_file(folder / "raft" / "metadata1", "a term"));
+    ASSERT_TRUE(write_file(folder / "raft" / "vote", "a term"));
   EXPECT_TRUE(DataFolder::open(ours.path()));
   const auto refused = DataFolder::open(old.path());
   ASSERT_FALSE(refused);

@@ -51,6 +51,7 @@ Result<LogFiles::Loaded> LogFiles::load() {
   next_ = log.first + log.entries.size();
   // Without it the node could vote twice in a term.
   if (!vote && next_ > 1) return damaged_log(fmt::format("the log in {} lacks its vote", folder_.path().string()));
+  if (vote) TRYV(store(vote->term, vote->member));  // after a failed write, it may be in the page cache only
   return Loaded{.stored = {.term = vote ? vote->term : 0,
                            .vote = vote ? vote->member : 0,
                            .snapshot = std::move(snapshot.point),

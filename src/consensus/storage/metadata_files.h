@@ -16,7 +16,7 @@ struct Vote {
   MemberId member = 0;  // 0: none in this term
 };
 Result<std::optional<Vote>> read_vote(const Path& folder);
-// Needs no free space, except for the first time: a node with a full disk can still elect a leader.
+// Overwrites the file, so that on most file systems a node with a full disk can still elect a leader.
 Result<> write_vote(const Path& folder, const Vote& vote);
 
 struct SnapshotRecord {

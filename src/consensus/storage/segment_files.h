@@ -63,7 +63,7 @@ struct StoredEntries {
   std::deque<Entry> entries;
 };
 // Reads the closed segments. Removes those that `snapshot` has replaced, which a crash can leave behind. corruption if
-// entries after the snapshot are damaged or missing.
+// a segment is damaged, or entries after the snapshot are missing.
 Result<StoredEntries> load_segments(const Path& folder, const SnapshotPoint& snapshot);
 
 // Writes a closed segment with the first entry of a log.

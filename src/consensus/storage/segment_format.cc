@@ -56,6 +56,24 @@ bool has_batch_after(std::string_view bytes, std::size_t from) {
   return false;
 }
 
+// Whether the file has only the sectors with the beginning of the header of a batch at `end`. No eight bytes of a
+// header are all zero.
+bool ends_inside_header(std::string_view bytes, std::size_t end) {
+  const std::size_t cut = (size_without_zeros(bytes) + 7) / 8 * 8;
+  if (cut % kSector != 0) return false;
+  std::string_view header = bytes.substr(end, cut - end);
+  if (header.size() <= kChecksums + kEntryCount) return true;
+  const auto count = get_little_endian<std::uint64_t>(header.substr(kChecksums));
+  header.remove_prefix(kChecksums + kEntryCount);
+  if (header.size() / kEntryHeader >= count) return false;
+  // With a damaged count, these would be the data of a complete batch.
+  for (; header.size() >= kEntryHeader; header.remove_prefix(kEntryHeader)) {
+    const auto kind = get_little_endian<std::uint32_t>(header.substr(8));
+    if (kind == 0 || kind > std::to_underlying(EntryKind::members)) return false;
+  }
+  return true;
+}
+
 // Whether one interrupted write of a batch at `end` explains the bytes from there.
 bool is_torn_write(std::string_view bytes, std::size_t end) {
   const std::size_t size = batch_at(bytes.substr(end)).size;
@@ -63,7 +81,7 @@ bool is_torn_write(std::string_view bytes, std::size_t end) {
   if (size == 0 ? has_batch_after(bytes, end) : used > end + size) return false;
   const std::size_t last = size == 0 ? used : end + size;
   const bool file_ends_inside = last > bytes.size() || (size == 0 && bytes.size() < kSegmentSize);
-  if (file_ends_inside) return true;
+  if (file_ends_inside || (size == 0 && ends_inside_header(bytes, end))) return true;
   for (std::size_t sector = end / kSector * kSector; sector < last; sector += kSector) {
     const std::size_t from = std::max(sector, end);
     if (size_without_zeros(bytes.substr(from, std::min(sector + kSector, last) - from)) == 0) return true;
