@@ -22,6 +22,8 @@ class Authority:
             "-nodes",
             "-subj",
             "/CN=test authority",
+            "-addext",
+            "keyUsage=critical,keyCertSign",  # Python 3.13 requires it
             "-days",
             "2",
             "-keyout",
