@@ -126,8 +126,8 @@ TEST(Cron, AgreesWithSystemd) {
     if (!told || !told->good()) GTEST_SKIP() << "systemd-analyze cannot be asked here";
     std::vector<std::string> theirs;
     for (const std::string_view line : split(told->output, '\n')) {
-      // "Next elapse: Sat 2026-02-28 03:00:00 UTC", "Iter. #2: …".
-      const bool is_time = line.contains("Next elapse:") || line.contains("Iter. #");
+      // "Next elapse: Sat 2026-02-28 03:00:00 UTC", "Iter. #2: …" or "Iteration #2: …".
+      const bool is_time = line.contains("Next elapse:") || line.contains("Iter");
       const auto year = line.find("20");
       if (is_time && year != std::string_view::npos && line.ends_with("UTC"))
         theirs.push_back(fmt::format("{}T{}", line.substr(year, 10), line.substr(year + 11, 5)));

@@ -1,3 +1,4 @@
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "model/formats/format_test.h"
@@ -87,8 +88,10 @@ TEST(CheckYaml, AcceptsAnchorsAliasesAndMergeKeys) {
 }
 
 TEST(CheckYaml, RejectsUndefinedAndRecursiveAliases) {
-  EXPECT_EQ(yaml("a: *b\n"), "line 1, column 4: the referenced anchor is not defined");
-  EXPECT_EQ(yaml("a: &x 1\n---\nb: *x\n"), "line 3, column 4: the referenced anchor is not defined");
+  // The yaml-cpp of Debian 13 adds the name.
+  EXPECT_THAT(yaml("a: *b\n"), testing::StartsWith("line 1, column 4: the referenced anchor is not defined"));
+  EXPECT_THAT(yaml("a: &x 1\n---\nb: *x\n"),
+              testing::StartsWith("line 3, column 4: the referenced anchor is not defined"));
   EXPECT_EQ(yaml("a: &x [1, *x]\n"), "line 1, column 11: alias inside its own node");
 }
 

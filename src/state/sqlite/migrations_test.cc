@@ -73,7 +73,7 @@ TEST_F(Migrations, RefuseAFileThatANewerVersionHasMigrated) {
 
 // Their numbers of schemas are equal to ours, or higher.
 TEST_F(Migrations, RefuseFilesFromBeforeTheFirstRelease) {
-  execute("CREATE TABLE position (one INTEGER); PRAGMA application_id = 0x43437374");
+  execute("CREATE TABLE position (revision INTEGER); PRAGMA application_id = 0x43437374");
   for (const char* schema : {"1", "9", "26"}) {
     execute(std::string("PRAGMA user_version = ") + schema);
     for (const Error& error : {State::open(file).error(), summarize_state(file).error()}) {
