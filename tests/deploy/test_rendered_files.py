@@ -69,6 +69,8 @@ def test_haproxy_accepts_its_configuration_without_warnings(file, certificate, t
 def test_keepalived_accepts_its_configuration(file, tmp_path):
     """With the interface that it names, and the check script at its place, which it looks at."""
     need("keepalived")
+    if os.geteuid() != 0:
+        cannot("keepalived accepts only scripts in folders of root")
     script = next(each for each in golden.files("load_balancer", file.host) if each.path.endswith("/check_haproxy"))
     status, output = pasted.run(
         tmp_path,
@@ -106,7 +108,11 @@ def test_systemd_accepts_additions_to_packaged_services(name, tmp_path):
         (tmp_path / f"{name}.service.d").mkdir()
         shutil.copy(file.here, tmp_path / f"{name}.service.d")
     output = output_of(
-        "systemd-analyze", "verify", f"{name}.service", env={**os.environ, "SYSTEMD_UNIT_PATH": f"{tmp_path}:"}
+        "systemd-analyze",
+        "verify",
+        "--man=no",
+        f"{name}.service",
+        env={**os.environ, "SYSTEMD_UNIT_PATH": f"{tmp_path}:"},
     )
     assert "config-center.conf" not in output, output
 

@@ -20,10 +20,13 @@ def cannot(reason):
 
 def in_own_network(*command):
     """Runs the command in a separate network, in which every port is free."""
-    for unshare in (["unshare", "-n"], ["unshare", "-rn"]):  # as root; as any user, if the kernel permits it
+    # As root, or as any user if the kernel permits it. That user must not look like root, who can become other users.
+    for unshare in (["unshare", "--net"], ["unshare", "--net", "--map-current-user", "--keep-caps"]):
         if subprocess.run([*unshare, "true"], capture_output=True).returncode == 0:
             return [*unshare, "sh", "-c", f'/usr/bin/python3 -c "{LOOPBACK_UP}" && exec "$@"', "sh", *command]
-    cannot("this machine does not permit a network of its own (unshare -rn), and the ports of the test may be taken")
+    cannot(
+        "this machine does not permit a network of its own (unshare --user --net), and the ports of the test may be taken"
+    )
 
 
 @contextlib.contextmanager

@@ -4,6 +4,7 @@ import json
 import random
 import signal
 import ssl
+import subprocess
 
 import pytest
 
@@ -119,7 +120,9 @@ def test_expired_certificate_is_reported_and_does_not_replace_a_valid_one(tls):
     assert any("certificate" in r["message"] and "expires" in r["message"] for r in node.records()), (
         "it is valid for two days only"
     )
-    authority.issue("second", into="server", days=-1)
+    certificate, _ = authority.issue("second", into="server", days=0)
+    is_valid = ["openssl", "x509", "-noout", "-checkend", "0", "-in", certificate]
+    wait_until(lambda: "will expire" in subprocess.run(is_valid, capture_output=True, text=True).stdout, "it expires")
     node.signal(signal.SIGHUP)
     wait_until(
         lambda: any(r["level"] == "error" and "expired" in str(r) for r in node.records()),
