@@ -49,6 +49,7 @@ class Copy:
 
     def subscribe(self):
         subscription = self.redis.pubsub(ignore_subscribe_messages=True)
+        subscription.client = self.redis  # redis-py 6 closes all connections of a client that is garbage collected
         subscription.subscribe(f"{self.prefix}changes")
         wait_until(lambda: self.redis.pubsub_numsub(f"{self.prefix}changes")[0][1] == 1, "subscribed")
         return subscription

@@ -32,6 +32,8 @@ def in_own_network(*command):
 @contextlib.contextmanager
 def mounted_disk(folder, size):
     """Mounts a file system in memory at a new folder."""
+    if os.geteuid() != 0:
+        cannot("mounting a small disk needs root")
     folder.mkdir(parents=True)
     mounted = subprocess.run(
         ["mount", "-t", "tmpfs", "-o", f"size={size}", "none", str(folder)], capture_output=True, text=True

@@ -1,6 +1,7 @@
 """Tests every operation and every status of the OpenAPI document, and checks each response against it (contract.py does
 that for every request of all these tests)."""
 
+import os
 import pathlib
 import re
 import select
@@ -112,7 +113,8 @@ class Sweep:
         self.slow_bodies()
         self.without_a_connection()
         self.without_a_cluster()
-        self.without_room()
+        if os.geteuid() == 0:
+            self.without_room()
         return self.contract.seen
 
     def raw(self, method, template, operation, head, expect, query="", node=None, token=None):
@@ -400,6 +402,8 @@ def test_server_returns_each_documented_status(seen, method, template, status):
         pytest.skip("needs a database or a Redis: test_archive.py, test_edge.py")
     if status in OUT_OF_REACH and not (status == "429" and template == "/v1/login"):
         pytest.skip(OUT_OF_REACH[status])
+    if status == "503" and os.geteuid() != 0 and (method, template, 503) not in seen:
+        machine.cannot("mounting a small disk needs root")
     assert (method, template, int(status)) in seen
 
 

@@ -123,8 +123,8 @@ def test_old_backups_are_listed_and_never_deleted(make_node, tmp_path):
 
 def test_old_archive_is_not_written(make_postgres, make_node):
     postgres = make_postgres()
-    postgres.sql("CREATE SCHEMA config_center")
-    postgres.sql("CREATE TABLE config_center.schema_version AS SELECT 1 AS version")
+    postgres.sql("CREATE SCHEMA config_center", as_client=True)
+    postgres.sql("CREATE TABLE config_center.schema_version AS SELECT 1 AS version", as_client=True)
     admin = log_in(make_node(**postgres.settings()))
     wait_until(lambda: names_the_way_out(admin.get("/v1/archive").json().get("trouble", "")), "it reports the reason")
     assert names_the_way_out(admin.post("/v1/archive/rebuild", expect=503).text)
