@@ -5,8 +5,23 @@
 
 #include "base/text/text.h"
 #include "model/quote.h"
+#include "model/types.h"
 
 namespace cc::identity {
+namespace {
+
+// An empty part is usually a variable of a template that was not set. It must not widen the grant.
+Result<std::string> parse_scope_part(std::string_view part, std::string_view what, std::string_view grant) {
+  if (part.empty()) {
+    return fail(Code::invalid_argument,
+                fmt::format("the {} in {} is empty: give its name, or * for all", what, quote(grant)));
+  }
+  if (part == "*") return std::string();
+  TRYV(check_name(part, what, Limits{}.name));
+  return std::string(part);
+}
+
+}  // namespace
 
 Result<GroupGrants> parse_group_grants(std::string_view text) {
   GroupGrants all;
@@ -27,8 +42,10 @@ Result<GroupGrants> parse_group_grants(std::string_view text) {
     if (at != std::string_view::npos) {
       const std::string_view place = given.substr(at + 1);
       const std::size_t slash = place.find('/');
-      grant.scope.environment = place.substr(0, slash);
-      if (slash != std::string_view::npos) grant.scope.application = place.substr(slash + 1);
+      TRY(grant.scope.environment, parse_scope_part(place.substr(0, slash), "environment", one));
+      if (slash != std::string_view::npos) {
+        TRY(grant.scope.application, parse_scope_part(place.substr(slash + 1), "application", one));
+      }
     }
     all[std::string(group)].push_back(std::move(grant));
   }

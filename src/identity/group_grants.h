@@ -15,8 +15,8 @@ namespace cc::identity {
 
 using GroupGrants = std::map<std::string, std::vector<Grant>, std::less<>>;  // by group
 
-// "GROUP=ROLE[@[ENVIRONMENT][/APPLICATION]]", separated by commas. A group may occur several times:
-//   platform=admin, shop-team=publisher@dev/shop, shop-team=viewer@/shop
+// "GROUP=ROLE[@ENVIRONMENT[/APPLICATION]]", separated by commas; * stands for all. A group may occur several times:
+//   platform=admin, shop-team=publisher@dev/shop, shop-team=viewer@*/shop
 // invalid_argument names the invalid part.
 Result<GroupGrants> parse_group_grants(std::string_view text);
 

@@ -11,8 +11,9 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 
 TEST(GroupGrants, ParseRolesAndPlaces) {
-  const GroupGrants grants = parse_group_grants("platform=admin, /team/shop=publisher@dev/shop,/team/shop=viewer@/shop")
-                                 .value_or(GroupGrants{});
+  const GroupGrants grants =
+      parse_group_grants("platform=admin, /team/shop=publisher@dev/shop,/team/shop=viewer@*/shop")
+          .value_or(GroupGrants{});
   EXPECT_THAT(grants.at("platform"), ElementsAre(Grant{Role::admin, {}}));
   EXPECT_THAT(grants.at("/team/shop"),
               ElementsAre(Grant{Role::publisher, {"dev", "shop", ""}}, Grant{Role::viewer, {"", "shop", ""}}));
@@ -22,6 +23,15 @@ TEST(GroupGrants, ParseRolesAndPlaces) {
 TEST(GroupGrants, NameTheInvalidPart) {
   EXPECT_THAT(parse_group_grants("platform").error().message, HasSubstr("\"platform\" is not GROUP=ROLE"));
   EXPECT_THAT(parse_group_grants("platform=boss").error().message, HasSubstr("boss"));
+}
+
+TEST(GroupGrants, RefuseEmptyPartsOfAScope) {
+  for (const char* text : {"shop=publisher@", "shop=publisher@prod/", "shop=publisher@/shop", "shop=publisher@/"}) {
+    const auto parsed = parse_group_grants(text);
+    ASSERT_FALSE(parsed) << text;
+    EXPECT_THAT(parsed.error().message, HasSubstr("is empty"));
+  }
+  EXPECT_FALSE(parse_group_grants("shop=publisher@prod/shop/default"));
 }
 
 TEST(GroupGrants, NeedTheGroupsOfTheUser) {
