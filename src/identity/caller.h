@@ -21,6 +21,7 @@ struct Caller {
   std::vector<Grant> grants;  // for an access key: viewer of its application and the shared one (in its environment)
   std::string token_id;       // id of the JWT, for revoking it
   Wall expires{};             // expiry of the credential; the caller must not be used after it
+  Wall renewable_until{};     // of a token: Claims::renewable_until
   std::shared_ptr<const Departments> departments;
   bool anonymous_may_read = false;  // setting security.anonymous_read; not for secret configs
 

@@ -91,7 +91,8 @@ std::string issue_token(const Claims& claims, std::string_view secret) {
                           {"jti", claims.token_id},
                           {"epoch", claims.epoch},
                           {"iat", numeric_date(claims.issued)},
-                          {"exp", numeric_date(claims.expires)}};
+                          {"exp", numeric_date(claims.expires)},
+                          {"renewable_until", numeric_date(claims.renewable_until)}};
   std::string token = header + "." + to_base64url(json::serialize(body));
   const std::string signature = signature_of(token, secret);
   return token + "." + signature;
@@ -113,7 +114,12 @@ Result<Claims> verify_token(std::string_view token, std::string_view secret, Wal
   const auto epoch = revision_in(*body, "epoch");
   const auto issued = time_in(*body, "iat"), expires = time_in(*body, "exp");
   if (!user || !id || !epoch || !issued || !expires || *expires <= now) return refused;
-  return Claims{.user = *user, .token_id = *id, .epoch = *epoch, .issued = *issued, .expires = *expires};
+  return Claims{.user = *user,
+                .token_id = *id,
+                .epoch = *epoch,
+                .issued = *issued,
+                .expires = *expires,
+                .renewable_until = std::max(*expires, time_in(*body, "renewable_until").value_or(Wall{}))};
 }
 
 std::string_view claims_of(std::string_view token) {

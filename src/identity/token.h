@@ -19,6 +19,7 @@ struct Claims {
   Revision epoch = 0;  // User::token_epoch when the token was issued
   Wall issued{};
   Wall expires{};
+  Wall renewable_until{};  // the end of the login: no renewed token expires later
 };
 
 std::string issue_token(const Claims& claims, std::string_view secret);

@@ -104,6 +104,7 @@ CallerPtr UserDirectory::caller_of_token(const Claims& claims, Wall now, const R
   Caller caller = caller_of(*user);
   caller.token_id = claims.token_id;
   caller.expires = claims.expires;
+  caller.renewable_until = claims.renewable_until;
   return std::make_shared<const Caller>(std::move(caller));
 }
 

@@ -45,7 +45,7 @@ export async function logIn(username: string, password: string) {
   loginWanted.set(null);
 }
 
-// Gives the login its full time again.
+// Extends the login, up to its longest life.
 export const renewSession = () => request("PUT", undefined, userHeader());
 
 export async function logOut() {

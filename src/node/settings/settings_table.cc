@@ -222,8 +222,9 @@ std::vector<Setting> make_table() {
            AT(raft.copied_state)),
 
       secret("security.jwt_secret", "signs tokens; at least 32 bytes", AT(security.jwt_secret)),
-      bounded("security.jwt_expiration", "24h", "how long a login is valid", AT(security.jwt_expiration),
-              milliseconds(1s), milliseconds(24h * 365)),
+      bounded("security.jwt_expiration", "24h",
+              "how long a login is valid; the console renews a login with a password up to 7 times this duration",
+              AT(security.jwt_expiration), milliseconds(1s), milliseconds(24h * 365)),
       secret("security.encryption_key",
              "encrypts secret configs, drafts and backups; the same on all nodes, at least 32 bytes",
              AT(security.encryption_key)),

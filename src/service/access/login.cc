@@ -17,6 +17,9 @@
 namespace cc::service {
 namespace {
 
+// A login with a password ends after this many times the lifetime of a token, so that a stolen token ends, too.
+constexpr int kTokenLifetimesOfALogin = 7;
+
 // Verifies a password on a worker thread. The lockout is checked twice: before queuing, so that a locked caller does
 // not use a place in the queue, and again directly before the work, so that the number of concurrent attempts is
 // limited to the number of workers. `from`: the address or device for which wrong passwords are counted.
@@ -43,13 +46,14 @@ std::string hash_of(const Context& context, std::string_view user) {
 }
 
 // requires: the user is in the directory.
-Login issue(const Context& context, const std::string& user, std::string token_id) {
+Login issue(const Context& context, const std::string& user, std::string token_id, Wall renewable_until) {
   const Wall now = context.clock.wall();
   const identity::Claims claims{.user = user,
                                 .token_id = std::move(token_id),
                                 .epoch = context.directory->find_user(user)->token_epoch,
                                 .issued = now,
-                                .expires = now + context.jwt_expiration};
+                                .expires = std::min<Wall>(now + context.jwt_expiration, renewable_until),
+                                .renewable_until = renewable_until};
   return {.token = identity::issue_token(claims, context.jwt_secret),
           .expires = claims.expires,
           .user = user,
@@ -73,21 +77,21 @@ Task<Result<Login>> log_in(Context& context, const Call& call, std::string user,
     record_audit(context, call, "anonymous", "login", target, &right.error());
     co_return fail(std::move(right).error());
   }
-  Login login = begin_login(context, call, user);
+  Login login = begin_login(context, call, user, kTokenLifetimesOfALogin * context.jwt_expiration);
   login.device_token = device ? std::move(device_token) : identity::make_device_token(user, context.jwt_secret);
   co_return login;
 }
 
-Login begin_login(Context& context, const Call& call, const std::string& user) {
+Login begin_login(Context& context, const Call& call, const std::string& user, std::chrono::milliseconds longest) {
   record_audit(context, call, user, "login", user);
-  return issue(context, user, random_id());
+  return issue(context, user, random_id(), context.clock.wall() + longest);
 }
 
 Result<Login> renew_login(Context& context, const Call& call) {
   TRYV(require_login(context, call, "login.renew"));
   if (call.caller->token_id.empty())
     return fail(Code::invalid_argument, "an access key cannot be renewed: it is valid until it expires");
-  return issue(context, call.caller->name, call.caller->token_id);
+  return issue(context, call.caller->name, call.caller->token_id, call.caller->renewable_until);
 }
 
 Result<> require_login(Context& context, const Call& call, std::string_view action) {

@@ -1,6 +1,7 @@
 // Logging in and out, and changing passwords.
 #pragma once
 
+#include <chrono>
 #include <optional>
 #include <string>
 
@@ -29,11 +30,12 @@ struct Login {
 Task<Result<Login>> log_in(Context& context, const Call& call, std::string user, std::string password,
                            std::string device_token = {});
 
-// For a user who is already authenticated and in the directory. Writes an audit record for the login.
-Login begin_login(Context& context, const Call& call, const std::string& user);
+// For a user who is already authenticated and in the directory. Writes an audit record for the login. The login
+// ends after `longest`, however often it is renewed.
+Login begin_login(Context& context, const Call& call, const std::string& user, std::chrono::milliseconds longest);
 
-// A new token for the caller's login, valid for the full time. It has the same id as the old one, so that log_out()
-// ends both. invalid_argument for an access key.
+// A new token for the caller's login, valid for the full time or until the end of the login. It has the same id as the
+// old one, so that log_out() ends both. invalid_argument for an access key.
 Result<Login> renew_login(Context& context, const Call& call);
 
 // unauthenticated, with an audit record, for the anonymous caller.

@@ -27,6 +27,11 @@ class LoginTest : public testing::Test {
     call.address = address;
     return node.run(service::log_in(node.context(), call, user, password));
   }
+  Result<Login> sign_on(const std::string& subject, const std::string& name) {
+    const Call call = node.nobody();
+    const identity::GroupGrants none;
+    return node.run(log_in_by_sso(node.context(), call, {.subject = subject, .name = name}, none));
+  }
   Result<identity::CallerPtr> caller_of(const Login& login) {
     Context& context = node.context();
     auto session = context.sessions.open(context.directory, "Bearer " + login.token, "10.0.0.1", node.clock().wall());
@@ -238,6 +243,27 @@ TEST_F(LoginTest, RenewsALoginForTheFullDuration) {
   node.clock().advance(2h);
   EXPECT_FALSE(caller_of(first));
   EXPECT_EQ(caller_of(renewed).value()->name, "ann");
+}
+
+TEST_F(LoginTest, EndsALoginWithAPasswordAfterSevenLifetimesOfAToken) {
+  const Wall end = node.clock().wall() + 7 * 24h;
+  Login login = log_in("ann", "password of ann").value();
+  while (node.clock().wall() + 23h < end) {
+    node.clock().advance(23h);
+    login = service::renew_login(node.context(), node.as("Bearer " + login.token)).value();
+  }
+  EXPECT_EQ(login.expires, end);
+  node.clock().advance(23h);
+  EXPECT_FALSE(caller_of(login));
+}
+
+TEST_F(LoginTest, DoesNotExtendASingleSignOn) {
+  const Login first = sign_on("1", "mei").value();
+  node.clock().advance(23h);
+  const Login renewed = service::renew_login(node.context(), node.as("Bearer " + first.token)).value();
+  EXPECT_EQ(renewed.expires, first.expires);
+  node.clock().advance(1h);
+  EXPECT_FALSE(caller_of(renewed));
 }
 
 TEST_F(LoginTest, EndsAllRenewedTokensOfThisLoginAtLogout) {

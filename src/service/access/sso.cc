@@ -118,7 +118,8 @@ Task<Result<Login>> log_in_by_sso(Context& context, const Call& call, SsoIdentit
   // The user may have been changed meanwhile.
   CO_TRY(there, require_sso_user(context, identity.name));
   CO_TRYV(check_owner(*there, binding));
-  co_return begin_login(context, call, identity.name);
+  // Only the provider can extend this login: it knows whether the person still has an account.
+  co_return begin_login(context, call, identity.name, context.jwt_expiration);
 }
 
 }  // namespace cc::service

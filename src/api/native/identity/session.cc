@@ -32,7 +32,7 @@ http::Response session_response(const service::Context& context, const User* use
 }
 
 http::Response logged_in(const service::Context& context, const http::Request& request, const service::Login& login) {
-  const auto lifetime = std::chrono::floor<std::chrono::seconds>(context.jwt_expiration);
+  const auto lifetime = std::chrono::ceil<std::chrono::seconds>(login.expires - context.clock.wall());
   http::Response response = session_response(context, context.directory->find_user(login.user), login.expires);
   response.header("Set-Cookie", set_session_cookie(context, request, login.token, lifetime));
   return response;
