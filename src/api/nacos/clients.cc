@@ -281,7 +281,7 @@ Task<Result<std::string>> Client::listen(const service::Call& call, const json::
         subscriber_->fetched(address);
         continue;
       }
-      CO_TRYV(subscriber_->listen(address, key));
+      CO_TRYV(subscriber_->listen(call.session, address, key));
       const std::string theirs = text(one, "md5");
       if (*md5 == theirs) {
         subscriber_->fetched(address);

@@ -11,6 +11,7 @@
 
 #include "api/nacos/payload.h"
 #include "base/crypto/crypto.h"
+#include "service/access/users.h"
 #include "service/configs/configs.h"
 #include "service/configs/gray.h"
 #include "service/test_node.h"
@@ -278,6 +279,33 @@ TEST_F(NacosClients, AreNotNotifiedAgainOfAConfigThatTheyMayNotRead) {
   EXPECT_EQ(ask(client, "ConfigQueryRequest", config("a"), li).body.at("errorCode"), 403);
   pass(400ms);
   EXPECT_THAT(client.peer->pushed(), IsEmpty());
+}
+
+TEST_F(NacosClients, AreDisconnectedWithoutAPushWhenTheirPermissionEnds) {
+  const Grant viewer{.role = Role::viewer, .scope = {}};
+  const auto listener = [&](const std::string& user, std::chrono::milliseconds lives) {
+    node.user(user, {viewer});
+    const std::string token = node.token(user, lives).substr(std::string_view("Bearer ").size());
+    Connection client = connect();
+    json::object known = config("a");
+    known["md5"] = md5_hex("1");
+    const json::object listening{{"listen", true}, {"configListenContexts", {known}}};
+    EXPECT_EQ(ask(client, "ConfigBatchListenRequest", listening, token).body.at("resultCode"), 200);
+    return client;
+  };
+  Connection writer = connect();
+  publish(writer, "a", "1");
+  Connection stays = listener("li", 1h), deleted = listener("wu", 1h), without_role = listener("mei", 1h),
+             expired = listener("tom", 1s);
+  ASSERT_TRUE(node.run(service::delete_user(node.context(), node.admin(), "wu")));
+  node.grant("mei", viewer, true);
+  node.clock().advance(1s);
+  publish(writer, "a", "2");
+  node.until([&] { return deleted.peer->is_closed && without_role.peer->is_closed && expired.peer->is_closed; });
+  for (const Connection* ended : {&deleted, &without_role, &expired})
+    EXPECT_THAT(ended->peer->pushed(), IsEmpty());
+  node.until([&] { return !stays.peer->pushed().empty(); });
+  EXPECT_FALSE(stays.peer->is_closed);
 }
 
 TEST_F(NacosClients, AreNotifiedLaterIfTheyReadSlowly) {

@@ -88,10 +88,12 @@ bool Subscriber::send(std::string_view type, std::string_view json) {
   return peer_.send(make_payload(type, json));
 }
 
-Result<> Subscriber::listen(const Address& address, const ConfigKey& key) {
+Result<> Subscriber::listen(const service::SessionPtr& session, const Address& address, const ConfigKey& key) {
+  session_ = session;
   Topic& topic = all_.topic(address, key);
   const auto [at, is_new] = subscriptions_.try_emplace(&topic);
   if (!is_new) return {};
+  permitted_.reset();  // it may be the caller of another session
   at->second.subscriber = this;
   topic.subscriptions.push_back(at->second);
   const std::size_t bytes = service::WatchMemory::of(topic.key);
@@ -102,6 +104,20 @@ Result<> Subscriber::listen(const Address& address, const ConfigKey& key) {
     listens = fail(Code::exhausted, fmt::format("a client may listen to {} configs", service::kMostInterests));
   if (!listens) forget(at);
   return listens;
+}
+
+// The configs are checked only when the session has a new caller: after a change of users, keys or roles.
+bool Subscriber::may_read_all() {
+  if (subscriptions_.empty()) return true;
+  const auto& caller = session_->caller(all_.context_.directory, all_.context_.clock.wall());
+  if (!caller) return false;
+  if (*caller == permitted_) return true;
+  for (const auto& one : subscriptions_) {
+    const KeyParts place = parts_of(one.first->key);
+    if (!(*caller)->may(Permission::read, place.environment, place.application)) return false;
+  }
+  permitted_ = *caller;
+  return true;
 }
 
 Subscription* Subscriber::find(const Address& address) {
@@ -203,7 +219,8 @@ void Subscriptions::push_changes() {
       if (topic->was_gray && view::revision_for(*context_.view.look_up(topic->key), one.subscriber->who_) <= seen)
         continue;
       one.subscriber->mark(one);
-      one.subscriber->peer_.send(push);  // else it is repeated
+      // If it is not sent, check_client() repeats it or disconnects the client.
+      if (one.subscriber->may_read_all()) one.subscriber->peer_.send(push);
     }
   }
 }
@@ -233,7 +250,7 @@ void Subscriptions::check_clients() {
 
 void Subscriptions::check_client(Subscriber& one, Mono now) {
   const Mono::duration silent = now - one.heard_;
-  if (silent >= kGone && one.was_asked_) return one.peer_.close();
+  if ((silent >= kGone && one.was_asked_) || !one.may_read_all()) return one.peer_.close();
   if (silent >= kSilent && !one.was_asked_)
     one.was_asked_ = one.send("ClientDetectionRequest",
                               fmt::format(R"({{"headers":{{}},"requestId":"{}","module":"internal"}})", next_id()));

@@ -3,6 +3,9 @@
 // A push contains the name of the config and no content. It counts as delivered when the client has then requested the
 // content, or sent its MD5: some clients confirm a push and forget it while they process another. Until then it is
 // repeated, each time when the connection has been quiet for a moment.
+//
+// A client that may no longer read one of its configs gets no pushes, and is disconnected. If only its token has
+// expired, it then registers again with its current token, and misses no change.
 #pragma once
 
 #include <chrono>
@@ -47,7 +50,8 @@ class Subscriber : public Link {
   // Call it for every message from the client.
   void message_received();
   // Returns exhausted when the client has too many subscriptions, and unavailable when there is no memory for many.
-  Result<> listen(const Address& address, const ConfigKey& key);
+  // From now on, all subscriptions of the client depend on `session`.
+  Result<> listen(const service::SessionPtr& session, const Address& address, const ConfigKey& key);
   void stop_listening(const Address& address);
   // The client has the newest content, or has just received it, or may not read it.
   void fetched(const Address& address);
@@ -59,13 +63,16 @@ class Subscriber : public Link {
   void forget(std::map<Topic*, Subscription>::iterator at);
   Subscription* find(const Address& address);
   void mark(Subscription& subscription);
+  bool may_read_all();
   bool send(std::string_view type, std::string_view json);
 
   Subscriptions& all_;
   grpc::Peer& peer_;
   const InstanceIdentity who_;
   std::map<Topic*, Subscription> subscriptions_;
-  Mono heard_, told_{}, leaves_;  // `told_`: when the first of the pending changes, or all of them, were pushed
+  service::SessionPtr session_;    // set if there are subscriptions
+  identity::CallerPtr permitted_;  // the last caller that was found to have all permissions
+  Mono heard_, told_{}, leaves_;   // `told_`: when the first of the pending changes, or all of them, were pushed
   std::uint32_t due_ = 0;
   std::uint8_t rounds_ = 0;  // pushes repeated without effect
   bool was_asked_ = false;   // a health check was sent to the client
