@@ -222,7 +222,8 @@ CREATE TABLE user (
   -- The revision at which all tokens of the user last ended. A token is valid while it contains this number. It is not
   -- a time, because the clocks of nodes differ.
   token_epoch INTEGER NOT NULL,
-  revision INTEGER NOT NULL
+  revision INTEGER NOT NULL,
+  sso_account TEXT NOT NULL DEFAULT ''  -- a hash of issuer and subject at the provider of single sign-on; '': none
 ) STRICT, WITHOUT ROWID;
 
 CREATE TABLE role_grant (

@@ -61,12 +61,13 @@ struct Grant {
 struct User {
   std::string name;
   std::string display_name;
-  std::string password_hash;  // Argon2id, PHC string; never sent to clients
+  std::string password_hash;  // Argon2id, PHC string; never sent to clients. Empty: no password
   bool disabled = false;
   std::vector<Grant> grants;
   Wall created{};
   Revision token_epoch = 0;  // a change, such as a new password, ends all sessions
   Revision revision = 0;
+  std::string sso_account{};  // identifies the account at the provider of single sign-on; empty: none
 };
 
 // A credential for programs. With the role viewer, the usual case: reads and watches one application (in all

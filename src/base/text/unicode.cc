@@ -6,6 +6,8 @@
 #include <unicode/normalizer2.h>
 #include <unicode/stringpiece.h>
 #include <unicode/uchar.h>
+#include <unicode/unistr.h>
+#include <unicode/uspoof.h>
 
 #include "base/text/append_utf8.h"
 #include "base/text/text.h"
@@ -26,6 +28,25 @@ icu::StringPiece piece(std::string_view text) {
 const icu::Normalizer2* form_c() {
   UErrorCode error = U_ZERO_ERROR;
   return icu::Normalizer2::getNFCInstance(error);
+}
+
+// Without case, compatibility forms and invisible characters.
+icu::UnicodeString case_folded(const icu::UnicodeString& text) {
+  UErrorCode error = U_ZERO_ERROR;
+  const icu::Normalizer2* const form = icu::Normalizer2::getNFKCCasefoldInstance(error);
+  return form == nullptr ? text : form->normalize(text, error);
+}
+
+// Equal for confusable texts.
+icu::UnicodeString confusable_skeleton(const icu::UnicodeString& text) {
+  static const USpoofChecker* const checker = [] {
+    UErrorCode error = U_ZERO_ERROR;
+    return uspoof_open(&error);
+  }();
+  UErrorCode error = U_ZERO_ERROR;
+  icu::UnicodeString skeleton;
+  uspoof_getSkeletonUnicodeString(checker, 0, text, skeleton, &error);
+  return U_SUCCESS(error) ? skeleton : text;
 }
 
 }  // namespace
@@ -57,6 +78,16 @@ std::string to_lower_case(std::string_view text) {
     text.remove_prefix(next.step());
   }
   return out;
+}
+
+bool look_alike(std::string_view one, std::string_view other) {
+  if (is_ascii(one) && is_ascii(other)) return equal_ignoring_case(one, other);
+  const icu::UnicodeString first = icu::UnicodeString::fromUTF8(piece(one));
+  const icu::UnicodeString second = icu::UnicodeString::fromUTF8(piece(other));
+  if (confusable_skeleton(case_folded(first)) == confusable_skeleton(case_folded(second))) return true;
+  // Some letters are confusable only in upper case, such as the Latin and the Cyrillic "B".
+  return confusable_skeleton(case_folded(confusable_skeleton(first))) ==
+         confusable_skeleton(case_folded(confusable_skeleton(second)));
 }
 
 }  // namespace cc

@@ -198,6 +198,18 @@ TEST_F(LoginTest, RejectsASingleSignOnOfAUserWhoIsDeletedMeanwhile) {
   EXPECT_TRUE(deleting->value());
 }
 
+TEST_F(LoginTest, FindsTheUserOfASingleSignOnByItsSubject) {
+  EXPECT_EQ(sign_on("1", "mei").value().user, "mei");
+  EXPECT_EQ(sign_on("1", "mei.lin").value().user, "mei");
+  EXPECT_EQ(sign_on("1", "ann").value().user, "mei") << "the new name is that of another user";
+  EXPECT_EQ(sign_on("2", "mei").error().code, Code::permission_denied);
+  EXPECT_EQ(sign_on("2", "Mei").error().code, Code::invalid_argument);
+  ASSERT_TRUE(node.run(set_password(node.context(), admin, "mei", "a new password", {})));
+  EXPECT_EQ(sign_on("1", "mei.lin").value().user, "mei") << "a password does not separate user and account";
+  ASSERT_TRUE(node.run(put_user(node.context(), admin, {.name = "mei", .disabled = true})));
+  EXPECT_EQ(sign_on("1", "mei.wu").error().code, Code::permission_denied);
+}
+
 TEST_F(LoginTest, HandlesAClockThatWasSetBack) {
   const Login old = log_in("ann", "password of ann").value();
   node.clock().advance(-1h);

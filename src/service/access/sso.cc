@@ -19,9 +19,9 @@
 namespace cc::service {
 namespace {
 
-// Stored instead of a password hash. It matches no password, and no login of another person.
-std::string binding_of(const SsoIdentity& identity) {
-  return "oidc:" + sha256_hex(identity.issuer + "\n" + identity.subject);
+// For User::sso_account.
+std::string sso_account_of(const SsoIdentity& identity) {
+  return sha256_hex(identity.issuer + "\n" + identity.subject);
 }
 
 // The steps after a login need no permissions of the user.
@@ -34,52 +34,65 @@ Call as_system(const Call& call) {
   return out;
 }
 
-Result<> check_owner(const User& user, const std::string& binding) {
-  if (user.password_hash != binding) {
-    return fail(Code::permission_denied,
-                fmt::format("there is another user {} here: an administrator can rename or delete that one, or change "
-                            "the setting sso.user_claim",
-                            quote(user.name)));
-  }
-  if (user.disabled) {
-    return fail(Code::permission_denied,
-                fmt::format("the user {} is disabled; an administrator can enable it", quote(user.name)));
-  }
-  return {};
+const User* find_sso_user(const Context& context, const std::string& account) {
+  const std::vector<User>& users = context.directory->users();
+  const auto at = std::ranges::find(users, account, &User::sso_account);
+  return at == users.end() ? nullptr : &*at;
 }
 
-// While a login waits for the log, the user can be deleted.
-Result<const User*> require_sso_user(const Context& context, const std::string& name) {
-  if (const User* const found = context.directory->find_user(name)) return found;
-  return fail(Code::conflict, "the user was deleted during the login: log in again");
+// While a login waits for the log, the user can be deleted or disabled.
+Result<User> require_sso_user(const Context& context, const std::string& account) {
+  const User* const found = find_sso_user(context, account);
+  if (found == nullptr) return fail(Code::conflict, "the user was deleted during the login: log in again");
+  if (found->disabled) {
+    return fail(Code::permission_denied,
+                fmt::format("the user {} is disabled; an administrator can enable it", quote(found->name)));
+  }
+  return *found;
 }
 
-Task<Result<CommitResult>> put_sso_user(Context& context, const Call& call, const SsoIdentity& identity,
-                                        const std::string& binding, bool create) {
+Task<Result<>> create_sso_user(Context& context, const Call& call, const SsoIdentity& identity,
+                               const std::string& account) {
+  if (context.directory->find_user(identity.name) != nullptr) {
+    co_return fail(Code::permission_denied,
+                   fmt::format("there is another user {} here: an administrator can delete that one, or change the "
+                               "setting sso.user_claim",
+                               quote(identity.name)));
+  }
+  CO_TRYV(check_new_user_name(identity.name, context.directory->users(), context.limits));
   log::Command command;
   log::PutUser& what = *command.mutable_put_user();
   what.set_name(identity.name);
-  if (create) what.set_password_hash(binding);
-  what.set_create_only(create);
+  what.set_sso_account(account);
+  what.set_create_only(true);
   what.set_display_name(identity.display_name);
+  const auto done = co_await propose_done(context, call, std::move(command));
+  // Another login of this account may have created the user first.
+  if (!done && find_sso_user(context, account) == nullptr) co_return fail(done.error());
+  co_return Result<>{};
+}
+
+Task<Result<CommitResult>> set_sso_display_name(Context& context, const Call& call, const std::string& user,
+                                                const std::string& display_name) {
+  log::Command command;
+  command.mutable_put_user()->set_name(user);
+  command.mutable_put_user()->set_display_name(display_name);
   co_return co_await propose_done(context, call, std::move(command));
 }
 
-Task<Result<>> set_grants(Context& context, const Call& call, const std::string& user,
-                          const std::vector<std::string>& groups, const identity::GroupGrants& grants) {
+Task<Result<>> set_grants(Context& context, const Call& call, const User& user, const std::vector<std::string>& groups,
+                          const identity::GroupGrants& grants) {
   std::set<Grant> all, wanted;
   for (const auto& [group, given] : grants) {
     all.insert(given.begin(), given.end());
     if (std::ranges::find(groups, group) != groups.end()) wanted.insert(given.begin(), given.end());
   }
-  CO_TRY(const User* const there, require_sso_user(context, user));
-  const std::vector<Grant> has = there->grants;
   for (const Grant& grant : all) {
-    const bool is_granted = std::ranges::find(has, grant) != has.end();
+    const bool is_granted = std::ranges::find(user.grants, grant) != user.grants.end();
     if (is_granted == wanted.contains(grant)) continue;
     log::Command command;
     log::ChangeGrant& what = *command.mutable_change_grant();
-    what.set_user(user);
+    what.set_user(user.name);
     what.set_role(std::string(to_string(grant.role)));
     what.mutable_scope()->set_environment(grant.scope.environment);
     what.mutable_scope()->set_application(grant.scope.application);
@@ -102,24 +115,23 @@ void record_refused_sso(Context& context, const Call& call, const Error& refusal
 Task<Result<Login>> log_in_by_sso(Context& context, const Call& call, SsoIdentity identity,
                                   const identity::GroupGrants& grants) {
   const Call system = as_system(call);
-  const std::string binding = binding_of(identity);
-  CO_TRYV(check_user_name(identity.name, context.limits));
+  const std::string account = sso_account_of(identity);
   if (!check_text(context.limits, identity.display_name, "display name") ||
       !check_label(identity.display_name, "display name")) {
     identity.display_name.clear();
   }
-  const User* there = context.directory->find_user(identity.name);
-  if (there != nullptr) CO_TRYV(check_owner(*there, binding));
-  if (there == nullptr || there->display_name != identity.display_name) {
-    if (there == nullptr) CO_TRYV(check_nfc(identity.name, "user name"));
-    CO_TRYV(co_await put_sso_user(context, system, identity, binding, there == nullptr));
+  if (find_sso_user(context, account) == nullptr) {
+    CO_TRYV(co_await create_sso_user(context, system, identity, account));
   }
-  CO_TRYV(co_await set_grants(context, system, identity.name, identity.groups, grants));
-  // The user may have been changed meanwhile.
-  CO_TRY(there, require_sso_user(context, identity.name));
-  CO_TRYV(check_owner(*there, binding));
+  CO_TRY(User user, require_sso_user(context, account));
+  if (user.display_name != identity.display_name) {
+    CO_TRYV(co_await set_sso_display_name(context, system, user.name, identity.display_name));
+    CO_TRY(user, require_sso_user(context, account));
+  }
+  CO_TRYV(co_await set_grants(context, system, user, identity.groups, grants));
+  CO_TRY(user, require_sso_user(context, account));
   // Only the provider can extend this login: it knows whether the person still has an account.
-  co_return begin_login(context, call, identity.name, context.jwt_expiration);
+  co_return begin_login(context, call, user.name, context.jwt_expiration);
 }
 
 }  // namespace cc::service

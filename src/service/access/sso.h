@@ -15,14 +15,14 @@ namespace cc::service {
 // The identity that the provider has confirmed.
 struct SsoIdentity {
   std::string issuer, subject;  // together they identify a person permanently
-  std::string name;             // the user's name here
+  std::string name;             // the name of the user, if this login creates it
   std::string display_name;     // may be empty
   std::vector<std::string> groups;
 };
 
-// Creates the user at the first login. Such a user has no password, and only the same person can log in as this user:
-// permission_denied when the name belongs to another user, or the user is disabled. The roles in `grants` are set
-// according to the groups. Other roles of the user stay.
+// Finds the user by issuer and subject: it keeps its name when the name at the provider changes. Creates the user at
+// the first login, without a password. permission_denied when the name then belongs to another user, or the user is
+// disabled. The roles in `grants` are set according to the groups. Other roles of the user stay.
 Task<Result<Login>> log_in_by_sso(Context& context, const Call& call, SsoIdentity identity,
                                   const identity::GroupGrants& grants);
 

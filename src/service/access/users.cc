@@ -42,7 +42,7 @@ Task<Result<CommitResult>> put_user(Context& context, const Call& call, UserChan
   const std::string_view action = there != nullptr ? "user.update" : "user.create";
   CO_TRYV(authorise(context, call, Permission::manage_users, action, change.name));
   CO_TRYV(check_user_name(change.name, context.limits));
-  if (there == nullptr) CO_TRYV(check_nfc(change.name, "user name"));
+  if (there == nullptr) CO_TRYV(check_new_user_name(change.name, context.directory->users(), context.limits));
   if (change.display_name) CO_TRYV(check_text(context.limits, *change.display_name, "display name"));
   if (change.display_name) CO_TRYV(check_label(*change.display_name, "display name"));
   if (change.password) CO_TRYV(identity::check_password(*change.password, change.name));

@@ -98,6 +98,20 @@ TEST_F(UsersTest, RejectsReservedNames) {
   }
 }
 
+TEST_F(UsersTest, RejectsNewNamesThatLookLikeOthers) {
+  node.user("Bo", {});
+  node.user("wang1", {});
+  // With Cyrillic letters, a full-width letter, and a full-width colon.
+  for (const char* name :
+       {"Admin", "\u0430dmin", "\u0412o", "\uff41dmin", "restore", "SYSTEM", "syst\u0435m", "Key:1", "key\uff1a1"}) {
+    const auto refused = put(again(), {.name = name, .display_name = {}, .password = "a good password"});
+    ASSERT_FALSE(refused) << name;
+    EXPECT_EQ(refused.error().code, Code::invalid_argument) << name;
+  }
+  for (const char* name : {"wangl", "张伟", "иван"})
+    EXPECT_TRUE(put(again(), {.name = name, .display_name = {}, .password = "a good password"})) << name;
+}
+
 TEST_F(UsersTest, RejectsInvalidNamesInDeletionsAndGrants) {
   for (const char* name : {"\xff", "", "a/b", "anonymous"}) {
     EXPECT_EQ(node.run(delete_user(node.context(), again(), name)).error().code, Code::invalid_argument);

@@ -152,6 +152,23 @@ TEST_F(ChangeRequests, DoNotPassToANewUserWithTheNameOfADeletedOne) {
   EXPECT_EQ(queries.draft(key(kOther)).value().author, "deleted/zhang");
 }
 
+TEST_F(ChangeRequests, AreNotApprovedByAnotherUserOfTheAuthorsAccount) {
+  const auto sign_on = [&](const std::string& name) {
+    log::Command command = commands.put_user(name, "");
+    command.mutable_put_user()->set_sso_account("account 1");
+    return command;
+  };
+  done(sign_on("mei"));
+  done(put("mei", "a: 2\n"));
+  EXPECT_THAT(run(sign_on("mei.lin")), IsRefused(Code::already_exists));
+  log::Command deletion = commands.make();
+  deletion.mutable_delete_user()->set_name("mei");
+  done(deletion);
+  done(sign_on("mei.lin"));
+  done(commands.grant("mei.lin", "publisher"));
+  EXPECT_THAT(run(review("mei.lin", "approve")), IsRefused(Code::permission_denied));
+}
+
 TEST_F(ChangeRequests, AcceptReviewsAfterManyComments) {
   done(put("li", "a: 2\n"));
   log::Command comment = review("li", "comment");

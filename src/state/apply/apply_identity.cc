@@ -15,15 +15,18 @@ struct StoredUser {
   std::string display_name, password_hash;
   bool disabled = false;
   Revision token_epoch = 0;
+  std::string sso_account;
 };
 
 std::optional<StoredUser> find_user(Database& db, const std::string& name) {
-  Rows rows = db.query("SELECT display_name, password_hash, disabled, token_epoch FROM user WHERE name = ?", name);
+  Rows rows =
+      db.query("SELECT display_name, password_hash, disabled, token_epoch, sso_account FROM user WHERE name = ?", name);
   if (!rows.next()) return std::nullopt;
   return StoredUser{.display_name = rows.text(0),
                     .password_hash = rows.text(1),
                     .disabled = rows.flag(2),
-                    .token_epoch = rows.number(3)};
+                    .token_epoch = rows.number(3),
+                    .sso_account = rows.text(4)};
 }
 
 Result<StoredUser> require_user(ApplyContext& context, const std::string& name) {
@@ -45,11 +48,11 @@ Result<> require_other_administrator(ApplyContext& context, const std::string& u
 }
 
 void add_user(ApplyContext& context, const std::string& name, const std::string& display_name,
-              const std::string& password_hash, bool disabled) {
+              const std::string& password_hash, bool disabled, const std::string& sso_account = {}) {
   // Revisions are unique, so tokens of an earlier user with the same name stay invalid.
   const Revision token_epoch = context.revision();
-  context.db.run("INSERT INTO user VALUES (?, ?, ?, ?, ?, ?, ?)", name, display_name, password_hash, disabled,
-                 context.command.time_ms(), token_epoch, context.revision());
+  context.db.run("INSERT INTO user VALUES (?, ?, ?, ?, ?, ?, ?, ?)", name, display_name, password_hash, disabled,
+                 context.command.time_ms(), token_epoch, context.revision(), sso_account);
   context.cursor.changes.identity = true;
 }
 
@@ -118,9 +121,13 @@ Result<> apply(ApplyContext& context, const log::PutUser& what) {
   const auto before = find_user(context.db, what.name());
   context.set_action(before && !what.create_only() ? "user.update" : "user.create", what.name());
   if (!before) {
-    if (what.password_hash().empty())
+    const std::string& account = what.sso_account();
+    if (what.password_hash().empty() && account.empty())
       return fail(Code::invalid_argument, fmt::format("the new user {} needs a password", what.name()));
-    add_user(context, what.name(), what.display_name(), what.password_hash(), what.disabled());
+    if (!account.empty() && context.db.query("SELECT 1 FROM user WHERE sso_account = ?", account).next())
+      return fail(Code::already_exists, "this account of the provider has a user already: log in again");
+    add_user(context, what.name(), what.display_name(), what.password_hash(), what.disabled(), account);
+    if (!account.empty()) recognise_sso_author(context.db, what.name(), account);
     context.outcome.set_created(true);
     context.audit_change("", describe(what.display_name(), what.disabled(), false));
     return {};
@@ -156,6 +163,7 @@ Result<> apply(ApplyContext& context, const log::DeleteUser& what) {
   context.db.run("DELETE FROM revoked_token WHERE user = ?", what.name());
   context.cursor.changes.identity = true;
   context.audit_change(describe(before.display_name, before.disabled, false), "");
+  if (!before.sso_account.empty()) remember_sso_author(context.db, what.name(), before.sso_account);
   release_user_name(context, what.name());
   return {};
 }

@@ -158,6 +158,24 @@ void release_user_name(ApplyContext& context, const std::string& user) {
   }
 }
 
+void remember_sso_author(Database& database, const std::string& user, const std::string& account) {
+  for (StoredChangeRequest& request : find_open_requests(database)) {
+    const auto& authors = request.body.authors();
+    if (std::ranges::find(authors, user) == authors.end()) continue;
+    request.body.add_deleted_sso_authors(account);
+    write_without_contents(database, request);
+  }
+}
+
+void recognise_sso_author(Database& database, const std::string& user, const std::string& account) {
+  for (StoredChangeRequest& request : find_open_requests(database)) {
+    const auto& accounts = request.body.deleted_sso_authors();
+    if (std::ranges::find(accounts, account) == accounts.end()) continue;
+    request.body.add_authors(user);
+    write_without_contents(database, request);
+  }
+}
+
 void cancel_scheduled_publishes(ApplyContext& context, const std::string& why) {
   for (StoredChangeRequest& request : find_open_requests(context.db)) {
     if (request.due == 0) continue;

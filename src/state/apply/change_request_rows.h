@@ -49,6 +49,11 @@ void note_promoted(ApplyContext& context, const std::vector<GrayRelease>& promot
 // Replaces the name of a deleted user in drafts, contents, approvals, access keys and scheduled publishes, so that a
 // later user with the same name does not get them. Must be called after the audit record of the deletion was written.
 void release_user_name(ApplyContext& context, const std::string& user);
+// A deleted user of single sign-on gets a new user at the next login, and must still not approve their own changes.
+// The first function notes the account in the open change requests that the user wrote, before release_user_name().
+// The second makes the new user of this account one of their authors.
+void remember_sso_author(Database& database, const std::string& user, const std::string& account);
+void recognise_sso_author(Database& database, const std::string& user, const std::string& account);
 
 // For a restore. `why`: for the events of the change requests and their audit records.
 void cancel_scheduled_publishes(ApplyContext& context, const std::string& why);

@@ -303,6 +303,7 @@ std::uint64_t fingerprint_of(const log::Command& command) {
           .add_if(what.has_display_name(), what.display_name())
           .add_if(what.has_disabled(), what.disabled() ? "disabled" : "enabled")
           .add_if(!what.password_hash().empty(), "password");
+      if (!what.sso_account().empty()) fields.add(what.sso_account());
       break;
     }
     case log::Command::kChangeGrant: {

@@ -18,8 +18,8 @@ Result<std::vector<User>> load_users(Database& database) {
   std::vector<User> users;
   std::unordered_map<std::string, std::size_t> place;
   Rows rows = database.query(
-      "SELECT name, display_name, password_hash, disabled, created, token_epoch, revision FROM user ORDER BY "
-      "name");
+      "SELECT name, display_name, password_hash, disabled, created, token_epoch, revision, sso_account FROM user "
+      "ORDER BY name");
   while (rows.next()) {
     place.emplace(rows.text(0), users.size());
     users.push_back({.name = rows.text(0),
@@ -28,7 +28,8 @@ Result<std::vector<User>> load_users(Database& database) {
                      .disabled = rows.flag(3),
                      .created = rows.time(4),
                      .token_epoch = rows.number(5),
-                     .revision = rows.number(6)});
+                     .revision = rows.number(6),
+                     .sso_account = rows.text(7)});
   }
   Rows grants = database.query(
       "SELECT user, role, environment, application, department FROM role_grant "
