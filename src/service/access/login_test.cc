@@ -206,7 +206,7 @@ TEST_F(LoginTest, FindsTheUserOfASingleSignOnByItsSubject) {
   EXPECT_EQ(sign_on("2", "Mei").error().code, Code::invalid_argument);
   ASSERT_TRUE(node.run(set_password(node.context(), admin, "mei", "a new password", {})));
   EXPECT_EQ(sign_on("1", "mei.lin").value().user, "mei") << "a password does not separate user and account";
-  ASSERT_TRUE(node.run(put_user(node.context(), admin, {.name = "mei", .disabled = true})));
+  ASSERT_TRUE(node.run(put_user(node.context(), node.admin(), {.name = "mei", .disabled = true})));
   EXPECT_EQ(sign_on("1", "mei.wu").error().code, Code::permission_denied);
 }
 

@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
-#include "model/name_check.h"
 #include "model/quote.h"
 #include "proto/command.pb.h"
 #include "service/access/user_names.h"
