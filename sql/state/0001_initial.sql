@@ -332,7 +332,8 @@ CREATE TABLE subscription (
   until INTEGER NOT NULL,     -- audit.id at which it ends, because its environment or application was deleted; 0: none
   attempts INTEGER NOT NULL,  -- failed attempts to send the current message
   failing_since INTEGER NOT NULL,
-  failure TEXT NOT NULL
+  failure TEXT NOT NULL,
+  owner TEXT NOT NULL         -- the user who set its address or resumed it; it is paused without this user
 ) STRICT, WITHOUT ROWID;
 
 -- The newest messages of each subscription, and those that were given up.

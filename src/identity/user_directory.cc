@@ -17,7 +17,7 @@ std::unexpected<Error> not_authenticated() {
 }
 
 bool is_valid(const AccessKey& key, Wall now) {
-  return !key.revoked && (!key.expires || *key.expires > now);
+  return !key.revoked && !key.paused && (!key.expires || *key.expires > now);
 }
 
 bool is_bearer(std::string_view scheme) {

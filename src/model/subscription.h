@@ -55,6 +55,8 @@ struct Subscription {
     std::string reason{};
     bool operator==(const Failure&) const = default;
   } failure;
+
+  bool paused = false;  // the user who set its address is disabled or deleted; changes are skipped
 };
 
 // A message that was delivered, has failed, or is sent again.

@@ -187,6 +187,7 @@ Emergency emergency_of(const AuditRecord& record) {
 }
 
 bool is_for(const Subscription& subscription, const AuditRecord& record) {
+  if (subscription.paused) return false;
   const std::string_view group = group_of(record.action);
   const auto wants = [&](std::string_view name) {
     return std::ranges::find(subscription.events, name) != subscription.events.end();

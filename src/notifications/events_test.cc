@@ -33,6 +33,9 @@ const AuditRecord kPublished = record_of("config.publish", "prod/shop/default/a.
 
 TEST(Events, AreSelectedByGroup) {
   EXPECT_TRUE(is_for(subscription_to({"publish"}), kPublished));
+  Subscription paused = subscription_to({"publish"});
+  paused.paused = true;
+  EXPECT_FALSE(is_for(paused, kPublished));
   EXPECT_TRUE(is_for(subscription_to({"publish"}), record_of("config.import", "prod/shop/default/a.yaml")));
   EXPECT_FALSE(is_for(subscription_to({"delete", "draft"}), kPublished));
   EXPECT_TRUE(is_for(subscription_to({"all"}), record_of("something.new", "x")));

@@ -80,6 +80,30 @@ def test_users_grants_and_passwords(cli, command, app, tmp_path):
     own("whoami", expect=1)
 
 
+def test_removing_a_user_lists_what_depends_on_it(cli, command, make_user, key, app, tmp_path):
+    leaving = make_user("admin")
+    reader = leaving.post("/v1/keys", {"application": app}, expect=201).json()
+    writer = leaving.post("/v1/keys", {"application": app, "role": "publisher"}, expect=201).json()
+    program = Command(tmp_path / "program", command.node, CONFIG_CENTER_TOKEN=reader["key"])
+    pipeline = Command(tmp_path / "pipeline", command.node, CONFIG_CENTER_TOKEN=writer["key"])
+    pipeline("publish", key, "--file", "-", input="a: 1\n")
+    receiver = {"application": app, "events": ["schema"], "address": "https://hooks.example.com/a"}
+    leaving.put(f"/v1/notifications/subscriptions/{app}", receiver, expect=201)
+
+    listed = [line.split() for line in cli("user", "disable", leaving.name, "--yes").stdout.splitlines()]
+    assert ["access_key", reader["id"], f"*/{app}", "kept"] in listed
+    assert ["access_key", writer["id"], f"*/{app}", "paused"] in listed
+    assert ["subscription", app, f"*/{app}", "paused"] in listed
+    pipeline("get", key, expect=1)
+
+    effects = {each["name"]: each["effect"] for each in cli.json("user", "delete", leaving.name, "--yes")["dependents"]}
+    assert effects == {leaving.name: "ended", reader["id"]: "kept", writer["id"]: "ended", app: "paused"}
+    pipeline("get", key, expect=1)
+    assert program("get", key).stdout == "a: 1\n"
+    assert "paused" not in cli.json("notify", "set", app, "--resume")
+    cli("notify", "delete", app, "--yes")
+
+
 def test_generated_password_is_shown_once_and_works(cli, command, app, tmp_path):
     made = cli.json("user", "add", f"generated-{app}", "--generate")
     own = Command(tmp_path / "own", command.node)

@@ -26,7 +26,7 @@ struct NotifyOptions {
   std::optional<std::string> environment, application, form, language, address;
   std::string address_file, secret_file, state;
   std::vector<std::string> events;
-  bool no_values = false, values = false;
+  bool no_values = false, values = false, resume = false;
   std::vector<std::uint64_t> deliveries;
   Page page;
 };
@@ -74,6 +74,7 @@ std::string events_text(const json::value& subscription) {
 
 // "yes", or the time since which the receiver has not accepted notifications.
 std::string accepts_text(const json::value& subscription) {
+  if (member_text(subscription, "paused") == "true") return translated_word("dependent", "paused");
   const json::value* const failing = subscription.as_object().if_contains("failing");
   return failing == nullptr ? translated("accepts")
                             : translated("fails since {}", time_text(member_text(*failing, "since")));
@@ -126,7 +127,8 @@ Result<> add_subscription(Session& session, const NotifyOptions& options) {
 
 Result<> set_subscription(Session& session, const NotifyOptions& options) {
   TRY(const json::object body, body_of_subscription(options));
-  if (body.empty()) return wrong_usage(translated("nothing to change: see config-center notify set --help"));
+  if (body.empty() && !options.resume)
+    return wrong_usage(translated("nothing to change: see config-center notify set --help"));
   TRYV(session.get_json(path_of_subscription(options.name)));
   http::ClientRequest request = json_request("PUT", path_of_subscription(options.name), body);
   if (session.dry_run)
@@ -277,6 +279,7 @@ void add_notify(CLI::App& root, Session& session) {
   add_details(*command, *options);
   command->add_flag("--values", options->values, "Include the values of changed keys in messages")
       ->excludes("--no-values");
+  command->add_flag("--resume", options->resume, "Resume a subscription whose user was disabled or deleted");
   add_dry_run(*command, session);
   command->footer(examples({"config-center notify set shop-team --event publish,delete,draft"}));
   on_run(*command, session, [&session, options] { return set_subscription(session, *options); });

@@ -9,6 +9,7 @@
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/translated.h"
+#include "cli/users/dependents_output.h"
 #include "cli/yaml.h"
 
 namespace cc::cli {
@@ -21,6 +22,11 @@ struct KeyOptions {
   std::vector<std::string> addresses;
   Page page;
 };
+
+std::string access_key_state(const json::value& key) {
+  if (member_text(key, "revoked") == "true") return translated("revoked");
+  return member_text(key, "paused") == "true" ? translated_word("dependent", "paused") : translated("valid");
+}
 
 Result<> list_keys(Session& session, const KeyOptions& options) {
   TRY(const json::array keys, session.list("/v1/keys", {}, options.page));
@@ -37,8 +43,7 @@ Result<> list_keys(Session& session, const KeyOptions& options) {
       const std::string application = member_text(each, "application");
       table.add({member_text(each, "id"), application.empty() ? translated("all") : application,
                  environment.empty() ? translated("all") : environment, member_text(each, "role"),
-                 addresses.empty() ? translated("any") : addresses,
-                 member_text(each, "revoked") == "true" ? translated("revoked") : translated("valid"),
+                 addresses.empty() ? translated("any") : addresses, access_key_state(each),
                  expires.empty() ? translated("never") : time_text(expires), member_text(each, "created_by"),
                  member_text(each, "description")});
     }
@@ -96,7 +101,8 @@ Result<> revoke(Session& session, const KeyOptions& options) {
   if (session.dry_run) return session.print_checked(std::move(request), what);
   TRYV(session.confirm(what));
   TRY(const json::value outcome, session.call_json(std::move(request)));
-  return session.print(outcome, [&] { return translated("revoked the access key {}\n", options.id); });
+  return session.print(
+      outcome, [&] { return translated("revoked the access key {}\n", options.id) + dependents_text(outcome); });
 }
 
 }  // namespace

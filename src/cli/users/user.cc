@@ -9,6 +9,7 @@
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/translated.h"
+#include "cli/users/dependents_output.h"
 #include "cli/users/grants_output.h"
 #include "cli/users/password_option.h"
 #include "cli/yaml.h"
@@ -88,7 +89,7 @@ Result<> change(Session& session, const UserOptions& options, const json::value&
   if (session.dry_run) return session.print_checked(std::move(request), what);
   if (member_text(change, "disabled") == "true") TRYV(session.confirm(what));
   TRY(const json::value user, session.call_json(std::move(request)));
-  return session.print(user, [&] { return done; });
+  return session.print(user, [&] { return done + dependents_text(user); });
 }
 
 Result<> unlock_user(Session& session, const UserOptions& options) {
@@ -148,7 +149,8 @@ Result<> remove_user(Session& session, const UserOptions& options) {
   if (session.dry_run) return session.print_checked(std::move(request), what);
   TRYV(session.confirm(what));
   TRY(const json::value outcome, session.call_json(std::move(request)));
-  return session.print(outcome, [&] { return translated("deleted the user {}\n", options.name); });
+  return session.print(outcome,
+                       [&] { return translated("deleted the user {}\n", options.name) + dependents_text(outcome); });
 }
 
 Result<> change_grants(Session& session, const UserOptions& options, std::string_view method) {

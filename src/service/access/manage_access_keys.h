@@ -36,6 +36,7 @@ Task<Result<CreatedKey>> create_key(Context& context, const Call& call, KeyReque
 struct RevokedKey {
   AccessKey key;
   bool repeated = false;
+  std::vector<Dependent> dependents{};
 };
 Task<Result<RevokedKey>> revoke_key(Context& context, const Call& call, std::string id);
 

@@ -6,6 +6,7 @@
 #include "model/roles.h"
 #include "state/apply/apply_context.h"
 #include "state/apply/change_request_rows.h"
+#include "state/apply/dependents.h"
 #include "state/apply/json_text.h"
 
 namespace cc::state {
@@ -151,6 +152,8 @@ Result<> apply(ApplyContext& context, const log::PutUser& what) {
   context.cursor.changes.identity = true;
   context.audit_change(describe(before->display_name, before->disabled, false),
                        describe(display_name, disabled, new_password));
+  if (disabled && !before->disabled) end_dependents_of_user(context, what.name(), UserEnd::disabled);
+  if (!disabled && before->disabled) resume_dependents_of_user(context, what.name());
   return {};
 }
 
@@ -164,7 +167,7 @@ Result<> apply(ApplyContext& context, const log::DeleteUser& what) {
   context.cursor.changes.identity = true;
   context.audit_change(describe(before.display_name, before.disabled, false), "");
   if (!before.sso_account.empty()) remember_sso_author(context.db, what.name(), before.sso_account);
-  release_user_name(context, what.name());
+  end_dependents_of_user(context, what.name(), UserEnd::deleted);
   return {};
 }
 
@@ -263,6 +266,7 @@ Result<> apply(ApplyContext& context, const log::RevokeAccessKey& what) {
   context.db.run("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.revision(), what.id());
   context.cursor.changes.identity = true;
   context.audit_change(R"({"revoked":false})", R"({"revoked":true})");
+  end_dependents_of_key(context, what.id());
   return {};
 }
 

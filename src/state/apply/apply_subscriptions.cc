@@ -112,7 +112,7 @@ Result<> apply(ApplyContext& context, const log::PutSubscription& what) {
     return context.refuse_outdated(fmt::format("the subscription {} was changed", what.name()));
   TRYV(check(context, what));
   context.outcome.set_created(!before);
-  if (before && is_same(*before, what)) {
+  if (before && is_same(*before, what) && !before->paused) {
     context.audit_unchanged();
     return {};
   }
@@ -125,13 +125,16 @@ Result<> apply(ApplyContext& context, const log::PutSubscription& what) {
         "?, address = ?, secret = ?, revision = ? WHERE name = ?",
         what.environment(), what.application(), what.events(), what.form(), what.language(), what.shows_values(),
         Blob{what.address()}, Blob{what.secret()}, context.revision(), what.name());
+    if (before->paused || before->address != what.address())
+      context.db.run("UPDATE subscription SET owner = ? WHERE name = ?", context.command.actor(), what.name());
     return {};
   }
   remove_subscription(context.db, what.name());  // a deleted one that still sends its last messages
-  context.db.run("INSERT INTO subscription VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0, 0, '')", what.name(),
-                 what.environment(), what.application(), what.events(), what.form(), what.language(),
+  context.db.run("INSERT INTO subscription VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0, 0, '', ?)",
+                 what.name(), what.environment(), what.application(), what.events(), what.form(), what.language(),
                  what.shows_values(), Blob{what.address()}, Blob{what.secret()}, context.command.actor(),
-                 context.command.time_ms(), context.revision(), context.revision(), context.cursor.last_audit);
+                 context.command.time_ms(), context.revision(), context.revision(), context.cursor.last_audit,
+                 context.command.actor());
   return {};
 }
 

@@ -69,8 +69,7 @@ constexpr std::string_view kDeletedUser = "deleted/";
 
 // Replaces the user's name, and removes the user's approvals. Returns false if the change request does not contain the
 // name.
-bool release_name_in(ApplyContext& context, StoredChangeRequest& request, const std::string& user,
-                     const std::string& released) {
+bool release_name_in(StoredChangeRequest& request, const std::string& user, const std::string& released) {
   bool changed = false;
   const auto rename = [&](std::string& name) {
     if (name != user) return;
@@ -86,15 +85,8 @@ bool release_name_in(ApplyContext& context, StoredChangeRequest& request, const 
   const auto others = std::remove(approvals.begin(), approvals.end(), user);
   changed = changed || others != approvals.end();
   approvals.erase(others, approvals.end());
-  if (request.body.scheduled_by() != user) return changed;
-  request.body.set_scheduled_by(released);
-  if (request.due == 0) return true;
-  request.due = 0;
-  const std::string why = user + ", who scheduled it, was deleted";
-  add_event(context, request, "unschedule", why);
-  context.audit_change("change_request.unschedule", request.target(), "",
-                       event_details(request, {{"title", request.body.title()}, {"why", why}}));
-  return true;
+  rename(*request.body.mutable_scheduled_by());
+  return changed;
 }
 
 }  // namespace
@@ -153,9 +145,36 @@ void release_user_name(ApplyContext& context, const std::string& user) {
   const std::string released = std::string(kDeletedUser) + user;
   context.db.run("UPDATE draft SET author = ? WHERE author = ?", released, user);
   context.db.run("UPDATE access_key SET created_by = ? WHERE created_by = ?", released, user);
+  context.db.run("UPDATE subscription SET created_by = ? WHERE created_by = ?", released, user);
+  context.db.run("UPDATE subscription SET owner = ? WHERE owner = ?", released, user);
+  context.db.run("UPDATE gray_release SET steps_by = ? WHERE steps_by = ?", released, user);
   for (StoredChangeRequest& request : find_open_requests(context.db)) {
-    if (release_name_in(context, request, user, released)) write_without_contents(context.db, request);
+    if (release_name_in(request, user, released)) write_without_contents(context.db, request);
   }
+}
+
+std::vector<StoredChangeRequest> cancel_publishes_scheduled_by(ApplyContext& context, const std::string& actor,
+                                                               const std::string& why) {
+  std::vector<StoredChangeRequest> cancelled;
+  for (StoredChangeRequest& request : find_open_requests(context.db)) {
+    if (request.due == 0 || request.body.scheduled_by() != actor) continue;
+    request.due = 0;
+    add_event(context, request, "unschedule", why);
+    context.audit_change("change_request.unschedule", request.target(), "",
+                         event_details(request, {{"title", request.body.title()}, {"why", why}}));
+    write_without_contents(context.db, request);
+    cancelled.push_back(std::move(request));
+  }
+  return cancelled;
+}
+
+std::vector<StoredChangeRequest> find_approved_by(Database& database, const std::string& user) {
+  std::vector<StoredChangeRequest> approved = find_open_requests(database);
+  std::erase_if(approved, [&](const StoredChangeRequest& request) {
+    const auto& approvals = request.body.approvals();
+    return std::ranges::find(approvals, user) == approvals.end();
+  });
+  return approved;
 }
 
 void remember_sso_author(Database& database, const std::string& user, const std::string& account) {

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <boost/json/object.hpp>
 
@@ -46,9 +47,14 @@ std::string event_details(const StoredChangeRequest& request, boost::json::objec
 // Called when a gray release with contents of a change request was promoted: the config then needs no other publish.
 // After the last config, the change request is closed.
 void note_promoted(ApplyContext& context, const std::vector<GrayRelease>& promoted);
-// Replaces the name of a deleted user in drafts, contents, approvals, access keys and scheduled publishes, so that a
-// later user with the same name does not get them. Must be called after the audit record of the deletion was written.
+// Replaces the name of a deleted user in drafts, contents, access keys, subscriptions, gray steps and scheduled
+// publishes, so that a later user with the same name does not get them. Removes the user's approvals.
 void release_user_name(ApplyContext& context, const std::string& user);
+// Returns the change requests whose publish was cancelled. `why`: for their events and audit records.
+std::vector<StoredChangeRequest> cancel_publishes_scheduled_by(ApplyContext& context, const std::string& actor,
+                                                               const std::string& why);
+// The open change requests with an approval of the user, without contents.
+std::vector<StoredChangeRequest> find_approved_by(Database& database, const std::string& user);
 // A deleted user of single sign-on gets a new user at the next login, and must still not approve their own changes.
 // The first function notes the account in the open change requests that the user wrote, before release_user_name().
 // The second makes the new user of this account one of their authors.

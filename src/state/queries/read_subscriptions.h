@@ -7,9 +7,13 @@
 
 namespace cc::state {
 
+// Without its owner, a subscription sends nothing. Refreshes continue: they have no details, and applications need
+// them.
+#define CC_SUBSCRIPTION_IS_PAUSED \
+  "(form NOT LIKE 'spring-%' AND (owner LIKE 'deleted/%' OR owner IN (SELECT u.name FROM user u WHERE u.disabled)))"
 #define CC_SUBSCRIPTION_COLUMNS                                                                                  \
   "name, environment, application, events, form, language, shows_values, address, secret, created_by, created, " \
-  "revision, made, position, until, attempts, failing_since, failure"
+  "revision, made, position, until, attempts, failing_since, failure, " CC_SUBSCRIPTION_IS_PAUSED
 #define CC_DELIVERY_COLUMNS "first, last, changes, action, target, state, time, attempts, status, took, answer"
 
 inline Subscription read_subscription(const Rows& rows) {
@@ -28,7 +32,8 @@ inline Subscription read_subscription(const Rows& rows) {
           .made = rows.number(12),
           .position = rows.number(13),
           .until = rows.number(14),
-          .failure = {.attempts = rows.number(15), .since = rows.time(16), .reason = rows.text(17)}};
+          .failure = {.attempts = rows.number(15), .since = rows.time(16), .reason = rows.text(17)},
+          .paused = rows.flag(18)};
 }
 
 inline Delivery read_delivery(const Rows& rows) {

@@ -21,6 +21,7 @@ json::object subscription_json(const service::ShownSubscription& shown) {
                    {"signed", shown.is_signed},
                    {"created_by", it.created_by},
                    {"created", format_time(it.created)}};
+  if (it.paused) out["paused"] = true;
   if (it.failure.attempts != 0) {
     out["failing"] = json::object{
         {"since", format_time(it.failure.since)}, {"attempts", it.failure.attempts}, {"reason", it.failure.reason}};

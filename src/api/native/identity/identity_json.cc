@@ -35,9 +35,17 @@ json::object key_json(const AccessKey& key) {
                    {"addresses", json::array(key.addresses.begin(), key.addresses.end())}};
   if (key.expires) out["expires_at"] = format_time(*key.expires);
   out["revoked"] = key.revoked;
+  if (key.paused) out["paused"] = true;
   out["created_by"] = key.created_by;
   out["created"] = format_time(key.created);
   return out;
+}
+
+void put_dependents(json::object& into, const std::vector<service::Dependent>& dependents) {
+  if (dependents.empty()) return;
+  json::array& all = into["dependents"].emplace_array();
+  for (const service::Dependent& one : dependents)
+    all.push_back(json::object{{"kind", one.kind}, {"name", one.name}, {"scope", one.scope}, {"effect", one.effect}});
 }
 
 }  // namespace cc::api::native

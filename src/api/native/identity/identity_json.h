@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "identity/lockout.h"
 #include "model/roles.h"
+#include "service/commit_result.h"
 
 namespace cc::api::native {
 
@@ -17,5 +18,7 @@ json::array grants_json(const std::vector<Grant>& grants);
 // Includes the recent failed logins of the user.
 json::object user_json(const User& user, const identity::Lockout::Status& trouble, Wall now);
 json::object key_json(const AccessKey& key);
+// Adds the member `dependents`, unless there are none.
+void put_dependents(json::object& into, const std::vector<service::Dependent>& dependents);
 
 }  // namespace cc::api::native

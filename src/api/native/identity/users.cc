@@ -21,7 +21,9 @@ Result<http::Response> user_answer(service::Context& context, unsigned status, c
                                    const service::CommitResult& done) {
   const User* user = context.directory->find_user(name);
   if (user == nullptr) return fail(Code::not_found, "the user was changed, but another user has deleted it since");
-  http::Response response = json_response(status, described(context, *user));
+  json::object body = described(context, *user);
+  put_dependents(body, done.dependents);
+  http::Response response = json_response(status, body);
   mark_repeated(response, done.repeated);
   return response;
 }
@@ -55,8 +57,9 @@ Task<Result<http::Response>> delete_user(service::Context& context, service::Cal
   CO_TRYV(only_dry_run(request, call));
   CO_TRY(const service::CommitResult done, co_await service::delete_user(context, call, request.captures[0]));
   if (call.dry_run) co_return http::Response(204);
-  http::Response response =
-      json_response(200, json::object{{"name", request.captures[0]}, {"revision", done.revision}});
+  json::object body{{"name", request.captures[0]}, {"revision", done.revision}};
+  put_dependents(body, done.dependents);
+  http::Response response = json_response(200, body);
   mark_repeated(response, done.repeated);
   co_return response;
 }

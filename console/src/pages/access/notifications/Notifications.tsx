@@ -127,8 +127,12 @@ export default function Notifications() {
       id: "state",
       title: t("state"),
       width: 120,
-      cell: ({ failing }) =>
-        failing ? (
+      cell: ({ failing, paused }) =>
+        paused ? (
+          <Badge color="gray" title={t("paused_why")}>
+            {t("paused")}
+          </Badge>
+        ) : failing ? (
           <Badge
             color="red"
             title={t("failing_since", {

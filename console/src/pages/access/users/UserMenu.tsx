@@ -9,6 +9,7 @@ import { useMay, useMayEverywhere } from "../../../api/rights";
 import { useUser } from "../../../api/session";
 import { usersQuery } from "../../../api/users";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
+import { useNotifyDependents } from "../../../components/dependents";
 import { notifyDone, notifyFailed } from "../../../components/notify";
 import { useTexts } from "../../../i18n";
 import { makePassword } from "./password";
@@ -23,6 +24,7 @@ interface Props {
 
 export function UserMenu({ user, showPassword }: Props) {
   const t = useTexts(texts);
+  const notifyDependents = useNotifyDependents();
   const navigate = useNavigate();
   const client = useQueryClient();
   const [asksDelete, setAsksDelete] = useState(false);
@@ -33,7 +35,8 @@ export function UserMenu({ user, showPassword }: Props) {
   const params = { path: { name } };
 
   const setDisabled = async (disabled: boolean) => {
-    await ask(api.PUT("/v1/users/{name}", { params, body: { disabled } }));
+    const changed = await ask(api.PUT("/v1/users/{name}", { params, body: { disabled } }));
+    notifyDependents(name, changed?.dependents);
     notifyDone(t(disabled ? "is_disabled" : "is_enabled", { user: name }), {
       label: t("undo"),
       act: () => void ask(api.PUT("/v1/users/{name}", { params, body: { disabled: !disabled } })).catch(notifyFailed),
@@ -51,7 +54,10 @@ export function UserMenu({ user, showPassword }: Props) {
   };
   const remove = useMutation({
     mutationFn: () => ask(api.DELETE("/v1/users/{name}", { params })),
-    onSuccess: () => notifyDone(t("deleted", { user: name })),
+    onSuccess: (deleted) => {
+      notifyDone(t("deleted", { user: name }));
+      notifyDependents(name, deleted?.dependents);
+    },
     onError: notifyFailed,
   });
 

@@ -6,6 +6,7 @@ import { IconKey, IconPlus } from "@tabler/icons-react";
 import { accessKeysQuery } from "../../../api/accessKeys";
 import { api, ask, type Schemas } from "../../../api/client";
 import { DataTable, type Column } from "../../../components/DataTable";
+import { useNotifyDependents } from "../../../components/dependents";
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
 import { Failure } from "../../../components/Failure";
 import { AnchorLink } from "../../../components/links";
@@ -23,8 +24,10 @@ const isExpired = ({ expires_at }: Key) => expires_at !== undefined && Date.pars
 
 function Revoke({ id }: Key) {
   const t = useTexts(texts);
+  const notifyDependents = useNotifyDependents();
   const revoke = useMutation({
     mutationFn: () => ask(api.DELETE("/v1/keys/{id}", { params: { path: { id } } })),
+    onSuccess: (revoked) => notifyDependents(id, revoked?.dependents),
     onError: notifyFailed,
   });
   return (
@@ -61,7 +64,21 @@ function useColumns(ofAll: boolean): Column<Key>[] {
   };
   return [
     ...(ofAll ? [application] : []),
-    { id: "id", title: t("key"), width: 200, cell: ({ id }) => <span className="mono">{id}</span> },
+    {
+      id: "id",
+      title: t("key"),
+      width: 200,
+      cell: ({ id, paused }) => (
+        <>
+          <span className="mono">{id}</span>
+          {paused && (
+            <Badge color="gray" display="flex" title={t("paused_why")}>
+              {t("paused")}
+            </Badge>
+          )}
+        </>
+      ),
+    },
     {
       id: "environment",
       title: t("environment"),

@@ -1,0 +1,43 @@
+import type { Schemas } from "../api/client";
+import { defineTexts, useTexts } from "../i18n";
+import { notifyWarning } from "./notify";
+
+const texts = defineTexts("dependents", {
+  en: {
+    title: "These depended on {{name}}:",
+    line: "{{kind}} {{name}} ({{scope}}): {{effect}}",
+    sessions: "Logins of",
+    access_key: "Access key",
+    subscription: "Subscription",
+    scheduled_publish: "Scheduled publish of change request",
+    approval: "Approval of change request",
+    gray_steps: "Automatic steps of gray release",
+    ended: "ended",
+    paused: "paused",
+    kept: "still works; replace it",
+  },
+  zh: {
+    title: "以下内容依赖于 {{name}}：",
+    line: "{{kind}} {{name}}（{{scope}}）：{{effect}}",
+    sessions: "登录",
+    access_key: "访问密钥",
+    subscription: "订阅",
+    scheduled_publish: "定时发布：变更申请",
+    approval: "批准：变更申请",
+    gray_steps: "自动放量：灰度发布",
+    ended: "已终止",
+    paused: "已暂停",
+    kept: "仍然有效，请更换",
+  },
+});
+
+// Shows what has ended with a user or an access key, if that is more than its sessions.
+export function useNotifyDependents() {
+  const t = useTexts(texts);
+  return (owner: string, dependents: Schemas["Dependent"][] = []) => {
+    const lines = dependents
+      .filter(({ kind }) => kind !== "sessions")
+      .map(({ kind, name, scope, effect }) => t("line", { kind: t(kind), name, scope, effect: t(effect) }));
+    if (lines.length > 0) notifyWarning([t("title", { name: owner }), ...lines].join("\n"));
+  };
+}
