@@ -5,6 +5,7 @@ import { createRequire } from "node:module";
 const Provider = createRequire(`${process.cwd()}/`)("oidc-provider").default;
 
 const [port, groups] = [Number(process.argv[2]), JSON.parse(process.argv[3])];
+const names = new Map(); // of accounts that were renamed by GET /rename?account=&to=
 
 const provider = new Provider(`http://127.0.0.1:${port}`, {
   clients: [
@@ -20,7 +21,17 @@ const provider = new Provider(`http://127.0.0.1:${port}`, {
   cookies: { keys: ["for tests"] },
   findAccount: (_, id) => ({
     accountId: id,
-    claims: () => ({ sub: `subject of ${id}`, name: `${id} Example`, preferred_username: id.replace(/ .*/, ""), groups: groups[id] ?? [] }),
+    claims: () => ({
+      sub: `subject of ${id}`,
+      name: `${names.get(id) ?? id} Example`,
+      preferred_username: names.get(id) ?? id.replace(/ .*/, ""),
+      groups: groups[id] ?? [],
+    }),
   }),
+});
+provider.use(async (context, next) => {
+  if (context.path !== "/rename") return next();
+  names.set(context.query.account, context.query.to);
+  context.body = "renamed";
 });
 provider.listen(port, "127.0.0.1", () => console.log("ready"));

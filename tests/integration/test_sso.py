@@ -7,13 +7,14 @@ import subprocess
 import urllib.error
 import urllib.parse
 import urllib.request
+from datetime import UTC, datetime, timedelta
 
 import pytest
 
 from client import Client, log_in
-from node import Node, free_port
+from node import Node, free_port, wait_until
 
-GROUPS = {"anna": ["platform"], "li": ["shop"], "tom": []}
+GROUPS = {"anna": ["platform"], "li": ["shop"], "tom": [], "mei": ["shop"]}
 GRANTS = "platform=admin, shop=publisher@dev/shop, shop=viewer"
 
 
@@ -42,6 +43,10 @@ class Browser:
         asked = self.open(f"http://127.0.0.1:{node.port}/v1/sso/login?return={page}")
         consent = self.submit(asked, login=name, password="any")
         return self.submit(consent) if "<form" in consent[1] and "/interaction/" in consent[0] else consent
+
+    def client(self, node):
+        """For the API, with the token of this browser's login."""
+        return Client(node, next(cookie.value for cookie in self.cookies if cookie.value.startswith("eyJhbGci")))
 
     def user(self, node):
         return json.loads(self.open(f"http://127.0.0.1:{node.port}/v1/session")[1])["user"]
@@ -141,6 +146,33 @@ def test_same_name_does_not_give_access_to_another_user(node, provider, admin):
     assert "login=refused" in Browser().sign_on(node, "li who is another")[0]
     # Users who log in with the provider have no password here.
     assert Client(node).post("/v1/login", {"username": "li", "password": "oidc"}, expect=401)
+
+
+def test_renamed_account_stays_one_user_and_cannot_approve_its_own_change(node, provider, provider_port, admin):
+    before, after = Browser(), Browser()
+    before.sign_on(node, "mei")
+    change = {"title": "t", "configs": [{"key": "dev/shop/default/a.txt", "content": "x"}]}
+    request = before.client(node).post("/v1/change-requests", change, expect=201).json()
+
+    assert Browser().open(f"http://127.0.0.1:{provider_port}/rename?account=mei&to=mei.lin")[1] == "renamed"
+    after.sign_on(node, "mei")
+    assert (after.user(node)["name"], after.user(node)["display_name"]) == ("mei", "mei.lin Example")
+    admin.get("/v1/users/mei.lin", expect=404)
+    reviews, seen = f"/v1/change-requests/{request['number']}/reviews", {"If-Match": f'"{request["revision"]}"'}
+    after.client(node).post(reviews, {"verdict": "approve"}, headers=seen, expect=403)
+
+
+def test_renewing_does_not_move_the_end_of_the_login(node, provider):
+    browser = Browser()
+    browser.sign_on(node, "li")
+    end = browser.user(node)["expires_at"]
+    wait_until(lambda: datetime.now(UTC) + timedelta(hours=24, milliseconds=-5) > datetime.fromisoformat(end), "time passes")
+    assert browser.client(node).put("/v1/session", expect=200).json()["user"]["expires_at"] == end
+
+
+@pytest.mark.parametrize("name", ["Admin", "\u0430dmin", "restore"])
+def test_name_that_looks_like_another_is_refused(node, provider, name):
+    assert "login=refused" in Browser().sign_on(node, name)[0]
 
 
 def test_disabled_user_cannot_log_in(node, provider, admin):
