@@ -166,7 +166,9 @@ def test_renewing_does_not_move_the_end_of_the_login(node, provider):
     browser = Browser()
     browser.sign_on(node, "li")
     end = browser.user(node)["expires_at"]
-    wait_until(lambda: datetime.now(UTC) + timedelta(hours=24, milliseconds=-5) > datetime.fromisoformat(end), "time passes")
+    wait_until(
+        lambda: datetime.now(UTC) + timedelta(hours=24, milliseconds=-5) > datetime.fromisoformat(end), "time passes"
+    )
     assert browser.client(node).put("/v1/session", expect=200).json()["user"]["expires_at"] == end
 
 

@@ -24,7 +24,7 @@ const texts = defineTexts("dependents", {
     subscription: "订阅",
     scheduled_publish: "定时发布：变更申请",
     approval: "批准：变更申请",
-    gray_steps: "自动放量：灰度发布",
+    gray_steps: "自动推进：灰度发布",
     ended: "已终止",
     paused: "已暂停",
     kept: "仍然有效，请更换",
