@@ -101,7 +101,7 @@ def test_removing_a_user_lists_what_depends_on_it(cli, command, make_user, key, 
     pipeline("get", key, expect=1)
     assert program("get", key).stdout == "a: 1\n"
     assert "paused" not in cli.json("notify", "set", app, "--resume")
-    cli("notify", "delete", app, "--yes")
+    cli("notify", "remove", app, "--yes")
 
 
 def test_generated_password_is_shown_once_and_works(cli, command, app, tmp_path):

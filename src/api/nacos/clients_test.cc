@@ -304,7 +304,7 @@ TEST_F(NacosClients, AreDisconnectedWithoutAPushWhenTheirPermissionEnds) {
   node.until([&] { return deleted.peer->is_closed && without_role.peer->is_closed && expired.peer->is_closed; });
   for (const Connection* ended : {&deleted, &without_role, &expired})
     EXPECT_THAT(ended->peer->pushed(), IsEmpty());
-  node.until([&] { return !stays.peer->pushed().empty(); });
+  EXPECT_THAT(stays.peer->pushed(), testing::Contains("a"));
   EXPECT_FALSE(stays.peer->is_closed);
 }
 
