@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "base/system/ip_address.h"
+#include "base/system/local_addresses.h"
 #include "identity/address.h"
 #include "model/quote.h"
 
@@ -21,6 +23,14 @@ std::unexpected<Error> out_of_reach(std::string_view address, std::string_view w
   return fail(Code::permission_denied, fmt::format("{} {}, which is not permitted{}", address, what, advice));
 }
 
+Result<bool> is_own_machine(std::string_view address) {
+  static const AddressRanges loopback = AddressRanges::parse(kLoopback).value();
+  if (loopback.contains(address)) return true;
+  const auto parsed = parse_ip(address);
+  if (!parsed) return false;
+  return is_local_address(*parsed);
+}
+
 }  // namespace
 
 Result<AddressPolicy> parse_address_policy(std::string_view text) {
@@ -32,11 +42,12 @@ Result<AddressPolicy> parse_address_policy(std::string_view text) {
 
 Result<> check_address(AddressPolicy policy, std::string_view address) {
   static const AddressRanges never = AddressRanges::parse(kNever).value();
-  static const AddressRanges loopback = AddressRanges::parse(kLoopback).value();
   static const AddressRanges closed = AddressRanges::parse(kPrivate).value();
   if (policy == AddressPolicy::unchecked) return {};
   if (never.contains(address)) return out_of_reach(address, "is a link-local address or a metadata service", "");
-  if (policy != AddressPolicy::everywhere && loopback.contains(address)) {
+  if (policy == AddressPolicy::everywhere) return {};
+  TRY(const bool own, is_own_machine(address));
+  if (own) {
     return out_of_reach(address, "is the node's own machine",
                         "; the operator can allow it: notifications.receivers=any");
   }

@@ -1,7 +1,10 @@
 #include "notifications/address_policy.h"
 
+#include <string>
+
 #include <gmock/gmock.h>
 
+#include "base/system/local_addresses.h"
 #include "notifications/http_and_mail_client.h"
 
 namespace cc::notifications {
@@ -25,6 +28,20 @@ TEST(AddressPolicy, FollowsTheSettings) {
   EXPECT_THAT(closed.error().message, HasSubstr("notifications.receivers=private"));
   for (const char* address : {"127.0.0.1", "127.1.2.3", "::1", "::ffff:127.0.0.1"})
     EXPECT_FALSE(check_address(AddressPolicy::private_networks, address)) << address;
+}
+
+TEST(AddressPolicy, BlocksEachAddressOfTheMachineUnlessAllowed) {
+  const LocalAddresses own = local_addresses();
+  if (own.others.empty()) GTEST_SKIP() << "this machine has only loopback addresses";
+  for (const std::string& address : own.others) {
+    if (address.starts_with("fe80:") || address.starts_with("169.254.")) continue;  // always blocked
+    EXPECT_TRUE(check_address(AddressPolicy::everywhere, address)) << address;
+    for (const AddressPolicy policy : {AddressPolicy::internet, AddressPolicy::private_networks}) {
+      const auto checked = check_address(policy, address.contains(':') ? address : "::ffff:" + address);
+      ASSERT_FALSE(checked) << address;
+      EXPECT_THAT(checked.error().message, HasSubstr("own machine"));
+    }
+  }
 }
 
 TEST(AddressPolicy, KeepsAddressesOutOfErrors) {

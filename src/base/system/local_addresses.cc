@@ -1,9 +1,15 @@
 #include "base/system/local_addresses.h"
 
+#include <arpa/inet.h>
+#include <netinet/in.h>
 #include <sys/socket.h>
+#include <system_error>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
+#include <cerrno>
+#include <cstring>
 
 #include <ifaddrs.h>
 #include <net/if.h>
@@ -20,6 +26,31 @@ std::string address_text(const sockaddr* address) {
   if (::getnameinfo(address, size, text.data(), text.size(), nullptr, 0, NI_NUMERICHOST) != 0) return "";
   const std::string whole = text.data();
   return whole.substr(0, whole.find('%'));  // without the zone of a link-local address
+}
+
+// The two functions below take a UDP socket, and return 0 for a local address, otherwise a value of errno.
+constexpr in_port_t kProbedPort = 9;  // any port: connect() only looks up the route
+
+// With ip_nonlocal_bind, bind() accepts all addresses. But only a local one can be the source of a route.
+int probe_local_ipv4(int fd, const IpAddress& address) {
+  sockaddr_in to{};
+  to.sin_family = AF_INET;
+  std::memcpy(&to.sin_addr, address.data() + address.size() - sizeof to.sin_addr, sizeof to.sin_addr);
+  if (::bind(fd, reinterpret_cast<const sockaddr*>(&to), sizeof to) != 0) return errno;
+  to.sin_port = htons(kProbedPort);
+  return ::connect(fd, reinterpret_cast<const sockaddr*>(&to), sizeof to) == 0 ? 0 : errno;
+}
+
+// A local destination is also chosen as the source (RFC 6724, rule 1).
+int probe_local_ipv6(int fd, const IpAddress& address) {
+  sockaddr_in6 to{}, from{};
+  to.sin6_family = AF_INET6;
+  to.sin6_port = htons(kProbedPort);
+  std::memcpy(&to.sin6_addr, address.data(), address.size());
+  socklen_t size = sizeof from;
+  if (::connect(fd, reinterpret_cast<const sockaddr*>(&to), sizeof to) != 0) return errno;
+  if (::getsockname(fd, reinterpret_cast<sockaddr*>(&from), &size) != 0) return errno;
+  return std::memcmp(&from.sin6_addr, address.data(), address.size()) == 0 ? 0 : EADDRNOTAVAIL;
 }
 
 }  // namespace
@@ -39,6 +70,18 @@ LocalAddresses local_addresses() {
   }
   ::freeifaddrs(first);
   return all;
+}
+
+Result<bool> is_local_address(const IpAddress& address) {
+  constexpr std::array kNotLocal{EADDRNOTAVAIL, ENETUNREACH, EHOSTUNREACH, EINVAL, EACCES, EAFNOSUPPORT};
+  const bool v4 = is_ipv4(address);
+  const int fd = ::socket(v4 ? AF_INET : AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+  const int error = fd < 0 ? errno : v4 ? probe_local_ipv4(fd, address) : probe_local_ipv6(fd, address);
+  if (fd >= 0) ::close(fd);
+  if (error == 0) return true;
+  if (std::ranges::find(kNotLocal, error) != kNotLocal.end()) return false;
+  return fail(Code::unavailable, "cannot check whether " + to_string(address) +
+                                     " is an address of this machine: " + std::generic_category().message(error));
 }
 
 std::vector<std::string> resolve_host(const std::string& name) {
