@@ -1,5 +1,9 @@
 #include "notifications/cloud_event.h"
 
+#include <algorithm>
+#include <array>
+#include <utility>
+
 #include <boost/json.hpp>
 
 #include "base/text/text.h"
@@ -15,6 +19,61 @@ json::object key_json(const ChangedKey& key) {
   if (key.before) out["before"] = *key.before;
   if (key.after) out["after"] = *key.after;
   return out;
+}
+
+// Members of audit records with names, or with texts that were written for other people. Other texts are not sent: an
+// error can quote a value of a config, and with a checksum a password can be guessed offline.
+constexpr auto kPublicDetails = std::to_array<std::string_view>({"addresses",
+                                                                 "administrator",
+                                                                 "application",
+                                                                 "applications",
+                                                                 "approvals",
+                                                                 "author",
+                                                                 "change_requests",
+                                                                 "color",
+                                                                 "comment",
+                                                                 "configs",
+                                                                 "department",
+                                                                 "description",
+                                                                 "display_name",
+                                                                 "environment",
+                                                                 "environments",
+                                                                 "events",
+                                                                 "form",
+                                                                 "format",
+                                                                 "freezes",
+                                                                 "from",
+                                                                 "gray",
+                                                                 "key",
+                                                                 "labels",
+                                                                 "language",
+                                                                 "name",
+                                                                 "owner",
+                                                                 "password" /* only "changed" */,
+                                                                 "patterns",
+                                                                 "percent",
+                                                                 "publish_at",
+                                                                 "readers",
+                                                                 "reason",
+                                                                 "refuse_warnings",
+                                                                 "removed_grants",
+                                                                 "revoked_keys",
+                                                                 "role",
+                                                                 "status",
+                                                                 "text",
+                                                                 "time",
+                                                                 "title",
+                                                                 "user"});
+
+json::object public_details(const json::object& all) {
+  json::object kept;
+  for (const auto& member : all) {
+    const std::string_view name = member.key();
+    const json::value& value = member.value();
+    if (value.is_bool() || value.is_number() || std::ranges::find(kPublicDetails, name) != kPublicDetails.end())
+      kept[name] = value;
+  }
+  return kept;
 }
 
 void add_config(json::object& data, const Change& change) {
@@ -54,7 +113,8 @@ std::string cloud_event(const Change& change, std::string_view source, std::stri
     add_config(data, change);
   } else if (!record.after.empty() && !record.action.starts_with("draft.")) {
     boost::system::error_code broken;
-    if (json::value details = json::parse(record.after, broken); !broken) data["details"] = std::move(details);
+    const json::value details = json::parse(record.after, broken);
+    if (!broken && details.is_object()) data["details"] = public_details(details.get_object());
   }
   if (const std::string url = url_of(record, console_url); !url.empty()) data["url"] = url;
   return json::serialize(json::object{{"specversion", "1.0"},

@@ -1,80 +1,83 @@
 #include "notifications/description.h"
 
 #include <algorithm>
-#include <array>
+#include <optional>
 #include <utility>
 
 #include "base/text/text.h"
 #include "model/sealed.h"
-#include "sealing/sealed_values_in_text.h"
+#include "notifications/harmless_values.h"
 
 namespace cc::notifications {
 namespace {
 
-constexpr std::size_t kMostKeys = 8, kLongestValue = 80;
+constexpr std::size_t kMostKeys = 8, kMostComparisons = 1000;
 constexpr std::size_t kLargestCompared = 256u << 10;  // maximum size in bytes of contents that are compared
 
-std::string letters_of(std::string_view text) {
-  std::string letters;
-  for (const char c : text) {
-    if ((lower(c) >= 'a' && lower(c) <= 'z') || (c >= '0' && c <= '9')) letters += lower(c);
-  }
-  return letters;
+void hide_values(ChangedKey& key) {
+  if (key.before) key.before = std::string(kHiddenValue);
+  if (key.after) key.after = std::string(kHiddenValue);
 }
 
-void hide(std::optional<std::string>& value) {
-  if (value) value = kHiddenValue;
+// In a properties file, any line of text is a key: one word has no value, and the padding of Base64 is read as "=".
+bool is_bare_line(const std::optional<std::string>& value) {
+  return !value || value->empty() || *value == "=";
 }
 
-void add_keys(Change& change, const Release& before, const Release& after, bool with_values) {
-  if (std::max(before.content.size(), after.content.size()) > kLargestCompared || is_sealed(before.content) ||
-      is_sealed(after.content))
-    return;
-  auto changed = changed_keys(before.format, before.content, after.format, after.content);
-  if (!changed) return;
-  for (ChangedKey& each : *changed) {
-    if (change.keys.size() == kMostKeys) {
-      change.more_keys = changed->size() - kMostKeys;
-      return;
-    }
-    const bool hidden = !with_values || may_be_secret(each.key, each.before.value_or("")) ||
-                        may_be_secret(each.key, each.after.value_or(""));
-    for (std::optional<std::string>* const value : {&each.before, &each.after}) {
-      if (hidden) hide(*value);
-      if (*value) *value = printable(**value, kLongestValue);
-    }
-    change.keys.push_back(std::move(each));
-  }
+ChangedKey harmless_part_of(ChangedKey key, bool of_properties) {
+  const bool is_text = of_properties && is_bare_line(key.before) && is_bare_line(key.after) &&
+                       key.key.find_first_of("._") == std::string::npos;
+  std::string name = is_text ? std::string(kHiddenValue) : harmless_key(key.key);
+  const auto may_show = [&](const std::optional<std::string>& value) { return !value || is_harmless(key.key, *value); };
+  if (name != key.key || !may_show(key.before) || !may_show(key.after)) hide_values(key);
+  key.key = std::move(name);
+  if (key.before) key.before = printable(*key.before);
+  if (key.after) key.after = printable(*key.after);
+  return key;
 }
 
 }  // namespace
 
-bool may_be_secret(std::string_view key, std::string_view value) {
-  constexpr auto kWords = std::to_array<std::string_view>({"password", "passwd", "passphrase", "pwd", "secret", "token",
-                                                           "credential", "privatekey", "accesskey", "apikey"});
-  const std::string letters = letters_of(key);
-  if (std::ranges::any_of(kWords, [&](std::string_view word) { return letters.contains(word); })) return true;
-  const std::size_t scheme = value.find("://");
-  const bool has_user = scheme != std::string_view::npos && value.find('@', scheme) != std::string_view::npos;
-  const std::string in_value = letters_of(value.substr(0, 4096));
-  return has_user || sealing::has_sealed_values(value) || in_value.contains("password") ||
-         in_value.contains("secret") || value.contains("PRIVATE KEY");
+ChangeDescriber::Compared ChangeDescriber::compare(const Release& before, const Release& after) {
+  Compared compared;
+  if (std::max(before.content.size(), after.content.size()) > kLargestCompared || is_sealed(before.content) ||
+      is_sealed(after.content))
+    return compared;
+  auto changed = changed_keys(before.format, before.content, after.format, after.content);
+  if (!changed) return compared;
+  const bool of_properties = before.format == Format::properties || after.format == Format::properties;
+  for (ChangedKey& each : *changed) {
+    if (compared.keys.size() == kMostKeys) break;
+    compared.keys.push_back(harmless_part_of(std::move(each), of_properties));
+  }
+  compared.more_keys = changed->size() - compared.keys.size();
+  return compared;
 }
 
-Result<Change> describe(const state::NotificationFeed& feed, AuditRecord record, bool with_keys, bool with_values,
-                        const Deadline& until) {
+Result<Change> ChangeDescriber::describe(AuditRecord record, bool with_keys, bool with_values,
+                                         const Deadline& until) const {
   Change change{.record = std::move(record)};
   change.emergency = emergency_of(change.record);
   const bool is_of_config = change.record.action.starts_with("config.") || change.record.action == "gray.promote";
   if (!is_of_config || change.record.revision == 0) return change;
-  TRY(const auto found, feed.config_change(change.record.target, change.record.revision, until));
+  const std::lock_guard lock(mutex_);
+  // Read for each message, because the config can have become secret.
+  TRY(const auto found, feed_.config_change(change.record.target, change.record.revision, until));
   change.secret = found.secret;
   if (!found.after) return change;
   change.version = found.after->version;
   change.comment = found.after->comment;
   change.rolled_back_from = found.after->rolled_back_from;
-  if (with_keys && !found.secret && found.before && !found.after->deleted)
-    add_keys(change, *found.before, *found.after, with_values);
+  if (!with_keys || found.secret || !found.before || found.after->deleted) return change;
+  const std::pair<Revision, std::string> id(change.record.revision, change.record.target);
+  auto known = compared_.find(id);
+  if (known == compared_.end()) {
+    if (compared_.size() == kMostComparisons) compared_.erase(compared_.begin());
+    known = compared_.emplace(id, compare(*found.before, *found.after)).first;
+  }
+  change.keys = known->second.keys;
+  change.more_keys = known->second.more_keys;
+  if (!with_values) std::ranges::for_each(change.keys, hide_values);
   return change;
 }
 

@@ -1,7 +1,11 @@
 // The details of a change that its audit record does not contain: version, comment, and changed keys of the config.
 #pragma once
 
+#include <cstddef>
+#include <map>
+#include <mutex>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/async/deadline.h"
@@ -21,19 +25,33 @@ struct Change {
   std::string rolled_back_from{};
   std::string comment{};
   bool secret = false;
-  // The first changed keys; none for secret configs. Values that can be secrets are kHiddenValue.
+  // The first changed keys; none for secret configs. All that is not clearly harmless is kHiddenValue.
   std::vector<ChangedKey> keys{};
   std::size_t more_keys = 0;
 };
 
-inline constexpr std::string_view kHiddenValue = "***";
+// Thread-safe. It describes one change at a time, and compares contents once for all subscriptions, so that many
+// receivers do not multiply memory and processor time.
+class ChangeDescriber {
+ public:
+  // `feed` must outlive the describer.
+  explicit ChangeDescriber(const state::NotificationFeed& feed) : feed_(feed) {}
 
-// `with_keys`: also compares the keys, which takes some milliseconds for a large config. Without `with_values`, all
-// values are hidden. Errors are those of reading the state file.
-Result<Change> describe(const state::NotificationFeed& feed, AuditRecord record, bool with_keys, bool with_values,
-                        const Deadline& until);
+  // `with_keys`: also compares the keys, which takes some milliseconds for a large config. Without `with_values`, all
+  // values are hidden. Errors are those of reading the state file.
+  Result<Change> describe(AuditRecord record, bool with_keys, bool with_values, const Deadline& until) const;
 
-// Whether the value is probably a secret, judged by the name of the key and the value.
-bool may_be_secret(std::string_view key, std::string_view value);
+ private:
+  struct Compared {
+    std::vector<ChangedKey> keys{};
+    std::size_t more_keys = 0;
+  };
+  static Compared compare(const Release& before, const Release& after);
+
+  const state::NotificationFeed& feed_;
+  mutable std::mutex mutex_;
+  // The latest comparisons, by revision and key of the config. Guarded by mutex_.
+  mutable std::map<std::pair<Revision, std::string>, Compared> compared_;
+};
 
 }  // namespace cc::notifications

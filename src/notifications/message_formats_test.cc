@@ -190,14 +190,14 @@ TEST(Forms, DistinguishRefusedContentFromAWrongAddress) {
   EXPECT_EQ(verdict(MessageForm::feishu, R"({"code":9499,"msg":"Bad Request","data":{}})"), Verdict::message_refused);
 }
 
-TEST(Description, HidesProbableSecretsByKeyOrValue) {
-  EXPECT_TRUE(may_be_secret("spring.datasource.password", "x"));
-  EXPECT_TRUE(may_be_secret("aws.secret-access-key", "x"));
-  EXPECT_TRUE(may_be_secret("api_key", "x"));
-  EXPECT_TRUE(may_be_secret("redis.url", "redis://:hunter2@cache:6379"));
-  EXPECT_TRUE(may_be_secret("url", "jdbc:postgresql://db/shop?user=a&password=b"));
-  EXPECT_FALSE(may_be_secret("server.port", "8080"));
-  EXPECT_FALSE(may_be_secret("author", "https://example.com/"));
+TEST(Forms, OmitErrorsAndChecksumsFromTheDetailsOfAWebhook) {
+  Change change;
+  change.record.action = "gray.change";
+  change.record.target = "prod/shop/default/a.yaml";
+  change.record.after = R"({"name":"canary","held":true,"size":12,"sha256":"ab","problem":"hunter2 is too short",)"
+                        R"("why":"hunter2 is too short","unknown":["hunter2"]})";
+  const json::value event = json::parse(cloud_event(change, "config-center:CLUSTER", "CLUSTER-1", ""));
+  EXPECT_EQ(event.at("data").at("details"), json::parse(R"({"name":"canary","held":true,"size":12})"));
 }
 
 }  // namespace

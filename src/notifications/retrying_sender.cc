@@ -377,7 +377,7 @@ Result<std::vector<Change>> RetryingSender::describe_all(const Subscription& sub
       changes.push_back({.record = records[i]});  // all changes of a commit are one line
       continue;
     }
-    TRY(Change change, describe(feed_, records[i], ends, subscription.shows_values, until));
+    TRY(Change change, describer_.describe(records[i], ends, subscription.shows_values, until));
     changes.push_back(std::move(change));
   }
   for (Change& change : changes) {

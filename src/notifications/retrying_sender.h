@@ -26,6 +26,7 @@
 #include "base/clock.h"
 #include "model/subscription.h"
 #include "notifications/delivery_attempt.h"
+#include "notifications/description.h"
 #include "notifications/options.h"
 #include "sealing/keyring.h"
 #include "state/feed/notification_feed.h"
@@ -128,6 +129,7 @@ class RetryingSender {
   const Source source_;
   const Clock& clock_;
   const state::NotificationFeed feed_;
+  ChangeDescriber describer_{feed_};
   std::string cluster_id_;
   state::NotificationFeed::Generation generation_;
   std::map<std::string, Channel> channels_;  // by name of the subscription

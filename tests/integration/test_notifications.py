@@ -276,6 +276,21 @@ def test_never_sends_secrets(admin, app, hook, node):
     assert b"token-in-a-path" not in state
 
 
+def test_shows_only_harmless_values_and_keys(admin, app, hook):
+    admin.put(f"/v1/applications/{app}", {}, expect=201)
+    subscribe(admin, app, hook.at("/"), application=app, events=["publish"])
+    subscribe(admin, f"{app}-names", hook.at("/names"), application=app, events=["publish"], values=False)
+    for port, secret in ((8080, "sesame"), (8090, "swordfish")):
+        content = f"port={port}\nkennwort={secret}\ntokens.{secret}=1\n{secret}\n"
+        admin.publish(f"dev/{app}/default/a.properties", content)
+    told = hook.wait_for_count(4)
+    assert not any(b"sesame" in posted.body or b"swordfish" in posted.body for posted in told)
+    keys = {posted.path: posted.json()["data"].get("changed_keys") for posted in told}
+    assert {"key": "kennwort", "before": "***", "after": "***"} in keys["/"]
+    assert {"key": "port", "before": "8080", "after": "8090"} in keys["/"]
+    assert {"key": "port", "before": "***", "after": "***"} in keys["/names"]
+
+
 def test_blocks_the_addresses_of_the_node_unless_allowed(make_node, hook):
     admin = log_in(make_node())
     port = hook.address.rsplit(":")[-1]
