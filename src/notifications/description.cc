@@ -25,8 +25,7 @@ bool is_bare_line(const std::optional<std::string>& value) {
 }
 
 ChangedKey harmless_part_of(ChangedKey key, bool of_properties) {
-  const bool is_text = of_properties && is_bare_line(key.before) && is_bare_line(key.after) &&
-                       key.key.find_first_of("._") == std::string::npos;
+  const bool is_text = of_properties && is_bare_line(key.before) && is_bare_line(key.after);
   std::string name = is_text ? std::string(kHiddenValue) : harmless_key(key.key);
   const auto may_show = [&](const std::optional<std::string>& value) { return !value || is_harmless(key.key, *value); };
   if (name != key.key || !may_show(key.before) || !may_show(key.after)) hide_values(key);
