@@ -14,6 +14,7 @@
 #include "base/clock.h"
 #include "base/text/text.h"
 #include "identity/address.h"
+#include "notifications/ca_store.h"
 
 namespace cc::notifications {
 namespace {
@@ -147,6 +148,13 @@ struct Outgoing::Impl {
     if (impl.ends == Mono()) impl.ends = mono_now() + kGraceAtStop;
     return mono_now() >= impl.ends ? 1 : 0;
   }
+  static CURLcode set_trusted_cas(CURL*, void* ssl_context, void* self) {
+    const std::string& chosen = static_cast<Impl*>(self)->options.ca_file;
+    static const curl_version_info_data* const usual = curl_version_info(CURLVERSION_NOW);
+    const std::string file = !chosen.empty() || usual->cainfo == nullptr ? chosen : std::string(usual->cainfo);
+    const std::string folder = usual->capath == nullptr ? "" : usual->capath;
+    return use_ca_store(ssl_context, file, folder) ? CURLE_OK : CURLE_SSL_CACERT_BADFILE;
+  }
   // Checks the address that is used for this connection, because DNS can have changed since an earlier check.
   static curl_socket_t open_socket(void* self, curlsocktype, curl_sockaddr* address) {
     auto& impl = *static_cast<Impl*>(self);
@@ -188,6 +196,12 @@ void Outgoing::Impl::begin(const std::string& url) {
   curl_easy_setopt(c, CURLOPT_PROXY, "");  // ignores the environment variables
   curl_easy_setopt(c, CURLOPT_ERRORBUFFER, reason.data());
   if (!options.ca_file.empty()) curl_easy_setopt(c, CURLOPT_CAINFO, options.ca_file.c_str());
+  if (curl_easy_setopt(c, CURLOPT_SSL_CTX_FUNCTION, &Impl::set_trusted_cas) == CURLE_OK) {
+    const char* const none = nullptr;
+    curl_easy_setopt(c, CURLOPT_SSL_CTX_DATA, this);
+    curl_easy_setopt(c, CURLOPT_CAINFO, none);
+    curl_easy_setopt(c, CURLOPT_CAPATH, none);
+  }
   curl_easy_setopt(c, CURLOPT_WRITEFUNCTION, &Impl::take_body);
   curl_easy_setopt(c, CURLOPT_WRITEDATA, this);
   curl_easy_setopt(c, CURLOPT_HEADERFUNCTION, &Impl::take_header);
@@ -210,6 +224,8 @@ Error Outgoing::Impl::failure(CURLcode code) const {
   if (!refused.empty() && tried.empty()) return {Code::permission_denied, refused};
   if (code == CURLE_OPERATION_TIMEDOUT)
     return {Code::timeout, fmt::format("no answer within {}", format_duration(options.timeout))};
+  if (code == CURLE_SSL_CACERT_BADFILE)
+    return {Code::unavailable, "the CA certificates cannot be read: check notifications.ca_file"};
   return {Code::unavailable, reason.front() != '\0' ? reason.data() : curl_easy_strerror(code)};
 }
 
