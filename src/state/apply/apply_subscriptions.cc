@@ -65,6 +65,18 @@ Result<> check(ApplyContext& context, const log::PutSubscription& what) {
   return {};
 }
 
+// Each scope has its own limit, so its administrators can use up only their own places.
+Result<> check_room_for_subscription(ApplyContext& context, const log::PutSubscription& what) {
+  const std::uint64_t most = what.application().empty() ? 1000 : 250;
+  Rows rows = context.db.query(
+      "SELECT count(*) FROM subscription WHERE environment = ? AND application = ? AND name <> ? AND until = 0",
+      what.environment(), what.application(), what.name());
+  if (!rows.next() || rows.number(0) < most) return {};
+  return fail(
+      Code::exhausted,
+      fmt::format("this scope has {} subscriptions, which is the maximum: delete some, or choose another scope", most));
+}
+
 void remove_subscription(Database& db, const std::string& name) {
   db.run("DELETE FROM subscription WHERE name = ?", name);
   db.run("DELETE FROM delivery WHERE subscription = ?", name);
@@ -111,6 +123,7 @@ Result<> apply(ApplyContext& context, const log::PutSubscription& what) {
   if ((before ? before->revision : 0) != what.after())
     return context.refuse_outdated(fmt::format("the subscription {} was changed", what.name()));
   TRYV(check(context, what));
+  TRYV(check_room_for_subscription(context, what));
   context.outcome.set_created(!before);
   if (before && is_same(*before, what)) {
     context.audit_unchanged();

@@ -1,3 +1,6 @@
+#include <algorithm>
+#include <string>
+
 #include "model/sealed.h"
 #include "state/feed/notification_feed.h"
 #include "state/state_fixture.h"
@@ -73,6 +76,26 @@ TEST_F(Subscriptions, RejectAChangeBasedOnAnOlderState) {
   EXPECT_EQ(outcome.details(), R"({"outdated":true})");
   done(put("a", "prod", only().revision));
   EXPECT_EQ(only().environment, "prod");
+}
+
+TEST_F(Subscriptions, AreLimitedForEachScope) {
+  done(commands.publish(kKey, "a: 1"));
+  const auto of_shop = [&](const std::string& name, const std::string& environment, Revision after) {
+    auto command = put(name, environment, after);
+    command.mutable_put_subscription()->set_application("shop");
+    return command;
+  };
+  const auto revision_of = [&](const std::string& name) {
+    const auto all = queries.subscriptions().value();
+    return std::ranges::find(all, name, &Subscription::name)->revision;
+  };
+  for (int i = 0; i < 250; ++i)
+    done(of_shop(std::to_string(i), "dev", 0));
+  EXPECT_EQ(static_cast<Code>(run(of_shop("more", "dev", 0)).code() - 1), Code::exhausted);
+  done(of_shop("0", "dev", revision_of("0")));
+  done(put("all", "dev"));
+  done(of_shop("more", "prod", 0));
+  EXPECT_EQ(static_cast<Code>(run(of_shop("more", "dev", revision_of("more"))).code() - 1), Code::exhausted);
 }
 
 TEST_F(Subscriptions, IgnoreProgressOfAnEarlierSubscriptionWithTheSameName) {

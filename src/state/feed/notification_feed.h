@@ -29,7 +29,7 @@ class NotificationFeed {
     bool operator==(const Generation&) const = default;
   };
   Result<Generation> generation(const Deadline& until) const;
-  // Includes subscriptions of deleted scopes that have not sent their last message.
+  // Sorted by name. Includes subscriptions of deleted scopes that have not sent their last message.
   Result<std::vector<Subscription>> subscriptions(const Deadline& until) const;
   // Deliveries for which a retry was requested, and, after the position of the subscription, the one that its receiver
   // does not accept at the moment. In the order of the changes.
