@@ -1,5 +1,8 @@
 #include "notifications/retrying_sender.h"
 
+#include <sys/resource.h>
+#include <system_error>
+
 #include <algorithm>
 #include <iterator>
 #include <random>
@@ -12,6 +15,8 @@
 #include "base/async/interruptible_sleep.h"
 #include "base/log.h"
 #include "notifications/events.h"
+#include "notifications/http_and_mail_client.h"
+#include "notifications/run_limit.h"
 
 namespace cc::notifications {
 namespace {
@@ -22,8 +27,9 @@ using std::chrono::milliseconds;
 const Logger kNotificationsLog{"notifications"};
 
 constexpr std::size_t kRecordsAtOnce = 1000;
-constexpr std::size_t kMostRuns = 32;     // maximum number of concurrent runs; each is a thread
-constexpr milliseconds kLongestRun = 5s;  // after this time, a thread reports its progress
+constexpr std::size_t kFeedConnections = 8;
+constexpr std::size_t kWebhooksAtOnce = 50;  // records that a run holds while it waits for its receiver
+constexpr milliseconds kLongestRun = 5s;     // after this time, a thread reports its progress
 constexpr milliseconds kLookWhileRunning = 20ms, kLookIdle = 1s;
 constexpr milliseconds kReading = 10s, kRecording = 10s, kLastRecording = 1s;
 constexpr milliseconds kLongestPause = 5min;
@@ -36,6 +42,13 @@ constexpr std::uint64_t kFarBehind = 10'000;
 constexpr milliseconds kLongAgo = 1h;
 // The state keeps so many delivered, and so many failed messages of each subscription. Earlier ones are not recorded.
 constexpr std::size_t kMostRecorded = 300;
+// Deliveries in one entry of the log. The results of further subscriptions are in the next one.
+constexpr std::size_t kMostInOneRecord = 3000;
+
+std::uint64_t open_files_allowed() {
+  rlimit limit{};
+  return ::getrlimit(RLIMIT_NOFILE, &limit) == 0 ? limit.rlim_cur : 0;
+}
 
 // 1 s, 2 s, 4 s … 5 min, with random jitter.
 milliseconds pause_after(std::uint64_t attempts) {
@@ -83,7 +96,8 @@ RetryingSender::RetryingSender(Options options, Source source, const Clock& cloc
     : options_(std::move(options)),
       source_(std::move(source)),
       clock_(clock),
-      feed_(source_.state_file, kMostRuns / 4) {}
+      most_runs_(most_runs_for(open_files_allowed())),
+      feed_(source_.state_file, kFeedConnections) {}
 RetryingSender::~RetryingSender() = default;
 
 RetryingSender::Status RetryingSender::status() const {
@@ -158,11 +172,12 @@ Result<> RetryingSender::look_for_changes_of_subscriptions(const std::stop_token
   }
   for (auto at = channels_.begin(); at != channels_.end();) {
     const auto& [name, channel] = *at;
-    const auto found = std::ranges::find(subscriptions, name, &Subscription::name);
-    if (found != subscriptions.end() && found->made == channel.subscription.made) {
+    const auto found = std::ranges::lower_bound(subscriptions, name, {}, &Subscription::name);
+    if (found != subscriptions.end() && found->name == name && found->made == channel.subscription.made) {
       ++at;
       continue;
     }
+    at->second.cancel.request_stop();
     if (at->second.running.valid()) leftover_.push_back(std::move(at->second.running));
     at = channels_.erase(at);
   }
@@ -177,6 +192,7 @@ Result<> RetryingSender::look_for_changes_of_subscriptions(const std::stop_token
 
 void RetryingSender::update(Subscription subscription, const sealing::Keyring* keyring) {
   auto receiver = open_receiver(keyring, subscription);
+  std::string server = receiver ? server_of(receiver->address) : std::string();
   const auto known = channels_.find(subscription.name);
   if (known == channels_.end()) {
     const std::string name = subscription.name;
@@ -184,6 +200,7 @@ void RetryingSender::update(Subscription subscription, const sealing::Keyring* k
     const std::uint64_t attempts = subscription.failure.attempts;
     channels_.emplace(name, Channel{.subscription = std::move(subscription),
                                     .receiver = std::move(receiver),
+                                    .server = std::move(server),
                                     .repeats = true,
                                     .running = {},
                                     .deliveries = {},
@@ -199,6 +216,7 @@ void RetryingSender::update(Subscription subscription, const sealing::Keyring* k
   subscription.failure = channel.subscription.failure;
   channel.subscription = std::move(subscription);
   channel.receiver = std::move(receiver);
+  channel.server = std::move(server);
   channel.repeats = true;
   channel.due = {};  // the changed receiver can accept messages now
 }
@@ -228,27 +246,53 @@ Result<> RetryingSender::read_records(const std::stop_token& stop) {
 }
 
 void RetryingSender::start_runs(const std::stop_token& stop) {
-  auto runs = static_cast<std::size_t>(
-      std::ranges::count_if(channels_, [](const auto& each) { return each.second.running.valid(); }));
   const Mono now = clock_.now();
+  std::vector<Channel*> due;
   for (auto& [name, channel] : channels_) {
-    if (runs == kMostRuns) return;
-    if ((!channel.has_news && !channel.repeats) || channel.running.valid() || channel.due > now) continue;
-    if (!channel.receiver) {
-      kNotificationsLog.error("the address of a subscription cannot be decrypted",
-                              {{"subscription", name}, {"reason", channel.receiver.error()}});
-      channel.due = now + kLongestPause;
-      continue;
-    }
-    const bool repeats = std::exchange(channel.repeats, false);
-    const Repeated repeated = repeats ? Repeated(channel.recorded_position) : std::nullopt;
-    channel.has_news = false;
-    channel.running =
-        std::async(std::launch::async, [this, to = channel.subscription, receiver = *channel.receiver, repeated, stop] {
-          return run_for(to, receiver, repeated, stop);
-        });
-    ++runs;
+    if ((channel.has_news || channel.repeats) && !channel.running.valid() && channel.due <= now)
+      due.push_back(&channel);
   }
+  if (due.empty()) return;
+  std::ranges::sort(due, {}, [](const Channel* each) { return each->due; });  // the longest wait first
+  const auto run_of = [](const Channel& of) {
+    return RunLimit::Run{.server = of.server,
+                         .application = of.subscription.application,
+                         .failing = of.subscription.failure.attempts != 0};
+  };
+  RunLimit limit(most_runs_ - std::min(most_runs_, leftover_.size()));
+  for (const auto& [name, channel] : channels_) {
+    if (channel.running.valid()) limit.add(run_of(channel));
+  }
+  for (Channel* const each : due) {
+    if (!limit.allows(run_of(*each))) continue;
+    start_run(*each, stop);
+    if (each->running.valid()) limit.add(run_of(*each));
+  }
+}
+
+void RetryingSender::start_run(Channel& channel, const std::stop_token& stop) {
+  if (!channel.receiver) {
+    kNotificationsLog.error("the address of a subscription cannot be decrypted",
+                            {{"subscription", channel.subscription.name}, {"reason", channel.receiver.error()}});
+    channel.due = clock_.now() + kLongestPause;
+    return;
+  }
+  const Repeated repeated = channel.repeats ? Repeated(channel.recorded_position) : std::nullopt;
+  try {
+    channel.running = std::async(std::launch::async, [this, to = channel.subscription, receiver = *channel.receiver,
+                                                      repeated, stop, cancel = channel.cancel] {
+      std::stop_source source = cancel;
+      const std::stop_callback at_stop(stop, [&source] { source.request_stop(); });
+      return run_for(to, receiver, repeated, cancel.get_token());
+    });
+  } catch (const std::system_error& error) {
+    kNotificationsLog.warn("a thread for a notification cannot be started; retrying",
+                           {{"subscription", channel.subscription.name}, {"reason", error.what()}});
+    channel.due = clock_.now() + kLookIdle;
+    return;
+  }
+  channel.repeats = false;
+  channel.has_news = false;
 }
 
 void RetryingSender::collect_runs() {
@@ -308,11 +352,22 @@ bool RetryingSender::is_worth_recording(const Channel& channel, Mono now) const 
 void RetryingSender::record(const std::stop_token& stop, bool last) {
   const Mono now = clock_.now();
   if (!last && now - last_recorded_ < kFromRecordToRecord) return;
-  std::vector<Progress> all;
+  std::vector<const Channel*> worth;
   for (const auto& [name, channel] : channels_) {
-    if (!is_worth_recording(channel, now)) continue;
+    if (is_worth_recording(channel, now)) worth.push_back(&channel);
+  }
+  // First those with few results and a long wait, so that busy subscriptions do not keep others out of the entry.
+  std::ranges::sort(worth, {}, [now](const Channel* each) {
+    return (each->recorded - now).count() / (std::ssize(each->deliveries) + 1);
+  });
+  std::vector<Progress> all;
+  std::size_t results = 0;
+  for (const Channel* const each : worth) {
+    if (results >= kMostInOneRecord) break;
+    const Channel& channel = *each;
+    results += channel.deliveries.size() + 1;
     const Subscription& it = channel.subscription;
-    all.push_back({.subscription = name,
+    all.push_back({.subscription = it.name,
                    .made = it.made,
                    .position = it.position,
                    .deliveries = channel.deliveries,
@@ -403,6 +458,16 @@ Result<> RetryingSender::send_next(Sender& sender, const Subscription& subscript
   const Mono end = clock_.now() + kLongestRun;
   TRY(auto changes, feed_.changes(run.position, kRecordsAtOnce, reading(stop)));
   std::erase_if(changes.records, [&](const AuditRecord& each) { return !is_wanted(subscription, each); });
+  if (!changes.records.empty()) {
+    // Many runs can wait at the same time, so each keeps only the records that it sends next.
+    const std::size_t kept = limits.commits == 1 ? kWebhooksAtOnce : size_of_message(changes.records, limits.commits);
+    if (kept < changes.records.size()) {
+      changes.records.resize(kept);
+      changes.until = changes.records.back().id;
+      changes.all = false;
+    }
+    changes.records.shrink_to_fit();
+  }
   std::span<const AuditRecord> left = changes.records;
   while (!left.empty()) {
     if (stop.stop_requested() || clock_.now() >= end) return {};

@@ -8,10 +8,11 @@
 // same id.
 //
 // One thread reads the records. Each receiver with pending messages gets its own thread, so a receiver that hangs
-// delays neither other receivers nor publishes.
+// delays neither other receivers nor publishes (run_limit.h).
 #pragma once
 
 #include <atomic>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <future>
@@ -86,9 +87,11 @@ class RetryingSender {
   struct Channel {
     Subscription subscription{};  // with the current position and failure
     Result<Receiver> receiver;
-    bool has_news = false;  // there can be records after its position
-    bool repeats = false;   // a user has requested a retry
-    Mono due{};             // nothing is sent before this time
+    std::string server{};       // of the receiver
+    bool has_news = false;      // there can be records after its position
+    bool repeats = false;       // a user has requested a retry
+    Mono due{};                 // nothing is sent before this time
+    std::stop_source cancel{};  // ends its run
     std::future<Run> running;
     std::vector<Delivery> deliveries{};  // not recorded yet
     std::optional<Delivery> failing{};   // as in Run
@@ -105,6 +108,7 @@ class RetryingSender {
   void update(Subscription subscription, const sealing::Keyring* keyring);
   Result<> read_records(const std::stop_token& stop);
   void start_runs(const std::stop_token& stop);
+  void start_run(Channel& channel, const std::stop_token& stop);
   void collect_runs();
   void take(Channel& channel, Run run);
   static void drop_surplus(Channel& channel);
@@ -128,6 +132,7 @@ class RetryingSender {
   const Options options_;
   const Source source_;
   const Clock& clock_;
+  const std::size_t most_runs_;
   const state::NotificationFeed feed_;
   ChangeDescriber describer_{feed_};
   std::string cluster_id_;

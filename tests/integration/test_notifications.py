@@ -1,10 +1,12 @@
 """Notifications are signed, sent in order, retried until they are accepted, and have the format of the receiver."""
 
 import base64
+import concurrent.futures
 import contextlib
 import hashlib
 import hmac
 import json
+import socket
 import time
 
 import pytest
@@ -129,6 +131,40 @@ def test_hanging_receiver_delays_neither_others_nor_publishes(admin, app, hook):
         hook.wait_for_count(10)
         assert not dead.received
         admin.delete(f"{SUBSCRIPTIONS}/{app}-dead", expect=200)
+
+
+def test_many_receivers_wait_at_the_same_time(admin, app, hook):
+    """None of the silent receivers has reached its time limit when the last one, and the healthy one, are asked."""
+    admin.put(f"/v1/applications/{app}", {}, expect=201)
+    with socket.create_server(("127.0.0.1", 0), backlog=100) as silent, contextlib.ExitStack() as connections:
+        silent.settimeout(60)
+        for number in range(50):
+            address = f"http://127.0.0.1:{silent.getsockname()[1]}/"
+            subscribe(admin, f"{app}-{number}", address, application=app, events=["publish"])
+        subscribe(admin, f"{app}-healthy", hook.at("/"), application=app, events=["publish"])
+        admin.publish(f"dev/{app}/default/a.txt", "1")
+        waiting = [connections.enter_context(silent.accept()[0]) for _ in range(50)]
+        hook.wait_for_count(1)
+        for connection in waiting:
+            connection.setblocking(False)
+            with pytest.raises(BlockingIOError):
+                while connection.recv(65536):  # returns b"" if the node has given up
+                    pass
+        for number in range(50):
+            admin.delete(f"{SUBSCRIPTIONS}/{app}-{number}", expect=200)
+
+
+def test_waiting_test_of_one_user_does_not_delay_the_test_of_another(admin, make_user, app, hook):
+    admin.put(f"/v1/applications/{app}", {}, expect=201)
+    manager = make_user("admin", application=app)
+    with concurrent.futures.ThreadPoolExecutor() as pool, contextlib.closing(Hook()) as dead:
+        dead.hangs = True
+        subscribe(admin, f"{app}-dead", dead.at("/"), application=app)
+        subscribe(admin, app, hook.at("/"), application=app)
+        pool.submit(manager.post, f"{SUBSCRIPTIONS}/{app}-dead/test")
+        wait_until(lambda: dead.requests, "it is asked")
+        manager.post(f"{SUBSCRIPTIONS}/{app}-dead/test", expect=429)
+        assert admin.post(f"{SUBSCRIPTIONS}/{app}/test", expect=200).json()["accepted"]
 
 
 def test_killed_node_loses_no_message(make_node, hook):
@@ -397,6 +433,14 @@ def test_sends_mails_after_starttls_and_a_login(make_node, tmp_path):
         assert mail["To"] == "ops@example.com, lead@example.com" and mail["From"] == "center@example.com"
         assert "über Nacht" in mail.get_content()
         assert server.logins[0] == ("center", "a password for mails")
+
+
+def test_sends_nothing_to_a_server_with_an_untrusted_certificate(make_node, tmp_path):
+    with contextlib.closing(SecureMailServer(*Authority(tmp_path / "ca").issue("mail"))) as server:
+        admin = log_in(make_node(notifications_mail_server=f"smtp://localhost:{server.address.rsplit(':')[-1]}"))
+        subscribe(admin, "ops", "ops@example.com", form="email")
+        tested = admin.post(f"{SUBSCRIPTIONS}/ops/test", expect=200).json()
+        assert not tested["accepted"] and "certificate" in tested["answer"] and "cannot be read" not in tested["answer"]
 
 
 def test_uses_a_mail_server_without_tls_only_if_allowed(make_node):

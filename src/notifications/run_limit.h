@@ -1,0 +1,35 @@
+// Decides which subscriptions may send now. A run sends the waiting messages of one subscription. It has its own
+// thread, which waits for the receiver most of the time, so there can be many.
+//
+// Receivers that do not answer cannot use up the limit. Those whose latest attempt failed get half of it. For first
+// attempts, the last quarter is kept for other servers and other applications.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <string_view>
+
+namespace cc::notifications {
+
+// The number of concurrent runs in a process that may open so many files.
+std::size_t most_runs_for(std::uint64_t open_files);
+
+class RunLimit {
+ public:
+  // The texts must outlive the limit.
+  struct Run {
+    std::string_view server, application;
+    bool failing;  // the latest attempt has failed
+  };
+  explicit RunLimit(std::size_t most) : most_(most) {}
+
+  bool allows(const Run& run) const;
+  void add(const Run& run);
+
+ private:
+  std::size_t most_, all_ = 0, failing_ = 0;
+  std::map<std::string_view, std::size_t> of_server_, of_application_;
+};
+
+}  // namespace cc::notifications
