@@ -1,7 +1,6 @@
 """Notifications are signed, sent in order, retried until they are accepted, and have the format of the receiver."""
 
 import base64
-import concurrent.futures
 import contextlib
 import hashlib
 import hmac
@@ -152,19 +151,6 @@ def test_many_receivers_wait_at_the_same_time(admin, app, hook):
                     pass
         for number in range(50):
             admin.delete(f"{SUBSCRIPTIONS}/{app}-{number}", expect=200)
-
-
-def test_waiting_test_of_one_user_does_not_delay_the_test_of_another(admin, make_user, app, hook):
-    admin.put(f"/v1/applications/{app}", {}, expect=201)
-    manager = make_user("admin", application=app)
-    with concurrent.futures.ThreadPoolExecutor() as pool, contextlib.closing(Hook()) as dead:
-        dead.hangs = True
-        subscribe(admin, f"{app}-dead", dead.at("/"), application=app)
-        subscribe(admin, app, hook.at("/"), application=app)
-        pool.submit(manager.post, f"{SUBSCRIPTIONS}/{app}-dead/test")
-        wait_until(lambda: dead.requests, "it is asked")
-        manager.post(f"{SUBSCRIPTIONS}/{app}-dead/test", expect=429)
-        assert admin.post(f"{SUBSCRIPTIONS}/{app}/test", expect=200).json()["accepted"]
 
 
 def test_killed_node_loses_no_message(make_node, hook):

@@ -1,8 +1,6 @@
 #include "service/configs/notification_subscriptions.h"
 
 #include <algorithm>
-#include <mutex>
-#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -138,28 +136,6 @@ log::Command put_command(const sealing::Keyring& keyring, const Planned& planned
   return command;
 }
 
-// A test holds a worker thread until its receiver answers. Each caller has one at a time, and so cannot hold all.
-class ReceiverTestSlot {
- public:
-  explicit ReceiverTestSlot(std::string caller) : caller_(std::move(caller)) {
-    const std::lock_guard lock(mutex_);
-    taken_ = callers_.insert(caller_).second;
-  }
-  ReceiverTestSlot(const ReceiverTestSlot&) = delete;
-  ReceiverTestSlot& operator=(const ReceiverTestSlot&) = delete;
-  ~ReceiverTestSlot() {
-    const std::lock_guard lock(mutex_);
-    if (taken_) callers_.erase(caller_);
-  }
-  bool taken() const { return taken_; }
-
- private:
-  static inline std::mutex mutex_;
-  static inline std::set<std::string> callers_;  // of all I/O threads; guarded by mutex_
-  std::string caller_;
-  bool taken_ = false;
-};
-
 // After the receiver has accepted a test, the leader sends the message that is failing now, and does not wait for the
 // next attempt.
 Task<> repeat_failing(Context& context, Call call, const Subscription& subscription) {
@@ -249,11 +225,6 @@ Task<Result<TestedSubscription>> test_subscription(Context& context, const Call&
                                                 .message = {},
                                                 .before = {},
                                                 .after = {}}};
-  const ReceiverTestSlot slot(call.caller->name);
-  if (!slot.taken()) {
-    co_return fail(Code::exhausted, "your previous test still waits for its receiver: try again when it has ended",
-                   R"({"retry_after_seconds":1})");
-  }
   const auto send_test = [&](const Deadline&) -> Result<TestedSubscription> {
     notifications::Sender sender(options_of(context), context.cluster_id, context.clock);
     const auto attempt = sender.send(receiver, {&change, 1}, "test-" + call.request_id, {});

@@ -49,7 +49,7 @@ Task<Result<ChangedSubscription>> put_subscription(Context& context, const Call&
 Task<Result<CommitResult>> delete_subscription(Context& context, const Call& call, std::string name);
 
 // Sends a test message immediately, from this node. If the receiver accepts it, a message that it has not accepted
-// before is sent again at once. Returns exhausted while another test of the caller runs on this node.
+// before is sent again at once.
 struct TestedSubscription {
   bool accepted = false;
   unsigned status = 0;  // 0: no response
