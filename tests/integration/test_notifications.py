@@ -5,6 +5,7 @@ import contextlib
 import hashlib
 import hmac
 import json
+import socket
 import time
 
 import pytest
@@ -129,6 +130,27 @@ def test_hanging_receiver_delays_neither_others_nor_publishes(admin, app, hook):
         hook.wait_for_count(10)
         assert not dead.received
         admin.delete(f"{SUBSCRIPTIONS}/{app}-dead", expect=200)
+
+
+def test_many_receivers_wait_at_the_same_time(admin, app, hook):
+    """None of the silent receivers has reached its time limit when the last one, and the healthy one, are asked."""
+    admin.put(f"/v1/applications/{app}", {}, expect=201)
+    with socket.create_server(("127.0.0.1", 0), backlog=100) as silent, contextlib.ExitStack() as connections:
+        silent.settimeout(60)
+        for number in range(50):
+            address = f"http://127.0.0.1:{silent.getsockname()[1]}/"
+            subscribe(admin, f"{app}-{number}", address, application=app, events=["publish"])
+        subscribe(admin, f"{app}-healthy", hook.at("/"), application=app, events=["publish"])
+        admin.publish(f"dev/{app}/default/a.txt", "1")
+        waiting = [connections.enter_context(silent.accept()[0]) for _ in range(50)]
+        hook.wait_for_count(1)
+        for connection in waiting:
+            connection.setblocking(False)
+            with pytest.raises(BlockingIOError):
+                while connection.recv(65536):  # returns b"" if the node has given up
+                    pass
+        for number in range(50):
+            admin.delete(f"{SUBSCRIPTIONS}/{app}-{number}", expect=200)
 
 
 def test_killed_node_loses_no_message(make_node, hook):
@@ -276,6 +298,21 @@ def test_never_sends_secrets(admin, app, hook, node):
     assert b"token-in-a-path" not in state
 
 
+def test_shows_only_harmless_values_and_keys(admin, app, hook):
+    admin.put(f"/v1/applications/{app}", {}, expect=201)
+    subscribe(admin, app, hook.at("/"), application=app, events=["publish"])
+    subscribe(admin, f"{app}-names", hook.at("/names"), application=app, events=["publish"], values=False)
+    for port, secret in ((8080, "sesame"), (8090, "swordfish")):
+        content = f"port={port}\nkennwort={secret}\ntokens.{secret}=1\n{secret}\n"
+        admin.publish(f"dev/{app}/default/a.properties", content)
+    told = hook.wait_for_count(4)
+    assert not any(b"sesame" in posted.body or b"swordfish" in posted.body for posted in told)
+    keys = {posted.path: posted.json()["data"].get("changed_keys") for posted in told}
+    assert {"key": "kennwort", "before": "***", "after": "***"} in keys["/"]
+    assert {"key": "port", "before": "8080", "after": "8090"} in keys["/"]
+    assert {"key": "port", "before": "***", "after": "***"} in keys["/names"]
+
+
 def test_blocks_the_addresses_of_the_node_unless_allowed(make_node, hook):
     admin = log_in(make_node())
     port = hook.address.rsplit(":")[-1]
@@ -382,6 +419,14 @@ def test_sends_mails_after_starttls_and_a_login(make_node, tmp_path):
         assert mail["To"] == "ops@example.com, lead@example.com" and mail["From"] == "center@example.com"
         assert "über Nacht" in mail.get_content()
         assert server.logins[0] == ("center", "a password for mails")
+
+
+def test_sends_nothing_to_a_server_with_an_untrusted_certificate(make_node, tmp_path):
+    with contextlib.closing(SecureMailServer(*Authority(tmp_path / "ca").issue("mail"))) as server:
+        admin = log_in(make_node(notifications_mail_server=f"smtp://localhost:{server.address.rsplit(':')[-1]}"))
+        subscribe(admin, "ops", "ops@example.com", form="email")
+        tested = admin.post(f"{SUBSCRIPTIONS}/ops/test", expect=200).json()
+        assert not tested["accepted"] and "certificate" in tested["answer"] and "cannot be read" not in tested["answer"]
 
 
 def test_uses_a_mail_server_without_tls_only_if_allowed(make_node):
