@@ -38,21 +38,26 @@ std::string key_text(const TreeNode& key) {
   return "[" + (key.kind == TreeKind::null ? std::string("null") : java_text(key)) + "]";
 }
 
+Error too_many_flat_keys() {
+  return {.code = Code::exhausted,
+          .message = fmt::format(
+              "the keys and values of this config have more than {} MiB; use shorter keys, or fewer aliases",
+              kLargestFlatKeys >> 20)};
+}
+
+// Flattens the documents of one config. The limit is for all of them together.
 class Flattener {
  public:
   Result<FlatKeys> flatten(const TreeNode& root) {
+    path_.clear();
     if (root.kind == TreeKind::map) {
       add_items(root);
     } else {
       path_ = "document";
       add(root, false);
     }
-    if (size_ > kLargestFlatKeys) {
-      return fail(Code::exhausted, fmt::format("the keys and values of this config have more than {} MiB; use shorter "
-                                               "keys, or fewer aliases",
-                                               kLargestFlatKeys >> 20));
-    }
-    return std::move(keys_);
+    if (size_ > kLargestFlatKeys) return fail(too_many_flat_keys());
+    return std::exchange(keys_, {});
   }
 
  private:
@@ -205,17 +210,23 @@ Result<FlatDocuments> flatten(Format format, std::string_view content) {
   if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
   FlatDocuments documents;
   if (format == Format::properties) {
-    for (FlatKeys& keys : flat_properties(content))
+    std::size_t size = 0;
+    for (FlatKeys& keys : flat_properties(content)) {
+      for (const FlatKey& one : keys)
+        size += one.key.size() + one.value.size();
+      if (size > kLargestFlatKeys) return fail(too_many_flat_keys());
       documents.push_back(document_of(std::move(keys)));
+    }
     return documents;
   }
   std::vector<TreePtr> trees;
   if (format == Format::yaml) trees = yaml_trees(content);
   if (format == Format::json) trees.push_back(json_tree(content));
   if (format == Format::toml) trees.push_back(toml_tree(content));
+  Flattener flattener;
   for (const TreePtr& tree : trees) {
     if (!tree || tree->kind == TreeKind::null) continue;
-    TRY(FlatKeys keys, Flattener().flatten(*tree));
+    TRY(FlatKeys keys, flattener.flatten(*tree));
     documents.push_back(document_of(std::move(keys)));
   }
   return documents;

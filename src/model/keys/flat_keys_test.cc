@@ -107,6 +107,29 @@ TEST(FlatKeysTest, RejectDocumentsThatWouldExhaustTheMemory) {
   EXPECT_EQ(flat.error().code, Code::exhausted);
 }
 
+TEST(FlatKeysTest, HaveOneLimitForAllDocuments) {
+  // Each document has keys of 20 MB.
+  const std::string key(100'000, 'k');
+  std::string items = "1";
+  for (int i = 1; i < 200; ++i)
+    items += ",1";
+  const std::string yaml = "? " + key + "\n: [" + items + "]\n", properties = key + "[]=" + items + "\n";
+  EXPECT_TRUE(flatten(Format::yaml, yaml));
+  EXPECT_TRUE(flatten(Format::properties, properties));
+  for (const auto& flat : {flatten(Format::yaml, yaml + "---\n" + yaml),
+                           flatten(Format::properties, properties + "#---\n" + properties)}) {
+    ASSERT_FALSE(flat);
+    EXPECT_EQ(flat.error().code, Code::exhausted);
+  }
+}
+
+// All keys of this list would have 250 GB.
+TEST(FlatKeysTest, StopExpandingAListOfPropertiesAtTheLimit) {
+  const auto flat = flatten(Format::properties, std::string(500'000, 'k') + "[]=" + std::string(500'000, ','));
+  ASSERT_FALSE(flat);
+  EXPECT_EQ(flat.error().code, Code::exhausted);
+}
+
 TEST(FlatKeysTest, SelectDocumentsByProfile) {
   const auto holds = [](std::string_view expression, std::vector<std::string> profiles) {
     const auto documents =

@@ -70,7 +70,8 @@ class PropertiesReader {
     key.resize(key.size() - 2);
     std::size_t index = 0;
     do {
-      put(key + "[" + std::to_string(index++) + "]", read_value(true));
+      list_keys_size_ += key.size();  // each item repeats the key
+      put(key + "[" + std::to_string(index++) + "]", read_value(list_keys_size_ <= kLargestFlatKeys));
       if (!at_end()) ++at_;  // the comma
     } while (!at_end());
   }
@@ -153,6 +154,7 @@ class PropertiesReader {
   std::string_view content_;
   std::vector<std::size_t>* offsets_;  // may be null
   std::size_t at_ = 0, entry_ = 0;
+  std::size_t list_keys_size_ = 0;
   char last_comment_ = '\0';  // first character of the last line, if it was a comment
   FlatKeys document_;
   std::vector<FlatKeys> documents_;

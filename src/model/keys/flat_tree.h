@@ -41,7 +41,8 @@ std::string java_double(double value);
 std::vector<TreePtr> yaml_trees(std::string_view content);              // without empty documents
 TreePtr json_tree(std::string_view content, bool with_places = false);  // positions need a second pass over the text
 TreePtr toml_tree(std::string_view content);
-// `offsets`, if not null, receives the start of the line of each key, in the order of the keys.
+// `offsets`, if not null, receives the start of the line of each key, in the order of the keys. Once the keys
+// of lists exceed kLargestFlatKeys, the rest of each list is one item.
 std::vector<FlatKeys> flat_properties(std::string_view content, std::vector<std::size_t>* offsets = nullptr);
 
 // Converts flat keys to nested ones, as nested_keys.h does; the last of equal keys is used. `offsets`: the position
