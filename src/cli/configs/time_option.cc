@@ -1,5 +1,6 @@
 #include "cli/configs/time_option.h"
 
+#include <algorithm>
 #include <ctime>
 #include <optional>
 #include <string>
@@ -8,6 +9,7 @@
 #include "cli/session.h"
 #include "cli/translated.h"
 #include "model/freeze.h"
+#include "model/time_zone.h"
 
 namespace cc::cli {
 namespace {
@@ -55,6 +57,62 @@ std::pair<std::string_view, std::string_view> words(std::string_view text, int c
   return {text.substr(0, end), end == std::string_view::npos ? "" : trim(text.substr(end))};
 }
 
+// A time without its own offset, read as UTC.
+std::optional<Wall> moment_without_zone(std::string_view text) {
+  return moment(std::string(text) + "Z");
+}
+
+// "UTC", "Asia/Shanghai", also with a typing mistake. Not "CI/CD".
+bool is_zone_name(std::string_view word) {
+  static constexpr std::string_view kAreas[] = {"Africa",    "America", "Antarctica", "Arctic", "Asia",    "Atlantic",
+                                                "Australia", "Etc",     "Europe",     "Indian", "Pacific", "US"};
+  if (word == "UTC" || word == "GMT") return true;
+  const std::string_view area = word.substr(0, word.find('/'));
+  return area.size() < word.size() &&
+         std::ranges::any_of(kAreas, [&](std::string_view each) { return equal_ignoring_case(each, area); });
+}
+
+// "Japan", "CST", "UTC+8", "+08:00": perhaps a zone, perhaps the first word of a reason.
+bool may_mean_a_zone(std::string_view word) {
+  static constexpr std::string_view kAbbreviations[] = {"UTC", "GMT",  "Z",   "CST", "CDT", "PST", "PDT", "EDT", "MDT",
+                                                        "BST", "CEST", "IST", "JST", "KST", "HKT", "SGT", "AEST"};
+  if (word.empty()) return false;
+  const std::string_view name = word.substr(0, word.find_first_of("+-"));
+  if (name.empty()) return word.size() > 1 && word[1] >= '0' && word[1] <= '9';
+  return std::ranges::any_of(kAbbreviations, [&](std::string_view each) { return equal_ignoring_case(each, name); }) ||
+         utc_offsets(std::string(word), Wall()).has_value();
+}
+
+// `zone`: empty for the offset in the text, or the zone of this machine.
+Result<Wall> moment_in_zone(std::string_view text, std::string_view zone) {
+  TRY(const Wall given, parse_moment(text));
+  if (zone.empty()) return given;
+  const auto shown = moment_without_zone(text);
+  if (!shown) return wrong_usage(translated("\"{}\" has an offset and the time zone {}; give only one", text, zone));
+  const auto offsets = utc_offsets(std::string(zone), *shown - std::chrono::days(2));
+  if (!offsets) return wrong_usage(translated("the time zone {} is unknown; use a name such as Europe/Berlin", zone));
+  Wall time = *shown;
+  for (const UtcOffset& offset : *offsets) {
+    if (offset.from <= *shown - offset.ahead) time = *shown - offset.ahead;
+  }
+  return time;
+}
+
+// `rest`: an optional time zone, and the reason.
+Result<boost::json::object> single_freeze(std::string_view first, std::string_view last, std::string_view rest) {
+  const auto next = words(rest, 1);
+  const std::string_view zone = is_zone_name(next.first) ? next.first : std::string_view();
+  if (zone.empty() && (moment_without_zone(first) || moment_without_zone(last)) && may_mean_a_zone(next.first)) {
+    return wrong_usage(
+        translated("\"{}\" may be a time zone or the reason; put a zone such as Europe/Berlin or UTC after the times",
+                   next.first));
+  }
+  TRY(const Wall from, moment_in_zone(first, zone));
+  TRY(const Wall until, moment_in_zone(last, zone));
+  const std::string_view reason = zone.empty() ? rest : next.second;
+  return boost::json::object{{"from", format_time(from)}, {"until", format_time(until)}, {"reason", reason}};
+}
+
 }  // namespace
 
 Result<Wall> parse_moment(std::string_view text) {
@@ -68,13 +126,11 @@ Result<Wall> parse_moment(std::string_view text) {
 Result<boost::json::object> parse_freeze(std::string_view text) {
   const std::string_view all = trim(text);
   if (!all.empty() && all.front() >= '0' && all.front() <= '9') {
-    const auto [range, reason] = words(all, 1);
+    const auto [range, rest] = words(all, 1);
     const std::size_t slash = range.find('/');
     if (slash == std::string_view::npos)
       return wrong_usage(translated("\"{}\" has no end; use FROM/UNTIL: 2026-12-24T18:00/2026-12-27T08:00", range));
-    TRY(const Wall from, parse_moment(range.substr(0, slash)));
-    TRY(const Wall until, parse_moment(range.substr(slash + 1)));
-    return boost::json::object{{"from", format_time(from)}, {"until", format_time(until)}, {"reason", reason}};
+    return single_freeze(range.substr(0, slash), range.substr(slash + 1), rest);
   }
   const auto [range, rest] = words(all, 3);
   if (auto weekly = parse_weekly(range); !weekly) return wrong_usage(std::move(weekly).error());

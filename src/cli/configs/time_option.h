@@ -15,7 +15,7 @@ namespace cc::cli {
 Result<Wall> parse_moment(std::string_view text);
 
 // Converts "2026-12-24T18:00/2026-12-27T08:00 Christmas" or "Fri 16:00-Mon 08:00 Europe/Berlin weekend" to the format
-// of the API.
+// of the API. A single freeze time can also have a zone before its reason.
 Result<boost::json::object> parse_freeze(std::string_view text);
 
 }  // namespace cc::cli

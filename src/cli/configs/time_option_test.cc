@@ -44,5 +44,22 @@ TEST(FreezeTimes, ParseRangesAndWeeklyPeriodsWithAReason) {
     EXPECT_FALSE(parse_freeze(wrong)) << wrong;
 }
 
+TEST(FreezeTimes, UseTheZoneOfASingleRange) {
+  EXPECT_EQ(parse_freeze("2026-11-11T00:00/2026-11-12T00:00 Asia/Shanghai big sale").value(),
+            (boost::json::object{
+                {"from", "2026-11-10T16:00:00.000Z"}, {"until", "2026-11-11T16:00:00.000Z"}, {"reason", "big sale"}}));
+  // Daylight saving time ends in between.
+  EXPECT_EQ(parse_freeze("2026-10-24T12:00/2026-10-25T12:00 Europe/Berlin").value(),
+            (boost::json::object{
+                {"from", "2026-10-24T10:00:00.000Z"}, {"until", "2026-10-25T11:00:00.000Z"}, {"reason", ""}}));
+  EXPECT_EQ(parse_freeze("2026-11-11T00:00/2026-11-12T00:00 CI/CD move").value().at("reason"), "CI/CD move");
+}
+
+TEST(FreezeTimes, RefuseAZoneThatWouldHaveNoEffect) {
+  for (const char* zone : {"Asia/Shanghi", "CST", "UTC+8", "+08:00"})
+    EXPECT_FALSE(parse_freeze(std::string("2026-11-11T00:00/2026-11-12T00:00 ") + zone + " sale")) << zone;
+  EXPECT_FALSE(parse_freeze("2026-11-11T00:00Z/2026-11-12T00:00Z Asia/Shanghai sale"));
+}
+
 }  // namespace
 }  // namespace cc::cli

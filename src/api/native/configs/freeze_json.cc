@@ -26,6 +26,8 @@ Result<Freeze> freeze_of(const json::object& object) {
     TRY(freeze.weekly->zone, required_string(object, "zone"));
     return freeze;
   }
+  if (object.contains("zone"))
+    return fail(Code::invalid_argument, R"("zone" is only for "weekly": give "from" and "until" in UTC)");
   TRY(const std::string from, required_string(object, "from"));
   TRY(const std::string until, required_string(object, "until"));
   TRY(freeze.from, parse_time(from));
