@@ -21,9 +21,9 @@
 namespace cc::schema {
 namespace {
 
-constexpr std::uint64_t kMostSteps = 10'000'000;  // takes about half a second
-constexpr std::uint64_t kBytesOfAStep = 32;       // text that is matched or compared
-constexpr unsigned kMostCalls = 400;              // maximum depth of nested calls
+constexpr std::uint64_t kStepsPerDeadlineCheck = 100'000;
+constexpr std::uint64_t kBytesOfAStep = 32;  // text that is matched or compared
+constexpr unsigned kMostCalls = 400;         // maximum depth of nested calls
 
 // Limits the suggestions for unknown keys. Comparing so many pairs of characters takes a fifth of a second.
 constexpr std::uint64_t kMostCompared = 100'000'000;
@@ -46,8 +46,8 @@ class Members {
 
 class Evaluator : ViolationReport {
  public:
-  Evaluator(const DocumentTree& tree, bool quotes_values)
-      : ViolationReport(quotes_values), only_texts_(tree.only_texts) {}
+  Evaluator(const DocumentTree& tree, bool quotes_values, Budget& budget)
+      : ViolationReport(quotes_values, budget.steps), budget_(budget), only_texts_(tree.only_texts) {}
 
   // `only_values`: ignores required keys and keywords that combine schemas.
   void check_document(const Subschema& schema, const TreeNode& root, bool only_values) {
@@ -98,6 +98,10 @@ class Evaluator : ViolationReport {
 
   bool check(const Subschema& schema, const Instance& instance) {
     spend(1);
+    if (steps_ >= next_deadline_check_) {
+      if (budget_.until.passed()) spend(kMostSteps);
+      next_deadline_check_ = steps_ + kStepsPerDeadlineCheck;
+    }
     if (steps_ > kMostSteps || too_deep_) return true;
     if (calls_ == kMostCalls) return too_deep_ = true;
     ++calls_;
@@ -327,8 +331,8 @@ class Evaluator : ViolationReport {
   std::string did_you_mean(const Subschema& schema, std::string_view name) {
     std::vector<std::string_view> known;
     for (const auto& [property, unused] : schema.properties) {
-      compared_ += (name.size() + 1) * (property.size() + 1);
-      if (compared_ > kMostCompared) return "";
+      budget_.compared += (name.size() + 1) * (property.size() + 1);
+      if (budget_.compared > kMostCompared) return "";
       known.push_back(property);
     }
     const std::string_view near = closest_match(name, known);
@@ -427,18 +431,20 @@ class Evaluator : ViolationReport {
     return tell(place_of(instance), path() + " is excluded by not in its schema");
   }
 
+  Budget& budget_;
   const bool only_texts_;
   bool only_values_ = false, too_deep_ = false;
-  std::uint64_t compared_ = 0;
+  std::uint64_t next_deadline_check_ = 0;
   unsigned calls_ = 0;
   std::size_t unknown_ = 0;  // number of texts that were accepted because their value is unknown
 };
 
 }  // namespace
 
-std::vector<Violation> evaluate(const Subschemas& schema, const DocumentTree& tree, bool quotes_values) {
+std::vector<Violation> evaluate(const Subschemas& schema, const DocumentTree& tree, bool quotes_values,
+                                Budget& budget) {
   static const TreePtr kNothing = std::make_shared<const TreeNode>(TreeNode{.kind = TreeKind::map});
-  Evaluator evaluator(tree, quotes_values);
+  Evaluator evaluator(tree, quotes_values, budget);
   const TreePtr whole = tree.documents.empty()       ? kNothing
                         : tree.documents.size() == 1 ? tree.documents.front()
                                                      : merged(tree.documents);

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "model/keys/document_tree.h"
+#include "schema/schema.h"
 #include "schema/subschema.h"
 
 namespace cc::schema {
@@ -23,7 +24,9 @@ struct Violation {
 //
 // Texts with `${…}` and encrypted texts satisfy every schema, because their values are unknown here.
 //
-// The time is limited. If it is exceeded, the result is a single violation with this reason.
-std::vector<Violation> evaluate(const Subschemas& schema, const DocumentTree& tree, bool quotes_values);
+// If the budget is used up, the result is a single violation with this reason.
+std::vector<Violation> evaluate(const Subschemas& schema, const DocumentTree& tree, bool quotes_values, Budget& budget);
+
+inline constexpr std::uint64_t kMostSteps = 10'000'000;  // takes about half a second
 
 }  // namespace cc::schema

@@ -52,6 +52,10 @@ Result<Pattern> Pattern::parse(std::string_view text) {
                           quote(text), expression->error()));
 }
 
+std::size_t Pattern::program_size() const {
+  return static_cast<std::size_t>(expression_->ProgramSize());
+}
+
 bool Pattern::is_in(std::string_view text) const {
   return re2::RE2::PartialMatch(re2::StringPiece(text.data(), text.size()), *expression_);
 }

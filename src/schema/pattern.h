@@ -1,6 +1,7 @@
 // A regular expression of a schema. With RE2, the time for matching is proportional to the text for every expression.
 #pragma once
 
+#include <cstddef>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -23,6 +24,7 @@ class Pattern {
   ~Pattern();
 
   bool is_in(std::string_view text) const;
+  std::size_t program_size() const;                  // instructions; the time for parse() is proportional to it
   const std::string& text() const { return text_; }  // as written in the schema
 
  private:

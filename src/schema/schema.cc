@@ -34,6 +34,38 @@ void move_references(json::value& value, const std::string& to) {
   }
 }
 
+constexpr std::size_t kMostProblemsOfAll = 100;
+constexpr std::size_t kBytesMergedInAStep = 8;
+
+// The cost of compiling a schema.
+std::uint64_t steps_to_compile(std::string_view text, const Subschemas& compiled) {
+  std::uint64_t steps = text.size();
+  for (const Subschema& each : compiled) {
+    if (each.pattern) steps += each.pattern->program_size();
+    for (const auto& property : each.pattern_properties)
+      steps += property.first.program_size();
+  }
+  return steps;
+}
+
+std::vector<lint::Problem> problems_of_violations(std::vector<Violation> violations, Format format,
+                                                  std::string_view content, bool quotes_values) {
+  std::vector<lint::Problem> problems;
+  const std::size_t mark = content.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0;
+  for (Violation& violation : violations) {
+    problems.push_back({.severity = lint::Severity::error,
+                        .code = kSchema,
+                        .offset = offset_of(format, content, violation.place) - mark,
+                        .message = std::move(violation.message)});
+  }
+  lint::find_lines(content.substr(mark), problems);
+  for (lint::Problem& problem : problems) {
+    problem.offset += mark;
+    if (!quotes_values) problem.text.clear();
+  }
+  return problems;
+}
+
 }  // namespace
 
 bool has_schema(Format format) noexcept {
@@ -54,20 +86,28 @@ Result<Schema> Schema::parse(std::string_view text) {
 }
 
 std::vector<lint::Problem> Schema::check(Format format, std::string_view content, bool quotes_values) const {
+  if (!has_schema(format)) return {};
+  Budget budget;
+  return problems_of_violations(evaluate(*all_, read_tree(format, content), quotes_values, budget), format, content,
+                                quotes_values);
+}
+
+std::vector<lint::Problem> Schema::check_all(std::span<const std::string_view> texts, Format format,
+                                             std::string_view content, bool quotes_values, Budget& budget) {
   std::vector<lint::Problem> problems;
-  if (!has_schema(format)) return problems;
-  const std::size_t mark = content.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0;
-  for (Violation& violation : evaluate(*all_, read_tree(format, content), quotes_values)) {
-    problems.push_back({.severity = lint::Severity::error,
-                        .code = kSchema,
-                        .offset = offset_of(format, content, violation.place) - mark,
-                        .message = std::move(violation.message)});
+  if (texts.empty() || !has_schema(format)) return problems;
+  const DocumentTree tree = read_tree(format, content);
+  for (const std::string_view text : texts) {
+    const auto parsed = parse(text);
+    if (!parsed) continue;
+    budget.steps += steps_to_compile(text, *parsed->all_);
+    if (tree.documents.size() > 1) budget.steps += content.size() / kBytesMergedInAStep;
+    add_problems(problems, problems_of_violations(evaluate(*parsed->all_, tree, quotes_values, budget), format, content,
+                                                  quotes_values));
+    // In both cases there is a problem, so the other schemas cannot change the verdict.
+    if (budget.steps > kMostSteps || problems.size() >= kMostProblemsOfAll) break;
   }
-  lint::find_lines(content.substr(mark), problems);
-  for (lint::Problem& problem : problems) {
-    problem.offset += mark;
-    if (!quotes_values) problem.text.clear();
-  }
+  if (problems.size() > kMostProblemsOfAll) problems.resize(kMostProblemsOfAll);
   return problems;
 }
 

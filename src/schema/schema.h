@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <memory>
 #include <span>
@@ -13,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/async/deadline.h"
 #include "base/result.h"
 #include "lint/problem.h"
 #include "model/types.h"
@@ -29,6 +31,14 @@ inline constexpr std::size_t kLargestSchema = 256 * 1024;  // bytes
 // Whether a format supports schemas. Configs in other formats satisfy every schema.
 bool has_schema(Format format) noexcept;
 
+// The work that has been done for one config. All checks with the same budget together take about half a second at
+// most, and end at the deadline. Then they report that the config takes too long to be checked.
+struct Budget {
+  Deadline until{};
+  std::uint64_t steps = 0;
+  std::uint64_t compared = 0;  // pairs of characters, for suggestions
+};
+
 class Schema {
  public:
   // Returns invalid_argument if the schema is invalid or uses unsupported keywords, and exhausted if it is too large.
@@ -37,6 +47,10 @@ class Schema {
   // Returns at most 100 errors in the order of the text. `quotes_values`: messages can contain values of the content.
   // Takes at most half a second. requires: `content` passes check_format()
   std::vector<lint::Problem> check(Format format, std::string_view content, bool quotes_values = true) const;
+
+  // The same for several schemas, with one budget. Ignores texts that parse() refuses: a newer version has saved them.
+  static std::vector<lint::Problem> check_all(std::span<const std::string_view> texts, Format format,
+                                              std::string_view content, bool quotes_values, Budget& budget);
 
  private:
   explicit Schema(std::deque<Subschema> all);

@@ -1,4 +1,6 @@
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -20,6 +22,20 @@ TEST(Schema, StopsAfterALimitOfSteps) {
         fmt::format(R"("s{0}": {{"allOf": [{{"$ref": "#/$defs/s{1}"}}, {{"$ref": "#/$defs/s{1}"}}]}}, )", i, i + 1);
   schema += R"("s40": {"type": "object"}}})";
   EXPECT_THAT(problems(schema, "a: 1\n"), ElementsAre(HasSubstr("takes too long to be checked")));
+}
+
+TEST(Schema, HasOneBudgetForAllSchemasOfAConfig) {
+  // About two million steps: a fifth of the budget.
+  std::string text = R"({"$ref": "#/$defs/s0", "$defs": {)";
+  for (int i = 0; i < 19; ++i)
+    text += fmt::format(R"("s{0}": {{"allOf": [{{"$ref": "#/$defs/s{1}"}}, {{"$ref": "#/$defs/s{1}"}}]}}, )", i, i + 1);
+  text += R"("s19": {"type": "object"}}})";
+  const std::vector<std::string_view> one(1, text), many(1000, text);
+  Budget for_one, for_many;
+  EXPECT_TRUE(Schema::check_all(one, Format::json, "{}", true, for_one).empty());
+  const auto found = Schema::check_all(many, Format::json, "{}", true, for_many);
+  ASSERT_EQ(found.size(), 1u);
+  EXPECT_THAT(found[0].message, HasSubstr("takes too long to be checked"));
 }
 
 // Comparing a long unknown key with all known ones would take minutes.

@@ -33,7 +33,7 @@ class ViolationReport {
   // those of an alternative are dropped if another one matches.
   static constexpr std::uint64_t kBytesOfMessage = 8;
 
-  explicit ViolationReport(bool quotes_values) : quotes_(quotes_values) {}
+  ViolationReport(bool quotes_values, std::uint64_t& steps) : quotes_(quotes_values), steps_(steps) {}
 
   std::string path(std::string_view last = {}) const {
     std::string out;
@@ -111,7 +111,7 @@ class ViolationReport {
   std::vector<std::string> path_;
   Violations own_;
   Violations* found_ = &own_;  // null: violations are not collected
-  std::uint64_t steps_ = 0;
+  std::uint64_t& steps_;       // of the budget
 };
 
 }  // namespace cc::schema

@@ -71,8 +71,8 @@ bool is_slow(const ContentPolicy& policy, std::string_view content) {
 }
 
 Result<CheckedContent> check_content(const ContentPolicy& policy, Format format, std::string_view content,
-                                     std::string_view name) {
-  auto warnings = warnings_in(policy, format, content);
+                                     std::string_view name, const Deadline& until) {
+  auto warnings = warnings_in(policy, format, content, until);
   if (!warnings) return fail(std::move(warnings).error().with_context(name));
   return CheckedContent{.md5 = md5_hex(content),
                         .sha256 = sha256_hex(content),
@@ -83,8 +83,9 @@ Result<CheckedContent> check_content(const ContentPolicy& policy, Format format,
 Task<Result<CheckedContent>> check_content_async(Context& context, const Call& call, const ContentPolicy& policy,
                                                  Format format, std::string_view content, std::string_view name) {
   if (!is_slow(policy, content)) co_return check_content(policy, format, content, name);
-  co_return co_await on_worker(context, call, Work::parse,
-                               [&](const Deadline&) { return check_content(policy, format, content, name); });
+  co_return co_await on_worker(context, call, Work::parse, [&](const Deadline& until) {
+    return check_content(policy, format, content, name, until);
+  });
 }
 
 }  // namespace cc::service

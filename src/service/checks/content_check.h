@@ -43,7 +43,7 @@ bool is_large(std::string_view content);
 bool is_slow(const ContentPolicy& policy, std::string_view content);
 // Checks `content` with the parsers of clients, and calculates checksums. Blocks.
 Result<CheckedContent> check_content(const ContentPolicy& policy, Format format, std::string_view content,
-                                     std::string_view name);
+                                     std::string_view name, const Deadline& until = {});
 // The same, on a worker thread when it is slow. The arguments must stay valid until it returns.
 Task<Result<CheckedContent>> check_content_async(Context& context, const Call& call, const ContentPolicy& policy,
                                                  Format format, std::string_view content, std::string_view name);

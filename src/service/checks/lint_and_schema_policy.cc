@@ -87,6 +87,75 @@ Error error_of_problems(const std::vector<lint::Problem>& problems) {
   return {.code = Code::invalid_argument, .message = std::move(message), .details = boost::json::serialize(details)};
 }
 
+// The format in which applications read the config, whatever format its author declares; text: unknown.
+Format format_for_applications(const ContentPolicy& policy) {
+  const Format named = format_of_name(policy.key.name);
+  return named != Format::text ? named : policy.published_format.value_or(Format::text);
+}
+
+bool has_schemas_for(const ContentPolicy& policy, Format format) {
+  return !policy.schemas.empty() && schema::has_schema(format);
+}
+
+// Most codes begin with the name of their format.
+bool refuses_warnings_of(const ContentPolicy& policy, Format format) {
+  return format != Format::text && std::ranges::any_of(policy.refused, [&](std::string_view code) {
+           return parse_format(code.substr(0, code.find('-'))).value_or(format) == format;
+         });
+}
+
+bool has_syntax_error(const std::vector<lint::Problem>& problems) {
+  return std::ranges::find(problems, lint::kSyntax, &lint::Problem::code) != problems.end();
+}
+
+// Explains the syntax error of a content that was declared in another format.
+std::vector<lint::Problem> with_format_named(std::vector<lint::Problem> problems, Format format) {
+  for (lint::Problem& problem : problems) {
+    if (problem.code != lint::kSyntax) continue;
+    problem.message += fmt::format(" (a schema or refused warnings apply, so it must be valid {})", to_string(format));
+  }
+  return problems;
+}
+
+std::vector<lint::Problem> violations_in_format(const ContentPolicy& policy, Format format, std::string_view content,
+                                                schema::Budget& budget) {
+  std::vector<std::string_view> texts;
+  texts.reserve(policy.schemas.size());
+  for (const state::Schema* each : policy.schemas)
+    texts.emplace_back(each->content);
+  return schema::Schema::check_all(texts, format, content, !policy.secret, budget);
+}
+
+// The problems of parsers. What the environment refuses for the common parsers is refused for every application: its
+// readers and its clients only select which other warnings are shown.
+std::vector<lint::Problem> parser_problems_in(const ContentPolicy& policy, Format format, std::string_view content) {
+  // Parsers of other formats are ignored.
+  const bool named = !lint::parsers_of(format, policy.readers).empty();
+  std::vector<lint::Problem> problems;
+  if (!named || !policy.refused.empty()) problems = lint::check(format, content, lint::common_parsers());
+  const bool any_refused = std::ranges::any_of(problems, [&](const lint::Problem& problem) {
+    return problem.severity == lint::Severity::error || is_refused(policy, problem);
+  });
+  if (named && !any_refused) problems = lint::check(format, content, policy.readers);
+  const bool for_seen = !named && !any_refused && !problems.empty() && !lint::parsers_of(format, policy.seen).empty();
+  if (for_seen) problems = lint::check(format, content, policy.seen);
+  if (policy.secret) std::ranges::for_each(problems, hide_values);
+  // Which warnings are refused must not depend on the clients that this node has seen. These parsers can have warnings
+  // that the common ones do not have.
+  if (!for_seen) refuse(policy, problems);
+  limit_problems(problems);
+  return problems;
+}
+
+std::vector<lint::Problem> problems_in_format(const ContentPolicy& policy, Format format, std::string_view content,
+                                              schema::Budget& budget) {
+  std::vector<lint::Problem> problems = parser_problems_in(policy, format, content);
+  if (policy.schemas.empty() || has_syntax_error(problems)) return problems;
+  // Schema errors are added last, so that they are not lost in a long list of warnings.
+  schema::add_problems(problems, violations_in_format(policy, format, content, budget));
+  return problems;
+}
+
 }  // namespace
 
 ContentPolicy content_policy(const Context& context, const ConfigKey& key, bool secret) {
@@ -105,57 +174,58 @@ ContentPolicy content_policy(const Context& context, const ConfigKey& key, bool 
       if (matches_pattern(schema.pattern, text)) policy.schemas.push_back(&schema);
     }
   }
+  if (!policy.refused.empty() || !policy.schemas.empty()) {
+    const view::PackedRelease* const published = context.view.look_up(key.to_string());
+    if (published != nullptr && !published->deleted()) policy.published_format = published->format();
+  }
   return policy;
 }
 
-std::vector<lint::Problem> schema_problems_in(const ContentPolicy& policy, Format format, std::string_view content) {
-  std::vector<lint::Problem> problems;
-  for (const state::Schema* each : policy.schemas) {
-    const auto schema = schema::Schema::parse(each->content);
-    if (!schema) continue;  // only a newer version accepts this schema
-    schema::add_problems(problems, schema->check(format, content, !policy.secret));
+std::vector<lint::Problem> schema_problems_in(const ContentPolicy& policy, Format format, std::string_view content,
+                                              const Deadline& until) {
+  schema::Budget budget{.until = until};
+  if (const Format read_as = format_for_applications(policy); read_as != format && has_schemas_for(policy, read_as)) {
+    // Invalid content has only the syntax error.
+    if (!check_format(read_as, content)) return with_format_named(lint::check(read_as, content), read_as);
+    std::vector<lint::Problem> problems = violations_in_format(policy, read_as, content, budget);
+    if (!problems.empty()) return problems;
   }
-  if (problems.size() > kMostTold) problems.resize(kMostTold);
-  return problems;
+  return violations_in_format(policy, format, content, budget);
 }
 
-std::vector<lint::Problem> problems_in(const ContentPolicy& policy, Format format, std::string_view content) {
-  // The check goes by the file name, as parsers do. Declaring a document as text does not bypass the check.
-  const Format named_format = format_of_name(policy.key.name);
-  const bool has_rules = !policy.refused.empty() || !policy.schemas.empty();
-  if (format == Format::text && named_format != Format::text && has_rules) {
-    std::vector<lint::Problem> problems = problems_in(policy, named_format, content);
-    const bool is_document = std::ranges::find(problems, lint::kSyntax, &lint::Problem::code) == problems.end();
-    if (is_document && lint::verdict_of(problems) == lint::Verdict::refuse) return problems;
+std::vector<lint::Problem> problems_in(const ContentPolicy& policy, Format format, std::string_view content,
+                                       const Deadline& until) {
+  schema::Budget budget{.until = until};
+  const Format read_as = format_for_applications(policy);
+  if (read_as != format && (has_schemas_for(policy, read_as) || refuses_warnings_of(policy, read_as))) {
+    std::vector<lint::Problem> problems = problems_in_format(policy, read_as, content, budget);
+    if (lint::verdict_of(problems) == lint::Verdict::refuse) return with_format_named(std::move(problems), read_as);
   }
-  // Parsers of other formats are ignored.
-  const bool named = !lint::parsers_of(format, policy.readers).empty();
-  std::vector<lint::Problem> problems = lint::check(format, content, named ? policy.readers : lint::common_parsers());
-  const bool any_refused = std::ranges::any_of(problems, [&](const lint::Problem& problem) {
-    return problem.severity == lint::Severity::error || is_refused(policy, problem);
-  });
-  const bool for_seen = !named && !any_refused && !problems.empty() && !lint::parsers_of(format, policy.seen).empty();
-  if (for_seen) problems = lint::check(format, content, policy.seen);
-  if (policy.secret) std::ranges::for_each(problems, hide_values);
-  // Which warnings are refused must not depend on the clients that this node has seen. These parsers can have warnings
-  // that the common ones do not have.
-  if (!for_seen) refuse(policy, problems);
-  limit_problems(problems);
-  if (policy.schemas.empty() || std::ranges::find(problems, lint::kSyntax, &lint::Problem::code) != problems.end())
-    return problems;
-  // Schema errors are added last, so that they are not lost in a long list of warnings.
-  schema::add_problems(problems, schema_problems_in(policy, format, content));
-  return problems;
+  return problems_in_format(policy, format, content, budget);
 }
 
-Result<> check_schemas(const ContentPolicy& policy, Format format, std::string_view content, std::string_view name) {
-  const std::vector<lint::Problem> problems = schema_problems_in(policy, format, content);
-  return problems.empty() ? Result<>() : fail(error_of_problems(problems).with_context(name));
+Result<> check_in_time(const Deadline& until) {
+  if (!until.passed()) return {};
+  return fail(Code::timeout,
+              "the content could not be checked within the time limit of the request (setting server.timeout); nothing "
+              "was done: try again");
 }
 
-Result<std::vector<lint::Problem>> warnings_in(const ContentPolicy& policy, Format format, std::string_view content) {
-  std::vector<lint::Problem> problems = problems_in(policy, format, content);
-  if (lint::verdict_of(problems) == lint::Verdict::refuse) return fail(error_of_problems(problems));
+Result<> check_schemas(const ContentPolicy& policy, Format format, std::string_view content, std::string_view name,
+                       const Deadline& until) {
+  const std::vector<lint::Problem> problems = schema_problems_in(policy, format, content, until);
+  if (problems.empty()) return {};
+  TRYV(check_in_time(until));
+  return fail(error_of_problems(problems).with_context(name));
+}
+
+Result<std::vector<lint::Problem>> warnings_in(const ContentPolicy& policy, Format format, std::string_view content,
+                                               const Deadline& until) {
+  std::vector<lint::Problem> problems = problems_in(policy, format, content, until);
+  if (lint::verdict_of(problems) == lint::Verdict::refuse) {
+    TRYV(check_in_time(until));
+    return fail(error_of_problems(problems));
+  }
   std::erase_if(problems, [](const lint::Problem& problem) { return problem.severity != lint::Severity::warning; });
   return problems;
 }

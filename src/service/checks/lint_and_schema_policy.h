@@ -3,10 +3,12 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/async/deadline.h"
 #include "lint/check.h"
 #include "model/types.h"
 #include "service/context.h"
@@ -21,23 +23,35 @@ struct ContentPolicy {
   std::vector<std::string> refused;  // codes of warnings that the environment refuses, or "all"
   std::vector<const state::Schema*> schemas{};          // schemas that the config must satisfy
   std::shared_ptr<const state::Schemas> all_schemas{};  // the owner of `schemas`; null: there are none
+  std::optional<Format> published_format{};             // absent: not published, or no rules apply
   Revision newest_schema() const { return all_schemas ? all_schemas->newest : 0; }
 };
 ContentPolicy content_policy(const Context& context, const ConfigKey& key, bool secret);
 
-// Like lint::check(), with the warnings that the environment refuses as errors. Blocks.
-std::vector<lint::Problem> problems_in(const ContentPolicy& policy, Format format, std::string_view content);
+// The following functions block. Where a schema or refused warnings apply, they also check the content in the format in
+// which applications read it: that of the config's name, otherwise that of the published release. Content that is
+// invalid in that format is refused. All schemas of a config share one schema::Budget, which ends at `until`.
 
-// Only the problems that the schemas find. `content` passes check_format(). Blocks until the check is done.
-std::vector<lint::Problem> schema_problems_in(const ContentPolicy& policy, Format format, std::string_view content);
+// Like lint::check(), with the warnings that the environment refuses and the violations of schemas as errors.
+std::vector<lint::Problem> problems_in(const ContentPolicy& policy, Format format, std::string_view content,
+                                       const Deadline& until = {});
+
+// Only the problems that concern the schemas. requires: `content` passes check_format()
+std::vector<lint::Problem> schema_problems_in(const ContentPolicy& policy, Format format, std::string_view content,
+                                              const Deadline& until = {});
 
 // Returns the same error as warnings_in() if the content violates a schema. For contents that were published before.
 // The message begins with `name`.
-Result<> check_schemas(const ContentPolicy& policy, Format format, std::string_view content, std::string_view name);
+Result<> check_schemas(const ContentPolicy& policy, Format format, std::string_view content, std::string_view name,
+                       const Deadline& until = {});
 
 // Returns the warnings. invalid_argument with the first errors; its details are {"line","column","reason"} of the
-// first, and with several errors also "problems", a list of them.
-Result<std::vector<lint::Problem>> warnings_in(const ContentPolicy& policy, Format format, std::string_view content);
+// first, and with several errors also "problems", a list of them. timeout: see check_in_time().
+Result<std::vector<lint::Problem>> warnings_in(const ContentPolicy& policy, Format format, std::string_view content,
+                                               const Deadline& until = {});
+
+// timeout if the deadline has passed: the errors of a check are not reliable then.
+Result<> check_in_time(const Deadline& until);
 
 // The text for ReleaseInfo::warnings, without values of the config.
 std::string warnings_text(const std::vector<lint::Problem>& warnings);

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "base/clock.h"
+
 namespace cc::service {
 namespace {
 
@@ -20,6 +22,34 @@ TEST(ContentPolicy, WarningsForParsersOfSeenClientsAreNotRefused) {
   const std::vector<lint::Problem> named = problems_in(rules, Format::yaml, kContent);
   ASSERT_EQ(named.size(), 1);
   EXPECT_EQ(named[0].severity, lint::Severity::error);
+}
+
+TEST(ContentPolicy, ReadersDoNotLiftARefusal) {
+  ContentPolicy rules{.key = ConfigKey::parse("prod/shop/default/a.yaml").value(),
+                      .readers = {*lint::client_parser("js-yaml")}};
+  EXPECT_TRUE(problems_in(rules, Format::yaml, "country: NO\n").empty());
+  rules.refused = {"all"};
+  EXPECT_FALSE(warnings_in(rules, Format::yaml, "country: NO\n"));
+}
+
+TEST(ContentPolicy, AnotherFormatDoesNotLiftARefusal) {
+  ContentPolicy rules{.key = ConfigKey::parse("prod/shop/default/a.yaml").value(), .refused = {"yaml-yes-no"}};
+  EXPECT_FALSE(warnings_in(rules, Format::properties, "country: NO\n"));
+  EXPECT_FALSE(warnings_in(rules, Format::text, "country: NO\na: 1\na: 2\n"));
+  rules.key.name = "a.json";
+  EXPECT_TRUE(warnings_in(rules, Format::text, "// no warning of JSON is refused\n{}"));
+}
+
+TEST(ContentPolicy, SchemasApplyToOldVersionsAndEndAtTheDeadline) {
+  state::Schema any;
+  any.content = R"({"required": ["port"]})";
+  const ContentPolicy rules{.key = ConfigKey::parse("prod/shop/default/a.yaml").value(), .schemas = {&any}};
+  EXPECT_TRUE(check_schemas(rules, Format::text, "port: 1\n", "version 1"));
+  EXPECT_FALSE(check_schemas(rules, Format::text, "host: a\n", "version 1"));
+  ManualClock clock;
+  const auto late = warnings_in(rules, Format::yaml, "port: 1\n", Deadline(clock, clock.now()));
+  ASSERT_FALSE(late);
+  EXPECT_EQ(late.error().code, Code::timeout);
 }
 
 TEST(ContentPolicy, ErrorsAfterManyWarningsAreFound) {

@@ -28,9 +28,10 @@ Problem problem_of(Error error, bool is_error = true) {
   return problem;
 }
 
-std::vector<Problem> all_problems(const ContentPolicy& policy, Format format, std::string_view content) {
+std::vector<Problem> all_problems(const ContentPolicy& policy, Format format, std::string_view content,
+                                  const Deadline& until) {
   std::vector<Problem> problems;
-  for (lint::Problem& found : problems_in(policy, format, content)) {
+  for (lint::Problem& found : problems_in(policy, format, content, until)) {
     std::string reason = lint::sentence(found);
     problems.push_back(
         {.is_error = found.severity == lint::Severity::error,
@@ -63,8 +64,10 @@ Task<Result<Checked>> check_config(Context& context, const Call& call, ContentTo
   }
   // the caller has written the content, so warnings may quote it
   const ContentPolicy policy = content_policy(context, key, false);
-  const auto find = [&](const Deadline&) -> Result<std::vector<Problem>> {
-    return all_problems(policy, checked.format, wanted.content);
+  const auto find = [&](const Deadline& until) -> Result<std::vector<Problem>> {
+    std::vector<Problem> problems = all_problems(policy, checked.format, wanted.content, until);
+    TRYV(check_in_time(until));
+    return problems;
   };
   if (is_slow(policy, wanted.content)) {
     CO_TRY(checked.problems, co_await on_worker(context, call, Work::parse, find));

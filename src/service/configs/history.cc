@@ -47,8 +47,8 @@ Task<Result<>> check_schemas_of(Context& context, const Call& call, ContentPolic
   if (policy.schemas.empty()) co_return Result<>();
   policy.secret = policy.secret || release.secret;
   const std::string name = fmt::format("version {} of {}", release.version, release.key.name);
-  co_return co_await on_worker(context, call, Work::parse, [&](const Deadline&) {
-    return check_schemas(policy, release.format, release.content, name);
+  co_return co_await on_worker(context, call, Work::parse, [&](const Deadline& until) {
+    return check_schemas(policy, release.format, release.content, name, until);
   });
 }
 

@@ -229,7 +229,9 @@ Result<> check_all(const Limits& limits, const sealing::Keyring* keyring, const 
       faults.add(file.name, fits.error());
     } else if (auto whole = check_not_masked(file.content, file.key.name); file.is_secret() && !whole) {
       faults.add(file.name, whole.error());
-    } else if (auto sums = check_content(policy_of(file, caller), file.format, file.content, file.key.name); !sums) {
+    } else if (auto sums = check_content(policy_of(file, caller), file.format, file.content, file.key.name, until);
+               !sums) {
+      TRYV(check_in_time(until));
       faults.add(file.name, sums.error());
     } else if (auto sealed = keep_values_sealed(keyring, caller, file.published, file.key, file.format, file.content,
                                                 in_clear(force));

@@ -169,10 +169,11 @@ Result<PlannedContent> PromotionPlanner::plan_text(const PromotionJob& job, cons
       TRYV(sealing::check_values(*keyring_, job.key, source.format, promoted.content));
     ContentPolicy policy = job.policy;
     policy.secret = config.secret;
-    auto warnings = warnings_in(policy, source.format, promoted.content);
+    auto warnings = warnings_in(policy, source.format, promoted.content, until_);
     if (warnings) {
       config.warnings = *std::move(warnings);
     } else {
+      TRYV(check_in_time(until_));
       config.problem = std::move(warnings).error();
     }
   }

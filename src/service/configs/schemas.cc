@@ -6,6 +6,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "lint/check.h"
+#include "model/formats/format.h"
 #include "model/keys/config_name_pattern.h"
 #include "model/name_check.h"
 #include "proto/command.pb.h"
@@ -61,6 +63,16 @@ std::vector<view::PackedPtr> published_configs(const Context& context, const Cal
   }
 }
 
+// Like a publish, it checks the content in the format of its name, too.
+std::vector<lint::Problem> problems_of_release(const schema::Schema& schema, const Release& release) {
+  if (const Format named = format_of_name(release.key.name); named != release.format && schema::has_schema(named)) {
+    if (!check_format(named, release.content)) return lint::check(named, release.content);  // the syntax error
+    std::vector<lint::Problem> problems = schema.check(named, release.content, !release.secret);
+    if (!problems.empty()) return problems;
+  }
+  return schema.check(release.format, release.content, !release.secret);
+}
+
 // Blocks until all are checked, or the time is over.
 Result<> check_published(const schema::Schema& schema, const std::vector<view::PackedPtr>& configs,
                          const Deadline& until, SavedSchema& into) {
@@ -72,9 +84,9 @@ Result<> check_published(const schema::Schema& schema, const std::vector<view::P
                               into.checked, configs.size()));
     }
     const ReleasePtr release = each->unpack();
-    if (!schema::has_schema(release->format)) continue;
+    if (!schema::has_schema(release->format) && !schema::has_schema(format_of_name(release->key.name))) continue;
     ++into.checked;
-    std::vector<lint::Problem> problems = schema.check(release->format, release->content, !release->secret);
+    std::vector<lint::Problem> problems = problems_of_release(schema, *release);
     if (problems.empty() || ++into.unsatisfied > kMostConfigsTold) continue;
     if (problems.size() > kMostProblemsTold) problems.resize(kMostProblemsTold);
     into.configs.push_back({.key = release->key_text, .version = release->version, .problems = std::move(problems)});

@@ -66,6 +66,28 @@ TEST_F(Schemas, ApplyAlsoWithTheFormatText) {
   EXPECT_THAT(refused.error().message, HasSubstr("port must be an integer"));
 }
 
+TEST_F(Schemas, ApplyInTheFormatOfTheName) {
+  const auto publish_as = [&](std::string_view name, Format format, const std::string& content) {
+    return node.run(
+        service::publish(node.context(), node.admin(), {.key = key(name), .content = content, .format = format}));
+  };
+  const std::string nested = "server:\n  port: eighty\n";
+  ASSERT_TRUE(publish_as("dev/shop/default/a.yaml", Format::text, nested));
+  ASSERT_TRUE(publish_as("dev/shop/default/a.yaml", Format::text, "a: [\n")) << "no rule applies yet";
+  ASSERT_TRUE(publish_as("dev/shop/default/plain", Format::yaml, "server:\n  port: 80\n"));
+  const auto saved = put("*/*/*/*", R"({"properties": {"server": {"properties": {"port": {"type": "integer"}}}}})");
+  EXPECT_EQ(saved.value().unsatisfied, 1u);
+
+  EXPECT_FALSE(publish_as("dev/shop/default/b.yaml", Format::properties, nested));
+  EXPECT_FALSE(publish_as("dev/shop/default/plain", Format::text, nested)) << "applications read it as YAML";
+  const auto unreadable = publish_as("dev/shop/default/b.yaml", Format::text, nested + "a: 1\na: 2\n");
+  ASSERT_FALSE(unreadable);
+  EXPECT_THAT(unreadable.error().message, HasSubstr("must be valid yaml"));
+  EXPECT_FALSE(publish_as("dev/shop/default/b.json", Format::text, "// a comment\n{}"));
+  EXPECT_TRUE(publish_as("dev/shop/default/b.yaml", Format::text, "server:\n  port: 80\n"));
+  EXPECT_TRUE(publish_as("dev/shop/default/notes.txt", Format::text, nested));
+}
+
 TEST_F(Schemas, ReportErrorsDespiteManyWarnings) {
   ASSERT_TRUE(put("*/*/*/*", kPortIsANumber));
   std::string content;
