@@ -2,6 +2,7 @@
 
 #include <new>
 #include <stop_token>
+#include <string>
 
 #include <boost/asio/cancellation_state.hpp>
 #include <boost/asio/this_coro.hpp>
@@ -13,15 +14,26 @@ namespace {
 // content.
 constexpr std::array<unsigned, kKindsOfWork> kMost{256, 32, 64, 64, 64, 32, 8};
 
+// A full queue still has room for callers with fewer tasks than this, up to twice its limit.
+constexpr std::size_t kFewTasksOfACaller = 4;
+
+// Callers without a login are told apart by their address. Names of users cannot contain '/'.
+std::string owner_of_work(const Call& call) {
+  const bool is_known = call.caller && call.caller->kind != identity::Caller::Kind::anonymous;
+  return is_known ? call.caller->name : "address/" + call.address;
+}
+
 Error deadline_expired() {
   return {Code::timeout, "the time limit of the request expired before it was started; nothing was done: try again"};
 }
 
 }  // namespace
 
-Result<WorkerSlot> WorkerSlot::take(Context& context, Work kind) {
+Result<WorkerSlot> WorkerSlot::take(Context& context, Work kind, const std::string& caller) {
   const auto index = static_cast<std::size_t>(kind);
-  return take(context.working[index], kMost[index]);
+  const bool in_reserve =
+      context.working[index] >= kMost[index] && context.workers.tasks_of(kind, caller) < kFewTasksOfACaller;
+  return take(context.working[index], in_reserve ? 2 * kMost[index] : kMost[index]);
 }
 
 Result<WorkerSlot> WorkerSlot::take(unsigned& taken, unsigned most) {
@@ -35,20 +47,25 @@ Error out_of_memory() {
 }
 
 Task<Result<>> run_on_worker(Context& context, const Call& call, Work kind, std::function<void(const Deadline&)> job) {
-  CO_TRY(const WorkerSlot place, WorkerSlot::take(context, kind));
+  const std::string caller = owner_of_work(call);
+  CO_TRY(const WorkerSlot place, WorkerSlot::take(context, kind, caller));
   std::stop_source stop;
   auto cancelled = (co_await asio::this_coro::cancellation_state).slot();
   if (cancelled.is_connected()) cancelled.assign([stop](auto) mutable { stop.request_stop(); });
   const Deadline until(context.clock, call.deadline, stop.get_token());
-  co_return co_await offload(context.workers.of(kind), [&]() -> Result<> {
-    if (until.passed()) return fail(deadline_expired());
+  Result<> done;
+  co_await context.workers.run(kind, caller, [&] {
+    if (until.passed()) {
+      done = fail(deadline_expired());
+      return;
+    }
     try {
       job(until);
-      return {};
     } catch (const std::bad_alloc&) {
-      return fail(out_of_memory());
+      done = fail(out_of_memory());
     }
   });
+  co_return done;
 }
 
 }  // namespace cc::service

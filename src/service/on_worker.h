@@ -8,11 +8,12 @@
 // The queues are limited: when one is full, the request fails immediately with `exhausted`. Work that has not started
 // at the request's deadline is not started: `timeout`, and nothing was done. Running work gets the deadline, at which
 // SQL queries are interrupted. When the client disconnects or the node stops, the request is cancelled, which ends the
-// deadline early.
+// deadline early. One caller can take neither all threads nor all places of a queue.
 #pragma once
 
 #include <functional>
 #include <optional>
+#include <string>
 #include <type_traits>
 #include <utility>
 
@@ -29,8 +30,8 @@ class WorkerSlot {
  public:
   // exhausted when `most` places are taken.
   static Result<WorkerSlot> take(unsigned& taken, unsigned most);
-  // For a task of this type.
-  static Result<WorkerSlot> take(Context& context, Work kind);
+  // For a task of this type. A queue that one caller has filled still has room for the others.
+  static Result<WorkerSlot> take(Context& context, Work kind, const std::string& caller);
   WorkerSlot(WorkerSlot&& other) noexcept : taken_(std::exchange(other.taken_, nullptr)) {}
   WorkerSlot& operator=(WorkerSlot&&) = delete;
   ~WorkerSlot() {

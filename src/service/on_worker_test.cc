@@ -30,10 +30,11 @@ class OnWorker : public testing::Test {
   }
   Running start(Work kind, const Call& by) { return node.start(on_worker(node.context(), by, kind, count())); }
 
-  // Occupies all threads for searches until release().
+  // Occupies all threads for searches until release(). That takes two callers.
   void occupy_searches() {
-    for (std::size_t i = 0; i < Workers::kScans; ++i) {
-      occupants.push_back(node.start(on_worker(node.context(), call, Work::scan, [this](const Deadline&) {
+    static_assert(Workers::kScans == 2);
+    for (const Call* by : {&call, &stranger}) {
+      occupants.push_back(node.start(on_worker(node.context(), *by, Work::scan, [this](const Deadline&) {
         occupied.count_down();
         held.wait();
         return Result<int>(0);
@@ -49,7 +50,7 @@ class OnWorker : public testing::Test {
   }
 
   TestNode node;
-  Call call = node.admin();
+  Call call = node.admin(), stranger = node.nobody();
   std::atomic<int> begun = 0;
   std::latch occupied{Workers::kScans}, held{1};
   std::vector<Running> occupants;
@@ -170,6 +171,19 @@ TEST_F(OnWorker, RejectsJobsOfOneKindBeyondItsQueue) {
   for (const auto& one : waiting)
     node.until([&] { return one->done(); });
   EXPECT_TRUE(start(Work::scan, call)->value()) << "there is room again";
+}
+
+TEST_F(OnWorker, ServesOthersWhileOneCallerHasFilledTheQueue) {
+  const auto slow = [this](const Deadline&) -> Result<int> {
+    held.wait();
+    return 0;
+  };
+  for (int i = 0; i < 1000 && (occupants.empty() || !occupants.back()->done()); ++i)
+    occupants.push_back(node.start(on_worker(node.context(), call, Work::parse, slow)));
+  ASSERT_TRUE(occupants.back()->done());
+  EXPECT_EQ(occupants.back()->value().error().code, Code::exhausted);
+  occupants.pop_back();
+  EXPECT_TRUE(start(Work::parse, stranger)->value());
 }
 
 TEST_F(OnWorker, ReturnsAnErrorIfMemoryIsExhausted) {

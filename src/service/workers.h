@@ -1,13 +1,21 @@
 // Thread pools for blocking work: SQL, parsing, password hashing.
 //
 // One pool for each type of work: slow searches do not delay logins and publishes, and the number of concurrent tasks
-// with much memory is limited.
+// with much memory is limited. One caller gets all threads of a pool but one, so that other callers do not wait for it.
 #pragma once
 
 #include <array>
 #include <cstddef>
+#include <functional>
+#include <list>
+#include <map>
+#include <mutex>
+#include <string>
+#include <utility>
 
 #include <boost/asio/thread_pool.hpp>
+
+#include "base/async/task.h"
 
 namespace cc::service {
 
@@ -28,13 +36,34 @@ class Workers {
   static constexpr std::size_t kQueries = 4, kScans = 2, kArchiveQueries = 4;
 
   boost::asio::thread_pool& of(Work kind) { return threads_[static_cast<std::size_t>(kind)]; }
+  // Like offload(), on the share of `caller`. Its further tasks wait outside the pool, so callers take turns.
+  // `work` must not throw.
+  Task<> run(Work kind, std::string caller, std::function<void()> work);
+  // Tasks of the caller that run or wait.
+  std::size_t tasks_of(Work kind, const std::string& caller);
   void join();  // waits until all tasks are done
 
  private:
+  using Job = std::move_only_function<void()>;
+  using Owner = std::pair<Work, std::string>;
+  struct Share {
+    std::size_t in_pool = 0;
+    std::list<Job> waiting;
+  };
+  static constexpr std::array<std::size_t, kKindsOfWork> kThreads{kQueries, kScans, 2, 2, kArchiveQueries, 2, 2};
+
+  void admit(const Owner& owner, Job job);
+  void start(const Owner& owner, Job job);
+  void start_next(const Owner& owner);
+
+  std::mutex mutex_;
+  std::map<Owner, Share> shares_;  // guarded by mutex_; only callers with tasks
+  // Last, because their threads use the other members.
   std::array<boost::asio::thread_pool, kKindsOfWork> threads_{
-      boost::asio::thread_pool{kQueries}, boost::asio::thread_pool{kScans},          boost::asio::thread_pool{2},
-      boost::asio::thread_pool{2},        boost::asio::thread_pool{kArchiveQueries}, boost::asio::thread_pool{2},
-      boost::asio::thread_pool{2}};
+      boost::asio::thread_pool{kThreads[0]}, boost::asio::thread_pool{kThreads[1]},
+      boost::asio::thread_pool{kThreads[2]}, boost::asio::thread_pool{kThreads[3]},
+      boost::asio::thread_pool{kThreads[4]}, boost::asio::thread_pool{kThreads[5]},
+      boost::asio::thread_pool{kThreads[6]}};
 };
 
 }  // namespace cc::service
