@@ -169,10 +169,18 @@ CREATE TABLE change_request (
   updated INTEGER NOT NULL,
   revision INTEGER NOT NULL,  -- of the commit that set its contents
   due INTEGER NOT NULL,       -- when the leader publishes it; 0: it is not scheduled
-  body BLOB NOT NULL,         -- log.ChangeRequest
-  contents BLOB NOT NULL      -- log.ChangeContents; empty once it is closed
+  body BLOB NOT NULL          -- log.ChangeRequest
 ) STRICT;
 CREATE INDEX change_request_due ON change_request (due) WHERE due <> 0;
+CREATE INDEX change_request_open ON change_request (author) WHERE status IN ('open', 'sent_back');
+
+-- The proposed contents of change requests that are not closed. A deletion has no row.
+CREATE TABLE change_content (
+  request INTEGER NOT NULL,  -- change_request.number
+  key TEXT NOT NULL,
+  content BLOB NOT NULL,     -- encrypted like a draft
+  PRIMARY KEY (request, key)
+) STRICT;
 
 -- Content that some instances of a config get first (src/model/gray.h). A gray release ends when it is promoted or
 -- abandoned, or when its config is deleted.

@@ -34,6 +34,10 @@ Result<> check_title(const std::string& title) {
   return check_label(title, "title");
 }
 
+bool no_content(const ConfigKey&) {
+  return false;
+}
+
 Result<> authorise_all(Context& context, const Call& call, Permission permission, std::string_view action,
                        const ChangeRequest& request) {
   for (const ProposedConfig& config : request.configs)
@@ -41,9 +45,11 @@ Result<> authorise_all(Context& context, const Call& call, Permission permission
   return {};
 }
 
-Task<Result<ChangeRequest>> find_request(Context& context, const Call& call, std::uint64_t number) {
+// Reads only the contents that `with_content` selects.
+Task<Result<ChangeRequest>> find_request(Context& context, const Call& call, std::uint64_t number,
+                                         state::Visible with_content = no_content) {
   CO_TRY(ChangeRequest request, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
-           return queries.change_request(number);
+           return queries.change_request(number, with_content);
          }));
   CO_TRYV(authorise_all(context, call, Permission::read_draft, "change_request.read", request));
   co_return request;
@@ -129,7 +135,7 @@ std::uint64_t kept_size(const std::vector<WantedConfig>& configs, const ChangeRe
     if (wanted.keep) kept.insert(wanted.key);
   std::uint64_t size = 0;
   for (const ProposedConfig& config : there.configs)
-    if (kept.contains(config.key)) size += config.content.size();
+    if (kept.contains(config.key)) size += config.size;
   return size;
 }
 
@@ -169,6 +175,7 @@ bool hides(const Context& context, const Call& call, const ProposedConfig& confi
 // length.
 Result<> check_commented_line(const Context& context, const Call& call, const ChangeRequest& request,
                               const Review& review) {
+  if (review.line == 0) return {};
   for (const ProposedConfig& config : request.configs) {
     if (config.key.to_string() != review.key || config.remove || hides(context, call, config)) continue;
     const auto content = open_text(context.keyring.get(), review.key, config.content);
@@ -258,7 +265,8 @@ Task<Result<ChangeRequestDone>> put_change_request(Context& context, const Call&
 Task<Result<ChangeRequestDone>> review_change_request(Context& context, const Call& call, std::uint64_t number,
                                                       Review review) {
   const std::string action = "change_request." + review.verdict;
-  CO_TRY(const ChangeRequest request, co_await find_request(context, call, number));
+  const auto has_comment = [&](const ConfigKey& key) { return review.line != 0 && key.to_string() == review.key; };
+  CO_TRY(const ChangeRequest request, co_await find_request(context, call, number, has_comment));
   const bool own = request.author == call.caller->name;
   if (review.verdict == "approve" || review.verdict == "send_back" || (review.verdict == "withdraw" && !own)) {
     CO_TRYV(authorise_all(context, call, Permission::publish, action, request));
@@ -313,7 +321,9 @@ Task<Result<state::Page<ShownChangeRequest>>> list_change_requests(Context& cont
 
 Task<Result<ShownChangeRequest>> read_change_request(Context& context, const Call& call, std::uint64_t number,
                                                      bool contents) {
-  CO_TRY(ChangeRequest request, co_await find_request(context, call, number));
+  const state::Visible shown_contents =
+      contents ? visible_to(call, Permission::read_draft) : state::Visible(no_content);
+  CO_TRY(ChangeRequest request, co_await find_request(context, call, number, shown_contents));
   ShownChangeRequest shown;
   std::vector<ReleasePtr> published;
   std::vector<bool> masked;

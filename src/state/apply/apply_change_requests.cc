@@ -23,11 +23,13 @@ namespace {
 
 constexpr std::uint64_t kKeptRequests = 10'000;  // the newest closed change requests
 constexpr int kMostComments = 1000;              // for each change request; a comment has up to 4 KiB
+// For the change requests of one author that are not closed.
+constexpr std::uint64_t kMostOpenRequests = 200, kMostOpenBytes = 128u << 20;
 
 constexpr std::string_view kOpen = "open", kSentBack = "sent_back", kPublished = "published", kWithdrawn = "withdrawn";
 
 Result<StoredChangeRequest> require_request(ApplyContext& context, std::uint64_t number) {
-  auto request = find_change_request(context.db, number);
+  auto request = find_change_request_body(context.db, number);
   if (!request) return fail(Code::not_found, fmt::format("there is no change request {}", number));
   return *std::move(request);
 }
@@ -122,17 +124,60 @@ bool is_unchanged(const ApplyContext& context, const log::ChangeItem& item, cons
   return item.keep() ? key_of(item.key()) == key_of(before.key()) : is_same(context, item, before);
 }
 
-// A copy of the change request's item for this config, with its content.
+// A copy of the change request's item for this config. Its content stays where it is.
 Result<log::ChangeItem> kept_item(const StoredChangeRequest& request, const log::Key& wanted) {
   const ConfigKey key = key_of(wanted);
-  for (int i = 0; i < request.body.items_size(); ++i) {
-    if (key_of(request.body.items(i).key()) != key) continue;
-    log::ChangeItem kept = request.body.items(i);
-    kept.set_content(request.contents.all(i));
+  for (const log::ChangeItem& item : request.body.items()) {
+    if (key_of(item.key()) != key) continue;
+    log::ChangeItem kept = item;
     kept.set_keep(true);
     return kept;
   }
   return fail(Code::not_found, fmt::format("{} is not in change request {}", key.to_string(), request.number));
+}
+
+// Refuses `items` as the contents of the change request if its author would have too much open.
+Result<> check_room_of_author(ApplyContext& context, const StoredChangeRequest& request,
+                              const std::vector<log::ChangeItem>& items) {
+  Rows others = context.db.query(
+      "SELECT count(DISTINCT r.number), coalesce(sum(length(c.content)), 0) FROM change_request r "
+      "LEFT JOIN change_content c ON c.request = r.number "
+      "WHERE r.author = ? AND r.status IN ('open', 'sent_back') AND r.number <> ?",
+      request.author, request.number);
+  others.next();
+  if (request.number == 0 && others.number(0) >= kMostOpenRequests) {
+    return fail(Code::exhausted,
+                fmt::format("{} has {} open change requests, which is the limit: publish or withdraw one",
+                            request.author, kMostOpenRequests));
+  }
+  std::uint64_t bytes = others.number(1);
+  for (const log::ChangeItem& item : items) {
+    bytes +=
+        item.keep() ? proposed_size(context.db, request.number, key_of(item.key()).to_string()) : item.content().size();
+  }
+  if (bytes <= kMostOpenBytes) return {};
+  return fail(Code::exhausted,
+              fmt::format("the open change requests of {} would have more than {} of contents: publish or withdraw one",
+                          request.author, format_size(kMostOpenBytes)),
+              json_text({{"limit_bytes", kMostOpenBytes}}));
+}
+
+// Replaces the stored contents of the change request by those of `items`. Kept ones are not touched.
+void store_proposed_contents(ApplyContext& context, const StoredChangeRequest& request,
+                             const std::vector<log::ChangeItem>& items) {
+  std::set<std::string> kept;
+  for (const log::ChangeItem& item : items) {
+    if (item.keep()) kept.insert(key_of(item.key()).to_string());
+  }
+  for (const log::ChangeItem& old : request.body.items()) {
+    if (const std::string key = key_of(old.key()).to_string(); !kept.contains(key))
+      context.db.run("DELETE FROM change_content WHERE request = ? AND key = ?", request.number, key);
+  }
+  for (const log::ChangeItem& item : items) {
+    if (item.keep() || item.remove()) continue;
+    context.db.run("INSERT INTO change_content VALUES (?, ?, ?)", request.number, key_of(item.key()).to_string(),
+                   Blob{item.content()});
+  }
 }
 
 // The same contents can come from newer drafts. These are removed when the change request is published.
@@ -152,10 +197,9 @@ void put_items(ApplyContext& context, StoredChangeRequest& request, std::vector<
     put_drafts(request, items);
     return;
   }
-  log::ChangeContents contents;
+  store_proposed_contents(context, request, items);
   const auto before = std::exchange(*request.body.mutable_items(), {});
   for (log::ChangeItem& item : items) {
-    *contents.add_all() = std::move(*item.mutable_content());
     item.clear_content();
     const auto same = std::ranges::find_if(before, [&](const auto& old) { return unchanged(item, old); });
     if (same != before.end()) {
@@ -167,7 +211,6 @@ void put_items(ApplyContext& context, StoredChangeRequest& request, std::vector<
     *request.body.add_items() = std::move(item);
   }
   add_author(context, request, context.command.actor());
-  request.contents = std::move(contents);
   request.revision = context.revision();
   request.body.clear_approvals();
   request.due = 0;
@@ -182,7 +225,6 @@ void forget_old_requests(ApplyContext& context, std::uint64_t newest) {
 void close_request(StoredChangeRequest& request, std::string_view status) {
   request.status = status;
   request.due = 0;
-  request.contents.Clear();
 }
 
 // Writes the change request, and an audit record for the action `what`.
@@ -252,7 +294,7 @@ void note_published(ApplyContext& context, log::ChangeItem& item, Version versio
 // `keys`: the configs whose gray releases had contents of the change request with this revision.
 void note_promoted_configs(ApplyContext& context, std::uint64_t number, Revision revision,
                            const std::set<std::string>& keys) {
-  auto request = find_change_request(context.db, number);
+  auto request = find_change_request_body(context.db, number);
   if (!request || request->is_closed() || request->revision != revision) return;
   context.reviewed = review_of(context, *request);
   for (log::ChangeItem& item : *request->body.mutable_items()) {
@@ -315,6 +357,7 @@ Result<> apply(ApplyContext& context, const log::PutChangeRequest& what) {
       TRYV(plan_item(context, request.environment, item));
     }
   }
+  if (!items.empty()) TRYV(check_room_of_author(context, request, items));
 
   if (is_new) {
     request.number = context.db.number("SELECT max(number) FROM change_request") + 1;

@@ -24,6 +24,38 @@ TEST_F(ChangeRequests, RequireTheApprovalsOfTheEnvironment) {
   EXPECT_THAT(audit()[2].after, HasSubstr(R"("change_request":1})"));
 }
 
+TEST_F(ChangeRequests, ReadOnlyTheWantedContents) {
+  open_for_two_configs();
+  const ChangeRequest one =
+      queries.change_request(1, [](const ConfigKey& each) { return each.to_string() == kOther; }).value();
+  EXPECT_EQ(one.configs.at(0).content, "");
+  EXPECT_EQ(one.configs.at(0).size, 5u);
+  EXPECT_EQ(one.configs.at(1).content, "a: 2\n");
+}
+
+TEST_F(ChangeRequests, ReplaceKeepAndRemoveSingleContents) {
+  open_for_two_configs();
+  log::Command update = put("li", "a: 3\n", 1);
+  log::ChangeItem& kept = *update.mutable_put_change_request()->add_items();
+  set_key(*kept.mutable_key(), kOther);
+  kept.set_keep(true);
+  done(update);
+  EXPECT_EQ(request().configs.at(0).content, "a: 3\n");
+  EXPECT_EQ(request().configs.at(1).content, "a: 2\n");
+  done(review("li", "withdraw"));
+  EXPECT_EQ(request().configs.at(1).size, 0u);
+}
+
+TEST_F(ChangeRequests, LimitWhatOneAuthorHasOpen) {
+  for (int i = 0; i < 200; ++i)
+    done(put("li", "a: 2\n"));
+  EXPECT_THAT(run(put("li", "a: 2\n")), IsRefused(Code::exhausted));
+  done(put("li", "a: 3\n", 1));
+  done(put("zhang", "a: 2\n"));
+  done(review("li", "withdraw"));
+  done(put("li", "a: 2\n"));
+}
+
 TEST_F(ChangeRequests, CannotBeApprovedByTheirAuthors) {
   auto create = commands.make();
   create.set_actor("zhang");

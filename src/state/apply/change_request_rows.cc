@@ -43,8 +43,7 @@ StoredChangeRequest read_stored(const Rows& rows) {
                             .updated = rows.integer(5),
                             .due = rows.integer(7),
                             .revision = rows.number(6),
-                            .body = {},
-                            .contents = {}};
+                            .body = {}};
   parse_body(rows.view(8), found.body);
   return found;
 }
@@ -99,15 +98,6 @@ bool release_name_in(ApplyContext& context, StoredChangeRequest& request, const 
 
 }  // namespace
 
-std::optional<StoredChangeRequest> find_change_request(Database& database, std::uint64_t number) {
-  Rows rows =
-      database.query("SELECT " CC_CHANGE_REQUEST_COLUMNS ", contents FROM change_request WHERE number = ?", number);
-  if (!rows.next()) return std::nullopt;
-  StoredChangeRequest found = read_stored(rows);
-  parse_body(rows.view(9), found.contents);
-  return found;
-}
-
 std::optional<StoredChangeRequest> find_change_request_body(Database& database, std::uint64_t number) {
   Rows rows = database.query("SELECT " CC_CHANGE_REQUEST_COLUMNS " FROM change_request WHERE number = ?", number);
   if (!rows.next()) return std::nullopt;
@@ -115,9 +105,16 @@ std::optional<StoredChangeRequest> find_change_request_body(Database& database, 
 }
 
 void write_change_request(Database& database, const StoredChangeRequest& request) {
-  database.run("INSERT OR REPLACE INTO change_request VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", request.number,
+  database.run("INSERT OR REPLACE INTO change_request VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)", request.number,
                request.environment, request.status, request.author, request.created, request.updated, request.revision,
-               request.due, Blob{request.body.SerializeAsString()}, Blob{request.contents.SerializeAsString()});
+               request.due, Blob{request.body.SerializeAsString()});
+  if (request.is_closed()) database.run("DELETE FROM change_content WHERE request = ?", request.number);
+}
+
+std::uint64_t proposed_size(Database& database, std::uint64_t number, const std::string& key) {
+  // length() does not read the content.
+  Rows rows = database.query("SELECT length(content) FROM change_content WHERE request = ? AND key = ?", number, key);
+  return rows.next() ? rows.number(0) : 0;
 }
 
 void add_event(const ApplyContext& context, StoredChangeRequest& request, std::string_view what,
@@ -249,12 +246,14 @@ void put_review(Database& database, const Rows& rows, ChangeRequest& into) {
     into.gray.push_back(gray.text(0));
 }
 
-void put_contents(std::string_view contents, ChangeRequest& into) {
-  log::ChangeContents all;
-  parse_body(contents, all);
-  const std::size_t count = std::min(into.configs.size(), static_cast<std::size_t>(all.all_size()));
-  for (std::size_t i = 0; i < count; ++i)
-    into.configs[i].content = std::move(*all.mutable_all(static_cast<int>(i)));
+void put_contents(Database& database, const std::function<bool(const ConfigKey&)>& wanted, ChangeRequest& into) {
+  for (ProposedConfig& config : into.configs) {
+    const std::string key = config.key.to_string();
+    config.size = proposed_size(database, into.number, key);
+    if (config.size == 0 || (wanted && !wanted(config.key))) continue;
+    Rows rows = database.query("SELECT content FROM change_content WHERE request = ? AND key = ?", into.number, key);
+    if (rows.next()) config.content = rows.text(0);
+  }
 }
 
 }  // namespace cc::state

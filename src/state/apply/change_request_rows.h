@@ -1,7 +1,8 @@
-// Reads and writes rows of the table change_request.
+// Reads and writes rows of the tables change_request and change_content.
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -18,23 +19,23 @@
 
 namespace cc::state {
 
-// A change request while a command is applied.
+// A change request while a command is applied, without its contents.
 struct StoredChangeRequest {
   std::uint64_t number = 0;
   std::string environment, status, author;
   std::int64_t created = 0, updated = 0, due = 0;
   Revision revision = 0;  // revision of the commit that set its contents
   log::ChangeRequest body;
-  log::ChangeContents contents;
 
   bool is_closed() const { return status == "published" || status == "withdrawn"; }
   std::string target() const { return environment + "/" + std::to_string(number); }
 };
 
-std::optional<StoredChangeRequest> find_change_request(Database& database, std::uint64_t number);
-// The same without contents.
 std::optional<StoredChangeRequest> find_change_request_body(Database& database, std::uint64_t number);
+// Deletes the contents if it is closed.
 void write_change_request(Database& database, const StoredChangeRequest& request);
+// Bytes of a proposed content as it is stored; 0 if there is none.
+std::uint64_t proposed_size(Database& database, std::uint64_t number, const std::string& key);
 
 // Adds an event with the actor and the time of the command.
 void add_event(const ApplyContext& context, StoredChangeRequest& request, std::string_view what,
@@ -64,7 +65,7 @@ void renew_bases(ApplyContext& context, const CurrentContents& contents);
 ChangeRequest read_change_request(const Rows& rows);
 // Divides the approvals of an open change request into valid and invalid ones, and adds its gray releases.
 void put_review(Database& database, const Rows& rows, ChangeRequest& into);
-// Adds the contents in their stored, encrypted form.
-void put_contents(std::string_view contents, ChangeRequest& into);
+// Adds the sizes of the contents, and the `wanted` contents in their stored, encrypted form. Empty `wanted`: all.
+void put_contents(Database& database, const std::function<bool(const ConfigKey&)>& wanted, ChangeRequest& into);
 
 }  // namespace cc::state

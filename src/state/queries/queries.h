@@ -116,8 +116,8 @@ class Queries {
   // See model/change_request.h. Newest first, without contents; only change requests whose configs are all visible.
   Result<Page<ChangeRequest>> change_requests(const ChangeRequestFilter& filter, const PageRequest& page,
                                               const Visible& visible) const;
-  // With contents in their stored form.
-  Result<ChangeRequest> change_request(std::uint64_t number) const;
+  // With the contents that `with_content` selects, in their stored form; by default with all.
+  Result<ChangeRequest> change_request(std::uint64_t number, const Visible& with_content = {}) const;
   // From the last commit, because it is called every second.
   Result<std::vector<DueChangeRequest>> due_change_requests(Wall now) const;
   // The gray releases of one config, or of all configs whose keys begin with `key`; by key, and in the order in which

@@ -46,13 +46,13 @@ Result<Page<ChangeRequest>> Queries::change_requests(const ChangeRequestFilter& 
   });
 }
 
-Result<ChangeRequest> Queries::change_request(std::uint64_t number) const {
+Result<ChangeRequest> Queries::change_request(std::uint64_t number, const Visible& with_content) const {
   return query([&](Database& db) -> Result<ChangeRequest> {
-    Rows rows = db.query("SELECT " CC_CHANGE_REQUEST_COLUMNS ", contents FROM change_request WHERE number = ?", number);
+    Rows rows = db.query("SELECT " CC_CHANGE_REQUEST_COLUMNS " FROM change_request WHERE number = ?", number);
     if (!rows.next()) return fail(Code::not_found, fmt::format("there is no change request {}", number));
     ChangeRequest request = read_change_request(rows);
     put_review(db, rows, request);
-    put_contents(rows.view(9), request);
+    put_contents(db, with_content, request);  // `rows` is still open, so this reads the same commit
     return request;
   });
 }

@@ -65,7 +65,7 @@ Result<bool> drop_unused_keyring(const Path& file) {
             .next() ||
         database.query("SELECT 1 FROM draft WHERE lower(hex(substr(content, 1, ?1))) = ?2 LIMIT 1", size, magic)
             .next() ||
-        database.query("SELECT 1 FROM change_request WHERE length(contents) <> 0 LIMIT 1").next() ||
+        database.query("SELECT 1 FROM change_content LIMIT 1").next() ||
         database.query("SELECT 1 FROM gray_release WHERE lower(hex(substr(content, 1, ?1))) = ?2 LIMIT 1", size, magic)
             .next() ||
         database.query("SELECT 1 FROM subscription LIMIT 1").next() ||  // its address is always encrypted
