@@ -15,6 +15,21 @@ def number_in(output):
     return re.search(r"change request (\d+)", output)[1]
 
 
+def test_review_shows_what_changes_besides_the_text(admin, cli, guarded):
+    def shown(key, **change):
+        request = admin.post(REQUESTS, {"title": "Tidy", "configs": [{"key": key, **change}]}, expect=201).json()
+        return cli("change", "show", str(request["number"])).stdout
+
+    same_text = shown(guarded, content="a: 1\n", format="text", secret=True)
+    assert "the format changes from yaml to text" in same_text and "becomes secret" in same_text
+    assert "no difference" not in same_text
+    assert "new config in the format text" in shown(guarded + ".new.yaml", content="a: 1\n", format="text")
+
+    admin.put(config(guarded), b"a: 2\n", query={"secret": "true"}, headers={"X-Config-Emergency": "test"}, expect=200)
+    assert "stops being secret" in shown(guarded, content="a: 2\n", secret=False)
+    assert "will be deleted" in shown(guarded, delete=True)
+
+
 def test_takes_a_change_through_its_review(node, admin, make_user, cli, guarded, tmp_path):
     li = make_user("developer")
     author = Command(tmp_path / "li", node, CONFIG_CENTER_TOKEN=li.token)

@@ -166,6 +166,25 @@ Result<> list_changes(Session& session, const ChangeOptions& options) {
   });
 }
 
+// What the publish changes besides the text, one line for each change.
+std::string changes_besides_text(const json::value& config) {
+  const std::string key = member_text(config, "key"), was_secret = member_text(config, "published_secret");
+  if (was_secret.empty()) return "";  // the request is closed
+  if (member_text(config, "delete") == "true") return translated("{}: will be deleted\n", key);
+  const std::string format = member_text(config, "format"), before = member_text(config, "published_format");
+  std::string text;
+  if (before.empty()) {
+    text = translated("{}: new config in the format {}\n", key, format);
+  } else if (before != format) {
+    text = translated("{}: the format changes from {} to {}\n", key, before, format);
+  }
+  const std::string secret = member_text(config, "secret");
+  if (secret == "true" && was_secret == "false") text += translated("{}: becomes secret\n", key);
+  if (secret == "false" && was_secret == "true")
+    text += translated("{}: stops being secret; all readers will see its content\n", key);
+  return text;
+}
+
 std::string config_text(const json::value& config) {
   const std::string key = member_text(config, "key"), version = member_text(config, "version");
   if (!version.empty()) return translated("{}: version {}\n", key, version);
@@ -177,9 +196,12 @@ std::string config_text(const json::value& config) {
                : translated("{}: version {} was published after the request was opened; update the change request\n",
                             key, published);
   }
+  const std::string others = changes_besides_text(config);
+  text += others;
   if (member_text(config, "masked") == "true") return text + translated("{}: secret, content not shown\n", key);
   const std::string diff = member_text(config, "diff");
-  return text + (diff.empty() ? translated("{}: no difference\n", key) : printed_diff(diff));
+  if (!diff.empty()) return text + printed_diff(diff);
+  return others.empty() ? text + translated("{}: no difference\n", key) : text;
 }
 
 std::string events_text(const json::array& events) {

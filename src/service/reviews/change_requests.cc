@@ -204,6 +204,8 @@ ShownConfig show_config(const Call& call, const sealing::Keyring* keyring, Propo
                     .diff = {},
                     .outdated = false,
                     .masked = masked};
+  if (is_there) shown.published_format = published->format;
+  shown.published_secret = published && published->secret;
   shown.config.hidden = masked && !closed;
   const Revision revision = is_there ? published->revision : 0;
   shown.outdated = !closed && revision != shown.config.base_revision;

@@ -70,6 +70,8 @@ struct ShownConfig {
   std::string published_content, diff;
   bool outdated = false;  // the config was published since the request was made, so the request must be updated
   bool masked = false;
+  std::optional<Format> published_format{};  // absent: not published
+  bool published_secret = false;             // also of a deleted config, which stays secret when it is published again
 };
 struct ShownChangeRequest {
   ChangeRequest request;             // without contents

@@ -50,6 +50,25 @@ function Changed({ request, config, pick }: Props & { pick: ((line: number) => v
   );
 }
 
+// What the publish changes besides the text.
+function OtherChanges({ config }: Pick<Props, "config">) {
+  const t = useTexts(texts);
+  const { format: after, published_format: before, secret, published_secret: wasSecret } = config;
+  const notes: string[] = [];
+  if (before && after && before !== after) notes.push(t("format_changes", { before, after }));
+  if (secret === true && wasSecret === false) notes.push(t("becomes_secret"));
+  if (secret === false && wasSecret === true) notes.push(t("stops_being_secret"));
+  return (
+    <>
+      {notes.map((note) => (
+        <Alert key={note} color="orange" py="xs" mb={6}>
+          {note}
+        </Alert>
+      ))}
+    </>
+  );
+}
+
 interface CommentProps extends Props {
   line: number | ""; // "": the whole config
   setLine: (line: number | "") => void;
@@ -122,8 +141,12 @@ export function ConfigChange({ request, config }: Props) {
         </Text>
         {config.delete && <Badge color="red">{t("deletes")}</Badge>}
         {!config.delete && config.base_version === 0 && <Badge color="teal">{t("is_new")}</Badge>}
+        {config.format && config.base_version === 0 && (
+          <Badge color="gray">{t("new_format", { after: config.format })}</Badge>
+        )}
         {config.outdated && <Badge color="orange">{t("outdated")}</Badge>}
       </Group>
+      <OtherChanges config={config} />
       <Changed request={request} config={config} pick={mayComment && !config.delete ? setLine : undefined} />
       {comments.length > 0 && (
         <Box component="ul" aria-label={t("comments", { name: key.name })} m={0} mt="xs" p={0}>

@@ -62,6 +62,10 @@ export const texts = defineTexts("change-requests", {
 
     deletes: "is deleted",
     is_new: "new",
+    new_format: "Format: {{after}}",
+    format_changes: "The format changes from {{before}} to {{after}}. Applications may read other keys, or none.",
+    becomes_secret: "The config becomes secret. Only readers with the permission reveal get its content.",
+    stops_being_secret: "The config stops being secret. All readers will see its content.",
     outdated: "outdated",
     masked: "This config is secret. You have no permission to see its text.",
     live: "Version {{version}}",
@@ -162,6 +166,10 @@ export const texts = defineTexts("change-requests", {
 
     deletes: "将删除",
     is_new: "新增",
+    new_format: "格式：{{after}}",
+    format_changes: "格式从 {{before}} 改为 {{after}}。应用读到的键可能会不同，也可能读不到任何键。",
+    becomes_secret: "该配置将成为机密配置。只有具有 reveal 权限的读取者才能获得其内容。",
+    stops_being_secret: "该配置将不再是机密配置。所有有读取权限的人都能看到其内容。",
     outdated: "已过时",
     masked: "这是一个机密配置，您没有查看其内容的权限。",
     live: "版本 {{version}}",

@@ -85,6 +85,8 @@ json::object shown_json(const service::ShownConfig& shown, bool closed) {
   out["published_version"] = shown.published_version;
   if (closed) return out;
   out["outdated"] = shown.outdated;
+  if (shown.published_format) out["published_format"] = to_string(*shown.published_format);
+  out["published_secret"] = shown.published_secret;
   if (shown.masked) out["masked"] = true;
   out["content"] = shown.config.content;
   out["published_content"] = shown.published_content;
