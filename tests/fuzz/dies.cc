@@ -1,10 +1,16 @@
 // A target that fails in the way that its input names, for the test of replay.cc.
+#include <chrono>
 #include <csignal>
 #include <cstdint>
 #include <cstdlib>
+#include <ctime>
 #include <limits>
 #include <string_view>
+#include <thread>
 #include <utility>
+#include <vector>
+
+#include "cost_limit.h"
 
 namespace {
 
@@ -24,6 +30,20 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const auto& [name, signal] :
        {std::pair<std::string_view, int>{"segv", SIGSEGV}, {"bus", SIGBUS}, {"ill", SIGILL}, {"fpe", SIGFPE}}) {
     if (way == name) std::raise(signal);
+  }
+  if (way == "spin" || way == "sleep") {
+    const cc::fuzz::CostLimit cost_limit(std::chrono::milliseconds(20));
+    const std::clock_t end = std::clock() + CLOCKS_PER_SEC / 2;
+    while (way == "spin" && std::clock() < end) {
+    }
+    std::this_thread::sleep_for(std::chrono::milliseconds(50));
+  }
+  if (way == "grow") {
+    const cc::fuzz::CostLimit cost_limit(std::chrono::seconds(60), 16);
+    std::vector<char> memory(256u << 20);
+    volatile char* const pages = memory.data();
+    for (std::size_t at = 0; at < memory.size(); at += 4096)
+      pages[at] = 1;
   }
   if (way == "leap") {  // after the end of the allocated memory: only a sanitizer detects it
     auto* const bytes = static_cast<volatile char*>(std::malloc(8));

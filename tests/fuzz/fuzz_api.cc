@@ -11,6 +11,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <chrono>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -24,6 +25,7 @@
 #include "api/native/routes.h"
 #include "api/spring/routes.h"
 #include "base/text/text.h"
+#include "cost_limit.h"
 #include "http/connection_manager.h"
 #include "must.h"
 #include "service/configs/configs.h"
@@ -160,6 +162,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     world.reset();
     world = std::make_unique<World>();
   }
+  const fuzz::CostLimit cost_limit(std::chrono::seconds(2));  // requests may hash passwords
   std::string_view input(reinterpret_cast<const char*>(data), size);
   for (const std::string_view request : split(input, '\x1E'))
     world->send(request);

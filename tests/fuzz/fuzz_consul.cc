@@ -12,6 +12,7 @@
 #include "api/consul/responses.h"
 #include "api/consul/transaction.h"
 #include "base/text/text.h"
+#include "cost_limit.h"
 #include "must.h"
 
 namespace {
@@ -75,6 +76,7 @@ void transact(std::string_view body) {
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  const cc::fuzz::CostLimit cost_limit;
   const std::string_view input(reinterpret_cast<const char*>(data), size);
   const std::string_view target = input.substr(0, input.find('\n'));
   if (find_invalid_utf8(target) == std::string_view::npos) read_target(target);

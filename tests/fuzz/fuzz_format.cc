@@ -8,6 +8,7 @@
 #include <boost/json/parse.hpp>
 
 #include "base/text/text.h"
+#include "cost_limit.h"
 #include "lint/check.h"
 #include "model/formats/format.h"
 #include "model/keys/flat_keys.h"
@@ -78,6 +79,7 @@ void find_places(cc::Format format, std::string_view content) {
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  const cc::fuzz::CostLimit cost_limit;
   constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
   if (size == 0) return 0;
   const auto format = static_cast<cc::Format>(data[0] % 6);

@@ -3,6 +3,7 @@
 #include <memory>
 #include <string>
 
+#include "cost_limit.h"
 #include "grpc/http2.h"
 #include "grpc/message.h"
 #include "must.h"
@@ -89,6 +90,7 @@ std::string events_of(std::string_view bytes, std::size_t step, bool answers) {
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  const cc::fuzz::CostLimit cost_limit;
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   const std::string begin = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + std::string("\0\0\0\4\0\0\0\0\0", 9);
   for (const std::string& all : {std::string(bytes), begin + std::string(bytes)}) {

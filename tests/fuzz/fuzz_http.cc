@@ -14,6 +14,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "base/text/text.h"
+#include "cost_limit.h"
 #include "http/connection_manager.h"
 #include "http/message/etag.h"
 #include "http/router.h"
@@ -147,6 +148,7 @@ bool contains_expect(std::string_view bytes) {
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  const cc::fuzz::CostLimit cost_limit;
   if (size == 0) return 0;
   const std::string_view bytes(reinterpret_cast<const char*>(data) + 1, size - 1);
   const std::size_t piece = 1 + data[0] % 64;

@@ -3,10 +3,12 @@
 #include <string>
 
 #include "base/text/text.h"
+#include "cost_limit.h"
 #include "model/types.h"
 #include "must.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  const cc::fuzz::CostLimit cost_limit;
   using cc::fuzz::must;
   const std::string text(reinterpret_cast<const char*>(data), size);
   const cc::Result<cc::ConfigKey> key = cc::ConfigKey::parse(text);

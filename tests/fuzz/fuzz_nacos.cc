@@ -6,6 +6,7 @@
 
 #include "api/nacos/payload.h"
 #include "api/nacos/request.h"
+#include "cost_limit.h"
 #include "must.h"
 
 namespace {
@@ -35,6 +36,7 @@ void read_list(std::string_view text) {
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  const cc::fuzz::CostLimit cost_limit;
   const std::string_view input(reinterpret_cast<const char*>(data), size);
   read_message(input);
   read_list(input);

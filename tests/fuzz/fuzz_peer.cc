@@ -4,6 +4,7 @@
 
 #include "base/text/text.h"
 #include "consensus/transport/framing.h"
+#include "cost_limit.h"
 #include "must.h"
 
 namespace {
@@ -33,6 +34,7 @@ void check_records(std::string_view bytes, std::size_t step) {
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  const cc::fuzz::CostLimit cost_limit;
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   check_records(bytes, 7);
   check_records(bytes, 4096);

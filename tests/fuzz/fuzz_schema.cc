@@ -1,10 +1,12 @@
 // Validates documents against JSON Schemas. The first byte selects the format as in fuzz_format. A schema, a line break
 // and U+0000 follow, and the rest is the document. Every input must terminate, and problems must have a position.
+#include <chrono>
 #include <cstdint>
 #include <string>
 #include <string_view>
 
 #include "base/text/text.h"
+#include "cost_limit.h"
 #include "model/formats/format.h"
 #include "must.h"
 #include "schema/generate.h"
@@ -13,6 +15,7 @@
 using cc::fuzz::must;
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  const cc::fuzz::CostLimit cost_limit(std::chrono::seconds(3));  // two checks, each with its budget
   if (size == 0) return 0;
   const auto format = static_cast<cc::Format>(data[0] % 6);
   const std::string_view rest(reinterpret_cast<const char*>(data) + 1, size - 1);

@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "cost_limit.h"
 #include "node/settings/settings.h"
 
 namespace {
@@ -25,6 +26,7 @@ cc::Result<cc::node::Settings> load(std::string_view yaml) {
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  const cc::fuzz::CostLimit cost_limit;
   const auto settings = load({reinterpret_cast<const char*>(data), size});
   if (!settings) {
     if (settings.error().message.empty() || settings.error().code != cc::Code::invalid_argument) std::abort();

@@ -1,4 +1,4 @@
-"""replay.cc stores the input that crashed a target, for each signal."""
+"""replay.cc stores the input that crashed a target, for each signal, and the input that exceeded a CostLimit."""
 
 import os
 import pathlib
@@ -8,7 +8,7 @@ import pytest
 
 PROGRAM = pathlib.Path(os.environ["DIES_REPLAY"])
 FAILED = PROGRAM.with_name(PROGRAM.name + ".failed")
-WAYS = ["abort", "segv", "bus", "ill", "fpe", "stack"]
+WAYS = ["abort", "segv", "bus", "ill", "fpe", "stack", "spin", "grow"]
 if os.environ.get("CONFIG_CENTER_SANITIZER") == "address":
     WAYS.append("leap")
 if os.environ.get("CONFIG_CENTER_SANITIZER") == "thread":
@@ -24,6 +24,11 @@ def test_stores_the_failing_input_beside_the_program(tmp_path, way):
     assert FAILED.read_text() == way, ended.stderr
     assert f"the input is in {FAILED}" in ended.stderr
     assert list(tmp_path.iterdir()) == [seed], "nothing is left where it was run"
+
+
+def test_waiting_does_not_count_as_processor_time(tmp_path):
+    (tmp_path / "seed").write_text("sleep")
+    subprocess.run([PROGRAM, tmp_path, "0"], check=True, capture_output=True)
 
 
 def test_stores_nothing_if_the_target_succeeds(tmp_path):

@@ -1,0 +1,68 @@
+// Makes a fuzz target fail if one input takes too much processor time or memory. It works with libFuzzer and with
+// replay.cc. A busy machine does not matter, because waiting is not counted.
+#pragma once
+
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include <chrono>
+#include <cstdint>
+#include <ctime>
+#include <fstream>
+#include <string>
+
+#include "must.h"
+
+namespace cc::fuzz {
+
+// Measures all threads of the process from its construction to its destruction.
+class CostLimit {
+ public:
+  explicit CostLimit(std::chrono::milliseconds time = std::chrono::seconds(1), std::int64_t mebibytes = 128)
+      : most_time_(time * kSlowdown), most_kib_(mebibytes * 1024 * kMemoryFactor) {}
+  CostLimit(const CostLimit&) = delete;
+  CostLimit& operator=(const CostLimit&) = delete;
+
+  ~CostLimit() {
+    const std::chrono::milliseconds used = processor_time() - time_before_;
+    must(used <= most_time_, "an input takes at most " + std::to_string(most_time_.count()) +
+                                 " ms of processor time, not " + std::to_string(used.count()));
+    // The peak is that of the process. If it has not risen, this input needed less than an earlier one.
+    const std::int64_t peak = peak_kib();
+    const std::int64_t grown = peak > peak_before_ ? peak - resident_before_ : 0;
+    must(grown <= most_kib_,
+         "an input takes at most " + std::to_string(most_kib_) + " KiB of memory, not " + std::to_string(grown));
+  }
+
+ private:
+  // Sanitizers slow the code down, and keep freed memory.
+#if __has_feature(address_sanitizer) || __has_feature(thread_sanitizer) || !defined(__OPTIMIZE__)
+  static constexpr int kSlowdown = 20, kMemoryFactor = 4;
+#else
+  static constexpr int kSlowdown = 1, kMemoryFactor = 1;
+#endif
+
+  static std::chrono::milliseconds processor_time() {
+    timespec now{};
+    ::clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &now);
+    return std::chrono::milliseconds(now.tv_sec * 1000 + now.tv_nsec / 1'000'000);
+  }
+  static std::int64_t peak_kib() {
+    rusage usage{};
+    ::getrusage(RUSAGE_SELF, &usage);
+    return usage.ru_maxrss;
+  }
+  static std::int64_t resident_kib() {
+    std::ifstream file("/proc/self/statm");
+    std::int64_t all_pages = 0, resident_pages = 0;
+    file >> all_pages >> resident_pages;
+    return resident_pages * (::sysconf(_SC_PAGESIZE) / 1024);
+  }
+
+  const std::chrono::milliseconds most_time_;
+  const std::int64_t most_kib_;
+  const std::int64_t resident_before_ = resident_kib(), peak_before_ = peak_kib();
+  const std::chrono::milliseconds time_before_ = processor_time();
+};
+
+}  // namespace cc::fuzz
