@@ -109,11 +109,11 @@ TEST(FlatKeysTest, RejectDocumentsThatWouldExhaustTheMemory) {
 
 TEST(FlatKeysTest, HaveOneLimitForAllDocuments) {
   // Each document has keys of 20 MB.
-  const std::string key(100'000, 'k');
+  const std::string key(1000, 'k');
   std::string items = "1";
-  for (int i = 1; i < 200; ++i)
+  for (int i = 1; i < 20'000; ++i)
     items += ",1";
-  const std::string yaml = "? " + key + "\n: [" + items + "]\n", properties = key + "[]=" + items + "\n";
+  const std::string yaml = key + ": [" + items + "]\n", properties = key + "[]=" + items + "\n";
   EXPECT_TRUE(flatten(Format::yaml, yaml));
   EXPECT_TRUE(flatten(Format::properties, properties));
   for (const auto& flat : {flatten(Format::yaml, yaml + "---\n" + yaml),

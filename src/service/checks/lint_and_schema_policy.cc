@@ -156,6 +156,19 @@ std::vector<lint::Problem> problems_in_format(const ContentPolicy& policy, Forma
   return problems;
 }
 
+// Only the problems that concern the schemas. requires: `content` passes check_format()
+std::vector<lint::Problem> schema_problems_in(const ContentPolicy& policy, Format format, std::string_view content,
+                                              const Deadline& until) {
+  schema::Budget budget{.until = until};
+  if (const Format read_as = format_for_applications(policy); read_as != format && has_schemas_for(policy, read_as)) {
+    // Invalid content has only the syntax error.
+    if (!check_format(read_as, content)) return with_format_named(lint::check(read_as, content), read_as);
+    std::vector<lint::Problem> problems = violations_in_format(policy, read_as, content, budget);
+    if (!problems.empty()) return problems;
+  }
+  return violations_in_format(policy, format, content, budget);
+}
+
 }  // namespace
 
 ContentPolicy content_policy(const Context& context, const ConfigKey& key, bool secret) {
@@ -179,18 +192,6 @@ ContentPolicy content_policy(const Context& context, const ConfigKey& key, bool 
     if (published != nullptr && !published->deleted()) policy.published_format = published->format();
   }
   return policy;
-}
-
-std::vector<lint::Problem> schema_problems_in(const ContentPolicy& policy, Format format, std::string_view content,
-                                              const Deadline& until) {
-  schema::Budget budget{.until = until};
-  if (const Format read_as = format_for_applications(policy); read_as != format && has_schemas_for(policy, read_as)) {
-    // Invalid content has only the syntax error.
-    if (!check_format(read_as, content)) return with_format_named(lint::check(read_as, content), read_as);
-    std::vector<lint::Problem> problems = violations_in_format(policy, read_as, content, budget);
-    if (!problems.empty()) return problems;
-  }
-  return violations_in_format(policy, format, content, budget);
 }
 
 std::vector<lint::Problem> problems_in(const ContentPolicy& policy, Format format, std::string_view content,

@@ -36,10 +36,6 @@ ContentPolicy content_policy(const Context& context, const ConfigKey& key, bool 
 std::vector<lint::Problem> problems_in(const ContentPolicy& policy, Format format, std::string_view content,
                                        const Deadline& until = {});
 
-// Only the problems that concern the schemas. requires: `content` passes check_format()
-std::vector<lint::Problem> schema_problems_in(const ContentPolicy& policy, Format format, std::string_view content,
-                                              const Deadline& until = {});
-
 // Returns the same error as warnings_in() if the content violates a schema. For contents that were published before.
 // The message begins with `name`.
 Result<> check_schemas(const ContentPolicy& policy, Format format, std::string_view content, std::string_view name,
