@@ -174,6 +174,15 @@ CREATE TABLE change_request (
 CREATE INDEX change_request_due ON change_request (due) WHERE due <> 0;
 CREATE INDEX change_request_open ON change_request (author) WHERE status IN ('open', 'sent_back');
 
+-- Comments, reviews and the other events of change requests.
+CREATE TABLE change_event (
+  request INTEGER NOT NULL,   -- change_request.number
+  sequence INTEGER NOT NULL,  -- from 1, for each change request
+  what TEXT NOT NULL,
+  event BLOB NOT NULL,        -- log.ChangeRequest.Event
+  PRIMARY KEY (request, sequence)
+) STRICT;
+
 -- The proposed contents of change requests that are not closed. A deletion has no row.
 CREATE TABLE change_content (
   request INTEGER NOT NULL,  -- change_request.number

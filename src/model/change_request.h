@@ -49,7 +49,7 @@ struct ChangeRequest {
   std::vector<std::string> approvals;  // users who have approved the contents; while it is open, only valid approvals
   std::vector<std::string> ignored_approvals{};  // these users may not publish or see all of it
   std::vector<std::string> gray{};               // names of the gray releases with its contents
-  std::vector<ReviewEvent> events;               // oldest first
+  std::vector<ReviewEvent> events;               // oldest first; not in lists
   std::optional<Wall> due{};  // time of the scheduled publication, with the permissions of `scheduled_by`
   std::string scheduled_by{};
 

@@ -220,6 +220,10 @@ void forget_old_requests(ApplyContext& context, std::uint64_t newest) {
   if (newest <= kKeptRequests) return;
   context.db.run("DELETE FROM change_request WHERE number <= ? AND status IN ('published', 'withdrawn')",
                  newest - kKeptRequests);
+  context.db.run(
+      "DELETE FROM change_event WHERE request <= ? AND NOT EXISTS "
+      "(SELECT 1 FROM change_request WHERE number = change_event.request)",
+      newest - kKeptRequests);
 }
 
 void close_request(StoredChangeRequest& request, std::string_view status) {
@@ -262,11 +266,11 @@ Result<> check_approval(ApplyContext& context, const StoredChangeRequest& reques
 }
 
 // Comments have a limit, and reviews have none.
-Result<> check_room_for_event(const StoredChangeRequest& request, const std::string& verdict) {
-  const auto& events = request.body.events();
-  if (verdict != "comment" ||
-      std::ranges::count_if(events, [](const auto& event) { return event.what() == "comment"; }) < kMostComments)
-    return {};
+Result<> check_room_for_event(ApplyContext& context, const StoredChangeRequest& request, const std::string& verdict) {
+  if (verdict != "comment") return {};
+  Rows comments =
+      context.db.query("SELECT count(*) FROM change_event WHERE request = ? AND what = 'comment'", request.number);
+  if (comments.next() && comments.integer(0) < kMostComments) return {};
   return fail(Code::exhausted, fmt::format("change request {} has {} comments, which are the most. It can still be "
                                            "reviewed",
                                            request.number, kMostComments));
@@ -380,7 +384,7 @@ Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& what) {
   context.set_action("change_request." + verdict, request.target());
   TRYV(require_not_closed(request));
   if (what.revision() != 0 && verdict != "comment") TRYV(require_contents(request, what.revision()));
-  TRYV(check_room_for_event(request, verdict));
+  TRYV(check_room_for_event(context, request, verdict));
   if (verdict == "approve") {
     TRYV(require_not_sent_back(request));
     TRYV(check_approval(context, request));

@@ -58,7 +58,25 @@ std::vector<StoredChangeRequest> find_open_requests(Database& database) {
   return open;
 }
 
-void write_without_contents(Database& database, const StoredChangeRequest& request) {
+void store_new_events(Database& database, StoredChangeRequest& request) {
+  for (const log::ChangeRequest::Event& event : request.body.events()) {
+    // Reviews are always possible: if the list is full, the oldest event is removed that is neither the first one nor a
+    // comment.
+    database.run(
+        "DELETE FROM change_event WHERE request = ?1 AND sequence = CASE "
+        "WHEN (SELECT count(*) FROM change_event WHERE request = ?1) >= ?2 THEN "
+        "(SELECT min(sequence) FROM change_event WHERE request = ?1 AND sequence > 1 AND what <> 'comment') END",
+        request.number, kMostKeptEvents);
+    database.run(
+        "INSERT INTO change_event SELECT ?1, coalesce(max(sequence), 0) + 1, ?2, ?3 FROM change_event "
+        "WHERE request = ?1",
+        request.number, event.what(), Blob{event.SerializeAsString()});
+  }
+  request.body.clear_events();
+}
+
+void write_without_contents(Database& database, StoredChangeRequest& request) {
+  store_new_events(database, request);
   database.run("UPDATE change_request SET author = ?, updated = ?, due = ?, body = ? WHERE number = ?", request.author,
                request.updated, request.due, Blob{request.body.SerializeAsString()}, request.number);
 }
@@ -104,7 +122,8 @@ std::optional<StoredChangeRequest> find_change_request_body(Database& database, 
   return read_stored(rows);
 }
 
-void write_change_request(Database& database, const StoredChangeRequest& request) {
+void write_change_request(Database& database, StoredChangeRequest& request) {
+  store_new_events(database, request);
   database.run("INSERT OR REPLACE INTO change_request VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)", request.number,
                request.environment, request.status, request.author, request.created, request.updated, request.revision,
                request.due, Blob{request.body.SerializeAsString()});
@@ -119,13 +138,6 @@ std::uint64_t proposed_size(Database& database, std::uint64_t number, const std:
 
 void add_event(const ApplyContext& context, StoredChangeRequest& request, std::string_view what,
                const std::string& text) {
-  // Reviews are always possible: if the list is full, the oldest event that is not a comment is removed.
-  auto& events = *request.body.mutable_events();
-  if (events.size() >= kMostKeptEvents) {
-    const auto oldest =
-        std::find_if(events.begin() + 1, events.end(), [](const auto& event) { return event.what() != "comment"; });
-    if (oldest != events.end()) events.erase(oldest);
-  }
   auto& event = *request.body.add_events();
   event.set_time_ms(context.command.time_ms());
   event.set_user(context.command.actor());
@@ -219,16 +231,22 @@ ChangeRequest read_change_request(const Rows& rows) {
   }
   for (const log::ChangeItem& item : body.items())
     request.configs.push_back(config_of(item));
-  for (const auto& event : body.events()) {
-    request.events.push_back({.time = wall(event.time_ms()),
-                              .user = event.user(),
-                              .what = event.what(),
-                              .text = event.text(),
-                              .key = event.key(),
-                              .line = event.line(),
-                              .revision = event.revision()});
-  }
   return request;
+}
+
+void put_events(Database& database, ChangeRequest& into) {
+  log::ChangeRequest::Event event;
+  Rows rows = database.query("SELECT event FROM change_event WHERE request = ? ORDER BY sequence", into.number);
+  while (rows.next()) {
+    parse_body(rows.view(0), event);
+    into.events.push_back({.time = wall(event.time_ms()),
+                           .user = event.user(),
+                           .what = event.what(),
+                           .text = event.text(),
+                           .key = event.key(),
+                           .line = event.line(),
+                           .revision = event.revision()});
+  }
 }
 
 void put_review(Database& database, const Rows& rows, ChangeRequest& into) {

@@ -1,4 +1,4 @@
-// Reads and writes rows of the tables change_request and change_content.
+// Reads and writes rows of the tables change_request, change_content and change_event.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@
 
 namespace cc::state {
 
-// A change request while a command is applied, without its contents.
+// A change request while a command is applied, without its contents and its stored events.
 struct StoredChangeRequest {
   std::uint64_t number = 0;
   std::string environment, status, author;
@@ -32,8 +32,8 @@ struct StoredChangeRequest {
 };
 
 std::optional<StoredChangeRequest> find_change_request_body(Database& database, std::uint64_t number);
-// Deletes the contents if it is closed.
-void write_change_request(Database& database, const StoredChangeRequest& request);
+// Moves its new events to their table. Deletes the contents if it is closed.
+void write_change_request(Database& database, StoredChangeRequest& request);
 // Bytes of a proposed content as it is stored; 0 if there is none.
 std::uint64_t proposed_size(Database& database, std::uint64_t number, const std::string& key);
 
@@ -61,10 +61,11 @@ CurrentContents find_current_contents(ApplyContext& context);
 void renew_bases(ApplyContext& context, const CurrentContents& contents);
 
 #define CC_CHANGE_REQUEST_COLUMNS "number, environment, status, author, created, updated, revision, due, body"
-// Reads a change request without contents, with all approvals.
+// Reads a change request without contents and events, with all approvals.
 ChangeRequest read_change_request(const Rows& rows);
 // Divides the approvals of an open change request into valid and invalid ones, and adds its gray releases.
 void put_review(Database& database, const Rows& rows, ChangeRequest& into);
+void put_events(Database& database, ChangeRequest& into);
 // Adds the sizes of the contents, and the `wanted` contents in their stored, encrypted form. Empty `wanted`: all.
 void put_contents(Database& database, const std::function<bool(const ConfigKey&)>& wanted, ChangeRequest& into);
 

@@ -52,6 +52,7 @@ Result<ChangeRequest> Queries::change_request(std::uint64_t number, const Visibl
     if (!rows.next()) return fail(Code::not_found, fmt::format("there is no change request {}", number));
     ChangeRequest request = read_change_request(rows);
     put_review(db, rows, request);
+    put_events(db, request);
     put_contents(db, with_content, request);  // `rows` is still open, so this reads the same commit
     return request;
   });

@@ -61,6 +61,7 @@ std::string checksum_of(Database& database) {
   add(digest, database, "SELECT * FROM draft ORDER BY key");
   add(digest, database, "SELECT * FROM change_request ORDER BY number");
   add(digest, database, "SELECT * FROM change_content ORDER BY request, key");
+  add(digest, database, "SELECT * FROM change_event ORDER BY request, sequence");
   add(digest, database, "SELECT * FROM gray_release ORDER BY key, name");
   add(digest, database, "SELECT * FROM gray_history ORDER BY key");
   add(digest, database, "SELECT * FROM json_schema ORDER BY pattern");
