@@ -43,8 +43,7 @@ StoredChangeRequest read_stored(const Rows& rows) {
                             .updated = rows.integer(5),
                             .due = rows.integer(7),
                             .revision = rows.number(6),
-                            .body = {},
-                            .contents = {}};
+                            .body = {}};
   parse_body(rows.view(8), found.body);
   return found;
 }
@@ -59,7 +58,25 @@ std::vector<StoredChangeRequest> find_open_requests(Database& database) {
   return open;
 }
 
-void write_without_contents(Database& database, const StoredChangeRequest& request) {
+void store_new_events(Database& database, StoredChangeRequest& request) {
+  for (const log::ChangeRequest::Event& event : request.body.events()) {
+    // Reviews are always possible: if the list is full, the oldest event is removed that is neither the first one nor a
+    // comment.
+    database.run(
+        "DELETE FROM change_event WHERE request = ?1 AND sequence = CASE "
+        "WHEN (SELECT count(*) FROM change_event WHERE request = ?1) >= ?2 THEN "
+        "(SELECT min(sequence) FROM change_event WHERE request = ?1 AND sequence > 1 AND what <> 'comment') END",
+        request.number, kMostKeptEvents);
+    database.run(
+        "INSERT INTO change_event SELECT ?1, coalesce(max(sequence), 0) + 1, ?2, ?3 FROM change_event "
+        "WHERE request = ?1",
+        request.number, event.what(), Blob{event.SerializeAsString()});
+  }
+  request.body.clear_events();
+}
+
+void write_without_contents(Database& database, StoredChangeRequest& request) {
+  store_new_events(database, request);
   database.run("UPDATE change_request SET author = ?, updated = ?, due = ?, body = ? WHERE number = ?", request.author,
                request.updated, request.due, Blob{request.body.SerializeAsString()}, request.number);
 }
@@ -91,36 +108,28 @@ bool release_name_in(StoredChangeRequest& request, const std::string& user, cons
 
 }  // namespace
 
-std::optional<StoredChangeRequest> find_change_request(Database& database, std::uint64_t number) {
-  Rows rows =
-      database.query("SELECT " CC_CHANGE_REQUEST_COLUMNS ", contents FROM change_request WHERE number = ?", number);
-  if (!rows.next()) return std::nullopt;
-  StoredChangeRequest found = read_stored(rows);
-  parse_body(rows.view(9), found.contents);
-  return found;
-}
-
 std::optional<StoredChangeRequest> find_change_request_body(Database& database, std::uint64_t number) {
   Rows rows = database.query("SELECT " CC_CHANGE_REQUEST_COLUMNS " FROM change_request WHERE number = ?", number);
   if (!rows.next()) return std::nullopt;
   return read_stored(rows);
 }
 
-void write_change_request(Database& database, const StoredChangeRequest& request) {
-  database.run("INSERT OR REPLACE INTO change_request VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", request.number,
+void write_change_request(Database& database, StoredChangeRequest& request) {
+  store_new_events(database, request);
+  database.run("INSERT OR REPLACE INTO change_request VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)", request.number,
                request.environment, request.status, request.author, request.created, request.updated, request.revision,
-               request.due, Blob{request.body.SerializeAsString()}, Blob{request.contents.SerializeAsString()});
+               request.due, Blob{request.body.SerializeAsString()});
+  if (request.is_closed()) database.run("DELETE FROM change_content WHERE request = ?", request.number);
+}
+
+std::uint64_t proposed_size(Database& database, std::uint64_t number, const std::string& key) {
+  // length() does not read the content.
+  Rows rows = database.query("SELECT length(content) FROM change_content WHERE request = ? AND key = ?", number, key);
+  return rows.next() ? rows.number(0) : 0;
 }
 
 void add_event(const ApplyContext& context, StoredChangeRequest& request, std::string_view what,
                const std::string& text) {
-  // Reviews are always possible: if the list is full, the oldest event that is not a comment is removed.
-  auto& events = *request.body.mutable_events();
-  if (events.size() >= kMostKeptEvents) {
-    const auto oldest =
-        std::find_if(events.begin() + 1, events.end(), [](const auto& event) { return event.what() != "comment"; });
-    if (oldest != events.end()) events.erase(oldest);
-  }
   auto& event = *request.body.add_events();
   event.set_time_ms(context.command.time_ms());
   event.set_user(context.command.actor());
@@ -259,16 +268,22 @@ ChangeRequest read_change_request(const Rows& rows) {
   }
   for (const log::ChangeItem& item : body.items())
     request.configs.push_back(config_of(item));
-  for (const auto& event : body.events()) {
-    request.events.push_back({.time = wall(event.time_ms()),
-                              .user = event.user(),
-                              .what = event.what(),
-                              .text = event.text(),
-                              .key = event.key(),
-                              .line = event.line(),
-                              .revision = event.revision()});
-  }
   return request;
+}
+
+void put_events(Database& database, ChangeRequest& into) {
+  log::ChangeRequest::Event event;
+  Rows rows = database.query("SELECT event FROM change_event WHERE request = ? ORDER BY sequence", into.number);
+  while (rows.next()) {
+    parse_body(rows.view(0), event);
+    into.events.push_back({.time = wall(event.time_ms()),
+                           .user = event.user(),
+                           .what = event.what(),
+                           .text = event.text(),
+                           .key = event.key(),
+                           .line = event.line(),
+                           .revision = event.revision()});
+  }
 }
 
 void put_review(Database& database, const Rows& rows, ChangeRequest& into) {
@@ -286,12 +301,14 @@ void put_review(Database& database, const Rows& rows, ChangeRequest& into) {
     into.gray.push_back(gray.text(0));
 }
 
-void put_contents(std::string_view contents, ChangeRequest& into) {
-  log::ChangeContents all;
-  parse_body(contents, all);
-  const std::size_t count = std::min(into.configs.size(), static_cast<std::size_t>(all.all_size()));
-  for (std::size_t i = 0; i < count; ++i)
-    into.configs[i].content = std::move(*all.mutable_all(static_cast<int>(i)));
+void put_contents(Database& database, const std::function<bool(const ConfigKey&)>& wanted, ChangeRequest& into) {
+  for (ProposedConfig& config : into.configs) {
+    const std::string key = config.key.to_string();
+    config.size = proposed_size(database, into.number, key);
+    if (config.size == 0 || (wanted && !wanted(config.key))) continue;
+    Rows rows = database.query("SELECT content FROM change_content WHERE request = ? AND key = ?", into.number, key);
+    if (rows.next()) config.content = rows.text(0);
+  }
 }
 
 }  // namespace cc::state
