@@ -63,6 +63,10 @@ std::string wrapping_key(std::string_view encryption_key) {
   return hmac_sha256(encryption_key, "config-center keyring");
 }
 
+std::string content_key_id(std::string_view key) {
+  return hmac_sha256(key, "config-center key id").substr(0, kNumber);
+}
+
 // Differs from the keys of all configs.
 std::string value_place(std::string_view scope) {
   return fmt::format("value {}", scope);
@@ -104,6 +108,16 @@ std::string id_of(std::string_view encryption_key) {
 Keyring::Keyring(std::vector<std::string> keys) : keys_(std::move(keys)) {
   static const int chosen = sodium_init();  // the fastest code for this processor
   static_cast<void>(chosen);
+  ids_.reserve(keys_.size());
+  for (const std::string& key : keys_)
+    ids_.push_back(content_key_id(key));
+}
+
+const std::string* Keyring::find_key(std::string_view id) const {
+  for (std::size_t i = 0; i < ids_.size(); ++i) {
+    if (ids_[i] == id) return &keys_[i];
+  }
+  return nullptr;
 }
 
 Keyring Keyring::create() {
@@ -113,6 +127,17 @@ Keyring Keyring::create() {
 Keyring Keyring::with_new_key() const {
   std::vector<std::string> keys = keys_;
   keys.push_back(random_bytes(kKey));
+  while (find_key(content_key_id(keys.back())) != nullptr)
+    keys.back() = random_bytes(kKey);
+  return Keyring(std::move(keys));
+}
+
+Keyring Keyring::with_keys_of(const Keyring& other) const {
+  std::vector<std::string> keys;
+  for (const std::string& key : other.keys_) {
+    if (std::ranges::find(keys_, key) == keys_.end()) keys.push_back(key);
+  }
+  keys.insert(keys.end(), keys_.begin(), keys_.end());
   return Keyring(std::move(keys));
 }
 
@@ -160,16 +185,16 @@ std::string Keyring::seal(std::string_view config, std::string_view content) con
   plain += content;
   plain.resize((plain.size() + kPadding - 1) / kPadding * kPadding);
   std::string sealed(kSealedMagic);
-  sealed += number_text(keys_.size()) + nonce + encrypt(key, nonce, config, plain);
+  sealed += ids_.back() + nonce + encrypt(key, nonce, config, plain);
   return sealed;
 }
 
 Result<Opened> Keyring::open(std::string_view config, std::string_view sealed) const {
   if (!is_sealed(sealed) || sealed.size() < kHead) return cannot_be_opened(config, "it is damaged");
-  const std::size_t number = get_little_endian<std::uint32_t>(sealed.substr(kSealedMagic.size()));
-  if (number == 0 || number > keys_.size()) return cannot_be_opened(config, "its key is missing");
+  const std::string* key = find_key(sealed.substr(kSealedMagic.size(), kNumber));
+  if (key == nullptr) return cannot_be_opened(config, "its key is missing");
   const std::string_view nonce = sealed.substr(kSealedMagic.size() + kNumber, kNonce);
-  auto plain = decrypt(keys_[number - 1], nonce, config, sealed.substr(kHead));
+  auto plain = decrypt(*key, nonce, config, sealed.substr(kHead));
   if (!plain || plain->size() < kNumber + kSums) return cannot_be_opened(config, "it was changed");
   const std::size_t size = get_little_endian<std::uint32_t>(*plain);
   if (size > plain->size() - kNumber - kSums) return cannot_be_opened(config, "it is damaged");
@@ -186,15 +211,14 @@ std::string Keyring::seal_value(std::string_view scope, std::string_view value) 
   const std::string nonce = random_bytes(kNonce);
   std::string plain = number_text(value.size()) + std::string(value);
   plain.resize((plain.size() + kValuePadding - 1) / kValuePadding * kValuePadding);
-  return number_text(keys_.size()) + nonce + encrypt(keys_.back(), nonce, value_place(scope), plain);
+  return ids_.back() + nonce + encrypt(keys_.back(), nonce, value_place(scope), plain);
 }
 
 std::optional<std::string> Keyring::open_value(std::string_view scope, std::string_view sealed) const {
   if (sealed.size() < kNumber + kNonce) return std::nullopt;
-  const std::size_t number = get_little_endian<std::uint32_t>(sealed);
-  if (number == 0 || number > keys_.size()) return std::nullopt;
-  auto plain =
-      decrypt(keys_[number - 1], sealed.substr(kNumber, kNonce), value_place(scope), sealed.substr(kNumber + kNonce));
+  const std::string* key = find_key(sealed.substr(0, kNumber));
+  if (key == nullptr) return std::nullopt;
+  auto plain = decrypt(*key, sealed.substr(kNumber, kNonce), value_place(scope), sealed.substr(kNumber + kNonce));
   if (!plain || plain->size() < kNumber) return std::nullopt;
   const std::size_t size = get_little_endian<std::uint32_t>(*plain);
   if (size > plain->size() - kNumber) return std::nullopt;

@@ -5,8 +5,10 @@
 // state of all nodes, and is itself encrypted ("wrapped") with a key that is derived from the setting
 // security.encryption_key. To change that setting, only the keyring is wrapped again; stored contents stay as they are.
 //
-//   sealed content:  "\xffCCS1"  key number, 4 bytes  nonce, 24 bytes  XChaCha20-Poly1305( length, 4 bytes  MD5 SHA-256
+//   sealed content:  "\xffCCS1"  key id, 4 bytes  nonce, 24 bytes  XChaCha20-Poly1305( length, 4 bytes  MD5 SHA-256
 //                    content  zeros up to a multiple of 256 bytes )
+//
+// The id of a key is derived from the key, so a key that is created after a restore does not get the id of a lost one.
 //
 // Each content is encrypted with its own key, which XChaCha20 derives from the nonce. The nonce is an HMAC of the
 // config's key and the content. So the same content of the same config always has the same encrypted bytes: repeated
@@ -39,6 +41,8 @@ class Keyring {
   static Keyring create();
   // Returns a copy with an additional key, which encrypts from then on.
   Keyring with_new_key() const;
+  // Returns a copy that also decrypts with the keys of `other`. The same key encrypts.
+  Keyring with_keys_of(const Keyring& other) const;
   std::size_t size() const { return keys_.size(); }
 
   // `encryption_keys`: those of the settings; each of them can unwrap the result.
@@ -58,7 +62,10 @@ class Keyring {
 
  private:
   explicit Keyring(std::vector<std::string> keys);
-  std::vector<std::string> keys_;  // 32 bytes each, oldest first; keys are numbered from 1
+  const std::string* find_key(std::string_view id) const;  // nullptr if it is missing
+
+  std::vector<std::string> keys_;  // 32 bytes each, oldest first
+  std::vector<std::string> ids_;   // of keys_, in the same order
 };
 using KeyringPtr = std::shared_ptr<const Keyring>;
 

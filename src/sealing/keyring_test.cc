@@ -81,6 +81,16 @@ TEST(Keyring, DecryptsOldContentAfterARotation) {
   EXPECT_FALSE(before.open(kConfig, after.seal(kConfig, "x")));
 }
 
+// A restore without a comparison has lost a key, and a later rotation has created another one.
+TEST(Keyring, GivesKeysOfSeparateRotationsDifferentIds) {
+  const Keyring backup = Keyring::create(), lost = backup.with_new_key(), later = backup.with_new_key();
+  EXPECT_THAT(later.open(kConfig, lost.seal(kConfig, "x")).error().message, HasSubstr("its key is missing"));
+  const Keyring both = later.with_keys_of(lost);
+  EXPECT_EQ(both.size(), 3u);
+  EXPECT_EQ(both.open(kConfig, lost.seal(kConfig, "x"))->content, "x");
+  EXPECT_EQ(both.seal(kConfig, "x"), later.seal(kConfig, "x"));
+}
+
 TEST(Keyring, DecryptsOnlySealedReleasesAndDrafts) {
   const Keyring keyring = Keyring::create();
   const auto plain = std::make_shared<Release>(Release{.key_text = std::string(kConfig), .content = "x"});
