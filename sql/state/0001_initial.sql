@@ -33,6 +33,15 @@ CREATE TABLE archived (
 ) STRICT;
 INSERT INTO archived VALUES (1, 0, 0, 0);
 
+-- Numbers up to these may have been used by data that a restore has replaced. New numbers are higher.
+CREATE TABLE number_floor (
+  one INTEGER PRIMARY KEY CHECK (one = 1),
+  version INTEGER NOT NULL,         -- of any config
+  change_request INTEGER NOT NULL,  -- change_request.number
+  release INTEGER NOT NULL          -- release.id
+) STRICT;
+INSERT INTO number_floor VALUES (1, 0, 0, 0);
+
 -- The outcomes of requests, for idempotency keys, oldest first; sequences have no gaps. A map in memory finds them
 -- (src/state/apply/idempotency_keys.h): an index over random ids would write one page for each request.
 CREATE TABLE answered (

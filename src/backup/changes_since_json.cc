@@ -2,6 +2,7 @@
 
 #include <boost/json.hpp>
 
+#include "base/crypto/crypto.h"
 #include "base/text/text.h"
 
 namespace cc::backup {
@@ -20,6 +21,68 @@ Wall time_of(const json::object& object, std::string_view name) {
   return parse_time(text_of(object, name)).value();
 }
 
+std::string base64_member(const json::object& object, std::string_view name) {
+  return from_base64(text_of(object, name)).value();
+}
+
+state::LaterAccess read_access(const json::object& object) {
+  state::LaterAccess access;
+  for (const json::value& each : object.at("users").as_array()) {
+    const json::object& user = each.as_object();
+    access.users[text_of(user, "name")] = {.created = user.at("created_ms").to_number<std::int64_t>(),
+                                           .disabled = user.at("disabled").as_bool(),
+                                           .password_hash = base64_member(user, "sealed")};
+  }
+  for (const json::value& each : object.at("grants").as_array()) {
+    const json::object& grant = each.as_object();
+    access.grants.insert(state::LaterAccess::RoleGrant{.user = text_of(grant, "user"),
+                                                       .role = text_of(grant, "role"),
+                                                       .environment = text_of(grant, "environment"),
+                                                       .application = text_of(grant, "application"),
+                                                       .department = text_of(grant, "department")});
+  }
+  for (const json::value& each : object.at("keys").as_array())
+    access.keys[text_of(each.as_object(), "id")] = base64_member(each.as_object(), "sealed");
+  for (const json::value& each : object.at("subscriptions").as_array())
+    access.subscriptions.insert(std::string(each.as_string()));
+  for (const json::value& each : object.at("withdrawn").as_array())
+    access.withdrawn.insert(each.to_number<std::uint64_t>());
+  for (const json::value& each : object.at("sent_back").as_array())
+    access.sent_back.insert(each.to_number<std::uint64_t>());
+  access.keyring = base64_member(object, "keyring");
+  return access;
+}
+
+json::object access_json(const state::LaterAccess& access) {
+  json::array users;
+  json::array grants;
+  json::array keys;
+  for (const auto& [name, user] : access.users) {
+    users.push_back(json::object{{"name", name},
+                                 {"created_ms", user.created},
+                                 {"disabled", user.disabled},
+                                 {"sealed", to_base64(user.password_hash)}});
+  }
+  for (const auto& grant : access.grants) {
+    grants.push_back(json::object{{"user", grant.user},
+                                  {"role", grant.role},
+                                  {"environment", grant.environment},
+                                  {"application", grant.application},
+                                  {"department", grant.department}});
+  }
+  for (const auto& [id, sealed] : access.keys)
+    keys.push_back(json::object{{"id", id}, {"sealed", to_base64(sealed)}});
+  json::object out;
+  out["users"] = std::move(users);
+  out["grants"] = std::move(grants);
+  out["keys"] = std::move(keys);
+  out["subscriptions"] = json::array(access.subscriptions.begin(), access.subscriptions.end());
+  out["withdrawn"] = json::array(access.withdrawn.begin(), access.withdrawn.end());
+  out["sent_back"] = json::array(access.sent_back.begin(), access.sent_back.end());
+  out["keyring"] = to_base64(access.keyring);
+  return out;
+}
+
 state::ChangesSince read_since(const json::object& object) {
   state::ChangesSince since{.cluster_id = text_of(object, "cluster_id"),
                             .from = number_of(object, "from_revision"),
@@ -27,7 +90,10 @@ state::ChangesSince read_since(const json::object& object) {
                             .applied = number_of(object, "applied"),
                             .revision = number_of(object, "revision"),
                             .last_release = number_of(object, "last_release"),
-                            .last_audit = number_of(object, "last_audit")};
+                            .last_audit = number_of(object, "last_audit"),
+                            .last_change_request = number_of(object, "last_change_request"),
+                            .version_floor = number_of(object, "version_floor"),
+                            .access = read_access(object.at("access").as_object())};
   for (const json::value& each : object.at("configs").as_array()) {
     const json::object& config = each.as_object();
     since.configs.push_back({.key = text_of(config, "key"),
@@ -66,9 +132,12 @@ json::object to_json(const state::ChangesSince& since) {
                       {"actor", other.actor},
                       {"time", format_time(other.time)}});
   }
-  return {{"cluster_id", since.cluster_id}, {"from_revision", since.from},   {"found", format_time(since.found)},
-          {"applied", since.applied},       {"revision", since.revision},    {"last_release", since.last_release},
-          {"last_audit", since.last_audit}, {"configs", std::move(configs)}, {"others", std::move(others)}};
+  return {{"cluster_id", since.cluster_id},       {"from_revision", since.from},
+          {"found", format_time(since.found)},    {"applied", since.applied},
+          {"revision", since.revision},           {"last_release", since.last_release},
+          {"last_audit", since.last_audit},       {"last_change_request", since.last_change_request},
+          {"version_floor", since.version_floor}, {"configs", std::move(configs)},
+          {"others", std::move(others)},          {"access", access_json(since.access)}};
 }
 
 Result<state::ChangesSince> parse_changes_since(std::string_view text) {

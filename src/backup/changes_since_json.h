@@ -11,6 +11,7 @@
 
 namespace cc::backup {
 
+// requires: the password hashes are encrypted, as node::changed_since_backup() returns them
 boost::json::object to_json(const state::ChangesSince& since);
 // invalid_argument if the text was not written by to_json().
 Result<state::ChangesSince> parse_changes_since(std::string_view text);

@@ -1,5 +1,8 @@
 """A group that is restored from a backup, as a whole."""
 
+import base64
+import json
+
 from client import Client, log_in
 from command import Command
 from group import SECRETS
@@ -7,14 +10,23 @@ from publishing import publish
 from restoring import go_back, restore, restore_command, start
 
 
+def decoded(members):
+    return base64.b64decode(members["sealed"]) if "sealed" in members else members
+
+
 def test_restores_all_nodes_together(make_group, tmp_path):
     group = make_group()
     key = "dev/shop/default/a"
     admin = log_in(group[1])
     admin.publish(key, b"then")
+    admin.put("/v1/users/li", {"password": "the old words of li"}, expect=201)
+    leaked = Client(group[1], admin.post("/v1/keys", {"application": "shop"}, expect=201).json()["key"])
     group.wait_one()
     command = restore_command(group, tmp_path)
     made = command.json("backup", "create", tmp_path / "one.ccbackup", "--data-dir", group[2].data)
+    admin.delete("/v1/keys/" + leaked.get("/v1/whoami").json()["name"].removeprefix("key:"), expect=200)
+    admin.put("/v1/users/li", {"password": "a sentence that is new"}, expect=200)
+    admin.post("/v1/encryption/rotate", expect=200)
     seen = admin.publish(key, b"lost")["revision"]
     group.wait_one()
     revisions = go_back(command, group, made["file"], group.nodes, tmp_path)
@@ -22,6 +34,10 @@ def test_restores_all_nodes_together(make_group, tmp_path):
     start(group)
     for number in group.nodes:
         assert log_in(group[number]).read(key).body == b"then"
+        assert Client(group[number], leaked.token).get("/v1/whoami").status == 401
+    log_in(group[2], "li", "a sentence that is new")
+    assert log_in(group[3]).get("/v1/encryption", expect=200).json()["keys"] == 2
+    assert "argon2" not in str(json.loads((tmp_path / "since.json").read_text(), object_hook=decoded))
     for number in group.nodes:
         publish(group, number, f"by {number}")
     group.wait_one()

@@ -219,11 +219,14 @@ def test_restores_on_another_machine(cli, node, make_node, tmp_path):
 
 
 def test_restores_a_backup_from_before_the_encryption_key_was_changed(make_node, tmp_path):
-    """With the old key. The node uses the new one."""
+    """With the old key as the previous one. The keys of the rotation are kept."""
     old, new = "the first encryption key, long enough for it", "the second encryption key, which is as long"
     with_old, with_new = (
         Command(tmp_path / name, CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=key)
         for name, key in (("old", old), ("new", new))
+    )
+    with_both = Command(
+        tmp_path / "both", CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=new, CONFIG_CENTER_SECURITY_PREVIOUS_ENCRYPTION_KEY=old
     )
     node = make_node(security_encryption_key=old)
     log_in(node).publish("dev/shop/default/a", b"then", secret="true")
@@ -233,11 +236,38 @@ def test_restores_a_backup_from_before_the_encryption_key_was_changed(make_node,
     admin.post("/v1/encryption/rotate", expect=200)
     admin.publish("dev/shop/default/a", b"now")
     node.stop()
-    restore = ["restore", made["file"], "--data-dir", node.data, "--replace", "--yes"]
+    backup = (made["file"], "--data-dir", node.data)
+    assert "is good" in with_both("backup", "verify", *backup).stdout
+    assert "1 config" in with_both("backup", "compare", *backup).stdout
+    restore = ("restore", *backup, "--replace", "--yes")
     assert "sealed with another key" in with_new(*restore, expect=1).stderr
-    with_old(*restore)
+    assert "they would be lost" in with_old(*restore, expect=1).stderr
+    with_both(*restore)
     node.start()
-    assert log_in(node).read("dev/shop/default/a").body == b"then"
+    admin = log_in(node)
+    assert admin.read("dev/shop/default/a").body == b"then"
+    assert admin.get("/v1/encryption", expect=200).json() == {"keys": 2, "current": True}
+
+
+def test_single_node_keeps_ended_access_without_a_comparison(cli, make_node, tmp_path):
+    node = make_node(notifications_receivers="any")
+    admin = log_in(node)
+    key = Client(node, admin.post("/v1/keys", {"application": "shop"}, expect=201).json()["key"])
+    subscription = "/v1/notifications/subscriptions/former"
+    admin.put(subscription, {"form": "webhook", "address": f"http://127.0.0.1:{free_port()}/"}, expect=201)
+    backup = tmp_path / "one.ccbackup"
+    cli("backup", "create", backup, "--data-dir", node.data, "--unsealed")
+    admin.delete("/v1/keys/" + key.get("/v1/whoami").json()["name"].removeprefix("key:"), expect=200)
+    admin.delete(subscription, expect=200)
+    node.stop()
+    told = cli("restore", backup, "--data-dir", node.data, "--replace", "--yes").stderr
+    node.start()
+    assert Client(node, key.token).get("/v1/whoami").status == 401
+    assert log_in(node).get(subscription).status == 404
+    assert "are kept" in told and "warning" not in told
+
+    asked = cli("restore", backup, "--data-dir", tmp_path / "empty", expect=2).stderr
+    assert asked.index("become valid again") < asked.index("confirmation is needed")
 
 
 def test_creates_new_keys_after_a_restore_without_the_encryption_key(cli, node, make_node, tmp_path):

@@ -124,8 +124,7 @@ Result<http::Response> published_answer(const service::Change& change) {
   json::object body = published_json(published);
   mark_emergency(body, change);
   add_other_configs(body, change.together_with);
-  http::Response response =
-      http::Response::json(published.version == 1 && !published.unchanged ? 201 : 200, json::serialize(body));
+  http::Response response = http::Response::json(published.first ? 201 : 200, json::serialize(body));
   mark_repeated(response, change.repeated);
   return response;
 }

@@ -89,7 +89,7 @@ struct Named {
 Result<Named> named(const node::Settings& settings, const BackupOptions& options) {
   Named out;
   TRY(out.file, node::find_backup(settings, options.file, kSystemClock));
-  TRY(out.key, node::sealing_key(settings));
+  TRY(out.key, node::key_of_backup(settings, out.file));
   return out;
 }
 

@@ -76,6 +76,19 @@ std::string text_of(const state::ChangesSince& since) {
   return out + table.to_text();
 }
 
+std::string kept_access_note() {
+  return translated(
+      "These changes since the backup are kept: revoked access keys, deleted and disabled users, removed roles, new "
+      "passwords, and new encryption keys.\n");
+}
+
+std::string unknown_access_warning() {
+  return translated(
+      "warning: the changes since the backup are unknown. Access keys that were revoked since then become valid again. "
+      "Deleted and disabled users, removed roles, old passwords and deleted subscriptions come back. Newer encryption "
+      "keys are lost: values from `seal` and secret releases in the archive that use them cannot be read.\n");
+}
+
 backup::Progress StateProgress::teller() {
   return [this](std::uint64_t done, std::uint64_t all) {
     if (!bar_) bar_ = std::make_unique<Progress>(label_, all);

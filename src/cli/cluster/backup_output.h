@@ -21,6 +21,9 @@ std::string place_of(const backup::History& history);
 boost::json::object json_of(const backup::StoredBackup& kept);
 // The changes since a backup.
 std::string text_of(const state::ChangesSince& since);
+// What a restore does to access that has ended since the backup: with a comparison, and without one.
+std::string kept_access_note();
+std::string unknown_access_warning();
 
 // The progress of an operation on a state, in percent once its size is known.
 class StateProgress {

@@ -119,6 +119,20 @@ std::string what_it_does(const node::Restore& how, const backup::Manifest& manif
   return out;
 }
 
+std::string effect_on_access(const node::Settings& settings, const node::Restore& how,
+                             const backup::Manifest& manifest) {
+  if (!node::knows_later_access(settings, how, manifest)) {
+    return unknown_access_warning() + translated(
+                                          "If any node still has its data, run `config-center backup compare -o json` "
+                                          "there, and restore all nodes with --since.\n");
+  }
+  if (how.seen == Seen::nothing_newer) return {};
+  if (how.seen == Seen::since) return kept_access_note();
+  return kept_access_note() + translated(
+                                  "They are read from the data folder. If the node was killed, start and stop it "
+                                  "first: its last changes may be only in its log.\n");
+}
+
 // Restores only the archive, and does not change the state. Nodes may run meanwhile.
 Result<> restore_archive(Session& session, const RestoreOptions& options, const node::Settings& settings) {
   if (options.with_archive || options.nothing_newer || !options.since.empty())
@@ -126,7 +140,7 @@ Result<> restore_archive(Session& session, const RestoreOptions& options, const 
         translated("--only-archive does not restore the state, so --with-archive, --since and --nothing-newer cannot "
                    "be used with it"));
   TRY(const backup::File file, node::find_backup(settings, options.file, kClock));
-  TRY(const std::string key, node::sealing_key(settings));
+  TRY(const std::string key, node::key_of_backup(settings, file));
   TRY(const backup::Manifest manifest, backup::manifest_of(file, key));
   TRYV(node::check_history_restore(settings, manifest, options.replace, kClock));
   const std::string what =
@@ -146,10 +160,11 @@ Result<> restore_node(Session& session, const RestoreOptions& options) {
   TRY(const node::Settings settings, node_settings(*options.node));
   if (options.only_archive) return restore_archive(session, options, settings);
   TRY(const node::Restore how, restore_of(options, settings));
-  TRY(const std::string key, node::sealing_key(settings));
+  TRY(const std::string key, node::key_of_backup(settings, how.backup));
   TRY(const backup::Manifest manifest, backup::manifest_of(how.backup, key));
   if (how.with_archive) TRYV(node::check_history_restore(settings, manifest, how.replace, kClock));
   const std::string what = what_it_does(how, manifest, settings);
+  fmt::print(stderr, "{}", effect_on_access(settings, how, manifest));
   if (session.dry_run) return session.print_dry_run(what);
   if (!session.yes) fmt::print(stderr, "{}", what_restore_means());
   TRYV(session.confirm(what));
@@ -188,7 +203,7 @@ void add_restore(CLI::App& root, Session& session) {
   command
       ->add_option("--since", options->since,
                    "Changes since the backup, from `backup compare -o json`: clients receive only the configs that "
-                   "differ. Without this option they receive all configs again")
+                   "differ, and revoked access stays revoked. Without this option they receive all configs again")
       ->type_name("FILE|-");
   command->add_flag("--nothing-newer", options->nothing_newer,
                     "Clients have no data newer than the backup: restore the state unchanged");

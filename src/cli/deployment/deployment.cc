@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "cli/cluster/backup_output.h"
 #include "cli/commands.h"
 #include "cli/deployment/deployment_output.h"
 #include "cli/deployment/installation.h"
@@ -113,7 +114,7 @@ Result<> roll_back_deployment(Session& session, const DeploymentOptions& options
     deployment.backup = false;  // the current release may be broken; instead, each node keeps its old data
     TRY(deployment.data, backup_after(now, target));
     TRY(const std::string lost, what_is_lost(now, *deployment.data));
-    fmt::print(stderr, "{}\n", for_output(lost));
+    fmt::print(stderr, "{}\n{}", for_output(lost), kept_access_note());
     data = translated(
         "the data are restored from backup {} of {}; the changes listed above are lost; the nodes are unavailable "
         "meanwhile",
@@ -165,8 +166,10 @@ Result<> restore_deployment(Session& session, const DeploymentOptions& options) 
           changes.error().message +
               translated("\nto restore it anyway, add --of-another: watching clients receive all configs again"));
     }
-    fmt::print(stderr, "{}\n", for_output(*changes));
+    fmt::print(stderr, "{}\n{}", for_output(*changes), kept_access_note());
     lost = translated("the changes listed above are lost");
+  } else {
+    fmt::print(stderr, "{}", unknown_access_warning());
   }
   TRYV(session.confirm(translated("restore backup {} to all nodes of {}: {}; the nodes are unavailable meanwhile",
                                   deployment.data->name, installation.topology.name, lost)));

@@ -184,7 +184,7 @@ Result<RestoredHistory> restore_history_dump(const Settings& settings, const bac
 
 Result<RestoredHistory> restore_history(const Settings& settings, const backup::File& file, bool replace,
                                         const Clock& clock, const backup::Progress& progress) {
-  TRY(const std::string key, sealing_key(settings));
+  TRY(const std::string key, key_of_backup(settings, file));
   TRY(const backup::Manifest said, backup::manifest_of(file, key));
   TRYV(check_history_restore(settings, said, replace, clock));
   if (const auto state = state_of(settings)) {

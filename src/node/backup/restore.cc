@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <array>
+#include <vector>
 
 #include <fmt/format.h>
 #include <pwd.h>
@@ -69,13 +70,81 @@ Result<> keep_key(const Settings& settings) {
   return write_file(file, key + "\n", 0600);
 }
 
-// Without a matching key the node could not start. `key`: the node's security.encryption_key; empty if the node will
-// generate one.
-Result<> check_keyring(const Settings& settings, const std::string& key, const Path& state) {
+// sealing_key(), followed by the previous keys.
+Result<std::vector<std::string>> current_and_previous_keys(Settings settings) {
+  TRY(settings.security.encryption_key, sealing_key(settings));
+  return encryption_keys(settings);
+}
+
+// Differs from the scopes of values in configs.
+constexpr std::string_view kPasswordHashScope = "password hash of a comparison";
+
+Result<> seal_password_hashes(const Settings& settings, state::LaterAccess& access) {
+  if (std::ranges::all_of(access.users, [](const auto& user) { return user.second.password_hash.empty(); })) return {};
+  TRY(const auto keys, current_and_previous_keys(settings));
+  TRY(const auto keyring, sealing::Keyring::unwrap(access.keyring, keys));
+  for (auto& [name, user] : access.users) {
+    if (!user.password_hash.empty()) user.password_hash = keyring.seal_value(kPasswordHashScope, user.password_hash);
+  }
+  return {};
+}
+
+Result<> open_password_hashes(const sealing::Keyring& keyring, state::LaterAccess& access) {
+  for (auto& [name, user] : access.users) {
+    if (user.password_hash.empty()) continue;
+    auto hash = keyring.open_value(kPasswordHashScope, user.password_hash);
+    if (!hash) return fail(Code::corruption, "the comparison is damaged: repeat config-center backup compare");
+    user.password_hash = *std::move(hash);
+  }
+  return {};
+}
+
+// Prepares the keyring of the later state for the state of the backup, and decrypts the password hashes of a given
+// comparison.
+Result<> open_later_access(const std::vector<std::string>& keys, const Path& restored, state::RestoreOptions& options) {
+  state::LaterAccess& access = options.since.access;
+  if (access.keyring.empty()) return {};
+  const auto later = sealing::Keyring::unwrap(access.keyring, keys);
+  if (!later) {
+    return fail(later.error().code,
+                "cannot decrypt the encryption keys of the data that the restore replaces, so they would be lost. Set "
+                "security.encryption_key to the key of the node, and security.previous_encryption_key to the key of "
+                "the backup");
+  }
+  if (options.seen == state::RestoreOptions::Seen::since) TRYV(open_password_hashes(*later, access));
+  // The later keyring lacks keys of the backup only if an older backup was restored in between.
+  TRY(const std::string wrapped, state::keyring_in(restored));
+  const auto earlier = sealing::Keyring::unwrap(wrapped, keys);
+  if (!earlier) return {};
+  const sealing::Keyring all = later->with_keys_of(*earlier);
+  if (all.size() == later->size()) return {};
+  std::vector<std::string> fitting = keys;
+  std::erase_if(fitting, [&](const std::string& key) { return !sealing::can_unwrap(access.keyring, key); });
+  access.keyring = all.wrap(fitting);
+  return {};
+}
+
+// Compares the data folder with the backup. Empty if it has no state, or a damaged or older one, or that of another
+// cluster.
+std::optional<state::ChangesSince> compare_replaced_data(const Settings& settings, const backup::Manifest& manifest,
+                                                         Wall now) {
+  const auto file = state_of(settings);
+  if (!file) return std::nullopt;
+  auto since = state::changed_since(*file, manifest.contents.position, now);
+  if (!since) return std::nullopt;
+  return *std::move(since);
+}
+
+bool is_restored_as_single_node(const Settings& settings) {
+  const auto peers = parse_peers(settings.raft.peers, settings.raft.node_id);
+  return peers && peers->size() <= 1 && !settings.raft.join;
+}
+
+// Without a matching key the node could not start. `keys`: those of the node; the first is empty if the node will
+// generate it.
+Result<> check_keyring(const std::vector<std::string>& keys, const Path& state) {
   TRY(const std::string wrapped, state::keyring_in(state));
-  Settings completed = settings;
-  completed.security.encryption_key = key;
-  if (wrapped.empty() || sealing::Keyring::unwrap(wrapped, encryption_keys(completed))) return {};
+  if (wrapped.empty() || sealing::Keyring::unwrap(wrapped, keys)) return {};
   TRY(const bool unused, state::drop_unused_keyring(state));
   if (unused) return {};
   return fail(Code::invalid_argument,
@@ -90,20 +159,30 @@ Path dump_in(const Path& folder) {
 }
 
 // Creates a log and a state in a separate folder.
-Result<Restored> build(const Settings& settings, const Restore& how, const Path& folder,
+Result<Restored> build(const Settings& settings, const Restore& how, const Path& folder, const Clock& clock,
                        const backup::Progress& progress) {
+  using Seen = state::RestoreOptions::Seen;
   TRYV(make_directories(folder, 0700));
-  TRY(const std::string key, sealing_key(settings));
+  TRY(const std::string key, key_of_backup(settings, how.backup));
+  TRY(const auto keys, current_and_previous_keys(settings));
   const Path state = folder / "state.db";
   Restored out;
   const auto before = state::summarize_state(settings.data_dir / "state.db");  // may be absent or damaged
   TRY(out.manifest, backup::extract(how.backup, key, state, progress, how.with_archive ? dump_in(folder) : Path()));
-  TRY(out.position, state::restore_state(state, {.seen = how.seen,
-                                                 .since = how.since,
-                                                 .what = out.manifest.name(),
-                                                 .made = out.manifest.time,
-                                                 .replaced = before ? before->position : state::Position()}));
-  TRYV(check_keyring(settings, key, state));
+  state::RestoreOptions options{.seen = how.seen,
+                                .since = how.since,
+                                .what = out.manifest.name(),
+                                .made = out.manifest.time,
+                                .replaced = before ? before->position : state::Position()};
+  if (how.seen == Seen::unknown && is_restored_as_single_node(settings)) {
+    if (auto since = compare_replaced_data(settings, out.manifest, clock.wall())) {
+      options.seen = Seen::at_least;  // the last changes of a killed node may be only in its log
+      options.since = *std::move(since);
+    }
+  }
+  TRYV(open_later_access(keys, state, options));
+  TRY(out.position, state::restore_state(state, options));
+  TRYV(check_keyring(keys, state));
   TRY(auto peers, parse_peers(settings.raft.peers, settings.raft.node_id));
   const consensus::Index index = out.position.applied;
   // No term of the log before was as high as its entries were many, and none of its entries were so many.
@@ -136,6 +215,16 @@ Result<std::string> sealing_key(Settings settings) {
   return settings.security.encryption_key;
 }
 
+Result<std::string> key_of_backup(const Settings& settings, const backup::File& backup) {
+  TRY(const auto keys, current_and_previous_keys(settings));
+  if (keys.size() == 1) return keys.front();
+  for (const std::string& key : keys) {
+    const auto manifest = backup::manifest_of(backup, key);
+    if (manifest || manifest.error().code != Code::invalid_argument) return key;
+  }
+  return keys.front();
+}
+
 Path key_kept_here_alone(const Settings& settings) {
   const bool given = settings.origin.at("security.encryption_key") != "default" || !settings.raft.secret.empty();
   return given || settings.production() ? Path() : settings.data_dir / "secrets" / "encryption_key";
@@ -161,9 +250,19 @@ Result<backup::Created> back_up_to_storage(const Settings& settings, bool sealed
 Result<state::ChangesSince> changed_since_backup(const Settings& settings, const backup::File& backup,
                                                  const Clock& clock) {
   TRY(const Path state, state_of(settings));
-  TRY(const std::string key, sealing_key(settings));
+  TRY(const std::string key, key_of_backup(settings, backup));
   TRY(const backup::Manifest manifest, backup::manifest_of(backup, key));
-  return state::changed_since(state, manifest.contents.position, clock.wall());
+  TRY(state::ChangesSince since, state::changed_since(state, manifest.contents.position, clock.wall()));
+  TRYV(seal_password_hashes(settings, since.access));
+  return since;
+}
+
+bool knows_later_access(const Settings& settings, const Restore& how, const backup::Manifest& manifest) {
+  using Seen = state::RestoreOptions::Seen;
+  if (how.seen == Seen::since) return true;
+  // With nothing_newer, data that are newer than the backup are refused.
+  return (how.seen == Seen::nothing_newer || is_restored_as_single_node(settings)) &&
+         compare_replaced_data(settings, manifest, Wall{}).has_value();
 }
 
 Result<Restored> restore_data(const Settings& settings, const Restore& how, const Clock& clock,
@@ -179,11 +278,11 @@ Result<Restored> restore_data(const Settings& settings, const Restore& how, cons
   const Path building = folder.path() / "restoring";
   const auto build_all = [&]() -> Result<Restored> {
     if (how.with_archive) {
-      TRY(const std::string key, sealing_key(settings));
+      TRY(const std::string key, key_of_backup(settings, how.backup));
       TRY(const backup::Manifest said, backup::manifest_of(how.backup, key));
       TRYV(check_history_restore(settings, said, how.replace, clock));
     }
-    TRY(Restored all, build(settings, how, building, progress));
+    TRY(Restored all, build(settings, how, building, clock, progress));
     if (!how.with_archive) return all;
     TRY(all.history, restore_history_dump(settings, all.manifest, dump_in(building), how.replace, clock));
     TRYV(remove_tree(dump_in(building)));

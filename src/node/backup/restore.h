@@ -26,8 +26,12 @@ Result<Path> state_of(const Settings& settings);
 // Generates none; empty if there is none.
 Result<std::string> sealing_key(Settings settings);
 
-// The file with that key, if the node generated it: without this file no backup can be decrypted. Empty if the key is
-// configured or derived from raft.secret.
+// The key that opens this backup: sealing_key(), or security.previous_encryption_key for a backup from before a change
+// of the key. sealing_key() if neither fits, so that reading the backup reports it.
+Result<std::string> key_of_backup(const Settings& settings, const backup::File& backup);
+
+// The file with sealing_key(), if the node generated it: without this file no backup can be decrypted. Empty if the key
+// is configured or derived from raft.secret.
 Path key_kept_here_alone(const Settings& settings);
 
 // Creates a backup of the state in the node's data folder; see backup::create(). not_found if there is no state.
@@ -38,15 +42,16 @@ Result<backup::Created> back_up_to_storage(const Settings& settings, bool sealed
                                            const backup::Progress& progress = {},
                                            const backup::Progress& uploading = {});
 
-// The changes in the node's state that the backup lacks. A restore would lose them.
+// The changes in the node's state that the backup lacks. A restore would lose them. Password hashes in
+// the result are encrypted, because it is written to a file.
 Result<state::ChangesSince> changed_since_backup(const Settings& settings, const backup::File& backup,
                                                  const Clock& clock);
 
 struct Restore {
   backup::File backup;
   state::RestoreOptions::Seen seen = state::RestoreOptions::Seen::unknown;
-  state::ChangesSince since = {};
-  bool replace = false;  // moves existing data in the data folder and in the archive aside instead of failing
+  state::ChangesSince since = {};  // from changed_since_backup()
+  bool replace = false;            // moves existing data in the data folder and in the archive aside instead of failing
   // Also restores the history of the backup into the archive of the settings. Set it on one of the nodes only.
   bool with_archive = false;
   std::stop_token stop = {};  // once it is requested, copying ends early, with `unavailable`, and nothing has changed
@@ -57,6 +62,11 @@ struct Restored {
   Path aside;                // where the previous data are; empty if there were none
   std::optional<RestoredHistory> history;
 };
+// Whether restore_data() will know which access has ended since the backup, and the newer encryption keys: from the
+// given comparison, or from the data of a single node. The data of a node of a cluster are not used, because another
+// node may have more changes, and all nodes must get the same state.
+bool knows_later_access(const Settings& settings, const Restore& how, const backup::Manifest& manifest);
+
 // All initial members of the group (raft.peers, or a single node) must restore the same backup with the same options
 // before the first of them is started. Nothing in the folder changes before the last step; after a crash it contains
 // either the old data or the new. already_exists if there are data and `replace` is not set; conflict if a process

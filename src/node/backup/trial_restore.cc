@@ -95,7 +95,7 @@ Result<> start_on(const Settings& settings, const backup::Manifest& manifest, co
 Result<VerifiedBackup> trial_restore(const Settings& settings, const backup::File& backup, const Path& scratch,
                                      const Clock& clock, const backup::Progress& progress,
                                      const std::stop_token& stop) {
-  TRY(const std::string key, sealing_key(settings));
+  TRY(const std::string key, key_of_backup(settings, backup));
   TRY(VerifiedBackup verified, verify_backup(backup, key, backup::Level::rows, scratch, clock, progress, stop));
   TRY(const backup::ScratchFolder beside, backup::ScratchFolder::make(scratch));
   TRY(const Settings alone, settings_of_scratch(settings, beside.path() / "node"));

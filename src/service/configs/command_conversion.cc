@@ -40,7 +40,8 @@ Change change_of(const Context& context, const Call& call, log::Outcome outcome,
                                 .sha256 = std::move(*one.mutable_sha256()),
                                 .unchanged = one.unchanged(),
                                 .format = std::move(*one.mutable_format()),
-                                .deleted = deleted});
+                                .deleted = deleted,
+                                .first = one.first()});
     if (const auto found = warnings.find(change.published.back().key); found != warnings.end())
       change.published.back().warnings = std::move(found->second);
     hide_secret_checksums(context, *call.caller, change.published.back());

@@ -26,6 +26,7 @@ struct Published {
   bool unchanged = false;  // not changed, because the same content was already published
   std::string format;
   bool deleted = false;
+  bool first = false;  // the config has never existed before; after a restore, its version can be higher than 1
   std::vector<lint::Problem> warnings{};  // about the given content, even if it was already published
 };
 

@@ -174,7 +174,7 @@ void put_items(ApplyContext& context, StoredChangeRequest& request, std::vector<
 }
 
 void forget_old_requests(ApplyContext& context, std::uint64_t newest) {
-  if (newest <= kKeptRequests) return;
+  if (newest <= context.cursor.floors.change_request + kKeptRequests) return;
   context.db.run("DELETE FROM change_request WHERE number <= ? AND status IN ('published', 'withdrawn')",
                  newest - kKeptRequests);
 }
@@ -317,7 +317,8 @@ Result<> apply(ApplyContext& context, const log::PutChangeRequest& what) {
   }
 
   if (is_new) {
-    request.number = context.db.number("SELECT max(number) FROM change_request") + 1;
+    request.number =
+        std::max(context.db.number("SELECT max(number) FROM change_request"), context.cursor.floors.change_request) + 1;
     forget_old_requests(context, request.number);
     context.outcome.set_created(true);
   }

@@ -1,5 +1,7 @@
 #include "state/apply/apply_cursor.h"
 
+#include <algorithm>
+
 #include "state/apply/schema_rows.h"
 
 namespace cc::state {
@@ -50,6 +52,8 @@ ApplyCursor read_cursor_for_checks(Database& database) {
   cursor.keyring = database.number("SELECT number FROM keyring");
   cursor.schemas = newest_schema_revision(database);
   cursor.change_rules = read_change_rules(database);
+  if (Rows rows = database.query("SELECT version, change_request, release FROM number_floor"); rows.next())
+    cursor.floors = {.version = rows.number(0), .change_request = rows.number(1), .release = rows.number(2)};
   for (Rows rows = database.query("SELECT key FROM gray_history"); rows.next();)
     cursor.gray.insert(rows.text(0));
   return cursor;
@@ -58,7 +62,7 @@ ApplyCursor read_cursor_for_checks(Database& database) {
 ApplyCursor read_cursor(Database& database) {
   ApplyCursor cursor = read_cursor_for_checks(database);
   cursor.archived = read_archive_progress(database);
-  cursor.last_release = database.number("SELECT max(id) FROM release");
+  cursor.last_release = std::max(database.number("SELECT max(id) FROM release"), cursor.floors.release);
   cursor.last_audit = database.number(
       "SELECT id FROM audit UNION ALL SELECT id FROM attempt UNION ALL SELECT id FROM stranger_attempt ORDER BY id "
       "DESC LIMIT 1");

@@ -23,11 +23,18 @@ struct RowNumbers {
   std::uint64_t count() const { return last + 1 - first; }
 };
 
+// Numbers up to these may have been used before a restore, so new ones are higher.
+struct NumberFloors {
+  Version version = 0;
+  std::uint64_t change_request = 0, release = 0;
+};
+
 struct ApplyCursor {
   Position position;
   std::uint64_t keyring = 0;  // number of the keyring; 0: there is none, and nothing is encrypted
   Revision schemas = 0;       // revision of the newest schema; 0: there is none
   ArchiveProgress archived;
+  NumberFloors floors;
   std::uint64_t last_release = 0;  // ids
   std::uint64_t last_audit = 0;
   RowNumbers changes_audited, attempts_audited, anonymous_audited;

@@ -1,5 +1,7 @@
 #include "state/apply/release_rows.h"
 
+#include <algorithm>
+
 #include <fmt/compile.h>
 #include <fmt/format.h>
 #include <sqlite3.h>
@@ -99,7 +101,7 @@ void add_release(ApplyContext& context, const std::optional<LatestRelease>& befo
   const std::uint64_t id = ++context.cursor.last_release;
   const std::uint64_t config = before ? before->number : id;
   const Version last = before ? before->version : 0;
-  release.version = release.deleted ? last : last + 1;
+  release.version = release.deleted ? last : std::max(last, context.cursor.floors.version) + 1;
   release.revision = context.revision();
   release.etag = fmt::format(FMT_COMPILE("\"{}\""), release.revision);
   release.author = context.command.actor();
@@ -129,7 +131,8 @@ void add_release(ApplyContext& context, const std::optional<LatestRelease>& befo
                    release.deleted, id, release.created, release.flags);
   }
 
-  if (release.version > context.options.keep_versions) {
+  // Versions that a restore has skipped do not count.
+  if (release.version > context.cursor.floors.version + context.options.keep_versions) {
     context.db.run("DELETE FROM release WHERE config = ? AND version <= ? AND id <= ?", config,
                    release.version - context.options.keep_versions, context.cursor.archived.forgettable_release());
   }
@@ -152,6 +155,7 @@ void add_release(ApplyContext& context, const std::optional<LatestRelease>& befo
   log::Published& published = *context.outcome.add_published();
   published.set_key(release.key_text);
   published.set_version(release.version);
+  published.set_first(!before);
   published.set_revision(release.revision);
   published.set_md5(release.md5);
   published.set_sha256(release.sha256);

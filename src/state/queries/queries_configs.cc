@@ -119,6 +119,7 @@ std::uint64_t first_release_since(Database& db, Revision revision) {
 // 0: no earlier version was published.
 Version version_before(Database& db, std::uint64_t config, std::uint64_t release, const ReleaseInfo& info) {
   if (info.deleted) return info.version;
+  if (release == config) return 0;  // the number of a config is the id of its first release
   Rows rows = db.query("SELECT deleted FROM release WHERE config = ? AND id < ? ORDER BY version DESC, id DESC LIMIT 1",
                        config, release);
   const bool was_deleted = rows.next() && rows.flag(0);

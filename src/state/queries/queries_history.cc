@@ -25,10 +25,13 @@ Result<Queries::Forgettable> Queries::forgettable(const Keep& keep, Wall now, st
     Forgettable found{.archived = read_archive_progress(db), .elapsed = ages.now()};
     {
       // CROSS JOIN: starts with the configs, few of which have so many releases. Otherwise SQLite would read all
-      // releases.
+      // releases. Versions are counted, because a restore skips some; EXISTS saves that for most configs.
       Rows rows = db.query(
-          "SELECT r.id FROM config c CROSS JOIN release r ON r.config = c.number AND r.version <= c.version - ?1 "
-          "WHERE c.version > ?1 AND r.id <> c.release AND r.id <= ?2 LIMIT ?3",
+          "SELECT r.id FROM config c CROSS JOIN release r ON r.config = c.number AND r.version <= "
+          "(SELECT version FROM release WHERE config = c.number "
+          "GROUP BY version ORDER BY version DESC LIMIT 1 OFFSET ?1) WHERE c.version > ?1 "
+          "AND EXISTS (SELECT 1 FROM release WHERE config = c.number AND version <= c.version - ?1) "
+          "AND r.id <> c.release AND r.id <= ?2 LIMIT ?3",
           keep.versions, found.archived.forgettable_release(), at_most);
       while (rows.next())
         found.releases.push_back(rows.number(0));

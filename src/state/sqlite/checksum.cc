@@ -77,6 +77,7 @@ std::string checksum_of(Database& database) {
   add(digest, database, "SELECT * FROM subscription ORDER BY name");
   add(digest, database, "SELECT * FROM delivery ORDER BY subscription, first");
   add(digest, database, "SELECT * FROM archived");
+  add(digest, database, "SELECT * FROM number_floor");
   add(digest, database, "SELECT sequence, actor, request_id, subject, time, clock FROM answered ORDER BY sequence");
   add_outcomes(digest, database);
   return digest.hex();

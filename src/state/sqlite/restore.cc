@@ -21,6 +21,8 @@ namespace {
 
 // No client has seen numbers in this distance, except after an earlier restore of the same backup.
 constexpr std::uint64_t kFarAbove = 1'000'000'000;
+// The same for versions and change requests, whose numbers people read and type.
+constexpr std::uint64_t kVersionsFarAbove = 1'000'000;
 // Refused requests and logins have audit records, but no revision. So many of them can follow a comparison, and the
 // archive has them: their ids must not be reused.
 constexpr std::uint64_t kMostAttemptsSince = 1'000'000;
@@ -30,26 +32,58 @@ std::uint64_t far_above(Index applied, Index above) {
 }
 
 // The changes for clients that have seen nothing newer than the state.
-ChangesSince nothing_since(const ApplyCursor& cursor) {
+ChangesSince nothing_since(Database& database, const ApplyCursor& cursor) {
   return {.cluster_id = cursor.position.cluster_id,
           .from = cursor.position.revision,
           .applied = cursor.position.applied,
           .revision = cursor.position.revision,
           .last_release = cursor.last_release,
-          .last_audit = cursor.last_audit};
+          .last_audit = cursor.last_audit,
+          .last_change_request =
+              std::max(database.number("SELECT max(number) FROM change_request"), cursor.floors.change_request),
+          .version_floor = cursor.floors.version};
 }
 
+// Assumes that clients have seen newer data of all configs, also of those that the state does not have.
 ChangesSince unknown(Database& database, const ApplyCursor& cursor, Wall made, std::uint64_t far) {
-  ChangesSince since{.cluster_id = cursor.position.cluster_id,
-                     .from = cursor.position.revision,
-                     .found = made,
-                     .applied = cursor.position.applied,
-                     .revision = cursor.position.revision + far,
-                     .last_release = cursor.last_release + far,
-                     .last_audit = cursor.last_audit + far};
+  const std::uint64_t skipped = far / kFarAbove * kVersionsFarAbove;
+  ChangesSince since = nothing_since(database, cursor);
+  since.found = made;
+  since.revision += far;
+  since.last_release += far;
+  since.last_audit += far;
+  since.last_change_request += skipped;
+  since.version_floor = std::max(since.version_floor, database.number("SELECT max(version) FROM config")) + skipped;
   for (Rows rows = database.query("SELECT key, version FROM config WHERE deleted = 0 ORDER BY key"); rows.next();)
     since.configs.push_back({.key = rows.text(0), .version = rows.number(1)});
   return since;
+}
+
+// Adds the results of a comparison to an assumption.
+void add_known_changes(ChangesSince& assumed, const ChangesSince& known) {
+  assumed.cluster_id = known.cluster_id;
+  assumed.from = known.from;
+  assumed.found = known.found;
+  assumed.last_change_request = std::max(assumed.last_change_request, known.last_change_request);
+  assumed.version_floor = std::max(assumed.version_floor, known.version_floor);
+  assumed.access = known.access;
+  std::map<std::string, ChangesSince::Config> configs;
+  for (const ChangesSince::Config& each : assumed.configs)
+    configs[each.key] = each;
+  for (const ChangesSince::Config& each : known.configs)
+    configs[each.key] = each;
+  assumed.configs.clear();
+  for (const auto& [name, each] : configs)
+    assumed.configs.push_back(each);
+}
+
+void raise_number_floors(Database& database, ApplyCursor& cursor, const ChangesSince& since) {
+  NumberFloors& floors = cursor.floors;
+  floors.version = std::max(floors.version, since.version_floor);
+  floors.change_request = std::max(floors.change_request, since.last_change_request);
+  floors.release = std::max(floors.release, since.last_release);
+  database.run("UPDATE number_floor SET version = ?, change_request = ?, release = ?", floors.version,
+               floors.change_request, floors.release);
 }
 
 Release newest_of(ApplyContext& context, const std::string& key, std::uint64_t config) {
@@ -132,7 +166,7 @@ void audit_restored_configs(ApplyContext& context, const ChangesSince& since, co
     context.audit_change("config.restore", place, "", json_text({{"backup", backup}, {"configs", count}}));
 }
 
-void restore(Database& database, ApplyCursor& cursor, const RestoreOptions& how, const ChangesSince& since) {
+Result<> restore(Database& database, ApplyCursor& cursor, const RestoreOptions& how, const ChangesSince& since) {
   log::Command command;
   command.set_actor("restore");  // not a user of the cluster, and equal on all nodes
   command.set_time_ms(milliseconds(since.found));
@@ -141,6 +175,8 @@ void restore(Database& database, ApplyCursor& cursor, const RestoreOptions& how,
   cursor.position.revision = since.revision;
   cursor.last_release = since.last_release;
   cursor.last_audit = since.last_audit + kMostAttemptsSince;
+  raise_number_floors(database, cursor, since);
+  if (how.seen != RestoreOptions::Seen::unknown) TRYV(limit_access_to(context, since.access));
   context.set_action("cluster.restore", how.what);
   const std::string comment = "restored: " + how.what;
   restore_configs(context, since, comment);
@@ -152,6 +188,7 @@ void restore(Database& database, ApplyCursor& cursor, const RestoreOptions& how,
   audit_restored_configs(context, since, how.what);
   context.audit_change("", json_text({{"from_revision", since.from}, {"configs", since.configs.size()}}));
   delete_oldest_audited_changes(database, cursor, options);
+  return {};
 }
 
 Result<> must_include_all_changes(const ChangesSince& since, const RestoreOptions& how) {
@@ -188,7 +225,8 @@ Result<ChangesSince> changed_since(const Path& file, const Position& earlier, Wa
                                               position.revision, earlier.revision));
     }
     const ApplyCursor cursor = read_cursor(*database);
-    ChangesSince since = nothing_since(cursor);
+    ChangesSince since = nothing_since(*database, cursor);
+    since.access = read_later_access(*database, earlier.revision);
     since.from = earlier.revision;
     since.found = now;
     for (Rows rows = database->query("SELECT c.key, c.version, c.deleted, r.author, r.time FROM config c "
@@ -219,11 +257,12 @@ Result<Position> restore_state(const Path& file, const RestoreOptions& how) {
     Database database(file, Database::Access::write);
     TRYV(migrate(database, file));
     ApplyCursor cursor = read_cursor(database);
-    const ChangesSince since =
+    ChangesSince since =
         how.seen == Seen::since ? how.since
-        : how.seen == Seen::unknown
-            ? unknown(database, cursor, how.made, far_above(cursor.position.applied, how.replaced.applied))
-            : nothing_since(cursor);
+        : how.seen == Seen::nothing_newer
+            ? nothing_since(database, cursor)
+            : unknown(database, cursor, how.made, far_above(cursor.position.applied, how.replaced.applied));
+    if (how.seen == Seen::at_least) add_known_changes(since, how.since);
     if (since.cluster_id != cursor.position.cluster_id || since.from != cursor.position.revision) {
       return fail(Code::conflict,
                   fmt::format("the changes since revision {} of cluster {} do not belong to this backup, which is of "
@@ -232,7 +271,7 @@ Result<Position> restore_state(const Path& file, const RestoreOptions& how) {
     }
     TRYV(must_include_all_changes(since, how));
     database.execute("BEGIN IMMEDIATE");
-    if (how.seen != Seen::nothing_newer) restore(database, cursor, how, since);
+    if (how.seen != Seen::nothing_newer) TRYV(restore(database, cursor, how, since));
     cursor.position.applied = since.applied + far_above(since.applied, how.replaced.applied);
     cursor.position.applied_crc = 0;
     write_position(database, cursor.position);

@@ -1,6 +1,6 @@
 // Makes an old state the state of a cluster again, in a way that clients notice. The revision continues above all
 // earlier ones, versions are not reused, and all differences from what clients have seen become new releases. So each
-// watcher is notified and gets the differences.
+// watcher is notified and gets the differences. Access that has ended since stays ended: later_access.h.
 #pragma once
 
 #include <string>
@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "base/system/file.h"
+#include "state/sqlite/later_access.h"
 #include "state/state.h"
 
 namespace cc::state {
@@ -22,6 +23,8 @@ struct ChangesSince {
   Index applied = 0;
   Revision revision = 0;
   std::uint64_t last_release = 0, last_audit = 0;
+  std::uint64_t last_change_request = 0;
+  Version version_floor = 0;  // of an earlier restore: new versions are higher
   struct Config {
     std::string key;
     Version version = 0;
@@ -35,6 +38,7 @@ struct ChangesSince {
     Wall time{};
   };
   std::vector<Other> others;  // other changes: users, environments, drafts, …; oldest first
+  LaterAccess access;
 };
 
 // `file`: the later state; its node may be running. conflict if the two belong to different clusters, or if `earlier`
@@ -47,6 +51,7 @@ struct RestoreOptions {
     nothing_newer,  // the state stays unchanged
     since,          // the changes in `since`
     unknown,        // all configs are published again, with much higher numbers
+    at_least,       // the changes in `since`, and perhaps more: as `unknown`, but access stays ended
   };
   Seen seen = Seen::unknown;
   ChangesSince since = {};
@@ -59,8 +64,9 @@ struct RestoreOptions {
 // Converts the state in `file`, which must not be open, to one with which a new log begins: its position is the
 // beginning of that log, above every entry of the old one. The same result on all nodes for the same input. Ends all
 // sessions, cancels scheduled publishes and pauses the steps of gray releases when clients may have seen something
-// newer. conflict when `since` belongs to another state, or when the replaced state has changes that `seen` does not
-// include: their revisions would be used again, so clients would keep lost contents and miss later ones.
+// newer. With a comparison, see also limit_access_to(). conflict when `since` belongs to another state, or when the
+// replaced state has changes that `seen` does not include: their revisions would be used again, so clients would keep
+// lost contents and miss later ones.
 Result<Position> restore_state(const Path& file, const RestoreOptions& how);
 
 }  // namespace cc::state

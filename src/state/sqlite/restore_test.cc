@@ -2,6 +2,8 @@
 
 #include <map>
 #include <random>
+#include <string>
+#include <vector>
 
 #include "model/change_request.h"
 #include "model/sealed.h"
@@ -39,6 +41,35 @@ class RestoreTest : public StateTest {
     std::filesystem::rename(backup, file);
     reopen();
     return restored ? *restored : Position{};
+  }
+  void create_key(const std::string& id) {
+    log::Command command = commands.make();
+    command.mutable_create_access_key()->set_id(id);
+    command.mutable_create_access_key()->set_application("shop");
+    done(command);
+  }
+  void delete_user(const std::string& name) {
+    log::Command command = commands.make();
+    command.mutable_delete_user()->set_name(name);
+    done(command);
+  }
+  void open_request(const std::string& config) {
+    log::Command command = commands.make();
+    log::ChangeItem& item = *command.mutable_put_change_request()->add_items();
+    set_key(*item.mutable_key(), config);
+    item.set_format("yaml");
+    item.set_content("a: 2\n");
+    done(command);
+  }
+  // "name, password hash, number of roles" of the enabled users.
+  std::vector<std::string> enabled_users() const {
+    std::vector<std::string> all;
+    const Identity identity = state->identity().value();
+    for (const User& user : identity.users) {
+      if (!user.disabled)
+        all.push_back(user.name + ", " + user.password_hash + ", " + std::to_string(user.grants.size()));
+    }
+    return all;
   }
   std::string content(const std::string& key) const {
     const ReleasePtr found = release(key);
@@ -201,6 +232,100 @@ TEST_F(RestoreTest, EndsSessionsAndIsRecordedInTheAuditLog) {
   EXPECT_GT(newest.id, newer.last_audit);
 }
 
+TEST_F(RestoreTest, DoesNotBringBackUsersRolesOrPasswords) {
+  for (const char* name : {"deleted", "demoted", "disabled", "recreated", "renewed", "same"}) {
+    done(commands.put_user(name, "old"));
+    done(commands.grant(name, "viewer"));
+  }
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  delete_user("deleted");
+  done(commands.grant("demoted", "viewer", "", true));
+  log::Command disable = commands.put_user("disabled", "");
+  disable.mutable_put_user()->set_disabled(true);
+  done(disable);
+  delete_user("recreated");
+  done(commands.put_user("recreated", "of another person"));
+  done(commands.grant("recreated", "viewer"));
+  done(commands.put_user("renewed", "new"));
+  done(commands.grant("same", "admin"));
+  done(commands.put_user("intruder"));
+
+  restore(backup, {.seen = Seen::since, .since = since(at_backup)});
+
+  EXPECT_THAT(enabled_users(),
+              ElementsAre("admin, $argon2id$of-admin, 1", "demoted, old, 0", "renewed, new, 1", "same, old, 1"));
+}
+
+TEST_F(RestoreTest, KeepsTheNewAdministratorIfNoOtherIsLeft) {
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  done(commands.put_user("li", "of li"));
+  done(commands.grant("li", "admin"));
+  delete_user("admin");
+  restore(backup, {.seen = Seen::since, .since = since(at_backup)});
+  EXPECT_THAT(enabled_users(), ElementsAre("li, of li, 1"));
+}
+
+TEST_F(RestoreTest, KeepsKeysRevokedAndTakesTheNewerKeyring) {
+  create_key("ck_leaked");
+  create_key("ck_used");
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  log::Command revoke = commands.make();
+  revoke.mutable_revoke_access_key()->set_id("ck_leaked");
+  done(revoke);
+  log::Command rotate = commands.make();
+  rotate.mutable_put_keyring()->set_wrapped("newer keys");
+  auto& encrypted_again = *rotate.mutable_put_keyring()->add_access_keys();
+  encrypted_again.set_id("ck_used");
+  encrypted_again.set_sealed("with the new key");
+  done(rotate);
+
+  restore(backup, {.seen = Seen::at_least, .since = since(at_backup)});
+
+  const std::vector<AccessKey> keys = state->identity().value().keys;
+  ASSERT_EQ(keys.size(), 2u);
+  EXPECT_TRUE(keys[0].revoked);
+  EXPECT_FALSE(keys[1].revoked);
+  EXPECT_EQ(keys[1].sealed, "with the new key");
+  EXPECT_EQ(state->keyring().value(), "newer keys");
+}
+
+TEST_F(RestoreTest, NeitherReopensWithdrawnChangeRequestsNorReusesTheirNumbers) {
+  open_request(kKey);
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  log::Command withdraw = commands.make();
+  withdraw.mutable_review_change_request()->set_number(1);
+  withdraw.mutable_review_change_request()->set_verdict("withdraw");
+  done(withdraw);
+  open_request(kKey);
+
+  restore(backup, {.seen = Seen::since, .since = since(at_backup)});
+
+  open_request(kOther);
+  EXPECT_EQ(queries.change_request(1).value().status, "withdrawn");
+  EXPECT_FALSE(queries.change_request(2));
+  EXPECT_TRUE(queries.change_request(3));
+}
+
+TEST_F(RestoreTest, SkipsVersionsAndChangeRequestsIfNothingIsKnown) {
+  done(commands.publish(kKey, "a: 1"));
+  done(commands.publish(kKey, "a: 2"));
+  restore(copy("backup.db"), {.seen = Seen::unknown});
+  EXPECT_EQ(release(kKey)->version, 1'000'003u);
+  const log::Outcome created = done(commands.publish(kOther, "b: 1"));
+  EXPECT_EQ(created.published(0).version(), 1'000'003u) << "the lost data may have had this config";
+  EXPECT_TRUE(created.published(0).first());
+  open_request(kKey);
+  EXPECT_TRUE(queries.change_request(1'000'001));
+
+  EXPECT_EQ(summarize_state(file).value().releases, 4u) << "skipped versions do not count for the retention";
+  EXPECT_TRUE(queries.forgettable({.versions = 3}, Wall(), 100).value().releases.empty());
+  EXPECT_THAT(queries.forgettable({.versions = 2}, Wall(), 100).value().releases, ElementsAre(1u));
+}
+
 TEST_F(RestoreTest, RejectsFilesOfAnotherState) {
   const Path backup = copy("backup.db");
   ChangesSince other = since(revision());
@@ -275,11 +400,11 @@ TEST_F(RestoreTest, KeepsTheBaseVersionOfDraftsAndChangeRequests) {
   restore(copy("backup.db"), {.seen = Seen::unknown});
 
   const ReleasePtr restored = release(kKey);
-  EXPECT_EQ(restored->version, 2u);
-  EXPECT_EQ(queries.draft(restored->key).value().base_version, 2u);
-  EXPECT_EQ(queries.gray_releases(kKey, false, {}).value().at(0).base_version, 2u);
+  EXPECT_GT(restored->version, 1u);
+  EXPECT_EQ(queries.draft(restored->key).value().base_version, restored->version);
+  EXPECT_EQ(queries.gray_releases(kKey, false, {}).value().at(0).base_version, restored->version);
   const ProposedConfig proposed = queries.change_request(1).value().configs.at(0);
-  EXPECT_EQ(proposed.base_version, 2u);
+  EXPECT_EQ(proposed.base_version, restored->version);
   EXPECT_EQ(proposed.base_revision, restored->revision);
 }
 
