@@ -200,6 +200,8 @@ CREATE TABLE gray_release (
   change_request INTEGER NOT NULL DEFAULT 0,  -- whose contents it has, and whose approvals count; 0: none
   reviewed INTEGER NOT NULL DEFAULT 0,        -- the revision of these contents
   content_id INTEGER NOT NULL DEFAULT 0,      -- equal for equal contents of a config: instances are notified of a change
+  steps_by TEXT NOT NULL DEFAULT '',          -- the user or access key that set or resumed the steps; '': no steps
+  was_read INTEGER NOT NULL DEFAULT 0,        -- an instance has read this content, from any node
   PRIMARY KEY (key, name)
 ) STRICT;
 

@@ -164,6 +164,7 @@ void record_client(service::Context& context, const http::Request& request, cons
   const std::uint64_t place = who != nullptr ? who->place : std::hash<std::string_view>()(request.header(kInstance));
   if (context.instances == nullptr || !context.recent_reads.is_due(&session, release, now, place)) return;
   if (!request.header("Cookie").empty()) return;  // a user who views it in the web console
+  context.gray_reads.note(context.log, context.clock, release);
   constexpr std::size_t kLongestName = 200;
   context.instances->note({.key = release.key_text,
                            .address = request.remote_address,

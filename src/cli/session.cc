@@ -276,9 +276,23 @@ Result<json::value> Session::call_json(http::ClientRequest request) {
   return json_of(answer);
 }
 
+void Session::warn_of_gray_release(const std::string& key, const std::string& name) {
+  add_notice(
+      translated("warning: instances with the gray release {} of {} do not get this change; to end it: config-center "
+                 "gray abandon {} {}",
+                 name, key, key, name));
+}
+
 Result<> Session::check_change(http::ClientRequest request) {
   request.target += request.target.contains('?') ? "&dry_run=true" : "?dry_run=true";
-  TRYV(call(std::move(request)));
+  TRY(const http::ClientResponse answer, call(std::move(request)));
+  constexpr std::string_view kGray = "?gray=";
+  for (const std::string_view each : split(answer.header("X-Config-Gray-Releases"), ',')) {
+    const std::size_t at = each.find(kGray);
+    if (at == std::string_view::npos) continue;
+    TRY(const std::string key, percent_decode(trim(each.substr(0, at))));
+    warn_of_gray_release(key, std::string(each.substr(at + kGray.size())));
+  }
   return {};
 }
 

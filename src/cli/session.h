@@ -61,6 +61,9 @@ class Session {
   std::string emergency;  // --emergency: the reason for ignoring approvals and freeze times
 
   std::string notice;  // printed to standard error after the command
+  void add_notice(std::string_view line) { notice.append(notice.empty() ? "" : "\n").append(line); }
+  // Adds the notice that a change of the config `key` does not reach the instances of this gray release.
+  void warn_of_gray_release(const std::string& key, const std::string& name);
 
   // Runs the selected command with its arguments. Set by the parser.
   std::function<Result<int>()> chosen;
@@ -93,7 +96,7 @@ class Session {
   Result<boost::json::value> call_json(http::ClientRequest request);
   Result<boost::json::value> get_json(const std::string& target) { return call_json({.target = target}); }
   // For --dry-run: returns the error that the change would cause. The server checks it by the same rules and changes
-  // nothing.
+  // nothing. Warns of the gray releases that would keep the change from instances.
   Result<> check_change(http::ClientRequest request);
   // Whether the target exists: true for 200, false for 404, and an error for other statuses.
   Result<bool> is_there(const std::string& target);

@@ -467,6 +467,7 @@ std::string to_text(const GraySteps& steps) {
                                       {"prometheus", steps.prometheus},
                                       {"query", steps.query},
                                       {"webhook", steps.webhook},
+                                      {"sealed_guard", steps.sealed_guard},
                                       {"abandon", steps.abandon},
                                       {"promote", steps.promote}});
 }
@@ -479,6 +480,7 @@ Result<GraySteps> parse_steps(std::string_view text) {
                     .prometheus = text_in("prometheus"),
                     .query = text_in("query"),
                     .webhook = text_in("webhook"),
+                    .sealed_guard = text_in("sealed_guard"),
                     .abandon = value.at("abandon").as_bool(),
                     .promote = value.at("promote").as_bool()};
     for (const json::value& share : value.at("shares").as_array())

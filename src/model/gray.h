@@ -180,6 +180,9 @@ struct GraySteps {
   std::chrono::milliseconds every{0};
   std::string prometheus{}, query{};  // server address and query: any result means a problem
   std::string webhook{};
+  // The whole address of the guard and its token, encrypted: service/configs/gray_guard.h. In the log and the state,
+  // `prometheus` and `webhook` contain only its server.
+  std::string sealed_guard{};
   bool abandon = false;  // what to do at a problem: end the gray release; otherwise pause it
   bool promote = false;  // publish the content after the last step
   bool operator==(const GraySteps&) const = default;
@@ -212,11 +215,13 @@ struct GrayRelease {
   Revision content_id = 0;        // identifies the content for instances: equal contents of a config have the same one
   Wall started{};
   GraySteps steps{};
-  Wall due{};                                // time of the next step; 0 if there is none
+  std::string steps_by{};                    // the user or access key whose permissions the steps need
+  Wall due{};                                // time at which the current step ends; 0 if there is none
   bool held = false;                         // paused until a user resumes it
   std::string problem{};                     // why the next step is blocked
   std::uint64_t change_request = 0;          // with its contents and approvals; 0 if there is none
   Revision reviewed = 0;                     // ChangeRequest::revision of these contents
+  bool was_read = false;                     // whether an instance has read this content, from any node
   std::vector<std::string> together_with{};  // the other configs whose gray releases change together with this one
 };
 

@@ -355,6 +355,7 @@ TEST(GraySteps, RoundTrip) {
                         .every = std::chrono::minutes(30),
                         .prometheus = "http://p:9090",
                         .query = "up == 0",
+                        .sealed_guard = "c2VhbGVk",
                         .abandon = true,
                         .promote = true};
   EXPECT_EQ(parse_steps(to_text(steps)).value(), steps);

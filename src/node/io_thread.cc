@@ -20,6 +20,7 @@
 #include "node/settings/allowed_hosts.h"
 #include "node/waiting_for_cluster.h"
 #include "service/access/load_user_directory.h"
+#include "service/configs/gray.h"
 #include "service/reviews/change_requests.h"
 
 namespace cc::node {
@@ -209,6 +210,17 @@ void IoThread::publish(state::DueChangeRequest due, std::function<void(Result<>)
       done(co_await service::publish_due_change_request(context, request));
     };
     run_task("scheduled change request", task(context_, due, then));
+  });
+}
+
+void IoThread::check_gray_step(std::string key, std::string name, std::function<void(Result<Revision>)> then) {
+  asio::post(io_, [this, key = std::move(key), name = std::move(name), then = std::move(then)] {
+    if (!serving_ || stopping_) return then(fail(Code::unavailable, "the node is not ready"));
+    const auto task = [](service::Context& context, std::string config, std::string gray,
+                         std::function<void(Result<Revision>)> done) -> Task<> {
+      done(co_await service::check_gray_step(context, config, gray));
+    };
+    run_task("step of a gray release", task(context_, key, name, then));
   });
 }
 

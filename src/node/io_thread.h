@@ -71,6 +71,8 @@ class IoThread {
 
   // Thread-safe. Publishes a scheduled change request; `then` is called on this thread, unless it stops.
   void publish(state::DueChangeRequest due, std::function<void(Result<>)> then);
+  // Thread-safe. Runs service::check_gray_step(); `then` as above.
+  void check_gray_step(std::string key, std::string name, std::function<void(Result<Revision>)> then);
 
   // Thread-safe. Messages are handled in the order in which they are posted.
   void post_message(MessagePtr message, std::function<void()> taken);

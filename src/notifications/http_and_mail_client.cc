@@ -112,7 +112,7 @@ struct Outgoing::Impl {
   void begin(const std::string& url);
   Result<OutgoingAnswer> perform(const std::stop_token& asked_to_stop);
   Result<OutgoingAnswer> post(const Post& request, const std::stop_token& asked_to_stop, bool to_each);
-  Result<OutgoingAnswer> get(const std::string& url, const std::stop_token& asked_to_stop);
+  Result<OutgoingAnswer> get(const std::string& url, const std::stop_token& asked_to_stop, const std::string& bearer);
   // Sets the options that GET and POST have in common. `headers` must exist until perform() has returned.
   Result<> begin_request(const std::string& url, bool to_each, List& headers);
   Error failure(CURLcode code) const;
@@ -240,8 +240,10 @@ Result<> Outgoing::Impl::begin_request(const std::string& url, bool to_each, Lis
   return {};
 }
 
-Result<OutgoingAnswer> Outgoing::Impl::get(const std::string& url, const std::stop_token& asked_to_stop) {
+Result<OutgoingAnswer> Outgoing::Impl::get(const std::string& url, const std::stop_token& asked_to_stop,
+                                           const std::string& bearer) {
   List headers(nullptr, &curl_slist_free_all);
+  if (!bearer.empty()) add(headers, "Authorization: Bearer " + bearer);
   TRYV(begin_request(url, false, headers));
   most_kept = kLargestAnswer;
   TRY(OutgoingAnswer all, perform(asked_to_stop));
@@ -277,9 +279,9 @@ Result<OutgoingAnswer> Outgoing::post(const Post& request, const std::stop_token
   return impl_->post(request, stop, false);
 }
 
-Result<OutgoingAnswer> Outgoing::get(const std::string& url, const std::stop_token& stop) {
+Result<OutgoingAnswer> Outgoing::get(const std::string& url, const std::stop_token& stop, const std::string& bearer) {
   impl_->done.clear();
-  return impl_->get(url, stop);
+  return impl_->get(url, stop, bearer);
 }
 
 Result<OutgoingAnswer> Outgoing::post_to_each(const Post& request, const std::stop_token& stop) {

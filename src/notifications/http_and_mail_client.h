@@ -63,8 +63,8 @@ class Outgoing {
 
   // Returns a response with any status as a value. Returns `unavailable` soon after a stop request.
   Result<OutgoingAnswer> post(const Post& request, const std::stop_token& stop);
-  // Returns exhausted if the response has more than 1 MiB.
-  Result<OutgoingAnswer> get(const std::string& url, const std::stop_token& stop);
+  // Returns exhausted if the response has more than 1 MiB. `bearer`: a token for the header Authorization.
+  Result<OutgoingAnswer> get(const std::string& url, const std::stop_token& stop, const std::string& bearer = {});
   // Sends the request to each IP address of the host, one after the other, and so to all instances behind it. Returns
   // the first error or unsuccessful response.
   Result<OutgoingAnswer> post_to_each(const Post& request, const std::stop_token& stop);

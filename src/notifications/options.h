@@ -15,6 +15,7 @@ struct Options {
   std::string mail_from{};  // an address without a name
   std::string console_url{};
   std::chrono::milliseconds give_up_after = std::chrono::hours(72);
+  std::string guard_hosts{};  // servers that guards of gray releases may ask, separated by commas; empty: no list
 };
 
 }  // namespace cc::notifications

@@ -46,6 +46,26 @@ Result<log::Outcome> outcome_of(Result<std::string> answer, std::string_view ide
   return outcome;
 }
 
+// The outcome of a dry run that was accepted.
+log::Outcome outcome_of_dry_run(const Context& context, const log::Command& command) {
+  log::Outcome outcome;
+  outcome.set_revision(context.view.revision());
+  const auto add = [&](const log::Key& key) {
+    outcome.add_would_publish(
+        fmt::format("{}/{}/{}/{}", key.environment(), key.application(), key.cluster(), key.name()));
+  };
+  for (const log::PublishConfigs::One& one : command.publish_configs().configs()) {
+    if (!one.remove()) add(one.key());
+  }
+  if (command.has_roll_back_config()) add(command.roll_back_config().key());
+  if (command.end_gray_release().promote()) {
+    add(command.end_gray_release().key());
+    for (const log::Key& other : command.end_gray_release().others())
+      add(other);
+  }
+  return outcome;
+}
+
 }  // namespace
 
 Task<Result<log::Outcome>> propose(Context& context, const Call& call, log::Command command) {
@@ -65,14 +85,12 @@ Task<Result<log::Outcome>> propose(Context& context, const Call& call, log::Comm
   command.set_time_ms(context.clock.wall().time_since_epoch().count());
 
   std::string bytes = command.SerializeAsString();
-  command.Clear();
   if (call.dry_run) {
     CO_TRYV(co_await query_state(context, call, Work::query,
                                  [&](const state::Queries& queries) { return queries.check_command(bytes); }));
-    log::Outcome accepted;
-    accepted.set_revision(context.view.revision());
-    co_return accepted;
+    co_return outcome_of_dry_run(context, command);
   }
+  command.Clear();
   co_return outcome_of(co_await await_log(context, call.deadline,
                                           [&](auto patience, consensus::Log::Answer answer) {
                                             context.log.propose(std::move(bytes), patience, std::move(answer));

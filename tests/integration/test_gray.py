@@ -1,6 +1,7 @@
 """Gray releases: content for some instances first, identical through every protocol. The instances have different
 addresses, which a trusted proxy forwards."""
 
+import base64
 import http.server
 import json
 import threading
@@ -98,8 +99,6 @@ class Instance:
         return self.get(f"/v1/kv/{self.key}", raw="").body
 
     def consul_folder(self):
-        import base64
-
         [pair] = self.get(f"/v1/kv/dev/{self.app}/", recurse="").json()
         return base64.b64decode(pair["Value"])
 
@@ -430,12 +429,52 @@ def test_automatic_steps_end_with_a_promotion(admin, instance, key, guard):
         percent=10,
         steps={"percents": [50, 100], "every": "1s", "webhook": guard.url + "/ok", "then_promote": True},
     )
+    assert who_has(instance, addresses=ADDRESSES[:30])
     wait_until(lambda: the_only(admin, key) is None, "it is promoted")
     assert admin.read(key).body == GRAY and admin.read(key).version == 2
     asked = guard.at("/ok")
     assert {each["percent"] for each in asked} >= {"10", "50", "100"} and asked[0]["next_percent"] == "50"
     changes = [each for each in admin.items("/v1/audit", target=key, action="gray.change") if each["outcome"] == "done"]
     assert len(changes) == 2 and all(each["actor"] == "system" for each in changes)
+
+
+def test_automatic_promotion_waits_for_an_instance(admin, instance, key):
+    instance.native()
+    steps = {"percents": [], "every": "1s", "then_promote": True}
+    assert start(admin, key, labels=["canray"], steps=steps)["selects_no_instance"]
+    assert admin.read(key, gray="canary").body == GRAY, "a user is not an instance"
+    wait_until(lambda: "no instance has read" in the_only(admin, key).get("problem", ""), "it waits")
+    changed = admin.put(gray(key), {"labels": []}, query={"gray": "canary"}, expect=200).json()
+    assert "selects_no_instance" not in changed
+    assert instance.consul_folder() == GRAY
+    wait_until(lambda: the_only(admin, key) is None, "it is promoted")
+
+
+def test_automatic_steps_need_the_permissions_of_their_author(admin, instance, key, make_user, guard):
+    guard.status = 503  # no step is taken before the user is deleted
+    steps = {"percents": [100], "every": "1s", "webhook": guard.url}
+    author = start(make_user("publisher"), key, percent=10, steps=steps)["steps"]["by"]
+    admin.delete(f"/v1/users/{author}", expect=200)
+    make_user("publisher")  # another user with the same name
+    guard.status = 200
+    held = wait_until(lambda: (now := the_only(admin, key))["held"] and now, "it is held")
+    assert held["percent"] == 10 and author in held["problem"]
+    admin.put(gray(key), {"held": False}, query={"gray": "canary"}, expect=200)
+    wait_until(lambda: the_only(admin, key)["percent"] == 100, "it goes on with the permissions of the admin")
+
+
+def test_content_is_checked_again_before_more_instances_get_it(admin, instance, key):
+    start(admin, key, percent=10, steps={"percents": [100], "every": "1s"}, held=True)
+    canary = {"query": {"gray": "canary"}}
+    admin.put(f"/v1/schemas/{key}", {"properties": {"color": {"enum": ["main"]}}}, expect=201)
+    for wider in ({"percent": 50}, {"labels": ["blue"]}, {"addresses": ["10.0.0.0/8"]}):
+        assert "color" in admin.put(gray(key), wider, **canary, expect=400).error[1]
+    admin.post(gray(key), **canary, expect=400)
+    admin.put(gray(key), {"percent": 5, "held": False}, **canary, expect=200)
+    waits = wait_until(lambda: (now := the_only(admin, key)).get("problem") and now, "it waits")
+    assert "color" in waits["problem"] and waits["percent"] == 5
+    admin.put(f"/v1/schemas/{key}", {"properties": {"color": {"enum": ["main", "gray"]}}}, expect=200)
+    admin.put(gray(key), {"percent": 50}, **canary, expect=200)
 
 
 def test_automatic_steps_stop_on_errors(admin, instance, key, guard):
@@ -481,8 +520,10 @@ def test_automatic_steps_cannot_resume_where_changes_need_approvals(admin, insta
 
 class Prometheus(http.server.BaseHTTPRequestHandler):
     series = []
+    logins = []
 
     def do_GET(self):
+        self.logins.append(self.headers["Authorization"])
         query = urllib.parse.parse_qs(urllib.parse.urlparse(self.path).query)["query"][0]
         found = self.series if query == "rate(errors[1m]) > 5" else []
         body = json.dumps({"status": "success", "data": {"resultType": "vector", "result": found}}).encode()
@@ -519,7 +560,62 @@ def test_prometheus_can_decide_the_steps(admin, instance, key):
         server.server_close()
 
 
+def test_guard_logs_in_with_encrypted_credentials(node, cli, admin, instance, key):
+    server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Prometheus)
+    threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True).start()
+    host = f"127.0.0.1:{server.server_port}"
+    steps = {"percents": [100], "every": "1h", "query": "up == 0"}
+    basic = "Basic " + base64.b64encode(b"me:guard-password").decode()
+    try:
+        started = start(admin, key, percent=10, steps={**steps, "prometheus": f"http://me:guard-password@{host}"})
+        shown = started["steps"]["prometheus"]
+        assert shown == f"http://{host}/…"
+        wait_until(lambda: basic in Prometheus.logins, "the password is sent")
+        change = ("gray", "change", key, "canary", "--steps", "100", "--every", "1h", "--guard-query", "up == 0")
+        cli(*change, "--guard-prometheus", f"http://{host}", "--guard-token-file", "-", input="guard-token\n")
+        wait_until(lambda: "Bearer guard-token" in Prometheus.logins, "the token is sent")
+        Prometheus.logins.clear()
+        cli(*change, "--guard-prometheus", shown)
+        wait_until(lambda: "Bearer guard-token" in Prometheus.logins, "the shortened address keeps the guard")
+        assert "whole address" in cli(*change, "--guard-prometheus", "http://other/…", expect=1).stderr
+        stored = b"".join(file.read_bytes() for file in node.data.rglob("*") if file.is_file())
+        assert b"guard-password" not in stored and b"guard-token" not in stored
+    finally:
+        admin.delete(gray(key), query={"gray": "canary"})
+        server.shutdown()
+        server.server_close()
+
+
+def test_operators_can_list_the_hosts_of_guards(make_node, guard):
+    admin = log_in(make_node(notifications_guard_hosts=f"prometheus,{guard.address}"))
+    key = "dev/shop/default/application.properties"
+    admin.publish(key, MAIN)
+    steps = {"percents": [100], "every": "1h"}
+    for url in ("http://127.0.0.1:1/", "http://prometheus@other/", "http://prometheus.example.com/"):
+        body = {"content": "a=1\n", "percent": 10, "steps": {**steps, "webhook": url}}
+        assert "guard_hosts" in admin.put(gray(key), body, query={"gray": "canary"}, expect=403).error[1]
+    start(admin, key, percent=10, steps={**steps, "webhook": guard.url + "/listed"})
+    wait_until(lambda: guard.at("/listed"), "the listed guard is asked, although it is on the same machine")
+
+
 # --- the command line ---
+
+
+def test_changes_name_the_gray_releases_that_keep_them_from_instances(cli, admin, instance, key):
+    second = admin.publish(key, b"color=bad\n")
+    assert "gray_releases" not in second
+    start(admin, key)
+    third = admin.publish(key, b"color=worse\n")
+    assert third["gray_releases"] == ["canary"]
+    warning = f"the gray release canary of {key} do not get this change"
+    for command in (("rollback", "--revision", third["revision"]), ("rollback", key, 1)):
+        assert warning in cli(*command, "--dry-run").stderr
+        assert warning in cli(*command).stderr
+    assert warning in cli("publish", key, "--file", "-", "--dry-run", input="color=new\n").stderr
+    assert instance.native() == GRAY
+    told = cli("rollback", key, 1, "--abandon-gray").stderr
+    assert "abandoned the gray release canary" in told and warning not in told
+    assert instance.native() == MAIN
 
 
 def test_works_on_the_command_line(cli, admin, instance, key, tmp_path):

@@ -66,6 +66,7 @@ http::Response one_answer(service::Context& context, const service::Call& call, 
 // The configs below a prefix that the caller may read.
 struct Below {
   std::vector<view::PackedPtr> releases;
+  std::vector<ReleasePtr> of_instance;  // those of configs with gray releases
   std::uint64_t bytes = 0, largest = 0;
   bool filtered = false;
 };
@@ -82,7 +83,8 @@ Below find_below(const service::Context& context, const service::Call& call, std
   below.filtered = hidden != 0;
   for (view::PackedPtr& release : below.releases) {
     if (release->gray() != nullptr)
-      release = view::PackedRelease::pack(context.view.find(release->key(), call.instance));
+      release =
+          view::PackedRelease::pack(below.of_instance.emplace_back(context.view.find(release->key(), call.instance)));
     if (release->has_values()) release = view::PackedRelease::pack(service::with_values_for(caller, release->unpack()));
     below.bytes += release->content_size();
     below.largest = std::max(below.largest, release->content_size());
@@ -111,6 +113,8 @@ Task<http::Response> many_answer(service::Context& context, service::Call call, 
     response.body(show.pretty ? indented(json) : std::move(json));
     co_return response;
   }
+  for (const ReleasePtr& release : below.of_instance)
+    context.gray_reads.note(context.log, context.clock, *release);
   for (const view::PackedPtr& release : below.releases) {
     context.reads->add(std::string(parts_of(release->key()).environment));
     if (release->secret()) service::record_reveal(context, call, std::string(release->key()));

@@ -305,6 +305,7 @@ void Client::record_client(const service::Call& call, const ConfigKey& key) {
   const Wall now = context.clock.wall();
   if (!release || release->deleted || context.instances == nullptr || !context.recent_reads.is_due(this, *release, now))
     return;
+  context.gray_reads.note(context.log, context.clock, *release);
   context.instances->note({.key = release->key_text,
                            .address = call.address,
                            .client = name_,

@@ -41,6 +41,21 @@ std::string_view lines_of(Format format) {
   return kLines[static_cast<std::size_t>(format)];
 }
 
+// Has no body, so a header names the gray releases: "KEY?gray=NAME, …", as many as proxies accept.
+http::Response dry_run_answer(const service::Change& change) {
+  constexpr std::size_t kLongestHeader = 3000;
+  std::string all;
+  for (const service::Published& config : change.would_be_hidden) {
+    for (const std::string& name : config.gray_releases) {
+      const std::string one = fmt::format("{}?gray={}", percent_encode(config.key, true), name);
+      if (all.empty() || all.size() + one.size() <= kLongestHeader) all += all.empty() ? one : ", " + one;
+    }
+  }
+  http::Response response(204);
+  if (!all.empty()) response.header("X-Config-Gray-Releases", all);
+  return response;
+}
+
 }  // namespace
 
 http::Response content_answer(const http::Request& request, ReleasePtr release) {
@@ -112,11 +127,17 @@ json::object published_json(const service::Published& published) {
                    {"sha256", published.sha256}};
   if (published.unchanged) out["unchanged"] = true;
   add_warnings(out, published.warnings);
+  if (!published.gray_releases.empty()) {
+    json::array names;
+    for (const std::string& name : published.gray_releases)
+      names.emplace_back(name);
+    out["gray_releases"] = std::move(names);
+  }
   return out;
 }
 
 Result<http::Response> published_answer(const service::Change& change) {
-  if (change.dry_run) return http::Response(204);
+  if (change.dry_run) return dry_run_answer(change);
   if (change.published.size() != 1 + change.together_with.size())
     return fail(Code::internal,
                 "the log did not return the published configs: check that all nodes have the same version");
@@ -131,7 +152,7 @@ Result<http::Response> published_answer(const service::Change& change) {
 }
 
 http::Response committed_answer(const service::Change& change) {
-  if (change.dry_run) return http::Response(204);
+  if (change.dry_run) return dry_run_answer(change);
   json::array published;
   for (const service::Published& one : change.published) {
     json::object item = published_json(one);

@@ -300,8 +300,8 @@ Result<std::uint64_t> revision_to_publish(Session& session, const ChangeOptions&
   return revision;
 }
 
-Result<> start_gray(Session& session, const ChangeOptions& options, const std::string& target, std::uint64_t seen) {
-  TRY(json::object gray, json_of(options.rollout, true));
+Result<> start_gray(Session& session, const ChangeOptions& options, json::object gray, const std::string& target,
+                    std::uint64_t seen) {
   gray["name"] = options.gray;
   json::object body;
   body["gray"] = std::move(gray);
@@ -329,7 +329,7 @@ Result<> publish_change(Session& session, const ChangeOptions& options) {
     body["at"] = format_time(at);
   }
   TRY(const std::uint64_t seen, revision_to_publish(session, options));
-  if (!options.gray.empty()) return start_gray(session, options, target, seen);
+  if (!options.gray.empty()) return start_gray(session, options, rollout, target, seen);
   TRY(const json::value outcome,
       session.call_json(request_of("POST", with_query(target, {{"comment", options.text}}), body, seen)));
   if (options.at.empty()) return print_commit(session, outcome);

@@ -74,8 +74,9 @@ std::string next_of(const boost::json::value& gray) {
   if (steps == nullptr || !steps->as_object().contains("due")) return "";
   const boost::json::array& percents = steps->at("percents").as_array();
   const std::string due = time_text(member_text(*steps, "due"));
-  return percents.empty() ? translated("promoted at {}", due)
-                          : translated("{} % at {}", percent_in(percents.front()), due);
+  if (!percents.empty()) return translated("{} % at {}", percent_in(percents.front()), due);
+  return member_text(*steps, "then_promote") == "true" ? translated("promoted at {}", due)
+                                                       : translated("guarded until {}", due);
 }
 
 std::string gray_text(const boost::json::value& gray, bool starts) {
@@ -96,7 +97,8 @@ void note_other_configs(Session& session, const boost::json::value& gray) {
   std::vector<std::string_view> keys;
   for (const boost::json::value& key : others->as_array())
     keys.emplace_back(key.as_string());
-  session.notice = translated("applies also to {}: gray releases of a change request change together", list_text(keys));
+  session.add_notice(
+      translated("applies also to {}: gray releases of a change request change together", list_text(keys)));
 }
 
 // For a dry run, whose response is empty.
@@ -143,6 +145,8 @@ Result<> change_gray(Session& session, const GrayOptions& options, bool starts) 
   if (session.dry_run) return check_gray_change(session, options, key, std::move(request), content, starts);
   TRY(const boost::json::value outcome, session.call_json(std::move(request)));
   print_warnings(session, outcome);
+  if (member_text(outcome, "selects_no_instance") == "true")
+    session.add_notice(translated("warning: {} selects none of the instances that this server knows", options.name));
   note_other_configs(session, outcome);
   return session.print(outcome, [&] { return gray_text(outcome, starts); });
 }

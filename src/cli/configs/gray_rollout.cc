@@ -8,8 +8,10 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/text/text.h"
 #include "cli/option_checks.h"
 #include "cli/session.h"
+#include "cli/terminal.h"
 #include "cli/translated.h"
 #include "model/quote.h"
 
@@ -36,7 +38,7 @@ boost::json::array texts(const std::vector<std::string>& all) {
 
 // nullopt without steps.
 Result<std::optional<boost::json::object>> steps_of(const GrayRollout& rollout, std::vector<double> percents) {
-  const bool guarded = !rollout.prometheus.empty() || !rollout.webhook.empty();
+  const bool guarded = !rollout.prometheus.empty() || !rollout.webhook.empty() || !rollout.token_file.empty();
   if (percents.empty() && !rollout.then_promote) {
     if (guarded || !rollout.every.empty() || !rollout.on_failure.empty())
       return wrong_usage(translated("--every requires steps: --steps 5%,25%,100% --every 30m"));
@@ -51,6 +53,12 @@ Result<std::optional<boost::json::object>> steps_of(const GrayRollout& rollout, 
   if (!rollout.prometheus.empty()) steps["prometheus"] = rollout.prometheus;
   if (!rollout.query.empty()) steps["query"] = rollout.query;
   if (!rollout.webhook.empty()) steps["webhook"] = rollout.webhook;
+  if (!rollout.token_file.empty()) {
+    TRY(const std::string text, read_file_or_input(rollout.token_file));
+    const std::string token(trim(std::string_view(text).substr(0, text.find_first_of("\r\n"))));
+    if (token.empty()) return wrong_usage(translated("the first line of {} contains no token", rollout.token_file));
+    steps["token"] = token;
+  }
   if (!rollout.on_failure.empty()) steps["on_failure"] = rollout.on_failure;
   return steps;
 }
@@ -89,6 +97,10 @@ void add_rollout(CLI::App& command, GrayRollout& rollout) {
       .add_option("--guard-webhook", rollout.webhook, "URL to check instead: status 200 means success, 409 a problem")
       ->excludes(prometheus)
       ->type_name("URL");
+  command
+      .add_option("--guard-token-file", rollout.token_file,
+                  "File with a bearer token for the guard; a password goes into its URL: https://USER:PASSWORD@HOST")
+      ->type_name("FILE");
   command.add_option("--on-failure", rollout.on_failure, "Action if there is a problem: hold (default) or abandon")
       ->check(one_of({"hold", "abandon"}))
       ->type_name("WHAT");

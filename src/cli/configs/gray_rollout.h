@@ -17,7 +17,7 @@ namespace cc::cli {
 struct GrayRollout {
   std::string percent;
   std::vector<std::string> labels, addresses, steps;
-  std::string every, prometheus, query, webhook, on_failure;
+  std::string every, prometheus, query, webhook, token_file, on_failure;
   bool then_promote = false;
 };
 

@@ -3,12 +3,15 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/configs/conflict_checks.h"
 #include "cli/configs/release_output.h"
+#include "cli/configs/warnings_output.h"
 #include "cli/option_checks.h"
 #include "cli/session.h"
+#include "cli/terminal.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
 
@@ -19,8 +22,44 @@ struct RollbackOptions {
   std::string key, message;
   std::uint64_t version = 0, revision = 0;
   std::optional<std::uint64_t> if_match;
-  bool force = false;
+  bool force = false, abandon_gray = false;
 };
+
+bool agrees_to_abandon(const Session& session, const RollbackOptions& options, const std::string& key,
+                       const std::string& name) {
+  if (options.abandon_gray) return true;
+  if (!input_is_terminal() || session.output != Output::table) return false;
+  const auto answer = ask(
+      translated("{} is rolled back, but not for the instances of the gray release {}. Abandon it? [y/N] ", key, name),
+      false);
+  return answer && (equal_ignoring_case(trim(*answer), "y") || equal_ignoring_case(trim(*answer), "yes"));
+}
+
+// Offers to end the gray releases that keep a rollback from instances. `release`: from the response to the rollback;
+// afterwards it names only the gray releases that remain, also if there is an error.
+Result<> abandon_gray_releases(Session& session, const RollbackOptions& options, boost::json::value& release) {
+  boost::json::value* const listed = release.as_object().if_contains("gray_releases");
+  if (listed == nullptr) return {};
+  const std::string config = member_text(release, "key");
+  TRY(const ConfigKey key, parse_key(config));
+  boost::json::array& names = listed->as_array();
+  for (std::size_t i = 0; i < names.size();) {
+    const std::string name(names[i].as_string());
+    if (!agrees_to_abandon(session, options, config, name)) {
+      ++i;
+      continue;
+    }
+    TRY(const http::ClientResponse answer,
+        session.send({.method = "DELETE",
+                      .target = with_query(path_of("/v1/gray", key), {{"gray", name}, {"comment", options.message}})}));
+    // 404: it has ended together with that of another config.
+    if (answer.status >= 400 && answer.status != 404) return fail(session.error_of_answer(answer));
+    session.add_notice(translated("abandoned the gray release {} of {}", name, config));
+    names.erase(names.begin() + i);
+  }
+  if (names.empty()) release.as_object().erase("gray_releases");
+  return {};
+}
 
 Result<> roll_back_config(Session& session, const RollbackOptions& options) {
   TRY(const ConfigKey key, parse_key(options.key));
@@ -37,11 +76,13 @@ Result<> roll_back_config(Session& session, const RollbackOptions& options) {
     return print_planned_release(session, translated("roll back {} to version {}", options.key, version), key, before,
                                  old.body);
   }
-  TRY(const boost::json::value outcome, session.call_json(std::move(request)));
-  return print_release(
+  TRY(boost::json::value outcome, session.call_json(std::move(request)));
+  const Result<> abandoned = abandon_gray_releases(session, options, outcome);
+  TRYV(print_release(
       session, outcome,
       translated("rolled back {}: version {}, revision {} (the content of version {})\n", member_text(outcome, "key"),
-                 member_text(outcome, "version"), member_text(outcome, "revision"), version));
+                 member_text(outcome, "version"), member_text(outcome, "revision"), version)));
+  return abandoned;
 }
 
 // Checks that the configs have not changed since the revision. The error lists all that have.
@@ -88,8 +129,13 @@ Result<> roll_back_revision(Session& session, const RollbackOptions& options) {
     return session.print({{"dry_run", true}, {"would", what}, {"changes", changed.at("changes")}},
                          [&] { return translated("would {}; nothing was changed\n", what) + table.to_text(); });
   }
-  TRY(const boost::json::value outcome, session.call_json(std::move(request)));
-  return session.print(outcome, [&] {
+  TRY(boost::json::value outcome, session.call_json(std::move(request)));
+  Result<> abandoned;
+  for (boost::json::value& each : outcome.at("published").as_array()) {
+    if (abandoned) abandoned = abandon_gray_releases(session, options, each);
+  }
+  print_warnings(session, outcome);
+  const auto as_text = [&] {
     std::string text;
     for (const boost::json::value& each : outcome.at("published").as_array()) {
       const bool deleted = member_text(each, "deleted") == "true";
@@ -99,7 +145,9 @@ Result<> roll_back_revision(Session& session, const RollbackOptions& options) {
     }
     return text +
            translated("reverted revision {} with revision {}\n", options.revision, member_text(outcome, "revision"));
-  });
+  };
+  TRYV(session.print(outcome, as_text));
+  return abandoned;
 }
 
 Result<> roll_back(Session& session, const RollbackOptions& options) {
@@ -126,6 +174,8 @@ void add_rollback(CLI::App& root, Session& session) {
       ->check(positive())
       ->type_name("REVISION");
   command->add_flag("--force", options->force, "With --revision: also configs that have changed since");
+  command->add_flag("--abandon-gray", options->abandon_gray,
+                    "Also end the gray releases of these configs, so that all instances get the rollback");
   command->add_option("-m,--message", options->message, "Reason, for the history")->type_name("TEXT");
   add_if_match(*command, options->if_match, "Only if the config still has this revision");
   add_emergency(*command, session);

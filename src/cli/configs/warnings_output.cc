@@ -31,24 +31,21 @@ class Notices {
       if (++count_ > kMostTold) continue;
       const std::string line = member_text(warning, "line"), text = member_text(warning, "text");
       const std::string reason = member_text(warning, "reason");  // only from POST /v1/check
-      line_of(translated("warning: {}:{}:{}: {} [{}]", key, line, member_text(warning, "column"),
-                         visible(reason.empty() ? sentence(warning) : reason), member_text(warning, "code")));
-      if (!text.empty()) line_of(fmt::format("{:>5} | {}", line, visible(text)));
+      session_.add_notice(translated("warning: {}:{}:{}: {} [{}]", key, line, member_text(warning, "column"),
+                                     visible(reason.empty() ? sentence(warning) : reason),
+                                     member_text(warning, "code")));
+      if (!text.empty()) session_.add_notice(fmt::format("{:>5} | {}", line, visible(text)));
     }
   }
 
   void finish() {
     if (count_ > kMostTold)
-      line_of(translated_plural(count_ - kMostTold, "and {} warning more; to show all: config-center lint FILE",
-                                "and {} warnings more; to show all: config-center lint FILE", count_ - kMostTold));
+      session_.add_notice(
+          translated_plural(count_ - kMostTold, "and {} warning more; to show all: config-center lint FILE",
+                            "and {} warnings more; to show all: config-center lint FILE", count_ - kMostTold));
   }
 
  private:
-  void line_of(const std::string& text) {
-    if (!session_.notice.empty()) session_.notice += '\n';
-    session_.notice += text;
-  }
-
   Session& session_;
   std::size_t count_ = 0;
 };
@@ -61,6 +58,10 @@ void print_warnings(Session& session, const boost::json::value& outcome) {
     const boost::json::value* const warnings = of.as_object().if_contains("warnings");
     const bool is_schema = of.as_object().contains("pattern");
     if (warnings != nullptr) notices.add(member_text(of, is_schema ? "pattern" : "key"), warnings->as_array());
+    if (const boost::json::value* const gray = of.as_object().if_contains("gray_releases")) {
+      for (const boost::json::value& name : gray->as_array())
+        session.warn_of_gray_release(member_text(of, "key"), std::string(name.as_string()));
+    }
   };
   add(outcome);
   if (const boost::json::value* const published = outcome.as_object().if_contains("published")) {

@@ -1,6 +1,6 @@
 #include "node/leader/gray_health_check.h"
 
-#include <utility>
+#include <chrono>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -14,30 +14,41 @@ namespace json = boost::json;
 
 using notifications::OutgoingAnswer;
 
-notifications::OutgoingOptions with_patience(notifications::OutgoingOptions options) {
+notifications::OutgoingOptions options_for_guards(const notifications::Options& all) {
   constexpr std::chrono::seconds kPatienceWithGuards{5};
+  notifications::OutgoingOptions options = all.outgoing;
   options.timeout = kPatienceWithGuards;
+  // A listed host can be this machine, for example with the Prometheus of a small deployment.
+  if (!trim(all.guard_hosts).empty()) options.address_policy = notifications::AddressPolicy::everywhere;
   return options;
 }
 
-// The URL of the query API of the Prometheus server at `address`, which may contain a path.
+// The URL of the query API of the Prometheus server at `address`, which may contain a path and parameters.
 std::string query_url(const std::string& address, const std::string& query) {
-  std::string url = address.substr(0, address.find_first_of("?#"));
+  const std::string whole = address.substr(0, address.find('#'));
+  const std::size_t mark = whole.find('?');
+  const std::string parameters = mark == std::string::npos ? std::string() : "&" + whole.substr(mark + 1);
+  std::string url = whole.substr(0, mark);
   while (url.ends_with('/'))
     url.pop_back();
-  return url + "/api/v1/query?query=" + percent_encode(query);
+  return url + "/api/v1/query?query=" + percent_encode(query) + parameters;
 }
 
 }  // namespace
 
-GuardClient::GuardClient(notifications::OutgoingOptions options) : outgoing_(with_patience(std::move(options))) {}
+GuardClient::GuardClient(const notifications::Options& options)
+    : hosts_(options.guard_hosts), outgoing_(options_for_guards(options)) {}
 
-Result<Verdict> GuardClient::ask(const GrayRelease& release, const std::stop_token& stop) {
-  return release.steps.prometheus.empty() ? ask_webhook(release, stop) : ask_prometheus(release.steps, stop);
+Result<Verdict> GuardClient::ask(const GrayRelease& release, const service::GuardAccess& guard,
+                                 const std::stop_token& stop) {
+  TRYV(service::check_guard_host(hosts_, guard.url));  // the list may have changed since the steps were set
+  return release.steps.prometheus.empty() ? ask_webhook(release, guard, stop)
+                                          : ask_prometheus(release.steps, guard, stop);
 }
 
-Result<Verdict> GuardClient::ask_prometheus(const GraySteps& steps, const std::stop_token& stop) {
-  TRY(const OutgoingAnswer answer, outgoing_.get(query_url(steps.prometheus, steps.query), stop));
+Result<Verdict> GuardClient::ask_prometheus(const GraySteps& steps, const service::GuardAccess& guard,
+                                            const std::stop_token& stop) {
+  TRY(const OutgoingAnswer answer, outgoing_.get(query_url(guard.url, steps.query), stop, guard.token));
   if (answer.status != 200)
     return fail(Code::unavailable, fmt::format("Prometheus responds with status {}", answer.status));
   boost::system::error_code broken;
@@ -55,19 +66,23 @@ Result<Verdict> GuardClient::ask_prometheus(const GraySteps& steps, const std::s
                 "rate(errors[1m]) > 5");
   }
   const std::size_t series = result->get_array().size();
+  const json::value* const warnings = object->if_contains("warnings");
+  if (series == 0 && warnings != nullptr && warnings->is_array() && !warnings->get_array().empty())
+    return fail(Code::unavailable, "the result from Prometheus is empty, but has warnings: data may be missing");
   if (series == 0) return Verdict{};
   return Verdict{.bad = true,
                  .reason = fmt::format("the Prometheus query has {} result{}", series, series == 1 ? "" : "s")};
 }
 
-Result<Verdict> GuardClient::ask_webhook(const GrayRelease& release, const std::stop_token& stop) {
+Result<Verdict> GuardClient::ask_webhook(const GrayRelease& release, const service::GuardAccess& guard,
+                                         const std::stop_token& stop) {
   json::object body{{"key", release.key}, {"name", release.name}, {"percent", percent_text(release.rule.share())}};
   if (release.rule.change_request != 0) body["change_request"] = release.rule.change_request;
   if (!release.steps.shares.empty()) body["next_percent"] = percent_text(release.steps.shares.front());
-  TRY(const OutgoingAnswer answer, outgoing_.post({.url = release.steps.webhook,
-                                                   .headers = {{"Content-Type", "application/json"}},
-                                                   .body = json::serialize(body)},
-                                                  stop));
+  notifications::Post request{
+      .url = guard.url, .headers = {{"Content-Type", "application/json"}}, .body = json::serialize(body)};
+  if (!guard.token.empty()) request.headers.emplace_back("Authorization", "Bearer " + guard.token);
+  TRY(const OutgoingAnswer answer, outgoing_.post(request, stop));
   if (answer.status == 200) return Verdict{};
   if (answer.status == 409) return Verdict{.bad = true, .reason = "the webhook reports a problem"};
   return fail(

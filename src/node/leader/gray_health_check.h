@@ -7,6 +7,8 @@
 #include "base/result.h"
 #include "model/gray.h"
 #include "notifications/http_and_mail_client.h"
+#include "notifications/options.h"
+#include "service/configs/gray_guard.h"
 
 namespace cc::node {
 
@@ -17,17 +19,21 @@ struct Verdict {
 // Not thread-safe.
 class GuardClient {
  public:
-  // Guards are subject to the same address restrictions and use the same proxy as receivers of notifications.
-  explicit GuardClient(notifications::OutgoingOptions options);
+  // Guards use the same proxy as receivers of notifications. They are subject to the same address restrictions, unless
+  // the operator has listed their hosts.
+  explicit GuardClient(const notifications::Options& options);
 
   // Returns an error if there is no valid response within 5 seconds, or if the guard's address is not allowed.
   // requires: steps.has_guard()
-  Result<Verdict> ask(const GrayRelease& release, const std::stop_token& stop);
+  Result<Verdict> ask(const GrayRelease& release, const service::GuardAccess& guard, const std::stop_token& stop);
 
  private:
-  Result<Verdict> ask_prometheus(const GraySteps& steps, const std::stop_token& stop);
-  Result<Verdict> ask_webhook(const GrayRelease& release, const std::stop_token& stop);
+  Result<Verdict> ask_prometheus(const GraySteps& steps, const service::GuardAccess& guard,
+                                 const std::stop_token& stop);
+  Result<Verdict> ask_webhook(const GrayRelease& release, const service::GuardAccess& guard,
+                              const std::stop_token& stop);
 
+  const std::string hosts_;
   notifications::Outgoing outgoing_;
 };
 

@@ -64,7 +64,8 @@ void GrayStepper::wait_for_guards() const {
 
 bool GrayStepper::update(const GrayRelease& release) {
   Watched& watched = watched_[id_of(release)];
-  if (watched.revision != release.revision) watched = {.revision = release.revision};
+  if (watched.revision != release.revision || watched.due != release.due)
+    watched = {.revision = release.revision, .due = release.due};
   const Mono now = of_.clock.now();
   const bool tries = release.due <= of_.clock.wall() && (!watched.tried || now - *watched.tried >= kTryAgainAfter);
   if (release.steps.has_guard()) {
@@ -116,14 +117,23 @@ void GrayStepper::act_on(const Result<Verdict>& verdict, const GrayRelease& rele
 }
 
 void GrayStepper::take_step(const GrayRelease& release, Watched& watched) {
-  const bool was_last = release.steps.shares.empty() && release.steps.promote;
-  const auto done = was_last ? end(release, true, "its last step is over") : step(release, {});
+  const auto done = advance(release);
   watched.tried = of_.clock.now();
   if (done) {
     watched.step_problem = release.problem;  // the step has cleared it
   } else if (is_refusal(done.error())) {
     watched.step_problem = done.error().message;
   }
+}
+
+Result<> GrayStepper::advance(const GrayRelease& release) {
+  const bool was_last = release.steps.shares.empty();
+  if (was_last && !release.steps.promote) return step(release, {});  // the guard is no longer asked
+  const Result<Revision> schemas = of_.check_step(release);
+  if (!schemas && schemas.error().code == Code::permission_denied)
+    return step(release, {.hold = true, .problem = schemas.error().message});
+  if (!schemas) return fail(Error(schemas.error()));
+  return was_last ? end(release, true, "its last step is over", *schemas) : step(release, {.schemas = *schemas});
 }
 
 Result<> GrayStepper::step(const GrayRelease& release, const Step& how) {
@@ -135,10 +145,11 @@ Result<> GrayStepper::step(const GrayRelease& release, const Step& how) {
   what.set_hold(how.hold);
   what.set_wait(how.wait);
   what.set_problem(how.problem);
+  what.set_schemas(how.schemas);
   return propose_step(std::move(command));
 }
 
-Result<> GrayStepper::end(const GrayRelease& release, bool promote, const std::string& reason) {
+Result<> GrayStepper::end(const GrayRelease& release, bool promote, const std::string& reason, Revision schemas) {
   log::Command command;
   log::EndGrayRelease& what = *command.mutable_end_gray_release();
   put_key(release, *what.mutable_key());
@@ -146,6 +157,7 @@ Result<> GrayStepper::end(const GrayRelease& release, bool promote, const std::s
   what.mutable_expected()->set_revision(release.revision);
   what.set_promote(promote);
   what.set_reason(reason);
+  what.set_schemas(schemas);
   return propose_step(std::move(command));
 }
 

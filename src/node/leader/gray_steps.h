@@ -26,6 +26,8 @@ struct GrayStepping {
   const Clock& clock;
   // Whether the new content causes problems; an error if the guard does not respond. Called by several threads.
   std::function<Result<Verdict>(const GrayRelease&)> ask_guard;
+  // service::check_gray_step(). Blocks.
+  std::function<Result<Revision>(const GrayRelease&)> check_step;
 };
 
 // Handles all gray releases with steps for one term of a leader. Those that change together (GrayRule::change_request)
@@ -37,7 +39,7 @@ class GrayStepper {
   // Uses the responses of the guards, runs the steps that are due, and promotes after the last one. Then it asks the
   // guards without waiting for them, so that one that does not respond delays only its own gray release. A step that
   // the state would refuse, for example in a freeze time, is not proposed: the refusal is stored once as the problem of
-  // the gray release, and the step is retried every 10 seconds.
+  // the gray release, and the step is retried every 10 seconds. Steps whose author has lost the permission are paused.
   void run_once();
   // Waits until all guards have responded. For tests.
   void wait_for_guards() const;
@@ -46,6 +48,7 @@ class GrayStepper {
   // What this leader remembers about a gray release in addition to the state. Reset when the gray release changes.
   struct Watched {
     Revision revision = 0;        // revision of the gray release
+    Wall due{};                   // changes without a revision when the first instance reads it
     std::optional<Mono> asked{};  // time of the last response of the guard
     std::optional<Mono> tried{};  // time of the last attempt of a step
     bool is_good = false;         // the last response of the guard
@@ -62,6 +65,7 @@ class GrayStepper {
   struct Step {
     bool hold = false, wait = false;
     std::string problem{};
+    Revision schemas = 0;
   };
 
   // Returns false if the guard must be asked first.
@@ -70,8 +74,9 @@ class GrayStepper {
   void act_on(const Result<Verdict>& verdict, const GrayRelease& release, Watched& watched);
   void ask_guards(std::vector<const GrayRelease*> releases);
   void take_step(const GrayRelease& release, Watched& watched);
+  Result<> advance(const GrayRelease& release);
   Result<> step(const GrayRelease& release, const Step& how);
-  Result<> end(const GrayRelease& release, bool promote, const std::string& reason);
+  Result<> end(const GrayRelease& release, bool promote, const std::string& reason, Revision schemas = 0);
   Result<> propose_step(log::Command command);
 
   const GrayStepping& of_;

@@ -49,6 +49,16 @@ class GrayStepperTest : public testing::Test {
     propose(command);
     clock_.advance(minutes(2));
   }
+  // An instance reads the gray release from some node.
+  void read_by_instance() {
+    log::Command command = commands_.make();
+    log::RecordGrayRead& what = *command.mutable_record_gray_read();
+    state::set_key(*what.mutable_key(), state::kKey);
+    what.set_name("canary");
+    what.set_revision(canary()->content_revision);
+    propose(command);
+    clock_.advance(minutes(2));
+  }
   // Starts a freeze time of one day.
   void freeze() {
     log::Command command = commands_.make();
@@ -87,16 +97,21 @@ class GrayStepperTest : public testing::Test {
       consensus::Log::open({.directory = folder_.path() / "raft", .min_free_disk = 0}, machine_).value();
   state::Queries queries_{folder_.path() / "state.db", 4, [this](auto patience) { return log_->flush(patience); }};
   Result<Verdict> verdict_ = Verdict{};
+  Result<Revision> checked_ = Revision{0};
   std::atomic<int> asked_ = 0;
   std::promise<void> responds_;  // the guard http://hangs/ responds then
   std::shared_future<void> responded_ = responds_.get_future().share();
   std::stop_token stop_;
-  const GrayStepping stepping_{
-      .log = *log_, .queries = queries_, .clock = clock_, .ask_guard = [this](const GrayRelease& release) {
-        if (release.steps.webhook == "http://hangs/") responded_.wait();
-        ++asked_;
-        return verdict_;
-      }};
+  const GrayStepping stepping_{.log = *log_,
+                               .queries = queries_,
+                               .clock = clock_,
+                               .ask_guard =
+                                   [this](const GrayRelease& release) {
+                                     if (release.steps.webhook == "http://hangs/") responded_.wait();
+                                     ++asked_;
+                                     return verdict_;
+                                   },
+                               .check_step = [this](const GrayRelease&) { return checked_; }};
   GrayStepper stepper_{stepping_, stop_};
 };
 
@@ -106,8 +121,13 @@ TEST_F(GrayStepperTest, TakesAStepThatIsDue) {
   EXPECT_EQ(canary()->rule.share(), 5000u);
 }
 
-TEST_F(GrayStepperTest, PromotesAfterTheLastStep) {
+TEST_F(GrayStepperTest, PromotesAfterTheLastStepIfAnInstanceHasReadTheContent) {
   start({.promote = true});
+  run();
+  ASSERT_TRUE(canary());
+  EXPECT_THAT(canary()->problem, HasSubstr("no instance has read"));
+  read_by_instance();
+  clock_.advance(seconds(10));
   run();
   EXPECT_FALSE(canary());
   EXPECT_EQ(queries_.history(state::key(state::kKey), {}).value().items.front().version, 2u);
@@ -115,6 +135,7 @@ TEST_F(GrayStepperTest, PromotesAfterTheLastStep) {
 
 TEST_F(GrayStepperTest, WaitsDuringAFreezeWithoutFillingTheLog) {
   start({.promote = true});
+  read_by_instance();
   freeze();
   run();
   EXPECT_THAT(canary()->problem, HasSubstr("takes no changes until"));
@@ -159,6 +180,46 @@ TEST_F(GrayStepperTest, StopsWhenTheCheckReportsAProblem) {
   EXPECT_TRUE(canary()->held);
   EXPECT_EQ(canary()->problem, "many errors");
   EXPECT_EQ(canary()->rule.share(), 1000u);
+}
+
+TEST_F(GrayStepperTest, AsksTheGuardDuringTheLastStep) {
+  start({.shares = {kSlots}, .webhook = "http://guard/", .abandon = true});
+  run();
+  EXPECT_EQ(canary()->rule.share(), kSlots);
+  verdict_ = Verdict{.bad = true, .reason = "many errors"};
+  run(seconds(10));
+  EXPECT_FALSE(canary());
+}
+
+TEST_F(GrayStepperTest, StopsAskingTheGuardAfterTheLastStep) {
+  start({.shares = {kSlots}, .webhook = "http://guard/"});
+  run();
+  ASSERT_NE(canary()->due, Wall{});
+  run(minutes(10));
+  EXPECT_EQ(canary()->due, Wall{});
+  const int asked = asked_;
+  run(minutes(10));
+  EXPECT_EQ(asked_.load(), asked);
+}
+
+TEST_F(GrayStepperTest, PausesStepsWhoseAuthorHasLostThePermission) {
+  checked_ = fail(Code::permission_denied, "li may no longer publish this");
+  start({.shares = {5000}});
+  run();
+  EXPECT_TRUE(canary()->held);
+  EXPECT_EQ(canary()->problem, "li may no longer publish this");
+  EXPECT_EQ(canary()->rule.share(), 1000u);
+}
+
+TEST_F(GrayStepperTest, WaitsWhileTheContentIsInvalid) {
+  checked_ = fail(Code::invalid_argument, "a must be a string");
+  start({.shares = {5000}});
+  run();
+  EXPECT_EQ(canary()->problem, "a must be a string");
+  EXPECT_EQ(canary()->rule.share(), 1000u);
+  checked_ = Revision{0};
+  run(seconds(10));
+  EXPECT_EQ(canary()->rule.share(), 5000u);
 }
 
 TEST_F(GrayStepperTest, IsNotDelayedByAnotherGuardThatDoesNotRespond) {

@@ -11,8 +11,22 @@
 #include "node/leader/notification_job.h"
 #include "node/leader/replace_keyring.h"
 #include "node/leader/scheduled_changes.h"
+#include "node/leader/wait_for_log.h"
+#include "sealing/keyring.h"
+#include "service/configs/gray_guard.h"
 
 namespace cc::node {
+namespace {
+
+Result<Verdict> ask_guard_of(const JobContext& context, const GrayRelease& release, const std::stop_token& stop) {
+  TRY(const state::Sealing stored, context.queries.sealing());
+  const auto keys = encryption_keys(context.settings);
+  TRY(const sealing::Keyring keyring, sealing::Keyring::unwrap(stored.wrapped, keys));
+  TRY(const service::GuardAccess guard, service::open_guard(keyring, release.steps));
+  return GuardClient(notification_options(context.settings)).ask(release, guard, stop);
+}
+
+}  // namespace
 
 void add_leader_jobs(LeaderJobs& jobs, const JobContext& context) {
   jobs.add("replace a dropped keyring", [context](const std::stop_token& stop, consensus::Term) {
@@ -53,9 +67,17 @@ void add_leader_jobs(LeaderJobs& jobs, const JobContext& context) {
     publish_scheduled({.queries = context.queries, .clock = context.clock, .thread = context.thread}, stop);
   });
   jobs.add("steps of gray releases", [context](const std::stop_token& stop, consensus::Term) {
-    const auto options = notification_options(context.settings).outgoing;
-    const auto ask_guard = [&](const GrayRelease& release) { return GuardClient(options).ask(release, stop); };
-    step_gray_releases({.log = context.log, .queries = context.queries, .clock = context.clock, .ask_guard = ask_guard},
+    const auto ask_guard = [&](const GrayRelease& release) { return ask_guard_of(context, release, stop); };
+    const auto check_step = [&](const GrayRelease& release) {
+      LogFuture<Revision> checked;
+      context.thread.check_gray_step(release.key, release.name, checked.callback());
+      return checked.get(stop);
+    };
+    step_gray_releases({.log = context.log,
+                        .queries = context.queries,
+                        .clock = context.clock,
+                        .ask_guard = ask_guard,
+                        .check_step = check_step},
                        stop);
   });
   if (context.settings.notifications.enabled) {

@@ -23,7 +23,7 @@ struct JobContext {
   const Clock& clock;
   consensus::Log& log;
   const state::Queries& queries;
-  IoThread& thread;                         // publishes scheduled changes
+  IoThread& thread;                         // publishes scheduled changes, and checks steps of gray releases
   std::function<std::string()> cluster_id;  // "" until there is a cluster; thread-safe
   archive::Archive* archive;                // null without an archive
   ScheduledBackups* backups;                // null if scheduled backups are disabled

@@ -74,7 +74,8 @@ notifications::Options notification_options(const Settings& settings) {
                    .start_tls = start_tls_of(from.mail_start_tls)},
           .mail_from = from.mail_from,
           .console_url = from.console_url.empty() ? settings.sso.url : from.console_url,
-          .give_up_after = from.give_up_after};
+          .give_up_after = from.give_up_after,
+          .guard_hosts = from.guard_hosts};
 }
 
 std::unique_ptr<notifications::RetryingSender> make_retrying_sender(const Settings& settings, const Path& state_file,

@@ -100,6 +100,7 @@ struct Settings {
     std::string receivers;  // public, private, any
     std::chrono::milliseconds give_up_after;
     std::string console_url, ca_file, proxy, no_proxy;
+    std::string guard_hosts;
     std::string mail_server, mail_username, mail_password, mail_from, mail_start_tls;
   } notifications;
   struct {

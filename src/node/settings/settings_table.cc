@@ -351,6 +351,10 @@ std::vector<Setting> make_table() {
             AT(notifications.proxy)),
       plain("notifications.no_proxy", "", "hosts and domains that are reached without the proxy, comma-separated",
             AT(notifications.no_proxy)),
+      plain("notifications.guard_hosts", "",
+            "hosts that guards of gray releases may ask, as host or host:port, comma-separated; empty: all that "
+            "notifications.receivers permits",
+            AT(notifications.guard_hosts)),
       checked(plain("notifications.mail.server", "",
                     "smtp://host:port, or smtps://host:port for TLS from the start; empty: no mails are sent",
                     AT(notifications.mail_server)),

@@ -22,6 +22,15 @@ void hide_secret_checksums(const Context& context, const identity::Caller& calle
 
 }  // namespace
 
+std::vector<std::string> gray_release_names(const Context& context, std::string_view key) {
+  std::vector<std::string> names;
+  const view::PackedRelease* const published = context.view.look_up(key);
+  if (published == nullptr || published->gray() == nullptr) return names;
+  for (const ReleasePtr& gray : published->gray()->contents())
+    names.push_back(gray->gray_name);
+  return names;
+}
+
 Change change_of(const Context& context, const Call& call, log::Outcome outcome, Warnings warnings) {
   Change change{.published = {},
                 .revision = outcome.revision(),
@@ -44,6 +53,11 @@ Change change_of(const Context& context, const Call& call, log::Outcome outcome,
     if (const auto found = warnings.find(change.published.back().key); found != warnings.end())
       change.published.back().warnings = std::move(found->second);
     hide_secret_checksums(context, *call.caller, change.published.back());
+    change.published.back().gray_releases = gray_release_names(context, change.published.back().key);
+  }
+  for (const std::string& key : outcome.would_publish()) {
+    std::vector<std::string> names = gray_release_names(context, key);
+    if (!names.empty()) change.would_be_hidden.push_back({.key = key, .gray_releases = std::move(names)});
   }
   return change;
 }

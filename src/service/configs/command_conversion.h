@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "model/types.h"
@@ -20,6 +21,8 @@ using Warnings = std::map<std::string, std::vector<lint::Problem>>;
 // latter. Adds warnings about the content to `warnings`, if the caller may see the draft.
 Task<Result<>> put_draft(Context& context, const Call& call, const ConfigKey& key, std::string_view name, bool force,
                          log::PublishConfigs::One& into, Warnings& warnings);
+// The names of the gray releases of a config. Their instances do not get its published release.
+std::vector<std::string> gray_release_names(const Context& context, std::string_view key);
 Change change_of(const Context& context, const Call& call, log::Outcome outcome, Warnings warnings = {});
 void put(const ConfigKey& key, log::Key& into);
 void put(const Expected& expected, log::Expected& into);

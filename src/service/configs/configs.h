@@ -26,7 +26,8 @@ struct Published {
   bool unchanged = false;  // not changed, because the same content was already published
   std::string format;
   bool deleted = false;
-  std::vector<lint::Problem> warnings{};  // about the given content, even if it was already published
+  std::vector<lint::Problem> warnings{};     // about the given content, even if it was already published
+  std::vector<std::string> gray_releases{};  // names of the gray releases whose instances do not get this release
 };
 
 struct Change {
@@ -37,6 +38,7 @@ struct Change {
   bool emergency = false;  // published despite missing approvals or a freeze time
   bool dry_run = false;    // the change would be accepted; nothing was changed, and `published` is empty
   std::vector<std::string> together_with{};  // for a gray release: the other configs for which the same was done
+  std::vector<Published> would_be_hidden{};  // for a dry run: key and gray_releases of configs with gray releases
 };
 
 struct NewRelease {

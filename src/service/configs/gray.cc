@@ -1,15 +1,19 @@
 #include "service/configs/gray.h"
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/crypto/crypto.h"
 #include "model/formats/format.h"
 #include "sealing/sealed_values_in_text.h"
 #include "service/authorization.h"
 #include "service/checks/content_check.h"
+#include "service/cluster/read_consistency.h"
 #include "service/configs/command_conversion.h"
+#include "service/configs/gray_guard.h"
 #include "service/on_worker.h"
 #include "service/propose.h"
 #include "service/secrets/content_encryption.h"
@@ -26,8 +30,6 @@ ReleasePtr find_gray(const Context& context, const ConfigKey& key, std::string_v
   const ReleasePtr published = context.view.find(key.to_string());
   return published && published->gray ? published->gray->find(name) : nullptr;
 }
-
-}  // namespace
 
 Result<> check_steps(const GraySteps& steps, const Limits& limits) {
   constexpr std::size_t kMostSteps = 50;
@@ -48,6 +50,14 @@ Result<> check_steps(const GraySteps& steps, const Limits& limits) {
   if (std::max({steps.prometheus.size(), steps.query.size(), steps.webhook.size()}) > limits.comment)
     return fail(Code::invalid_argument, fmt::format("an address or a query has at most {} bytes", limits.comment));
   return {};
+}
+
+}  // namespace
+
+Result<> prepare_steps(const Context& context, const GraySteps& before, GrayChange& change) {
+  if (!change.steps) return {};
+  TRYV(check_steps(*change.steps, context.limits));
+  return seal_guard(context, before, change.guard_token, *change.steps);
 }
 
 void put(const GrayChange& change, log::PutGrayRelease& into) {
@@ -147,33 +157,44 @@ log::EndGrayRelease end_of(const ConfigKey& key, std::string name, std::string c
   return what;
 }
 
-// Returns the other configs whose gray releases change together with this one. The caller needs the permission to
-// publish for all of them.
-Task<Result<std::vector<ConfigKey>>> authorise_others(Context& context, const Call& call, std::string_view action,
-                                                      const ConfigKey& key, std::string_view name) {
+// The gray release in the state; without a name if there is none.
+Task<Result<GrayRelease>> stored_gray_release(Context& context, const Call& call, const ConfigKey& key,
+                                              std::string_view name) {
   CO_TRY(const auto all, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
            return queries.gray_releases(key.to_string(), false, {});
          }));
-  std::vector<ConfigKey> others;
   const auto gray = std::ranges::find(all, name, &GrayRelease::name);
-  if (gray == all.end()) co_return others;
-  for (const std::string& other : gray->together_with) {
-    others.push_back(ConfigKey::of(parts_of(other)));
-    CO_TRYV(authorise(context, call, Permission::publish, action, others.back()));
-  }
-  co_return others;
+  if (gray == all.end()) co_return GrayRelease{};
+  co_return *gray;
 }
 
-// Checks the content of a gray release again, because schemas and refused warnings may have changed since it was
-// started.
-Task<Result<>> check_gray_content(Context& context, const Call& call, const ConfigKey& key, std::string_view name,
-                                  Warnings& warnings) {
-  const ReleasePtr gray = find_gray(context, key, name);
-  if (!gray) co_return Result<>{};
-  CO_TRY(CheckedContent sums, co_await check_content_async(context, call, content_policy(context, key, gray->secret),
-                                                           gray->format, gray->content, key.name));
-  if (!gray->secret) warnings[key.to_string()] = std::move(sums.warnings);
-  co_return Result<>{};
+// Returns the other configs whose gray releases change together with this one. The caller needs the permission to
+// publish for all of them.
+Result<std::vector<ConfigKey>> authorise_others(Context& context, const Call& call, std::string_view action,
+                                                const GrayRelease& gray) {
+  std::vector<ConfigKey> others;
+  for (const std::string& other : gray.together_with) {
+    others.push_back(ConfigKey::of(parts_of(other)));
+    TRYV(authorise(context, call, Permission::publish, action, others.back()));
+  }
+  return others;
+}
+
+// Before more instances get the gray releases of these configs: checks their contents like a publish, because schemas
+// and refused warnings may have changed since. Returns the value for `schemas` of the command, without which the log
+// refuses it after a change of a schema.
+Task<Result<Revision>> check_gray_contents(Context& context, const Call& call, const std::vector<ConfigKey>& keys,
+                                           std::string_view name, Warnings& warnings) {
+  const Revision schemas = context.schemas->newest;
+  for (const ConfigKey& key : keys) {
+    const ReleasePtr gray = find_gray(context, key, name);
+    if (!gray) continue;
+    const ContentPolicy policy = content_policy(context, key, gray->secret);
+    CO_TRY(CheckedContent sums,
+           co_await check_content_async(context, call, policy, gray->format, gray->content, key.name));
+    if (!gray->secret) warnings[key.to_string()] = std::move(sums.warnings);
+  }
+  co_return schemas;
 }
 
 // Promotes or abandons it, with the gray releases that change together with it.
@@ -183,16 +204,17 @@ Task<Result<log::Outcome>> propose_end(Context& context, const Call& call, const
   Result<log::Outcome> outcome;
   ProposalRetry retry;
   do {
-    CO_TRY(const std::vector<ConfigKey> others, co_await authorise_others(context, call, action, key, end.name()));
+    CO_TRY(const GrayRelease gray, co_await stored_gray_release(context, call, key, end.name()));
+    CO_TRY(std::vector<ConfigKey> keys, authorise_others(context, call, action, gray));
     log::Command command;
     log::EndGrayRelease& what = *command.mutable_end_gray_release();
     what = end;
-    for (const ConfigKey& other : others)
+    for (const ConfigKey& other : keys)
       put(other, *what.add_others());
     if (end.promote()) {
-      CO_TRYV(co_await check_gray_content(context, call, key, end.name(), warnings));
-      for (const ConfigKey& other : others)
-        CO_TRYV(co_await check_gray_content(context, call, other, end.name(), warnings));
+      keys.insert(keys.begin(), key);
+      CO_TRY(const Revision schemas, co_await check_gray_contents(context, call, keys, end.name(), warnings));
+      what.set_schemas(schemas);
     }
     outcome = co_await propose(context, call, std::move(command));
   } while (co_await retry.must_retry(context, call, outcome));
@@ -210,6 +232,7 @@ void show_sums(const Context& context, const identity::Caller& caller, GrayRelea
     release.md5 = shown ? gray->md5 : "";
     release.sha256 = shown ? gray->sha256 : "";
   }
+  release.steps.sealed_guard.clear();
   const KeyParts place = parts_of(release.key);
   if (!caller.may(Permission::publish, place.environment, place.application))
     release.steps.prometheus = release.steps.query = release.steps.webhook = "";
@@ -224,29 +247,33 @@ Task<Result<ChangedGray>> put_gray_release(Context& context, const Call& call, G
   CO_TRYV(check_text(context.limits, change.comment.value_or(""), "comment"));
   if (change.content) CO_TRYV(check_size(context.limits, *change.content, key.name));
   if (change.rule) CO_TRYV(check_rule(*change.rule));
-  if (change.steps) CO_TRYV(check_steps(*change.steps, context.limits));
+  CO_TRY(const GrayRelease before, co_await stored_gray_release(context, call, key, change.name));
+  CO_TRYV(prepare_steps(context, before.steps, change));
   CO_TRYV(co_await check_resumed_steps(context, call, change));
   ChangedGray changed;
   Result<log::Outcome> outcome;
   ProposalRetry retry;
   do {
     CO_TRY(log::Command command, co_await command_of(context, call, change, changed.warnings));
-    CO_TRY(const std::vector<ConfigKey> others,
-           co_await authorise_others(context, call, "gray.change", key, change.name));
-    for (const ConfigKey& other : others)
-      put(other, *command.mutable_put_gray_release()->add_others());
+    log::PutGrayRelease& what = *command.mutable_put_gray_release();
+    CO_TRY(const GrayRelease gray, co_await stored_gray_release(context, call, key, change.name));
+    CO_TRY(std::vector<ConfigKey> keys, authorise_others(context, call, "gray.change", gray));
+    for (const ConfigKey& other : keys)
+      put(other, *what.add_others());
+    if (change.rule || change.share.value_or(0) > gray.rule.share()) {
+      if (!change.content) keys.insert(keys.begin(), key);
+      Warnings accepted;
+      CO_TRY(const Revision schemas, co_await check_gray_contents(context, call, keys, change.name, accepted));
+      what.set_schemas(schemas);
+    }
     outcome = co_await propose(context, call, std::move(command));
   } while (co_await retry.must_retry(context, call, outcome));
   CO_TRYV(outcome);
   changed.created = outcome->created();
   changed.repeated = outcome->repeated_request();
   if (call.dry_run) co_return changed;
-  CO_TRY(const auto all, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
-           return queries.gray_releases(key.to_string(), false, {});
-         }));
-  const auto at = std::ranges::find(all, change.name, &GrayRelease::name);
-  if (at == all.end()) co_return no_gray_release(key, change.name);  // it was ended meanwhile
-  changed.release = *at;
+  CO_TRY(changed.release, co_await stored_gray_release(context, call, key, change.name));
+  if (changed.release.name.empty()) co_return no_gray_release(key, change.name);  // it was ended meanwhile
   show_sums(context, *call.caller, changed.release);
   co_return changed;
 }
@@ -258,7 +285,10 @@ Task<Result<Change>> promote_gray_release(Context& context, const Call& call, co
   Warnings warnings;
   const log::EndGrayRelease end = end_of(key, std::move(name), std::move(comment), expected, true);
   CO_TRY(log::Outcome outcome, co_await propose_end(context, call, key, end, warnings));
-  co_return change_of(context, call, std::move(outcome), std::move(warnings));
+  Change change = change_of(context, call, std::move(outcome), std::move(warnings));
+  for (Published& each : change.would_be_hidden)
+    std::erase(each.gray_releases, end.name());
+  co_return change;
 }
 
 Task<Result<Change>> abandon_gray_release(Context& context, const Call& call, const ConfigKey& key, std::string name,
@@ -269,6 +299,30 @@ Task<Result<Change>> abandon_gray_release(Context& context, const Call& call, co
   const log::EndGrayRelease end = end_of(key, std::move(name), std::move(comment), expected, false);
   CO_TRY(log::Outcome outcome, co_await propose_end(context, call, key, end, none));
   co_return change_of(context, call, std::move(outcome));
+}
+
+Task<Result<Revision>> check_gray_step(Context& context, std::string key, std::string name) {
+  const Call call{.caller = std::make_shared<const identity::Caller>(
+                      identity::Caller{.kind = identity::Caller::Kind::system, .name = "system"}),
+                  .request_id = random_id(),
+                  .deadline = context.clock.now() + context.timeout};
+  // A new leader may not have applied yet that a user was deleted at the previous one.
+  CO_TRYV(co_await await_consistency(context, call.session, call.deadline, {.strong = true}));
+  std::vector<ConfigKey> keys{ConfigKey::of(parts_of(key))};
+  CO_TRY(const GrayRelease gray, co_await stored_gray_release(context, call, keys.front(), name));
+  if (gray.name.empty()) co_return no_gray_release(keys.front(), name);
+  for (const std::string& other : gray.together_with)
+    keys.push_back(ConfigKey::of(parts_of(other)));
+  const identity::CallerPtr author = context.directory->find_by_name(gray.steps_by, context.clock.wall());
+  for (const ConfigKey& each : keys) {
+    if (author && author->may(Permission::publish, each.environment, each.application)) continue;
+    co_return fail(Code::permission_denied,
+                   fmt::format("{}, who set the steps, may no longer publish this: to continue with your own "
+                               "permissions, use config-center gray change --resume",
+                               gray.steps_by));
+  }
+  Warnings accepted;
+  co_return co_await check_gray_contents(context, call, keys, name, accepted);
 }
 
 Task<Result<std::vector<GrayRelease>>> list_gray_releases(Context& context, const Call& call, std::string key,

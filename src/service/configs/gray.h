@@ -27,13 +27,15 @@ struct GrayChange {
   std::optional<std::uint32_t> share{};  // number of slots; absent at the start: all
   std::optional<std::string> comment{};
   std::optional<GraySteps> steps{};    // empty: no automatic steps
+  std::string guard_token{};           // with `steps`: for the requests to their guard
   std::optional<bool> held{};          // true: pause the steps; false: continue them
   std::optional<Expected> expected{};  // expected state of the gray release; 0: start it
   bool force = false;                  // see NewRelease
   bool may_be_empty = false;
 };
-// invalid_argument if the steps are invalid.
-Result<> check_steps(const GraySteps& steps, const Limits& limits);
+// Checks the steps of the change, if it has any, and encrypts the address of their guard. `before`: the current steps
+// of the gray release.
+Result<> prepare_steps(const Context& context, const GraySteps& before, GrayChange& change);
 // Sets all fields except key, content and expected revision.
 void put(const GrayChange& change, log::PutGrayRelease& into);
 
@@ -54,6 +56,11 @@ Task<Result<Change>> promote_gray_release(Context& context, const Call& call, co
 // release.
 Task<Result<Change>> abandon_gray_release(Context& context, const Call& call, const ConfigKey& key, std::string name,
                                           std::string comment, std::optional<Expected> expected);
+
+// For the leader, before an automatic step or promotion: checks what the node checks when a user does the same, with
+// the current permissions of GrayRelease::steps_by. Returns the value for `schemas` of the command. permission_denied
+// only if these permissions are gone.
+Task<Result<Revision>> check_gray_step(Context& context, std::string key, std::string name);
 
 // The gray releases of one config, or with `prefix` of all configs below `key` that the caller may read. For secret
 // configs, checksums require the permission `reveal`; the addresses of health checks require the permission to publish.

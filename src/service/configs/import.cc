@@ -292,6 +292,7 @@ Change forecast(const Context& context, const identity::Caller& caller, const st
                                 .unchanged = unchanged,
                                 .format = std::string(to_string(file.format)),
                                 .warnings = file.sums.warnings});
+    change.published.back().gray_releases = gray_release_names(context, change.published.back().key);
   }
   return change;
 }

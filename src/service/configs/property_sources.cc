@@ -92,6 +92,7 @@ Task<Result<PropertySources>> find_sources(Context& context, const Call& call, c
     for (const std::string& application : applications) {
       for (ReleasePtr& found : find_formats(context, call, request, application, stem)) {
         CO_TRY(const ReleasePtr release, reveal(context, call, std::move(found)));
+        context.gray_reads.note(context.log, context.clock, *release);
         CO_TRY(const FlatConfigPtr config, co_await context.flat.get(context, call, release));
         const FlatDocuments& documents = config->documents;
         for (std::size_t i = documents.size(); i-- > 0;) {

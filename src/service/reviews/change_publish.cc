@@ -98,7 +98,9 @@ Task<Result<log::Outcome>> propose_publishing(Context& context, const Call& call
     }
     skip_unchanged(context, call, publishing);
     if (gray != nullptr) {
-      put(*gray, *what.mutable_gray());
+      GrayChange prepared = *gray;  // after the check of the permissions: errors show which hosts are permitted
+      CO_TRYV(prepare_steps(context, GraySteps(), prepared));
+      put(prepared, *what.mutable_gray());
       what.mutable_gray()->set_comment(publishing.comment());
     }
     outcome = co_await propose(context, call, std::move(command));
@@ -152,7 +154,6 @@ Task<Result<ChangeRequestDone>> start_gray_change_request(Context& context, cons
                                                           ChangeRequestToPublish wanted, GrayChange gray) {
   CO_TRYV(check_gray_name(gray.name));
   if (gray.rule) CO_TRYV(check_rule(*gray.rule));
-  if (gray.steps) CO_TRYV(check_steps(*gray.steps, context.limits));
   Warnings warnings;
   CO_TRY(const log::Outcome outcome, co_await propose_publishing(context, call, wanted, &gray, warnings));
   co_return ChangeRequestDone{.number = wanted.number, .repeated = outcome.repeated_request()};

@@ -105,6 +105,7 @@ Result<> apply(ApplyContext& context, const log::ScheduleChangeRequest& what);
 Result<> apply(ApplyContext& context, const log::PutGrayRelease& what);
 Result<> apply(ApplyContext& context, const log::EndGrayRelease& what);
 Result<> apply(ApplyContext& context, const log::StepGrayRelease& what);
+Result<> apply(ApplyContext& context, const log::RecordGrayRead& what);
 Result<> apply(ApplyContext& context, const log::PutSubscription& what);
 Result<> apply(ApplyContext& context, const log::DeleteSubscription& what);
 Result<> apply(ApplyContext& context, const log::RepeatDeliveries& what);

@@ -42,11 +42,11 @@ bool only_pauses(const log::PutGrayRelease& what, const log::PublishConfigs::One
 void write(ApplyContext& context, const GrayRelease& gray, const std::string& content) {
   context.db.run(
       "INSERT OR REPLACE INTO gray_release VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, "
-      "?)",
+      "?, ?, ?)",
       gray.key, gray.name, gray.begun, gray.revision, gray.content_revision, gray.base_version, to_text(gray.rule),
       to_text(gray.steps), milliseconds(gray.due), gray.held, gray.problem, std::string(to_string(gray.format)),
       gray.secret, gray.md5, gray.sha256, gray.author, gray.comment, milliseconds(gray.started), gray.size,
-      Blob{content}, gray.change_request, gray.reviewed, gray.content_id);
+      Blob{content}, gray.change_request, gray.reviewed, gray.content_id, gray.steps_by, gray.was_read);
 }
 
 // The number of slots of the gray release. `before`: the number that it has; 0: none yet.
@@ -84,14 +84,16 @@ void take_steps(ApplyContext& context, const log::PutGrayRelease& what, GrayRele
   if (what.has_steps() || what.has_held()) {
     gray.held = what.held();
     gray.problem.clear();
-    gray.due = goes_on(gray.steps) ? context.now() + gray.steps.every : Wall{};
+    gray.due = end_of_step(context, gray.steps);
   }
+  if (what.has_steps() || (what.has_held() && !what.held()))
+    gray.steps_by = gray.steps == GraySteps() ? std::string() : context.command.actor();
 }
 
 // Removes steps that would change nothing.
 void drop_reached_steps(GrayRelease& gray) {
   std::erase_if(gray.steps.shares, [&](std::uint32_t share) { return share <= gray.rule.share(); });
-  if (!goes_on(gray.steps)) gray.due = Wall{};
+  if (!goes_on(gray.steps) && !gray.steps.has_guard()) gray.due = Wall{};
 }
 
 // After a change of the content or the instances by hand. The next step waits for the whole time again, so that each
@@ -99,9 +101,8 @@ void drop_reached_steps(GrayRelease& gray) {
 // continue: the steps are paused until a change request with this content is published for the gray release.
 void adjust_steps(const ApplyContext& context, const std::string& environment, bool has_new_content,
                   GrayRelease& gray) {
-  if (!goes_on(gray.steps)) return;
-  gray.due = context.now() + gray.steps.every;
-  if (!has_new_content) return;
+  gray.due = end_of_step(context, gray.steps);
+  if (!goes_on(gray.steps) || !has_new_content) return;
   const bool is_approved = context.reviewed || !lacks_approvals(context, environment);
   if (!is_approved && !gray.held) {
     gray.held = true;
@@ -126,7 +127,7 @@ Result<std::vector<PlannedGrayRelease>> plan_other_members(ApplyContext& context
     if (!pauses) TRYV(check_change_allowed(context, environment));
     TRYV(check_steps_allowed(context, what, environment));
     if (what.has_rule() || changed.rule.share() > member.rule.share())
-      TRYV(check_may_reach_more(context, member.key, member, of.current));
+      TRYV(check_may_reach_more(context, member, of.current, what.schemas()));
     PlannedGrayRelease& planned = all.emplace_back(PlannedGrayRelease{.before = member, .release = member});
     common_part(planned.release) = common_part(changed);
   }
@@ -163,7 +164,7 @@ Result<PlannedGrayRelease> plan_gray_release(ApplyContext& context, const log::P
   TRY(GraySteps steps, parse_steps(what.steps()));
   TRY(const std::uint32_t share, share_of(what, steps, gray.rule.share()));
   const bool reaches_more = what.has_rule() || share > gray.rule.share();
-  if (content == nullptr && reaches_more) TRYV(check_may_reach_more(context, of.key, gray, of.current));
+  if (content == nullptr && reaches_more) TRYV(check_may_reach_more(context, gray, of.current, what.schemas()));
   if (what.has_rule()) {
     gray.rule.labels.assign(what.rule().labels().begin(), what.rule().labels().end());
     gray.rule.addresses.assign(what.rule().addresses().begin(), what.rule().addresses().end());
@@ -196,7 +197,8 @@ void store_gray_release(ApplyContext& context, PlannedGrayRelease& planned) {
   }
   if (planned.content != nullptr) {
     gray.content_revision = gray.revision;
-    gray.content_id = content_id_of(context, gray);
+    const Revision before = std::exchange(gray.content_id, content_id_of(context, gray));
+    gray.was_read = gray.was_read && gray.content_id == before;
     write(context, gray, planned.content->content());
   } else {
     write_without_content(context, gray);

@@ -7,7 +7,6 @@
 
 #include "state/apply/apply_context.h"
 #include "state/apply/change_request_rows.h"
-#include "state/apply/change_rules.h"
 #include "state/apply/gray_commands.h"
 #include "state/apply/gray_rows.h"
 #include "state/apply/json_text.h"
@@ -16,21 +15,15 @@
 namespace cc::state {
 namespace {
 
-// Checks for schemas that were saved after the content was checked.
-Result<> check_schemas_since(ApplyContext& context, const std::string& key, const GrayRelease& gray) {
-  if (check_schemas(context, key, gray.content_revision)) return {};
-  context.outdated = false;
-  return fail(Code::conflict,
-              fmt::format("a schema for {} was changed after {} was started: give {} its content again, which checks "
-                          "it, then promote it",
-                          key, gray.name, gray.name));
-}
-
-Result<> check_promotion(ApplyContext& context, const std::string& key, const GrayRelease& gray,
+Result<> check_promotion(ApplyContext& context, const log::EndGrayRelease& what, const GrayRelease& gray,
                          const LatestRelease& current) {
-  TRYV(check_change_allowed(context, std::string(parts_of(key).environment)));
-  TRYV(check_may_reach_more(context, key, gray, current));
-  return check_schemas_since(context, key, gray);
+  TRYV(check_may_reach_more(context, gray, current, what.schemas()));
+  const bool by_leader = !what.reason().empty();
+  if (!by_leader || gray.was_read) return {};
+  return fail(Code::conflict,
+              fmt::format("waiting: no instance has read the gray release {} of {}. Check its labels and addresses, "
+                          "or promote it by hand",
+                          gray.name, gray.key));
 }
 
 // A gray release that was checked and can be promoted.
@@ -45,8 +38,9 @@ Result<PlannedPromotion> plan_promotion(ApplyContext& context, const log::EndGra
   context.set_action("gray.promote", gray.key);
   TRY(ConfigWithGray of, find_config_with_gray(context, gray.key, gray.name));
   take_approvals(context, gray);
-  if (auto allowed = check_promotion(context, gray.key, gray, of.current); !allowed) {
-    context.outdated = !what.reason().empty();  // the leader retries, and each attempt would write an audit record
+  if (auto allowed = check_promotion(context, what, gray, of.current); !allowed) {
+    // The leader retries, and each attempt would write an audit record.
+    context.outdated = context.outdated || !what.reason().empty();
     return fail(std::move(allowed).error());
   }
   Release release{.key = ConfigKey::of(parts_of(gray.key)), .key_text = gray.key};
@@ -96,13 +90,12 @@ void abandon(ApplyContext& context, const log::EndGrayRelease& what, const GrayR
 
 // Refuses a step that a user could not take either. The leader tries again, and each refusal would write an audit
 // record.
-Result<> check_step_allowed(ApplyContext& context, const GrayGroup& group) {
+Result<> check_step_allowed(ApplyContext& context, const GrayGroup& group, Revision schemas) {
   context.outdated = true;
   for (const GrayRelease& member : group.members) {
     TRY(const ConfigWithGray of, find_config_with_gray(context, member.key, member.name));
     take_approvals(context, member);
-    TRYV(check_change_allowed(context, std::string(parts_of(member.key).environment)));
-    TRYV(check_may_reach_more(context, member.key, member, of.current));
+    TRYV(check_may_reach_more(context, member, of.current, schemas));
   }
   context.outdated = false;
   return {};
@@ -125,7 +118,7 @@ void take_next_step(const ApplyContext& context, const GrayGroup& group, GrayRel
           percent_text(shares.front()));
     }
   }
-  gray.due = goes_on(gray.steps) ? context.now() + gray.steps.every : Wall{};
+  gray.due = end_of_step(context, gray.steps);
 }
 
 }  // namespace
@@ -163,9 +156,11 @@ Result<> apply(ApplyContext& context, const log::StepGrayRelease& what) {
   const GrayGroup group = find_gray_group(context.db, of->key, what.name());
   GrayRelease gray = *of->named;
   gray.problem = what.problem();
-  if (what.wait()) {
+  const bool ends_last_step = !what.wait() && !what.hold() && !goes_on(gray.steps);
+  if (what.wait() || ends_last_step) {  // nothing changes for instances
     for (GrayRelease member : group.members) {
       member.problem = gray.problem;
+      if (ends_last_step) member.due = Wall{};
       write_without_content(context, member);
     }
     return {};
@@ -173,7 +168,7 @@ Result<> apply(ApplyContext& context, const log::StepGrayRelease& what) {
   if (what.hold()) {
     gray.held = true;
   } else {
-    TRYV(check_step_allowed(context, group));
+    TRYV(check_step_allowed(context, group, what.schemas()));
     take_next_step(context, group, gray);
   }
   for (const GrayRelease& member : group.members) {
@@ -184,6 +179,22 @@ Result<> apply(ApplyContext& context, const log::StepGrayRelease& what) {
     write_without_content(context, changed);
     tell_of_gray_releases(context, member.key);
     context.audit_change("gray.change", member.key, describe(member), describe(changed));
+  }
+  return {};
+}
+
+Result<> apply(ApplyContext& context, const log::RecordGrayRead& what) {
+  GrayGroup group = find_gray_group(context.db, key_of(what.key()).to_string(), what.name());
+  if (group.members.empty()) return {};
+  GrayRelease& gray = group.members.front();
+  if (gray.was_read || what.revision() < gray.content_id) return {};
+  gray.was_read = true;
+  // Instances must have had the content for a whole step before it is promoted.
+  const bool is_last_step = gray.steps.promote && gray.steps.shares.empty();
+  const Wall due = is_last_step ? std::max(gray.due, end_of_step(context, gray.steps)) : gray.due;
+  for (GrayRelease& member : group.members) {
+    member.due = due;
+    write_without_content(context, member);
   }
   return {};
 }

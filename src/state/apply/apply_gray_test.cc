@@ -103,6 +103,43 @@ TEST_F(ApplyGray, IsNotExtendedAfterALaterPublish) {
   EXPECT_NEAR(count("a: 4\n"), 50, 2) << "new content is made of the newest version";
 }
 
+TEST_F(ApplyGray, ReachesMoreInstancesOnlyAfterACheckWithTheNewestSchema) {
+  log::Command start = put("canary", 20, "a: 2\n");
+  start.mutable_put_gray_release()->set_steps(to_text(GraySteps{.shares = {kSlots}, .every = std::chrono::minutes(1)}));
+  done(start);
+  log::Command schema = commands.make();
+  schema.mutable_put_schema()->set_pattern(kKey);
+  schema.mutable_put_schema()->set_content("{}");
+  const Revision saved = done(schema).revision();
+  log::Command labelled = put("canary", 20);
+  labelled.mutable_put_gray_release()->mutable_rule()->add_labels("blue");
+  for (const log::Command& command : {put("canary", 50), labelled, step(all().front()), end("canary", true)})
+    EXPECT_EQ(run(command).details(), R"({"outdated":true})");
+  done(put("canary", 10));
+  log::Command checked = put("canary", 50);
+  checked.mutable_put_gray_release()->set_schemas(saved);
+  done(checked);
+}
+
+TEST_F(ApplyGray, RemembersThatAnInstanceHasReadItsCurrentContent) {
+  const auto record_read = [&](Revision got) {
+    log::Command command = commands.make();
+    set_key(*command.mutable_record_gray_read()->mutable_key(), kKey);
+    command.mutable_record_gray_read()->set_name("canary");
+    command.mutable_record_gray_read()->set_revision(got);
+    done(command);
+  };
+  const Revision first = done(put("canary", 20, "a: 2\n")).revision();
+  record_read(first);
+  done(put("canary", 50, "a: 2\n"));
+  EXPECT_TRUE(all().front().was_read);
+  const Revision second = done(put("canary", 50, "a: 3\n")).revision();
+  record_read(first);
+  EXPECT_FALSE(all().front().was_read);
+  record_read(second);
+  EXPECT_TRUE(all().front().was_read);
+}
+
 TEST_F(ApplyGray, BecomesTheNextReleaseWhenPromoted) {
   done(put("canary", 20, "a: 2\n"));
   const log::Outcome outcome = done(end("canary", true));

@@ -8,10 +8,38 @@
 
 #include "state/apply/approvals.h"
 #include "state/apply/change_request_rows.h"
+#include "state/apply/change_rules.h"
 #include "state/apply/json_text.h"
 #include "state/apply/release_rows.h"
 
 namespace cc::state {
+namespace {
+
+// Applies also where changes need no approvals.
+Result<> check_request_stands(ApplyContext& context, const GrayRelease& gray) {
+  if (gray.change_request == 0) return {};
+  const auto request = find_change_request_body(context.db, gray.change_request);
+  if (!request || request->is_closed()) {
+    return fail(
+        Code::conflict,
+        fmt::format("{} has the contents of change request {}, which was {}: abandon {}, or give it a content "
+                    "(config-center gray change --file)",
+                    gray.name, gray.change_request, request ? request->status : std::string("deleted"), gray.name));
+  }
+  if (request->revision != gray.reviewed) {
+    return fail(Code::conflict,
+                fmt::format("{} has earlier contents of change request {}: abandon {}, or give it the current ones "
+                            "(config-center change publish {} --gray {})",
+                            gray.name, gray.change_request, gray.name, gray.change_request, gray.name));
+  }
+  if (request->status != "sent_back") return {};
+  return fail(Code::conflict,
+              fmt::format("{} has the contents of change request {}, which was sent back: abandon {}, or update the "
+                          "request and have it reviewed again",
+                          gray.name, gray.change_request, gray.name));
+}
+
+}  // namespace
 
 Result<ConfigWithGray> find_config_with_gray(ApplyContext& context, const std::string& key, const std::string& name) {
   ConfigWithGray found{.key = key};
@@ -71,18 +99,11 @@ void take_approvals(ApplyContext& context, const GrayRelease& gray) {
     context.reviewed = review_of(context, *request);
 }
 
-Result<> check_may_reach_more(ApplyContext& context, const std::string& key, const GrayRelease& gray,
-                              const LatestRelease& current) {
-  if (gray.change_request != 0) {
-    const auto request = find_change_request_body(context.db, gray.change_request);
-    if (request && request->revision == gray.reviewed && request->status == "sent_back") {
-      return fail(
-          Code::conflict,
-          fmt::format("{} has the contents of change request {}, which was sent back: abandon {}, or update the "
-                      "request and have it reviewed again",
-                      gray.name, gray.change_request, gray.name));
-    }
-  }
+Result<> check_may_reach_more(ApplyContext& context, const GrayRelease& gray, const LatestRelease& current,
+                              Revision schemas) {
+  const std::string& key = gray.key;
+  TRYV(check_change_allowed(context, std::string(parts_of(key).environment)));
+  TRYV(check_request_stands(context, gray));
   if (gray.base_version != current.version) {
     return fail(
         Code::conflict,
@@ -92,19 +113,23 @@ Result<> check_may_reach_more(ApplyContext& context, const std::string& key, con
                     key, gray.name, gray.base_version, current.version, gray.name),
         json_text({{"key", key}, {"base_version", gray.base_version}, {"version", current.version}}));
   }
-  return {};
+  return check_schemas(context, key, std::max(schemas, gray.content_revision));
 }
 
 bool goes_on(const GraySteps& steps) {
   return !steps.shares.empty() || steps.promote;
 }
 
+Wall end_of_step(const ApplyContext& context, const GraySteps& steps) {
+  return goes_on(steps) || steps.has_guard() ? context.now() + steps.every : Wall{};
+}
+
 void write_without_content(ApplyContext& context, const GrayRelease& gray) {
   context.db.run(
       "UPDATE gray_release SET revision = ?, rule = ?, steps = ?, due = ?, held = ?, problem = ?, comment = ?, "
-      "change_request = ?, reviewed = ? WHERE key = ? AND name = ?",
+      "change_request = ?, reviewed = ?, steps_by = ?, was_read = ? WHERE key = ? AND name = ?",
       gray.revision, to_text(gray.rule), to_text(gray.steps), milliseconds(gray.due), gray.held, gray.problem,
-      gray.comment, gray.change_request, gray.reviewed, gray.key, gray.name);
+      gray.comment, gray.change_request, gray.reviewed, gray.steps_by, gray.was_read, gray.key, gray.name);
 }
 
 }  // namespace cc::state

@@ -38,13 +38,17 @@ Result<> check_known_members(ApplyContext& context, const google::protobuf::Repe
 // request has other contents now or is closed.
 void take_approvals(ApplyContext& context, const GrayRelease& gray);
 
-// Before more instances get the content. They would lose what was published since then, and a change request that was
-// sent back must not reach them.
-Result<> check_may_reach_more(ApplyContext& context, const std::string& key, const GrayRelease& gray,
-                              const LatestRelease& current);
+// The gate for every command that gives the content of a gray release to more instances: another percentage or rule, an
+// automatic step, a promotion. Checks approvals and freeze times, that its change request still has this content, that
+// the config was not published since, and that the content was checked with the current schemas. `schemas`: see
+// log::EndGrayRelease. requires: take_approvals()
+Result<> check_may_reach_more(ApplyContext& context, const GrayRelease& gray, const LatestRelease& current,
+                              Revision schemas);
 
 // Whether automatic steps or a promotion follow.
 bool goes_on(const GraySteps& steps);
+// GrayRelease::due for a step that begins now. The last step lasts as long as the others if a guard watches it.
+Wall end_of_step(const ApplyContext& context, const GraySteps& steps);
 
 // Writes everything except the content.
 void write_without_content(ApplyContext& context, const GrayRelease& gray);

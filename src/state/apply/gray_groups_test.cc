@@ -108,6 +108,26 @@ TEST_F(GrayGroups, AreNotPromotedIfOneCannotBe) {
   EXPECT_EQ(canary(kKey).rule.share(), 2000u);
 }
 
+TEST_F(GrayGroups, ReachNoMoreInstancesAfterTheirRequestIsWithdrawn) {
+  open_for_two_configs();
+  done(ask_for(0));
+  done(publish_both_gray(20, {.shares = {10'000}, .every = kEvery}));
+  done(review("li", "withdraw"));
+  log::Command wider = change(kKey, kOther);
+  wider.mutable_put_gray_release()->set_share(5000);
+  for (const log::Command& command : {step(kKey), wider, end_gray(kKey, true, kOther)})
+    EXPECT_THAT(run(command).message(), HasSubstr("which was withdrawn"));
+  EXPECT_EQ(canary(kOther).rule.share(), 2000u);
+}
+
+TEST_F(GrayGroups, TakeNoStepAfterTheirRequestGotOtherContents) {
+  open_for_two_configs();
+  done(ask_for(0));
+  done(publish_both_gray(20, {.shares = {10'000}, .every = kEvery}));
+  done(put("li", "a: 3\n", 1));
+  EXPECT_THAT(run(step(kKey)).message(), HasSubstr("earlier contents"));
+}
+
 TEST_F(GrayGroups, AreAbandonedTogether) {
   open_for_two_configs();
   done(publish_both_gray(20));

@@ -123,11 +123,13 @@ GrayRelease read_gray_release(const Rows& rows) {
           .content_id = rows.number(21),
           .started = rows.time(17),
           .steps = whole(parse_steps(rows.view(7))),
+          .steps_by = rows.text(22),
           .due = rows.time(8),
           .held = rows.flag(9),
           .problem = rows.text(10),
           .change_request = rows.number(19),
-          .reviewed = rows.number(20)};
+          .reviewed = rows.number(20),
+          .was_read = rows.flag(23)};
 }
 
 void sort_as_tried(std::vector<GrayRelease>& releases) {

@@ -16,7 +16,7 @@ namespace cc::state {
 
 #define CC_GRAY_COLUMNS                                                                                            \
   "key, name, number, revision, content_revision, base_version, rule, steps, due, held, problem, format, secret, " \
-  "md5, sha256, author, comment, started, size, change_request, reviewed, content_id"
+  "md5, sha256, author, comment, started, size, change_request, reviewed, content_id, steps_by, was_read"
 // Throws SQLite::Exception if the row is damaged.
 GrayRelease read_gray_release(const Rows& rows);
 // The gray releases of a config, in the order in which their rules are checked.
@@ -43,7 +43,7 @@ GrayGroup find_gray_group(Database& database, const std::string& key, const std:
 // What the members of a group have in common.
 template <class Gray>
 auto common_part(Gray& gray) {
-  return std::tie(gray.rule, gray.steps, gray.due, gray.held, gray.problem);
+  return std::tie(gray.rule, gray.steps, gray.steps_by, gray.due, gray.held, gray.problem);
 }
 
 // A gray release that was checked and can be started or changed.

@@ -92,6 +92,8 @@ std::string target_of(const log::Command& command) {
       return text_of(command.end_gray_release().key());
     case log::Command::kStepGrayRelease:
       return text_of(command.step_gray_release().key());
+    case log::Command::kRecordGrayRead:
+      return text_of(command.record_gray_read().key());
     case log::Command::kPutSubscription:
       return command.put_subscription().name();
     case log::Command::kDeleteSubscription:
@@ -369,6 +371,7 @@ std::uint64_t fingerprint_of(const log::Command& command) {
       fields.add(command.promote_configs().request());
       break;
     case log::Command::kStepGrayRelease:
+    case log::Command::kRecordGrayRead:
     case log::Command::kDeleteSubscription:
     case log::Command::kRepeatDeliveries:
     case log::Command::kRecordDeliveries:

@@ -123,7 +123,7 @@ class Queries {
   // The gray releases of one config, or of all configs whose keys begin with `key`; by key, and in the order in which
   // their rules are checked. GrayRelease::together_with is set only for one config.
   Result<std::vector<GrayRelease>> gray_releases(const std::string& key, bool prefix, const Visible& visible) const;
-  // Gray releases with remaining steps. From the last commit.
+  // Gray releases whose steps are running, including the last one if a guard watches it. From the last commit.
   Result<std::vector<GrayRelease>> gray_releases_with_steps() const;
 
   Result<std::vector<Environment>> environments() const;

@@ -69,6 +69,7 @@ Result<bool> drop_unused_keyring(const Path& file) {
         database.query("SELECT 1 FROM gray_release WHERE lower(hex(substr(content, 1, ?1))) = ?2 LIMIT 1", size, magic)
             .next() ||
         database.query("SELECT 1 FROM subscription LIMIT 1").next() ||  // its address is always encrypted
+        database.query("SELECT 1 FROM gray_release WHERE steps GLOB '*\"sealed_guard\":\"[^\"]*' LIMIT 1").next() ||
         // Single encrypted values: sealing/sealed_values_in_text.h.
         database.query("SELECT 1 FROM release WHERE instr(content, CAST('SEALED(' AS BLOB)) > 0 LIMIT 1").next() ||
         database.query("SELECT 1 FROM gray_release WHERE instr(content, CAST('SEALED(' AS BLOB)) > 0 LIMIT 1").next();

@@ -1,5 +1,6 @@
 #include "service/configs/gray.h"
 
+#include <algorithm>
 #include <map>
 #include <utility>
 
@@ -35,6 +36,7 @@ json::object steps_json(const GrayRelease& release) {
                    {"on_failure", steps.abandon ? "abandon" : "hold"},
                    {"then_promote", steps.promote}};
   if (release.due != Wall{}) out["due"] = format_time(release.due);
+  if (!release.steps_by.empty()) out["by"] = release.steps_by;
   if (!steps.prometheus.empty()) out["prometheus"] = steps.prometheus;
   if (!steps.query.empty()) out["query"] = steps.query;
   if (!steps.webhook.empty()) out["webhook"] = steps.webhook;
@@ -50,6 +52,16 @@ Counts count_instances(const service::Context& context, const std::string& key, 
     if (!each.gray.empty()) ++counts[{std::move(each.key), std::move(each.gray)}];
   }
   return counts;
+}
+
+// Whether this node knows instances of the config, and the gray release selects none of them.
+bool selects_no_instance(const service::Context& context, const GrayRelease& release) {
+  if (context.instances == nullptr) return false;
+  const auto known = context.instances->list(release.key, false, context.clock.wall());
+  return !known.empty() && std::ranges::none_of(known, [&](const service::Instance& each) {
+    const ReleasePtr given = context.view.find(release.key, each.who);
+    return given && given->gray_name == release.name;
+  });
 }
 
 json::object gray_json(const GrayRelease& release, const Counts& counts) {
@@ -107,6 +119,7 @@ Task<Result<http::Response>> put_gray(service::Context& context, service::Call c
   if (call.dry_run) co_return http::Response(204);
   json::object out = gray_json(changed.release, count_instances(context, changed.release.key, false));
   add_warnings(out, changed.warnings);
+  if (selects_no_instance(context, changed.release)) out["selects_no_instance"] = true;
   http::Response response = json_response(changed.created ? 201 : 200, out);
   mark_repeated(response, changed.repeated);
   co_return response;

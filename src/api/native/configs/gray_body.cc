@@ -1,13 +1,11 @@
 #include "api/native/configs/gray_body.h"
 
-#include <algorithm>
 #include <set>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "http/client/url.h"
 #include "model/quote.h"
 
 namespace cc::api::native {
@@ -18,25 +16,13 @@ Result<std::uint32_t> slots_in(const json::value& value) {
   return slots_of_percent(value.to_number<double>());
 }
 
-// An address that the nodes request for health checks.
-Result<std::string> guard_address_in(const json::object& object, std::string_view member) {
-  TRY(std::string address, string_in(object, member));
-  if (address.empty()) return address;
-  const std::size_t end = std::min(address.find_first_of("/?#", address.find("://") + 3), address.size());
-  if (!http::parse_server_url(std::string_view(address).substr(0, end))) {
-    // The message does not quote the address, because it may contain a password.
-    return fail(Code::invalid_argument, fmt::format("{} must be an address such as https://host:port/path", member));
-  }
-  return address;
-}
-
 Result<GraySteps> steps_in(const json::value& value) {
   GraySteps steps;
   if (value.is_null()) return steps;
   if (!value.is_object()) return fail(Code::invalid_argument, "steps must be an object, or null for none");
   const json::object& object = value.get_object();
-  static const std::set<std::string_view> kKnown = {"percents", "every",      "prometheus",  "query",
-                                                    "webhook",  "on_failure", "then_promote"};
+  static const std::set<std::string_view> kKnown = {"percents", "every", "prometheus", "query",
+                                                    "webhook",  "token", "on_failure", "then_promote"};
   for (const auto& member : object) {
     if (!kKnown.contains(member.key()))
       return fail(Code::invalid_argument, fmt::format("steps has an unknown member {}", quote(member.key())));
@@ -49,9 +35,9 @@ Result<GraySteps> steps_in(const json::value& value) {
   }
   TRY(const std::string every, required_string(object, "every"));
   TRY(steps.every, parse_duration(every));
-  TRY(steps.prometheus, guard_address_in(object, "prometheus"));
+  TRY(steps.prometheus, string_in(object, "prometheus"));
   TRY(steps.query, string_in(object, "query"));
-  TRY(steps.webhook, guard_address_in(object, "webhook"));
+  TRY(steps.webhook, string_in(object, "webhook"));
   TRY(const std::string on_failure, string_in(object, "on_failure"));
   if (!on_failure.empty() && on_failure != "hold" && on_failure != "abandon")
     return fail(Code::invalid_argument, "on_failure must be hold or abandon");
@@ -81,6 +67,9 @@ Result<service::GrayChange> gray_change_in(const json::object& body) {
   TRY(change.comment, optional_string(body, "comment"));
   if (const json::value* const steps = body.if_contains("steps")) {
     TRY(change.steps, steps_in(*steps));
+    if (steps->is_object()) {
+      TRY(change.guard_token, string_in(steps->get_object(), "token"));
+    }
   }
   TRY(change.held, optional_bool(body, "held"));
   TRY(const auto empty, optional_bool(body, "empty"));
