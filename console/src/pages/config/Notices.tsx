@@ -14,6 +14,7 @@ import { useGranter } from "./NoRight";
 import { useQuickReaders } from "./Readers";
 import type { Theirs } from "./takeOver";
 import { texts } from "./texts";
+import { useHiddenByGray } from "./useHiddenByGray";
 import type { usePanel } from "./usePanel";
 import type { Sheet } from "./useSheet";
 import type { PublishedNow } from "./Workspace";
@@ -74,6 +75,7 @@ function Published({
 }) {
   const t = useTexts(texts);
   const { all, current } = useQuickReaders(configKey, now.version);
+  const hiddenByGray = useHiddenByGray(configKey);
   const { setPanel } = panels;
   return (
     <Notice
@@ -83,6 +85,7 @@ function Published({
     >
       {t("is_live", { version: now.version, env: configKey.env })}
       {all > 0 && ` ${t("readers", { current, count: all })}`}
+      {hiddenByGray && ` ${hiddenByGray}`}
     </Notice>
   );
 }

@@ -60,6 +60,7 @@ function Progress({ steps, held, problem }: Gray) {
     <Text size="sm" component="div">
       {!held && next !== undefined && t("next", { percent: next, time })}
       {!held && next === undefined && steps.then_promote && t("then_promoted", { time })}
+      {!held && next === undefined && !steps.then_promote && steps.due && t("guarded_until", { time })}
       {!held && later.length > 0 && `, ${t("goes_on", { percents: later.join(", ") })}`}
       {problem && (
         <Text size="sm" c="red">

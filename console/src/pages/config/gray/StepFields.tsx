@@ -7,7 +7,7 @@ import { texts } from "./texts";
 export function StepFields({ steps, change }: { steps: Steps; change: (steps: Steps) => void }) {
   const t = useTexts(texts);
   const set = (changed: Partial<Steps>) => change({ ...steps, ...changed });
-  const field = (name: "every" | "prometheus" | "query" | "webhook") => ({
+  const field = (name: "every" | "prometheus" | "query" | "webhook" | "token") => ({
     label: t(name),
     value: steps[name],
     onChange: (event: { currentTarget: HTMLInputElement }) => set({ [name]: event.currentTarget.value }),
@@ -67,6 +67,9 @@ export function StepFields({ steps, change }: { steps: Steps; change: (steps: St
             </>
           )}
           {steps.guard === "webhook" && <TextInput {...field("webhook")} placeholder="https://" />}
+          {steps.guard !== "none" && (
+            <TextInput {...field("token")} type="password" autoComplete="new-password" required={false} />
+          )}
         </>
       )}
     </Stack>

@@ -10,6 +10,7 @@ export interface Steps {
   prometheus: string;
   query: string;
   webhook: string;
+  token: string;
   onFailure: "hold" | "abandon";
 }
 
@@ -22,6 +23,7 @@ export const stepsOf = ({ steps }: Partial<Gray>): Steps => ({
   prometheus: steps?.prometheus ?? "",
   query: steps?.query ?? "",
   webhook: steps?.webhook ?? "",
+  token: "", // the server does not return it
   onFailure: steps?.on_failure ?? "hold",
 });
 
@@ -34,5 +36,6 @@ export const toSteps = (steps: Steps): NonNullable<GrayChange["steps"]> | null =
         on_failure: steps.onFailure,
         ...(steps.guard === "prometheus" && { prometheus: steps.prometheus, query: steps.query }),
         ...(steps.guard === "webhook" && { webhook: steps.webhook }),
+        ...(steps.guard !== "none" && steps.token !== "" && { token: steps.token }),
       }
     : null;

@@ -8,6 +8,7 @@ import { Failure } from "../../../components/Failure";
 import { useTexts } from "../../../i18n";
 import type { Release } from "../data";
 import { texts as configTexts } from "../texts";
+import { useHiddenByGray } from "../useHiddenByGray";
 import { useWays } from "../useWays";
 import { Releases } from "./Releases";
 import { texts } from "./texts";
@@ -33,6 +34,7 @@ export function RollBack({ configKey, live, target, close }: Props) {
     true,
     may("edit_draft", { environment: env, application: app }),
   );
+  const hiddenByGray = useHiddenByGray(configKey);
   const [seen, setSeen] = useState(live.revision);
   const [comment, setComment] = useState("");
   const [busy, setBusy] = useState(false);
@@ -68,6 +70,11 @@ export function RollBack({ configKey, live, target, close }: Props) {
           {notes.map((note, index) => (
             <div key={index}>{note}</div>
           ))}
+        </Alert>
+      )}
+      {hiddenByGray && (
+        <Alert color="yellow" role="status" py="xs">
+          {hiddenByGray}
         </Alert>
       )}
       {live.revision !== seen && (
