@@ -27,7 +27,8 @@ struct Published {
   std::string format;
   bool deleted = false;
   bool first = false;  // the config has never existed before; after a restore, its version can be higher than 1
-  std::vector<lint::Problem> warnings{};  // about the given content, even if it was already published
+  std::vector<lint::Problem> warnings{};     // about the given content, even if it was already published
+  std::vector<std::string> gray_releases{};  // names of the gray releases whose instances do not get this release
 };
 
 struct Change {
@@ -38,6 +39,7 @@ struct Change {
   bool emergency = false;  // published despite missing approvals or a freeze time
   bool dry_run = false;    // the change would be accepted; nothing was changed, and `published` is empty
   std::vector<std::string> together_with{};  // for a gray release: the other configs for which the same was done
+  std::vector<Published> would_be_hidden{};  // for a dry run: key and gray_releases of configs with gray releases
 };
 
 struct NewRelease {
