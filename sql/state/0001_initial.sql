@@ -12,9 +12,10 @@ CREATE TABLE position (
   applied_crc INTEGER NOT NULL,       -- CRC-32 of that command
   revision INTEGER NOT NULL,
   cluster_id TEXT NOT NULL,
-  version INTEGER NOT NULL DEFAULT 1  -- of the commands that the cluster may use: src/state/command_version.h
+  version INTEGER NOT NULL DEFAULT 1, -- of the commands that the cluster may use: src/state/command_version.h
+  running_hash INTEGER NOT NULL       -- of the results of all commands; the nodes compare it
 ) STRICT;
-INSERT INTO position VALUES (1, 0, 0, 0, '', 1);
+INSERT INTO position VALUES (1, 0, 0, 0, '', 1, 0);
 
 -- A clock that is equal on all nodes (src/state/cluster_clock.h): the newest revision and audit record at some times.
 CREATE TABLE elapsed (

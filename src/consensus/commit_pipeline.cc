@@ -85,6 +85,7 @@ std::vector<Proposal> Pipeline::take_back(const Error& why) {
 void Pipeline::begin() {
   recovered_ = machine_.applied();
   log_matches_ = recovered_.index == 0;
+  comparison_.begin({.index = recovered_.index, .hash = machine_.running_hash()});
   applied_ = reached_ = recovered_.index;
   last_delivery_ = 0;
   flushed_.store(applied_, std::memory_order_release);
@@ -186,6 +187,7 @@ Result<> Pipeline::apply() {
       return std::unexpected(std::move(outcome).error());
     }
     applied_ = each->index;
+    comparison_.applied({.index = applied_, .hash = machine_.running_hash()});
     ++applied_in_batch_;
     ++uncommitted_;
     uncommitted_bytes_ += each->command.size();

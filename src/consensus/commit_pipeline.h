@@ -25,6 +25,7 @@
 #include "consensus/log.h"
 #include "consensus/proposals.h"
 #include "consensus/snapshot/snapshot_files.h"
+#include "consensus/state_comparison.h"
 
 namespace cc::consensus {
 
@@ -70,6 +71,7 @@ class Pipeline {
   // All commands up to this index were passed to committed(); the other entries are no commands.
   void reached(Index index) { reached_ = std::max(reached_, index); }
   bool failed() const { return failed_; }
+  StateComparison& comparison() { return comparison_; }  // has the running hashes of the applied commands
 
   // Rolls the machine back and rejects all undelivered proposals. Returns their number.
   std::size_t roll_back(const Error& why);
@@ -112,6 +114,7 @@ class Pipeline {
   const Observer& observer_;
 
   std::deque<std::pair<Index, Proposal>> in_flight_;  // oldest first
+  StateComparison comparison_;
   std::vector<Committed> committed_;
   std::size_t committed_bytes_ = 0;
   std::vector<Answered> answered_;  // applied, not delivered

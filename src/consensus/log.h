@@ -59,6 +59,10 @@ class StateMachine {
   // answer again. After an error the log calls roll_back() and reopens itself.
   virtual Result<std::string> apply(Index index, std::string_view command) = 0;
 
+  // A hash of the results of all applied commands, also of uncommitted ones. Snapshots contain it. The nodes compare
+  // it: state_comparison.h.
+  virtual std::uint64_t running_hash() const { return 0; }
+
   // Whether the command is accepted when the disk is nearly full, because it frees space or must not wait. Any thread.
   virtual bool essential(std::string_view /*command*/) const { return false; }
 
@@ -103,7 +107,10 @@ struct Options {
   std::string address = "127.0.0.1:7848";
   std::vector<Peer> peers;  // members of a new group, this node included; empty: a group of one
   bool join = false;        // with an empty folder, wait until a group adds this node; do not form one
-  std::string listen;       // host:port to listen on for the other nodes; empty: `address`
+  // If the machine is empty, its state is fetched from another node, and not rebuilt from this node's snapshot, which
+  // may be wrong. The only voter then fails to open, with `corruption`.
+  bool fetch_state = false;
+  std::string listen;  // host:port to listen on for the other nodes; empty: `address`
   // Shared by all nodes of the group: they authenticate each other with it. Required when there are peers.
   std::string secret;
   std::string settings_id{};                             // equal on nodes whose cluster-wide settings are equal
@@ -182,6 +189,7 @@ struct Status {
   StateMachine::Versions versions;         // of this node
   std::uint64_t version_known_by_all = 0;  // newest version that all members know; 0: some are not connected
   std::vector<NodeId> other_settings;      // members with another Options::settings_id, or not connected
+  std::vector<NodeId> other_states;        // members with another StateMachine::running_hash() at the same entry
   std::vector<ClockDifference> clocks;     // members whose clocks differ from those of the others
   // Reads on this node may be older than what other nodes have acknowledged: there is no leader, this node has not
   // heard from it for longer than the election timeout, or it does not have everything yet that was committed when it
@@ -210,6 +218,9 @@ struct Observer {
   std::function<void(bool leads, Term term)> leads = [](auto, auto) {};
   // Most members reject this node, for a reason that it cannot fix by itself: it should stop.
   std::function<void(const Error&)> refused = [](auto&) {};
+  // At this entry, the majority of the voters has another running hash: the node must stop serving its state. Repeated
+  // until the log is closed.
+  std::function<void(Index)> outvoted = [](auto) {};
 };
 
 class LogThread;

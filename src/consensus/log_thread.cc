@@ -187,6 +187,7 @@ void LogThread::tick() {
   discovery_.refuse_replaced(*network_, *raft_);
   discovery_.refuse_removed(*network_, *raft_);
   discovery_.connect(*network_, *raft_);
+  compare_states(now);
 }
 
 // --- opening and closing ---
@@ -312,6 +313,9 @@ void LogThread::handle_message(NodeId from, std::string bytes) {
       corrected = machine.with_leader_time(request->command, options.clock->wall());
     if (corrected) request->command = *corrected;
     leader_requests.handle_request(*raft_, from, *request, now);
+  } else if (const auto* report = std::get_if<HashReport>(&received->what)) {
+    if (const MemberId member = member_of(from); raft_->members().find(member) != nullptr)
+      pipeline.comparison().received(member, *report);
   } else {
     leader_requests.handle_reply(std::move(std::get<Reply>(received->what)), now);
   }
@@ -445,6 +449,26 @@ void LogThread::compare_clocks() {
   clock_differs_ = differs;
   const std::lock_guard lock(status_mutex);
   status.clocks = std::move(clocks);
+}
+
+void LogThread::compare_states(Mono now) {
+  StateComparison::Verdict verdict = pipeline.comparison().compare(raft_->members(), folder.member());
+  if (verdict.outvoted_at != 0) observer.outvoted(verdict.outvoted_at);
+  // An unchanged report is repeated, because messages may be lost.
+  if (verdict.report != reported_ || now - reported_at_ >= options.election_timeout) {
+    reported_ = verdict.report;
+    reported_at_ = now;
+    for (const Member& member : raft_->members().all) {
+      if (member.node != options.node_id) network_->send(member.node, encode(reported_));
+    }
+  }
+  if (verdict.differing == status.other_states) return;
+  for (const NodeId& node : verdict.differing) {
+    if (std::ranges::find(status.other_states, node) == status.other_states.end())
+      log.error("another node has other results for the same log entries", {{"node", node.text()}});
+  }
+  const std::lock_guard lock(status_mutex);
+  status.other_states = std::move(verdict.differing);
 }
 
 void LogThread::publish() {

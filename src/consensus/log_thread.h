@@ -138,6 +138,7 @@ class LogThread final : public RaftNode::Owner, public Network::Receiver {
   void transfer_for_disk_space();
   void measure();
   void compare_clocks();
+  void compare_states(Mono now);
   void publish();
 
   // The other nodes.
@@ -179,6 +180,8 @@ class LogThread final : public RaftNode::Owner, public Network::Receiver {
   std::uint64_t elections_ = 0, snapshots_taken_ = 0;
   std::uint64_t log_bytes_ = 0, snapshot_bytes_ = 0;
   bool clock_differs_ = false;  // that of this node
+  HashReport reported_;         // to the other members
+  Mono reported_at_{};
 
   PeerDiscovery discovery_{options, machine, folder.member()};
   CatchUp catch_up_{leader_requests, options.election_timeout};

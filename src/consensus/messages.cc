@@ -8,7 +8,7 @@
 namespace cc::consensus {
 namespace {
 
-enum class What : std::uint8_t { message = 1, snapshot, request, reply };
+enum class What : std::uint8_t { message = 1, snapshot, request, reply, hashes };
 
 Result<Request> decode_request(BinaryReader in) {
   Request request;
@@ -54,6 +54,16 @@ Result<Reply> decode_reply(BinaryReader in) {
   return reply;
 }
 
+Result<HashReport> decode_hash_report(BinaryReader in) {
+  HashReport report;
+  for (HashAt* each : {&report.applied, &report.confirmed}) {
+    each->index = in.get<Index>();
+    each->hash = in.get<std::uint64_t>();
+  }
+  if (!in.at_end()) return not_understood();
+  return report;
+}
+
 }  // namespace
 
 std::unexpected<Error> not_understood() {
@@ -93,6 +103,16 @@ std::string encode(const Reply& reply) {
   return out.take();
 }
 
+std::string encode(const HashReport& report) {
+  BinaryWriter out;
+  out.put(static_cast<std::uint8_t>(What::hashes));
+  for (const HashAt& each : {report.applied, report.confirmed}) {
+    out.put(each.index);
+    out.put(each.hash);
+  }
+  return out.take();
+}
+
 Result<Received> decode(std::string bytes) {
   Received out{.bytes = std::make_shared<const std::string>(std::move(bytes)), .what = RaftMessage{}};
   const std::string_view all = *out.bytes;
@@ -104,6 +124,10 @@ Result<Received> decode(std::string bytes) {
       return out;
     case What::request: {
       TRY(out.what, decode_request(BinaryReader(all.substr(1))));
+      return out;
+    }
+    case What::hashes: {
+      TRY(out.what, decode_hash_report(BinaryReader(all.substr(1))));
       return out;
     }
     case What::reply: {

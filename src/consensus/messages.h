@@ -1,5 +1,5 @@
-// Messages between nodes: those of raft-rs, requests to the leader on behalf of clients, and the replies. The first
-// byte is the type.
+// Messages between nodes: those of raft-rs, requests to the leader on behalf of clients, their replies, and running
+// hashes. The first byte is the type.
 #pragma once
 
 #include <chrono>
@@ -12,6 +12,7 @@
 #include "base/result.h"
 #include "consensus/engine/cc_raft.h"
 #include "consensus/log.h"
+#include "consensus/state_comparison.h"
 
 namespace cc::consensus {
 
@@ -33,6 +34,7 @@ struct Reply {
 std::string encode(const cc_message& message);
 std::string encode(const Request& request);
 std::string encode(const Reply& reply);
+std::string encode(const HashReport& report);
 
 struct RaftMessage {
   bool snapshot = false;  // the message offers a snapshot
@@ -41,7 +43,7 @@ struct RaftMessage {
 
 struct Received {
   std::shared_ptr<const std::string> bytes;  // `what` refers to these bytes
-  std::variant<RaftMessage, Request, Reply> what;
+  std::variant<RaftMessage, Request, Reply, HashReport> what;
 };
 // corruption for an unknown message. The content of a Raft message is checked by raft-rs.
 Result<Received> decode(std::string bytes);

@@ -50,6 +50,8 @@ Result<> RaftNode::form(const Members& members) {
 Result<> RaftNode::load(Index applied) {
   TRY(auto loaded, storage_->load());
   SnapshotReference reference;
+  if (options_.fetch_state && applied == 0)  // as if the snapshot had no file
+    loaded.reference = SnapshotReference{.applied = {.index = 1}, .in_place = true}.encode();
   if (!loaded.reference.empty()) {
     TRY(reference, SnapshotReference::decode(loaded.reference));
     in_place_ = reference.in_place;

@@ -12,6 +12,7 @@
 #include "base/log.h"
 #include "base/text/text.h"
 #include "node/backup/restore.h"
+#include "node/damaged_state.h"
 #include "node/schedule.h"
 #include "state/cluster_clock.h"
 
@@ -78,9 +79,11 @@ std::vector<Leftover> leftovers(const Settings& settings, Wall now, std::chrono:
   for (std::filesystem::directory_iterator each(settings.data_dir, error), end; !error && each != end;
        each.increment(error)) {
     const Path& path = each->path();
-    if (!path.filename().string().starts_with(kSetAside)) continue;
+    const bool damaged = path.filename().string() == kDamagedStateFolder;
+    if (!damaged && !path.filename().string().starts_with(kSetAside)) continue;
     if (set_aside_for(path, elapsed, note) >= settings.maintenance.keep)
-      found.push_back({.path = path, .bytes = bytes_below(path), .why = "set aside by a restore"});
+      found.push_back(
+          {.path = path, .bytes = bytes_below(path), .why = damaged ? "a damaged state" : "set aside by a restore"});
   }
   std::ranges::sort(found, {}, &Leftover::path);
   return found;

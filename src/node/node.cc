@@ -43,6 +43,7 @@
 #include "node/waiting_for_cluster.h"
 #include "service/cluster/audit_writer.h"
 #include "state/command_version.h"
+#include "state/sqlite/damage_watch.h"
 
 namespace cc::node {
 namespace {
@@ -110,7 +111,7 @@ struct Node::Impl {
     threads.clear();
   }
 
-  Result<> open(const std::stop_token& stop);
+  Result<> open(const std::stop_token& stop, bool fetch_state);
   Result<> listen();
   Result<> listen_nacos();
   Result<> start_serving();
@@ -129,6 +130,7 @@ struct Node::Impl {
   DataFolder folder;
   consensus::GroupClock clock;
   const Events events;
+  const state::DamageWatch damage_watch{folder.path() / "state.db", events.state_is_wrong};
   Counters counters;
   EventNotifier committed;  // notifies when the state file has new changes
   LeaderJobs jobs;
@@ -164,49 +166,57 @@ struct Node::Impl {
   std::unique_ptr<ControlSocket> local_socket;  // likewise; null if it could not be created
 };
 
-Result<> Node::Impl::open(const std::stop_token& stop) {
+Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
   TRYV(finish_restore(folder));
   TRY(auto peers, parse_peers(settings.raft.peers, settings.raft.node_id));
   const Path state_file = folder.path() / "state.db";
   TRY(state, state::State::open(state_file, {.known_version = known_version()}, stop));
   machine = std::make_unique<StateMachine>(*state, counters, committed, policy_of(settings), encryption_keys(settings));
   machine->read_ahead();
-  TRY(log, consensus::Log::open({.directory = folder.path() / "raft",
-                                 .node_id = settings.raft.node_id,
-                                 .address = settings.raft.address,
-                                 .peers = std::move(peers),
-                                 .join = settings.raft.join,
-                                 .listen = settings.raft.listen,
-                                 .secret = settings.raft.secret,
-                                 .settings_id = to_hex(sealing::id_of(settings.security.encryption_key)),
-                                 .tls_certificate_file = settings.raft.tls_certificate_file,
-                                 .tls_key_file = settings.raft.tls_key_file,
-                                 .tls_ca_file = settings.raft.tls_ca_file,
-                                 .election_timeout = settings.raft.election_timeout,
-                                 .heartbeat_interval = settings.raft.heartbeat_interval,
-                                 .snapshot_after_entries = settings.raft.snapshot_entries,
-                                 .copied_state = settings.raft.copied_state,
-                                 .min_free_disk = settings.server.min_free_disk,
-                                 .make_room =
-                                     [path = folder.path()] {
-                                       if (release_deletion_reserve(path))
-                                         kLog.error(
-                                             "the disk is full: the node has released its reserve, so "
-                                             "that deletions are possible; free some space",
-                                             {{"data_dir", path.string()}});
-                                     },
-                                 .clock = &clock,
-                                 .stop = stop},
-                                *machine,
-                                {.committed = [this](auto took) { counters.commit.add(took); },
-                                 .applied =
-                                     [this](auto took, std::size_t commands) {
-                                       counters.apply.add(took);
-                                       counters.applied += commands;
-                                     },
-                                 .written = [this](auto took) { counters.write.add(took); },
-                                 .leads = [this](bool leads, consensus::Term term) { jobs.lead(leads, term); },
-                                 .refused = [this](const Error& why) { events.failed(why); }}));
+  TRY(log,
+      consensus::Log::open(
+          {.directory = folder.path() / "raft",
+           .node_id = settings.raft.node_id,
+           .address = settings.raft.address,
+           .peers = std::move(peers),
+           .join = settings.raft.join,
+           .fetch_state = fetch_state,
+           .listen = settings.raft.listen,
+           .secret = settings.raft.secret,
+           .settings_id = to_hex(sealing::id_of(settings.security.encryption_key)),
+           .tls_certificate_file = settings.raft.tls_certificate_file,
+           .tls_key_file = settings.raft.tls_key_file,
+           .tls_ca_file = settings.raft.tls_ca_file,
+           .election_timeout = settings.raft.election_timeout,
+           .heartbeat_interval = settings.raft.heartbeat_interval,
+           .snapshot_after_entries = settings.raft.snapshot_entries,
+           .copied_state = settings.raft.copied_state,
+           .min_free_disk = settings.server.min_free_disk,
+           .make_room =
+               [path = folder.path()] {
+                 if (release_deletion_reserve(path))
+                   kLog.error(
+                       "the disk is full: the node has released its reserve, so "
+                       "that deletions are possible; free some space",
+                       {{"data_dir", path.string()}});
+               },
+           .clock = &clock,
+           .stop = stop},
+          *machine,
+          {.committed = [this](auto took) { counters.commit.add(took); },
+           .applied =
+               [this](auto took, std::size_t commands) {
+                 counters.apply.add(took);
+                 counters.applied += commands;
+               },
+           .written = [this](auto took) { counters.write.add(took); },
+           .leads = [this](bool leads, consensus::Term term) { jobs.lead(leads, term); },
+           .refused = [this](const Error& why) { events.failed(why); },
+           .outvoted =
+               [this](consensus::Index index) {
+                 events.state_is_wrong(fmt::format(
+                     "the results of the log up to entry {} differ from those of the majority of the nodes", index));
+               }}));
   queries = std::make_unique<state::Queries>(state_file, service::Workers::kQueries + service::Workers::kScans,
                                              [this](auto patience) { return log->flush(patience); });
   audit = std::make_unique<service::AuditWriter>(*log, clock);
@@ -413,13 +423,13 @@ Node::Node(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 Node::~Node() = default;
 
 Result<std::unique_ptr<Node>> Node::start(Settings settings, DataFolder folder, const Clock& clock, Events events,
-                                          const std::stop_token& stop) {
+                                          const std::stop_token& stop, bool fetch_state) {
   auto impl = std::make_unique<Impl>(std::move(settings), std::move(folder), clock, std::move(events));
   const auto give_up = [&](Error error) {
     impl->stopped = true;  // no I/O thread is running yet
     return fail(std::move(error));
   };
-  if (auto opened = impl->open(stop); !opened) return give_up(std::move(opened).error());
+  if (auto opened = impl->open(stop, fetch_state); !opened) return give_up(std::move(opened).error());
   // Opens the sockets before a cluster is created: a node that cannot serve must not create one.
   if (auto listens = impl->listen(); !listens) return give_up(std::move(listens).error());
   if (auto live = impl->start_serving(); !live) return give_up(std::move(live).error());

@@ -26,14 +26,17 @@ class Node {
     std::function<void(Revision)> serving;
     // The node cannot continue and must be stopped. The message gives the reason and what to do.
     std::function<void(const Error&)> failed;
+    // The state is damaged, or differs from that of the majority: the node must be stopped at once, and must not use
+    // this state again. May be called repeatedly, also while the node starts or stops.
+    std::function<void(const std::string& why)> state_is_wrong = [](const std::string&) {};
   };
 
   // Opens the state and the log, and listens. The node is ready as soon as its state belongs to a cluster: after a
   // restart immediately, even if it reaches no other node; at the first start after the leader of the group has
   // created the cluster. `settings` must contain the secrets (complete_secrets). Once `stop` is requested, copying of
-  // the state ends early, with `unavailable`.
+  // the state ends early, with `unavailable`. `fetch_state`: see consensus::Options.
   static Result<std::unique_ptr<Node>> start(Settings settings, DataFolder folder, const Clock& clock, Events events,
-                                             const std::stop_token& stop = {});
+                                             const std::stop_token& stop = {}, bool fetch_state = false);
   ~Node();  // calls stop()
 
   std::uint16_t nacos_port() const;  // port for the gRPC clients of Nacos; 0 if they are not served

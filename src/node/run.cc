@@ -7,6 +7,11 @@
 #include <algorithm>
 #include <csignal>
 #include <cstdio>
+#include <functional>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <utility>
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
@@ -17,6 +22,7 @@
 #include <sched.h>
 
 #include "base/system/code_pages.h"
+#include "node/damaged_state.h"
 #include "node/disk_reserve.h"
 #include "node/leader/create_cluster.h"
 #include "node/logger.h"
@@ -139,6 +145,11 @@ class NodeRunner {
   Result<> run(DataFolder folder);
 
  private:
+  Result<> start(DataFolder folder, bool fetch_state);
+  void serve();  // until the node has stopped
+  std::optional<std::string> take_wrong_state();
+  Result<> set_state_aside(const std::string& why);
+  Result<> start_without_state(const std::string& why);
   void await_signal();
   void leave();
   void serving(Revision revision);
@@ -154,14 +165,38 @@ class NodeRunner {
   // Created before any thread starts, so that all threads leave these signals to the main thread.
   boost::asio::signal_set signals_{io_, SIGTERM, SIGINT, SIGHUP};
   boost::asio::steady_timer waiting_{io_}, draining_{io_}, next_day_{io_};
+  std::mutex wrong_state_mutex_;
+  std::optional<std::string> wrong_state_;  // the first reason; guarded by wrong_state_mutex_
+  unsigned starts_ = 0;
   std::unique_ptr<Node> node_;
   bool waited_ = false;   // for other nodes
   bool leaving_ = false;  // a signal requested the stop
   Result<> outcome_;
 };
 
+// A node with a wrong state is stopped, which closes all its ports, and started again without that state.
 Result<> NodeRunner::run(DataFolder folder) {
-  const auto here = [this](auto what) { boost::asio::post(io_, std::move(what)); };
+  await_signal();
+  Result<> started = start(std::move(folder), false);
+  for (;;) {
+    if (started) serve();
+    const std::optional<std::string> why = take_wrong_state();
+    if (!why) return started ? outcome_ : started;
+    TRYV(set_state_aside(*why));
+    if (leaving_ || !outcome_) return outcome_;
+    TRYV(start_without_state(*why));
+    started = {};
+  }
+}
+
+Result<> NodeRunner::start(DataFolder folder, bool fetch_state) {
+  // Events of an earlier node may still be in the queue.
+  const auto here = [this, number = ++starts_](std::function<void()> what) {
+    boost::asio::post(io_, [this, number, what = std::move(what)] {
+      if (number == starts_) what();
+    });
+  };
+  io_.restart();
   TRY(node_, Node::start(settings_, std::move(folder), clock_,
                          {.serving = [=, this](Revision revision) { here([this, revision] { serving(revision); }); },
                           .failed =
@@ -170,15 +205,50 @@ Result<> NodeRunner::run(DataFolder folder) {
                                   if (outcome_ && !leaving_) outcome_ = fail(why);
                                   io_.stop();
                                 });
-                              }}));
-  await_signal();
+                              },
+                          .state_is_wrong =
+                              [this](const std::string& why) {
+                                const std::lock_guard lock(wrong_state_mutex_);
+                                if (!wrong_state_) wrong_state_ = why;
+                                io_.stop();
+                              }},
+                         {}, fetch_state));
+  return {};
+}
+
+void NodeRunner::serve() {
   warn_about_certificates();
   if (node_->cluster_id().empty()) log_missing_nodes();
   io_.run();
-  std::signal(SIGINT, SIG_DFL);
+  if (leaving_) std::signal(SIGINT, SIG_DFL);
   node_->stop();
   node_.reset();
-  return outcome_;
+}
+
+std::optional<std::string> NodeRunner::take_wrong_state() {
+  const std::lock_guard lock(wrong_state_mutex_);
+  return std::exchange(wrong_state_, std::nullopt);
+}
+
+Result<> NodeRunner::set_state_aside(const std::string& why) {
+  kLog.error("the state is wrong; the node has stopped serving, and replaces it",
+             {{"reason", why}, {"kept_in", (settings_.data_dir / kDamagedStateFolder).string()}});
+  TRY(const DataFolder folder, DataFolder::open(settings_.data_dir));
+  return set_damaged_state_aside(folder, why);
+}
+
+// The state of another node is preferred: this node's snapshot may have the same fault, and the node would serve old
+// data while it applies its log. The only voter cannot fetch one.
+Result<> NodeRunner::start_without_state(const std::string& why) {
+  Result<> started;
+  for (const bool fetch_state : {true, false}) {
+    TRY(DataFolder folder, DataFolder::open(settings_.data_dir));
+    started = start(std::move(folder), fetch_state);
+    if (started || started.error().code != Code::corruption) return started;
+  }
+  return fail(Code::corruption,
+              fmt::format("{}. The state was moved to {}, and cannot be rebuilt: {}", why,
+                          (settings_.data_dir / kDamagedStateFolder).string(), started.error().message));
 }
 
 void NodeRunner::await_signal() {

@@ -67,6 +67,7 @@ class StateMachine final : public consensus::StateMachine {
   std::string group() const override { return state_.position().cluster_id; }
   Versions versions() const override { return {.known = state_.known_version(), .used = state_.position().version}; }
   Result<std::string> apply(consensus::Index index, std::string_view command) override;
+  std::uint64_t running_hash() const override { return state_.running_hash(); }
   bool essential(std::string_view command) const override { return state::is_essential(command); }
   std::optional<std::string> with_leader_time(std::string_view command, Wall now) const override {
     return state::with_leader_time(command, now);

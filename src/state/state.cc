@@ -8,13 +8,17 @@
 #include <sqlite3.h>
 
 #include "base/crypto/crypto.h"
+#include "proto/command.pb.h"
 #include "state/apply/apply.h"
 #include "state/apply/apply_context.h"
 #include "state/apply/apply_cursor.h"
+#include "state/mix.h"
 #include "state/sqlite/checkpoints.h"
 #include "state/sqlite/checksum.h"
+#include "state/sqlite/damage_watch.h"
 #include "state/sqlite/database.h"
 #include "state/sqlite/migrations.h"
+#include "state/sqlite/page_checksums.h"
 #include "state/sqlite/reader_pool.h"
 #include "state/sqlite/replace_file.h"
 #include "state/sqlite/snapshot.h"
@@ -31,7 +35,8 @@ struct State::Impl {
   std::unique_ptr<Checkpoints> checkpoints;  // of `database`
   std::optional<ApplyCursor> cursor;         // absent after a rollback
   std::string last_command;                  // of the open transaction; only its checksum is stored
-  bool failed = false;                       // only roll_back() is allowed
+  bool opened_before = false;  // from then on, closing another descriptor of the files would release their locks
+  bool failed = false;         // only roll_back() is allowed
 
   mutable std::mutex mutex;
   Position committed;  // guarded by mutex
@@ -61,6 +66,24 @@ void check_structure(Database& database, const Path& file) {
     throw SQLite::Exception(fmt::format("database disk image is malformed ({})", rows.text(0)), SQLITE_CORRUPT);
 }
 
+// The message of an outcome is not replicated (README.md).
+std::uint32_t crc_without_message(const std::string& encoded) {
+  // Fields are encoded in order, each behind its number: most outcomes need not be parsed.
+  if (encoded.empty() || static_cast<unsigned char>(encoded[0]) >> 3 > log::Outcome::kMessageFieldNumber)
+    return crc32(encoded);
+  log::Outcome outcome;
+  outcome.ParseFromString(encoded);
+  outcome.clear_message();
+  return crc32(outcome.SerializeAsString());
+}
+
+// The outcome has the revision, and the versions and hashes of published contents.
+void extend_running_hash(ApplyCursor& cursor, const std::string& outcome) {
+  for (const std::uint64_t word :
+       {cursor.position.applied, std::uint64_t{crc_without_message(outcome)}, cursor.last_release, cursor.last_audit})
+    cursor.position.running_hash = mix(cursor.position.running_hash, word);
+}
+
 std::unexpected<Error> must_be_rolled_back() {
   return fail(Code::internal, "the open transaction has failed and was not rolled back");
 }
@@ -71,9 +94,18 @@ Result<> State::Impl::open() {
   // Also after a failed restore: the old file must not be opened without its -wal.
   TRYV(finish_replacement(file));
   return guarded(file, [&]() -> Result<> {
-    auto opened = std::make_unique<Database>(file, Database::Access::write);
-    TRYV(migrate(*opened, file, options.known_version));
-    check_structure(*opened, file);
+    std::unique_ptr<Database> opened;
+    try {
+      if (!std::exchange(opened_before, true) && has_damaged_checkpointed_frames(file))
+        throw SQLite::Exception("the write-ahead log has a wrong checksum", SQLITE_CORRUPT);
+      opened = std::make_unique<Database>(file, Database::Access::write);
+      TRYV(migrate(*opened, file, options.known_version));
+      check_structure(*opened, file);
+    } catch (const SQLite::Exception& failure) {
+      if (error_of(failure, file).code == Code::corruption)
+        DamageWatch::report(file, fmt::format("{}: {}", file.string(), failure.what()));
+      throw;
+    }
     cursor = read_cursor(*opened);
     set_committed(cursor->position);
     database = std::move(opened);
@@ -122,11 +154,16 @@ Result<std::string> State::apply(Index index, std::string_view command) {
     }
     TRY(std::string answer, apply_command(*impl_->database, cursor, impl_->options, command));
     cursor.position.applied = index;
+    extend_running_hash(cursor, answer);
     impl_->last_command = command;
     return answer;
   });
   if (!outcome) impl_->failed = true;
   return outcome;
+}
+
+std::uint64_t State::running_hash() const {
+  return impl_->cursor ? impl_->cursor->position.running_hash : position().running_hash;
 }
 
 Changes State::take_changes() {

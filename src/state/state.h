@@ -58,8 +58,9 @@ struct Position {
   Index applied = 0;              // Raft index of the newest command in the file
   std::uint32_t applied_crc = 0;  // CRC-32 of that command's bytes: detects a state of another log
   Revision revision = 0;
-  std::string cluster_id;     // empty before InitializeCluster
-  std::uint32_t version = 0;  // command version that the group may use
+  std::string cluster_id;          // empty before InitializeCluster
+  std::uint32_t version = 0;       // command version that the group may use
+  std::uint64_t running_hash = 0;  // State::running_hash()
 };
 
 // Everything that is needed to check permissions; completely reloaded after a change.
@@ -93,7 +94,8 @@ struct Options {
 class State {
  public:
   // Opens or creates `file` (SQLite, WAL), and migrates its schema. corruption when it is damaged or of a newer product
-  // version; the message says what to do. Once `stop` is requested, restore() ends early, with `unavailable`.
+  // version; the message says what to do. Damage is also reported to DamageWatch, now and later. Once `stop` is
+  // requested, restore() ends early, with `unavailable`.
   static Result<std::unique_ptr<State>> open(const Path& file, Options options = {}, const std::stop_token& stop = {});
   ~State();
 
@@ -106,6 +108,10 @@ class State {
   // …) is an outcome, not an error, and is committed, too. After an error (disk full, I/O) the open transaction is
   // invalid: call roll_back().
   Result<std::string> apply(Index index, std::string_view command);
+
+  // A hash of the results of all commands, including those of the open transaction. It is equal on all nodes at the
+  // same applied index. After one different result, it stays different.
+  std::uint64_t running_hash() const;
 
   // The changes since the last call. After a crash the log is applied again, with the same changes.
   Changes take_changes();

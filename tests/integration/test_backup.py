@@ -4,7 +4,6 @@ import contextlib
 import datetime
 import json
 import random
-import sqlite3
 import subprocess
 import time
 
@@ -16,6 +15,7 @@ from node import SANITIZER, free_port, wait_until
 from receivers import Hook
 from test_recovery import publish_some
 from test_watch import poll
+from state_file import edited_state
 
 
 @pytest.fixture
@@ -380,7 +380,7 @@ def test_keeps_only_the_latest_backup_that_cannot_be_verified(cli, make_node):
     for content in (b"old", b"new"):
         log_in(node).publish("dev/shop/default/a", content)
     node.stop()
-    with contextlib.closing(sqlite3.connect(node.data / "state.db")) as state, state:
+    with edited_state(node) as state:
         assert state.execute("UPDATE release SET content = ? WHERE content = ?", (b"bad", b"old")).rowcount == 1
     node.settings["backup_schedule_enabled"] = "true"
     node.start()

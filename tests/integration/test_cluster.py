@@ -151,7 +151,7 @@ def test_status_detects_different_data_and_does_not_compare_a_node_with_itself(m
     twice = f"{nodes[0].url},{nodes[0].url.replace('127.0.0.1', 'localhost')}"
     assert "are both node 1" in cli("cluster", "status", "--checksum", "--server", twice, expect=2).stderr
     apart = cli("cluster", "status", "--checksum", "--server", f"{nodes[0].url},{nodes[1].url}", expect=1)
-    assert "different at revision" in apart.stdout
+    assert "different at log entry" in apart.stdout
     assert "delete its data folder" in apart.stderr
 
 
@@ -208,4 +208,5 @@ def test_comparison_continues_without_a_stopped_node(node, cli):
     done = cli("cluster", "status", "--checksum", "--server", f"{node.url},{down}", expect=1)
     rows = done.stdout.splitlines()
     assert node.url in rows[1] and down in rows[2] and "not reached" in rows[2]
-    assert "1 of 2 nodes compared: identical" in done.stdout and "cannot reach 1 of 2 nodes" in done.stderr
+    assert "1 of 2 nodes compared: the result is incomplete" in done.stdout and "identical" not in done.stdout
+    assert "cannot reach 1 of 2 nodes" in done.stderr

@@ -1,8 +1,6 @@
 """Maintenance of a node's data folder, scheduled and on request."""
 
-import contextlib
 import os
-import sqlite3
 import subprocess
 import time
 
@@ -11,6 +9,7 @@ import pytest
 from client import log_in
 from command import Command
 from node import wait_until
+from state_file import edited_state
 
 DAY = 24 * 3600
 
@@ -30,11 +29,13 @@ def left(folder, days):
 
 def pass_days(node, days):
     """So many days pass on the clock that nodes agree on."""
-    with contextlib.closing(sqlite3.connect(node.data / "state.db", timeout=30)) as state, state:
+    node.stop()
+    with edited_state(node) as state:
         state.execute(
             "INSERT INTO elapsed SELECT coalesce(max(ms), 0) + ?, (SELECT revision FROM position), 0 FROM elapsed",
             (days * DAY * 1000,),
         )
+    node.start()
 
 
 def test_deletes_remains_of_restores_and_crashes_after_a_while(cli, make_node):
@@ -77,7 +78,7 @@ def test_node_stops_while_it_makes_room(make_node):
     """It compacts the state immediately if there is too little free space for changes."""
     node = make_node()
     node.stop()
-    with contextlib.closing(sqlite3.connect(node.data / "state.db")) as state:
+    with edited_state(node) as state:
         with state:
             state.execute("CREATE TABLE unused (content BLOB)")
             state.executemany("INSERT INTO unused VALUES (zeroblob(?))", [(1 << 20,)] * 64)

@@ -4,7 +4,6 @@ import os
 import random
 import shutil
 import signal
-import sqlite3
 import time
 import uuid
 
@@ -15,6 +14,7 @@ from conftest import log_in
 from machine import fill, mounted_disk
 from node import SANITIZER, SLOWNESS, StartFailed, wait_until
 from test_watch import poll
+from state_file import edited_state, flip_bit
 
 
 def publish_some(admin, count, start=0, folder="dev/shop/default"):
@@ -148,8 +148,8 @@ def test_rejects_the_state_of_another_log(node, make_node, tmp_path):
     assert "another" in reason or "other" in reason
 
 
-@pytest.mark.parametrize("where", ["header", "middle", "cut", "empty"])
-def test_damaged_state_is_rejected_or_rebuilt(node, where):
+@pytest.mark.parametrize("where", ["header", "middle", "bit", "cut", "empty"])
+def test_rebuilds_a_damaged_state(node, where):
     admin = log_in(node)
     made = publish_some(admin, 150)
     node.stop()
@@ -163,26 +163,33 @@ def test_damaged_state_is_rejected_or_rebuilt(node, where):
             for page in range(1, size // 4096):
                 state.seek(page * 4096)
                 state.write(dice.randbytes(200))
+        elif where == "bit":
+            flip_bit(file, file.read_bytes().index(b"content 149"))
         elif where == "cut":
             state.truncate(size // 2)
         else:
             state.truncate(0)
-    try:
-        node.start()
-    except StartFailed as failed:
-        assert failed.status == 1
-        assert "state.db" in failed.output
-        # the advice of the message works: without the file, the node rebuilds it from its log
-        for file in state_files(node):
-            file.rename(file.with_name(file.name + ".damaged"))
-        node.start()
+    node.start()
     assert_there(node, admin.token, made)
+    assert (node.metrics()["config_center_state_replaced_timestamp_seconds"] > 0) == (where != "empty")
+
+
+def test_keeps_a_damaged_state_that_it_cannot_rebuild(make_node):
+    node = make_node(raft_snapshot_entries=16, raft_copied_state=0)
+    publish_some(log_in(node), 50)
+    node.stop()
+    flip_bit(node.data / "state.db", 5000)
+    damaged = (node.data / "state.db").read_bytes()
+    reason = refused(node)
+    assert "damaged-state" in reason and "restore a backup" in reason
+    assert "restore a backup" in refused(node)
+    assert (node.data / "damaged-state/state.db").read_bytes() == damaged
 
 
 def test_rejects_a_state_of_a_newer_version(node):
     log_in(node)
     node.stop()
-    with sqlite3.connect(node.data / "state.db") as state:
+    with edited_state(node) as state:
         (version,) = state.execute("PRAGMA user_version").fetchone()
         assert version > 0
         state.execute(f"PRAGMA user_version = {version + 1000}")

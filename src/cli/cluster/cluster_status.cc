@@ -100,10 +100,9 @@ struct Sum {
   std::string of(std::string_view name) const { return member_text(node, name); }
 };
 
-Result<Sum> sum_of(Session& session, const std::string& server, const std::string& min_revision) {
+Result<Sum> sum_of(Session& session, const std::string& server) {
   TRY(const http::ClientResponse answer,
-      session.send_to(server,
-                      {.target = with_query("/v1/cluster", {{"checksum", "true"}, {"min_revision", min_revision}})}));
+      session.send_to(server, {.target = with_query("/v1/cluster", {{"checksum", "true"}})}));
   if (answer.status >= 400) return fail(session.error_of_answer(answer).with_context(server));
   TRY(const json::value node, session.json_of(answer));
   const json::value& sum = node.at("checksum");
@@ -121,26 +120,25 @@ bool is_out_of_reach(const Error& error) {
   return error.code == Code::unavailable || error.code == Code::timeout;
 }
 
-// Returns checksums of all reachable nodes at the same log entry, because only these can be compared. Nodes that are
-// behind are queried again, unreachable ones are not. Returns unavailable if no node is reachable.
+// Returns checksums of all reachable nodes at the same log entry, because only these can be compared. The nodes are
+// queried until they are at the same entry; unreachable ones only once. Revisions do not tell that: a node with a wrong
+// state has other ones. Returns unavailable if no node is reachable.
 Result<std::vector<Sum>> comparable_sums(Session& session, const std::vector<std::string>& servers) {
   const auto give_up = std::chrono::steady_clock::now() + kSameEntryTimeout;
   std::vector<Sum> sums;
   for (const std::string& server : servers)
     sums.push_back({.server = server, .cluster = {}, .node = {}, .not_reached = {}});
-  std::string newest;
   for (;;) {
     std::vector<const Sum*> reached;
     for (Sum& sum : sums) {
       if (!sum.not_reached.empty()) continue;
-      auto asked = sum_of(session, sum.server, newest);
+      auto asked = sum_of(session, sum.server);
       if (!asked) {
         if (!is_out_of_reach(asked.error())) return fail(std::move(asked).error());
         sum.not_reached = asked.error().message;
         continue;
       }
       sum = *std::move(asked);
-      newest = sum.of("revision");
       const auto same = [&](const Sum* other) {
         return other->cluster == sum.cluster && other->of("node") == sum.of("node");
       };
@@ -166,9 +164,10 @@ Result<> compare(Session& session, const std::vector<std::string>& servers) {
   TRY(const std::vector<Sum> sums, comparable_sums(session, servers));
   const auto is_reached = [](const Sum& sum) { return sum.not_reached.empty(); };
   const Sum& first = *std::ranges::find_if(sums, is_reached);
-  const bool identical = std::ranges::all_of(
-      sums, [&](const Sum& sum) { return !is_reached(sum) || sum.of("sha256") == first.of("sha256"); });
+  const bool different = std::ranges::any_of(
+      sums, [&](const Sum& sum) { return is_reached(sum) && sum.of("sha256") != first.of("sha256"); });
   const auto reached = static_cast<std::size_t>(std::ranges::count_if(sums, is_reached));
+  const bool identical = !different && reached == sums.size();
   json::array nodes;
   Table table(columns({"NODE", "SERVER", "REVISION", "ENTRY", "CHECKSUM"}));
   std::string missing;
@@ -186,10 +185,11 @@ Result<> compare(Session& session, const std::vector<std::string>& servers) {
       session.print({{"identical", identical}, {"complete", reached == sums.size()}, {"nodes", std::move(nodes)}}, [&] {
         return table.to_text() + "\n" +
                (missing.empty() ? "" : translated("{} of {} nodes compared: ", reached, sums.size())) +
-               (identical ? translated("identical at revision {}\n", first.of("revision"))
-                          : translated("different at revision {}\n", first.of("revision")));
+               (identical   ? translated("identical at revision {}\n", first.of("revision"))
+                : different ? translated("different at log entry {}\n", first.of("applied"))
+                            : translated("the result is incomplete\n"));
       }));
-  if (!identical) {
+  if (different) {
     return fail(
         Code::corruption,
         translated(

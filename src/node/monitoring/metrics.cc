@@ -18,6 +18,7 @@
 #include "base/system/file.h"
 #include "base/text/text.h"
 #include "monitor/exposition.h"
+#include "node/damaged_state.h"
 #include "redis/edge_copy.h"
 
 namespace cc::node {
@@ -89,6 +90,7 @@ void add_log(monitor::Exposition& page, const consensus::Status& status) {
   gauge("config_center_proposals_failed_total", status.proposals_failed);
   gauge("config_center_proposals_pending", status.pending);
   gauge("config_center_log_trouble", !status.trouble.empty());
+  gauge("config_center_state_differing_nodes", status.other_states.size());
   gauge("config_center_log_bytes", status.log_bytes);
   gauge("config_center_raft_snapshot_bytes", status.snapshot_bytes);
 }
@@ -233,6 +235,9 @@ void add_disk(monitor::Exposition& page, const Path& folder) {
     if (!absent) state_bytes += size;
   }
   page.add("config_center_state_bytes", static_cast<double>(state_bytes));
+  const Wall replaced = damaged_state_set_aside_at(folder).value_or(Wall{});
+  page.add("config_center_state_replaced_timestamp_seconds",
+           static_cast<double>(replaced.time_since_epoch().count()) / 1000);
   if (const auto free = free_space(folder)) page.add("config_center_disk_free_bytes", static_cast<double>(*free));
 }
 

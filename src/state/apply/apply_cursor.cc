@@ -17,20 +17,23 @@ RowNumbers read_row_numbers(Database& database, const char (&first)[N], const ch
 
 Position read_position(Database& database) {
   Position position;
-  Rows rows = database.query("SELECT applied, applied_crc, revision, cluster_id, version FROM position");
+  Rows rows = database.query("SELECT applied, applied_crc, revision, cluster_id, version, running_hash FROM position");
   if (rows.next()) {
     position.applied = rows.number(0);
     position.applied_crc = static_cast<std::uint32_t>(rows.number(1));
     position.revision = rows.number(2);
     position.cluster_id = rows.text(3);
     position.version = static_cast<std::uint32_t>(rows.number(4));
+    position.running_hash = rows.number(5);
   }
   return position;
 }
 
 void write_position(Database& database, const Position& position) {
-  database.run("UPDATE position SET applied = ?, applied_crc = ?, revision = ?, cluster_id = ?, version = ?",
-               position.applied, position.applied_crc, position.revision, position.cluster_id, position.version);
+  database.run(
+      "UPDATE position SET applied = ?, applied_crc = ?, revision = ?, cluster_id = ?, version = ?, running_hash = ?",
+      position.applied, position.applied_crc, position.revision, position.cluster_id, position.version,
+      position.running_hash);
 }
 
 ArchiveProgress read_archive_progress(Database& database) {

@@ -1,6 +1,9 @@
 #include "state/sqlite/checksum.h"
 
+#include <vector>
+
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sqlite3.h>
 
 #include "base/crypto/crypto.h"
@@ -25,11 +28,24 @@ class Digest {
   std::string pending_;
 };
 
-template <std::size_t N>
-void add(Digest& digest, Database& database, const char (&question)[N]) {
+// A query for the replicated columns of a table, in the order of its primary key.
+std::string replicated_rows_of(Database& database, const std::string& table) {
+  std::vector<std::string> columns, key;
+  for (Rows rows = database.query("SELECT name, pk FROM pragma_table_info(?) ORDER BY pk, cid", table); rows.next();) {
+    const std::string name = rows.text(0);
+    if (name == "message" || (table == "answered" && name == "outcome")) continue;
+    columns.push_back(fmt::format("[{}]", name));
+    if (rows.flag(1)) key.push_back(columns.back());
+  }
+  return fmt::format("SELECT {} FROM [{}] ORDER BY {}", fmt::join(columns, ","), table,
+                     fmt::join(key.empty() ? columns : key, ","));
+}
+
+void add_table(Digest& digest, Database& database, const std::string& table) {
+  const std::string question = replicated_rows_of(database, table);
   digest.add(question);
-  Rows rows = database.query(question);
-  while (rows.next()) {
+  SQLite::Statement statement = database.prepare(question);
+  for (Rows rows(statement); rows.next();) {
     for (int column = 0; column < rows.columns(); ++column)
       digest.add(rows.view(column));
   }
@@ -51,33 +67,11 @@ void add_outcomes(Digest& digest, Database& database) {
 
 std::string checksum_of(Database& database) {
   Digest digest;
-  add(digest, database, "SELECT applied, applied_crc, revision, cluster_id, version FROM position");
-  add(digest, database, "SELECT * FROM keyring");
-  add(digest, database, "SELECT * FROM environment ORDER BY name");
-  add(digest, database, "SELECT * FROM application ORDER BY name");
-  add(digest, database, "SELECT * FROM cluster ORDER BY environment, application, name");
-  add(digest, database, "SELECT * FROM config ORDER BY key");
-  add(digest, database, "SELECT * FROM release ORDER BY id");
-  add(digest, database, "SELECT * FROM draft ORDER BY key");
-  add(digest, database, "SELECT * FROM change_request ORDER BY number");
-  add(digest, database, "SELECT * FROM gray_release ORDER BY key, name");
-  add(digest, database, "SELECT * FROM gray_history ORDER BY key");
-  add(digest, database, "SELECT * FROM json_schema ORDER BY pattern");
-  add(digest, database, "SELECT * FROM environment_keys ORDER BY application");
-  add(digest, database, "SELECT * FROM user ORDER BY name");
-  add(digest, database, "SELECT * FROM role_grant ORDER BY user, role, environment, application, department");
-  add(digest, database, "SELECT * FROM access_key ORDER BY id");
-  add(digest, database, "SELECT id, user, expires FROM revoked_token ORDER BY id");
-  add(digest, database, "SELECT * FROM audit ORDER BY id");
-  add(digest, database,
-      "SELECT id, number, time, actor, address, request_id, action, target, outcome, count FROM attempt ORDER BY id");
-  add(digest, database,
-      "SELECT id, number, time, actor, address, request_id, action, target, outcome, count FROM stranger_attempt ORDER "
-      "BY id");
-  add(digest, database, "SELECT * FROM subscription ORDER BY name");
-  add(digest, database, "SELECT * FROM delivery ORDER BY subscription, first");
-  add(digest, database, "SELECT * FROM archived");
-  add(digest, database, "SELECT sequence, actor, request_id, subject, time, clock FROM answered ORDER BY sequence");
+  // SQLite's own tables have statistics, which each node collects by itself.
+  for (Rows tables = database.query(
+           "SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT GLOB 'sqlite_*' ORDER BY name");
+       tables.next();)
+    add_table(digest, database, tables.text(0));
   add_outcomes(digest, database);
   return digest.hex();
 }

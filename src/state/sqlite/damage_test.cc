@@ -7,8 +7,7 @@
 #include <fstream>
 #include <random>
 
-#include <sqlite3.h>
-
+#include "state/sqlite/database.h"
 #include "state/state_fixture.h"
 
 namespace cc::state {
@@ -30,12 +29,7 @@ class Damaged : public StateTest {
     EXPECT_FALSE(opened);
     return opened ? Error{} : opened.error();
   }
-  void execute(const char* sql) {
-    sqlite3* database = nullptr;
-    ASSERT_EQ(sqlite3_open(file.c_str(), &database), SQLITE_OK);
-    EXPECT_EQ(sqlite3_exec(database, sql, nullptr, nullptr, nullptr), SQLITE_OK);
-    sqlite3_close(database);
-  }
+  void execute(const char* sql) { Database(file, Database::Access::write).execute(sql); }
 };
 
 TEST_F(Damaged, RejectsAFileThatIsNotADatabaseWithAnExplanation) {
@@ -71,14 +65,11 @@ TEST_F(Damaged, RejectsATruncatedFile) {
   EXPECT_EQ(refusal().code, Code::corruption);
 }
 
-TEST_F(Damaged, DoesNotServeAlteredContent) {
+TEST_F(Damaged, DoesNotServeAlteredContentInAnIntactPage) {
   const std::string content = "pool: " + std::string(1000, '7') + "\n";
   done(commands.publish(kKey, content));
   state.reset();
-  std::string bytes = read_file(file).value();
-  const std::size_t at = bytes.find(std::string(1000, '7'));
-  ASSERT_NE(at, std::string::npos);
-  write_at(at + 500, "8");
+  execute("UPDATE release SET content = CAST(replace(CAST(content AS TEXT), ': 7', ': 8') AS BLOB)");
   reopen();
   const auto loaded = state->load_releases(1, [](std::size_t, const Release&) { return Result<>(); });
   ASSERT_FALSE(loaded);

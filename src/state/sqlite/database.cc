@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <sqlite3.h>
 
+#include "state/sqlite/page_checksums.h"
+
 namespace cc::state {
 namespace {
 
@@ -24,8 +26,12 @@ void configure() {
   static_cast<void>(done);
 }
 
-int flags(Database::Access access) {
+const char* configured_vfs() {
   configure();
+  return page_checksum_vfs();
+}
+
+int flags(Database::Access access) {
   if (access == Database::Access::read) return SQLite::OPEN_READONLY | SQLite::OPEN_NOMUTEX;
   if (access == Database::Access::checkpoint) return SQLite::OPEN_READWRITE | SQLite::OPEN_NOMUTEX;
   return SQLite::OPEN_READWRITE | SQLite::OPEN_CREATE | SQLite::OPEN_NOMUTEX;
@@ -33,7 +39,8 @@ int flags(Database::Access access) {
 
 }  // namespace
 
-Database::Database(const Path& file, Access access) : database_(file.string(), flags(access), kBusyMilliseconds) {
+Database::Database(const Path& file, Access access)
+    : database_(file.string(), flags(access), kBusyMilliseconds, configured_vfs()) {
   sqlite3_extended_result_codes(handle(), 1);
   if (access == Access::write) {
     if (sqlite3_db_readonly(handle(), "main") != 0)
@@ -42,6 +49,10 @@ Database::Database(const Path& file, Access access) : database_(file.string(), f
     std::error_code not_ours;
     std::filesystem::permissions(file, std::filesystem::perms::owner_read | std::filesystem::perms::owner_write,
                                  not_ours);
+    // For a new file: room for the checksums.
+    execute(fmt::format("PRAGMA page_size = {}", kPageBytes));
+    int reserved = kReservedPageBytes;
+    sqlite3_file_control(handle(), "main", SQLITE_FCNTL_RESERVE_BYTES, &reserved);
     // For a new file: unused space can be returned to the disk later; see state/sqlite/maintenance.h.
     execute("PRAGMA auto_vacuum = INCREMENTAL");
     // The result is checked: without an error, SQLite may keep the old mode.

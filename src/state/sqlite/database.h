@@ -91,6 +91,11 @@ class Database {
     (bind_in_place(statement, ++at, values), ...);
     return statement.exec();
   }
+  // A statement whose text is not a literal.
+  [[nodiscard]] SQLite::Statement prepare(const std::string& sql) {
+    deferred_.write_before(sql);
+    return {database_, sql};
+  }
   // Runs any number of statements without values.
   void execute(const std::string& sql) {
     deferred_.write_all();

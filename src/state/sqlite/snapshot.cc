@@ -6,6 +6,7 @@
 #include "base/system/thread_priority.h"
 #include "state/apply/apply_cursor.h"
 #include "state/sqlite/database.h"
+#include "state/sqlite/page_checksums.h"
 #include "state/sqlite/reader_pool.h"
 
 namespace cc::state {
@@ -30,7 +31,8 @@ class HeldSnapshot final : public State::Snapshot {
     if (!database_) return fail(Code::internal, "the snapshot was written already");
     const auto source = std::move(database_);
     return guarded(file, [&]() -> Result<> {
-      SQLite::Database copy(file.string(), SQLite::OPEN_READWRITE | SQLite::OPEN_CREATE | SQLite::OPEN_NOMUTEX);
+      SQLite::Database copy(file.string(), SQLite::OPEN_READWRITE | SQLite::OPEN_CREATE | SQLite::OPEN_NOMUTEX, 0,
+                            page_checksum_vfs());
       copy.exec("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF");  // after a crash the file is not used
       sqlite3_backup* const backup = sqlite3_backup_init(copy.getHandle(), "main", source->handle(), "main");
       if (backup == nullptr) throw SQLite::Exception(copy.getHandle());

@@ -282,6 +282,46 @@ tests:
       - {series: 'config_center_log_trouble{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x2 1 0x6'}
     alert_rule_test:
       - {eval_time: 4m, alertname: ConfigCenterLogTrouble, exp_alerts: []}
+  - name: 'ConfigCenterStateReplaced fires: five minutes ago'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_state_replaced_timestamp_seconds{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x4 300x10'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: ConfigCenterStateReplaced
+        exp_alerts:
+          - exp_labels: {host: 'app1', instance: '10.0.0.21:8849', job: 'config-center', severity: 'critical'}
+            exp_annotations:
+              summary: 'The node on app1 had a damaged or differing state'
+              description: 'It stopped serving that state, and fetches another one by itself. The reason is in damaged-state/reason in its data folder.'
+              runbook: 'docs/runbooks/ConfigCenterStateReplaced.md'
+  - name: 'ConfigCenterStateReplaced is silent: before, and more than an hour later'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_state_replaced_timestamp_seconds{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x4 300x70'}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: ConfigCenterStateReplaced, exp_alerts: []}
+      - {eval_time: 70m, alertname: ConfigCenterStateReplaced, exp_alerts: []}
+  - name: 'ConfigCenterNodesDiffer fires: no majority decides'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_state_differing_nodes{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x2 1x12'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: ConfigCenterNodesDiffer
+        exp_alerts:
+          - exp_labels: {host: 'app1', instance: '10.0.0.21:8849', job: 'config-center', severity: 'critical'}
+            exp_annotations:
+              summary: 'The node on app1 has other results than another node'
+              description: 'The difference was not repaired. Clients may get different answers from the nodes.'
+              runbook: 'docs/runbooks/ConfigCenterNodesDiffer.md'
+  - name: 'ConfigCenterNodesDiffer is silent: the other node has repaired itself'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_state_differing_nodes{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x2 1 0x6'}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: ConfigCenterNodesDiffer, exp_alerts: []}
+      - {eval_time: 4m, alertname: ConfigCenterNodesDiffer, exp_alerts: []}
   - name: 'ConfigCenterDiskLow fires: less than twice the limit'
     interval: 1m
     input_series:

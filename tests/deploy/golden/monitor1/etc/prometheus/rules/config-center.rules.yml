@@ -137,6 +137,26 @@ groups:
           description: "Its disk is full or broken. The node continues to serve reads, and retries. On the host: journalctl -u config-center"
           runbook: docs/runbooks/ConfigCenterLogTrouble.md
 
+      - alert: ConfigCenterStateReplaced
+        expr: time() - (config_center_state_replaced_timestamp_seconds > 0) < 3600
+        for: 0m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The node on {{ $labels.host }} had a damaged or differing state"
+          description: "It stopped serving that state, and fetches another one by itself. The reason is in damaged-state/reason in its data folder."
+          runbook: docs/runbooks/ConfigCenterStateReplaced.md
+
+      - alert: ConfigCenterNodesDiffer
+        expr: config_center_state_differing_nodes > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The node on {{ $labels.host }} has other results than another node"
+          description: "The difference was not repaired. Clients may get different answers from the nodes."
+          runbook: docs/runbooks/ConfigCenterNodesDiffer.md
+
       - alert: ConfigCenterDiskLow
         expr: config_center_disk_free_bytes < 2 * config_center_disk_free_min_bytes
         for: 1m
