@@ -280,10 +280,10 @@ CREATE TABLE audit (
   number INTEGER NOT NULL DEFAULT 0
 ) STRICT;
 
--- Records without a change: logins and refusals of users.
+-- Records without a change: logins, reveals and refusals of users.
 CREATE TABLE attempt (
   id INTEGER PRIMARY KEY,
-  number INTEGER NOT NULL,
+  number INTEGER NOT NULL,  -- without gaps among the rows with the same is_access and actor
   time INTEGER NOT NULL,
   actor TEXT NOT NULL,
   address TEXT NOT NULL,
@@ -292,8 +292,10 @@ CREATE TABLE attempt (
   target TEXT NOT NULL,
   outcome TEXT NOT NULL,
   message TEXT NOT NULL,
-  count INTEGER NOT NULL  -- of equal attempts that it stands for
+  count INTEGER NOT NULL,  -- of equal attempts that it stands for
+  is_access INTEGER NOT NULL  -- a login or a reveal that succeeded; these rows have their own limit
 ) STRICT;
+CREATE INDEX attempt_by_actor ON attempt (is_access, actor, number);
 
 -- Attempts without a login. Anyone can make any number of them.
 CREATE TABLE stranger_attempt (

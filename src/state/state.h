@@ -85,7 +85,7 @@ struct Options {
   std::uint64_t keep_versions = 100'000;  // for each config; older releases are deleted
   // Audit records of changes, and of attempts that changed nothing.
   std::uint64_t keep_audited_changes = 1'000'000;
-  std::uint64_t keep_audited_attempts = 100'000;
+  std::uint64_t keep_audited_attempts = 100'000;  // and as many logins and reveals
   std::uint64_t keep_audited_anonymous = 50'000;  // attempts without a login
   std::uint64_t revoked_tokens_per_user = 1000;   // not expired; above this, all tokens of the user are revoked
 };

@@ -156,7 +156,7 @@ std::vector<Setting> make_table() {
               "yet. The setting of the leader applies to all nodes",
               AT(history.releases), std::uint64_t{1}, std::uint64_t{1'000'000'000}),
       bounded("history.audit", "3650d",
-              "how long a node keeps audit records, at most the newest million of changes and 100,000 of attempts; "
+              "how long a node keeps audit records, at most the newest million of changes and 200,000 others; "
               "with an archive, also all that are not archived yet. The setting of the leader applies to all nodes",
               AT(history.audit), milliseconds(1s), milliseconds(24h * 36500)),
 

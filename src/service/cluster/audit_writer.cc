@@ -22,6 +22,7 @@ const Logger kLog{"service"};
 constexpr std::chrono::seconds kPatience{5};       // timeout for one response of the log
 constexpr std::chrono::seconds kFlushPatience{6};  // timeout of flush(); longer than kPatience
 constexpr std::chrono::milliseconds kRetry{500};
+constexpr std::size_t kMostRefusalsOfActor = 100;  // with their own target, in one batch
 constexpr std::size_t kLongestText = 1024;
 static_assert(kLongestText > Limits{}.key(), "a record must have space for a whole key");
 
@@ -88,6 +89,13 @@ void AuditWriter::record(AuditRecord record) {
     if (record.outcome == to_string(Code::permission_denied)) ++counts_.denials;
     const bool refused = record.outcome != "done";  // records of successful operations are never dropped
     if (refused) {
+      // One caller must not fill the batch.
+      if (!is_strangers(record) && batch_.of_actor[record.actor] >= kMostRefusalsOfActor &&
+          !batch_.refusals.contains(refusal_of(record))) {
+        record.target.clear();
+        record.address.clear();
+        record.message = "further refusals of this caller, with other targets";
+      }
       const auto equal = batch_.refusals.find(refusal_of(record));
       if (equal != batch_.refusals.end()) {
         ++batch_.records[equal->second].count;
@@ -105,6 +113,7 @@ void AuditWriter::record(AuditRecord record) {
       return;
     }
     if (refused) batch_.refusals.emplace(refusal_of(record), batch_.records.size());
+    if (refused && !is_strangers(record)) ++batch_.of_actor[record.actor];
     batch_.records.push_back(std::move(record));
     if (batch_.records.size() > 1) return;  // the first record has already woken the thread
   }

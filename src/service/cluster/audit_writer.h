@@ -1,8 +1,9 @@
 // Writes audit records of events that do not change the state: logins and refused requests. They are collected from all
 // I/O threads and proposed in batches, a few per second, so that a flood of refused requests does not flood the log. In
-// a batch, equal refusals are one record with a count; beyond `at_most` records only their number is kept ("… and 2300
-// more"). Unauthenticated clients get 1/20 of that in addition, and one record for each address that sends wrong
-// credentials. When the log does not accept a batch, it is proposed again with the same request id.
+// a batch, equal refusals are one record with a count. After 100 records of one caller, its refusals with different
+// targets are combined, too. Beyond `at_most` records only their number is kept ("… and 2300 more"). Unauthenticated
+// clients get 1/20 of that in addition, and one record for each address that sends wrong credentials. When the log does
+// not accept a batch, it is proposed again with the same request id.
 //
 // Records may contain untrusted text. It is escaped and shortened here.
 #pragma once
@@ -45,6 +46,7 @@ class AuditWriter {
   struct Batch {
     std::vector<AuditRecord> records;
     std::unordered_map<std::string, std::size_t> refusals;  // index in `records`, by refusal_of()
+    std::unordered_map<std::string, std::size_t> of_actor;  // number of refusals in `records`, by known caller
     std::size_t of_anonymous = 0;                           // number of records of unauthenticated clients
     std::uint64_t dropped = 0, dropped_of_anonymous = 0;
     std::uint64_t size() const { return records.size() + dropped + dropped_of_anonymous; }

@@ -109,6 +109,22 @@ TEST(AuditWriter, CombinesEqualRefusalsOfABatch) {
   EXPECT_TRUE(node.audited({.action = "audit.overflow"}).empty());
 }
 
+TEST(AuditWriter, LeavesRoomForTheRefusalsOfOtherCallers) {
+  TestNode node;
+  {
+    AuditWriter trail(node.context().log, node.clock(), std::chrono::hours(1));
+    for (int i = 0; i < 1000; ++i)
+      trail.record(refusal(std::to_string(i)));
+    AuditRecord other = refusal("guarded");
+    other.actor = "li";
+    trail.record(other);
+    flush(node, trail);
+  }
+  EXPECT_EQ(node.audited({.actor = "li"}).size(), 1u);
+  EXPECT_EQ(node.audited({.actor = "vera"}).at(0).count, 900u) << "the refusals after the first 100";
+  EXPECT_TRUE(node.audited({.action = "audit.overflow"}).empty());
+}
+
 TEST(AuditWriter, CombinesWrongCredentialsByAddress) {
   TestNode node;
   {

@@ -1,5 +1,7 @@
 #include "state/apply/apply_context.h"
 
+#include <algorithm>
+
 #include <boost/json/serialize.hpp>
 #include <boost/json/string.hpp>
 #include <fmt/format.h>
@@ -25,6 +27,26 @@ void delete_oldest(Database& db, RowNumbers& numbers, std::uint64_t at_most, std
                    const char (&sql)[N]) {
   if (numbers.count() <= at_most) return;
   numbers.first += static_cast<std::uint64_t>(db.run(sql, numbers.count() - at_most, until));
+}
+
+// Removes the oldest rows of the actor who has most, until `at_most` are left, but none with an id greater than
+// `until`. So one caller cannot push out the records of the others.
+void delete_attempts_of_largest_actor(Database& db, AttemptRows& rows, bool is_access, std::uint64_t at_most,
+                                      std::uint64_t until) {
+  while (rows.count > at_most) {
+    const auto largest =
+        std::ranges::max_element(rows.by_actor, {}, [](const auto& each) { return each.second.count(); });
+    RowNumbers& numbers = largest->second;
+    // After an outage of the archive the excess is large. It is then taken in steps, from several actors.
+    const std::uint64_t wanted = std::min<std::uint64_t>(rows.count - at_most, numbers.count() / 16 + 1);
+    const auto deleted = static_cast<std::uint64_t>(
+        db.run("DELETE FROM attempt WHERE is_access = ? AND actor = ? AND number < ? AND +id <= ?", is_access,
+               largest->first, numbers.first + wanted, until));
+    if (deleted == 0) return;
+    numbers.first += deleted;
+    rows.count -= deleted;
+    if (numbers.count() == 0) rows.by_actor.erase(largest);
+  }
 }
 
 }  // namespace
@@ -102,11 +124,15 @@ void ApplyContext::audit_attempt(const AuditRecord& record) {
                   "DELETE FROM stranger_attempt WHERE id IN (SELECT id FROM stranger_attempt WHERE id <= ?2 ORDER BY "
                   "id LIMIT ?1)");
   } else {
-    db.run("INSERT INTO attempt VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", id, ++cursor.attempts_audited.last,
+    const bool is_access = record.outcome == "done" && (record.action == "login" || record.action == "config.reveal");
+    AttemptRows& rows = is_access ? cursor.accesses_audited : cursor.attempts_audited;
+    db.run("INSERT INTO attempt VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", id, ++rows.by_actor[record.actor].last,
            milliseconds(record.time), record.actor, record.address, record.request_id, record.action, record.target,
-           record.outcome, record.message, record.count);
-    delete_oldest(db, cursor.attempts_audited, options.keep_audited_attempts, cursor.archived.forgettable_audit(),
-                  "DELETE FROM attempt WHERE id IN (SELECT id FROM attempt WHERE id <= ?2 ORDER BY id LIMIT ?1)");
+           record.outcome, record.message, record.count, is_access);
+    ++rows.count;
+    // The new row stays, because ids continue from it.
+    delete_attempts_of_largest_actor(db, rows, is_access, options.keep_audited_attempts,
+                                     std::min<std::uint64_t>(cursor.archived.forgettable_audit(), id - 1));
   }
 }
 

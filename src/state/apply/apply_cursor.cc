@@ -55,6 +55,19 @@ ApplyCursor read_cursor_for_checks(Database& database) {
   return cursor;
 }
 
+void read_attempt_rows(Database& database, ApplyCursor& cursor) {
+  cursor.accesses_audited = {};
+  cursor.attempts_audited = {};
+  Rows rows =
+      database.query("SELECT is_access, actor, min(number), max(number) FROM attempt GROUP BY is_access, actor");
+  while (rows.next()) {
+    AttemptRows& kind = rows.number(0) != 0 ? cursor.accesses_audited : cursor.attempts_audited;
+    const RowNumbers numbers{.first = rows.number(2), .last = rows.number(3)};
+    kind.by_actor.emplace(rows.text(1), numbers);
+    kind.count += numbers.count();
+  }
+}
+
 ApplyCursor read_cursor(Database& database) {
   ApplyCursor cursor = read_cursor_for_checks(database);
   cursor.archived = read_archive_progress(database);
@@ -64,8 +77,7 @@ ApplyCursor read_cursor(Database& database) {
       "DESC LIMIT 1");
   cursor.changes_audited = read_row_numbers(database, "SELECT number FROM audit ORDER BY id LIMIT 1",
                                             "SELECT number FROM audit ORDER BY id DESC LIMIT 1");
-  cursor.attempts_audited = read_row_numbers(database, "SELECT number FROM attempt ORDER BY id LIMIT 1",
-                                             "SELECT number FROM attempt ORDER BY id DESC LIMIT 1");
+  read_attempt_rows(database, cursor);
   cursor.anonymous_audited = read_row_numbers(database, "SELECT number FROM stranger_attempt ORDER BY id LIMIT 1",
                                               "SELECT number FROM stranger_attempt ORDER BY id DESC LIMIT 1");
   cursor.idempotency_keys.read(database);

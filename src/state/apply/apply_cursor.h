@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 
@@ -23,6 +24,12 @@ struct RowNumbers {
   std::uint64_t count() const { return last + 1 - first; }
 };
 
+// The rows of the table `attempt` that share one limit.
+struct AttemptRows {
+  std::map<std::string, RowNumbers> by_actor;  // only actors that have rows
+  std::uint64_t count = 0;
+};
+
 struct ApplyCursor {
   Position position;
   std::uint64_t keyring = 0;  // number of the keyring; 0: there is none, and nothing is encrypted
@@ -30,8 +37,9 @@ struct ApplyCursor {
   ArchiveProgress archived;
   std::uint64_t last_release = 0;  // ids
   std::uint64_t last_audit = 0;
-  RowNumbers changes_audited, attempts_audited, anonymous_audited;
-  bool audit_has_grown = false;  // since delete_oldest_audited_changes()
+  RowNumbers changes_audited, anonymous_audited;
+  AttemptRows accesses_audited, attempts_audited;  // logins and reveals; the other rows
+  bool audit_has_grown = false;                    // since delete_oldest_audited_changes()
   IdempotencyKeys idempotency_keys;
   LatestReleaseCache configs;
   AllChangeRules change_rules;
@@ -42,6 +50,8 @@ struct ApplyCursor {
 Position read_position(Database& database);
 void write_position(Database& database, const Position& position);
 ApplyCursor read_cursor(Database& database);
+// Reads accesses_audited and attempts_audited.
+void read_attempt_rows(Database& database, ApplyCursor& cursor);
 // Reads only the members that are needed to check a command, not the counters for writing.
 ApplyCursor read_cursor_for_checks(Database& database);
 

@@ -22,8 +22,8 @@ Result<> apply(ApplyContext& context, const log::ForgetHistory& what) {
   // The newest rows are kept, because numbering continues from them.
   context.cursor.changes_audited.first += static_cast<std::uint64_t>(
       context.db.run("DELETE FROM audit WHERE id <= ? AND id < (SELECT max(id) FROM audit)", audits_until));
-  context.cursor.attempts_audited.first += static_cast<std::uint64_t>(
-      context.db.run("DELETE FROM attempt WHERE id <= ? AND id < (SELECT max(id) FROM attempt)", audits_until));
+  if (context.db.run("DELETE FROM attempt WHERE id <= ? AND id < (SELECT max(id) FROM attempt)", audits_until) != 0)
+    read_attempt_rows(context.db, context.cursor);
   context.cursor.anonymous_audited.first += static_cast<std::uint64_t>(context.db.run(
       "DELETE FROM stranger_attempt WHERE id <= ? AND id < (SELECT max(id) FROM stranger_attempt)", audits_until));
 

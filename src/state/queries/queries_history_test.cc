@@ -134,6 +134,34 @@ TEST_F(BoundedHistory, KeepsChangesDespiteManyAttempts) {
   EXPECT_EQ(queries.counts().value().audit_records, audit().size());
 }
 
+TEST_F(BoundedHistory, KeepsRevealsAndTheAttemptsOfOthersDespiteManyOfOneCaller) {
+  const auto reveals = [&](int count, const std::string& actor) {
+    auto command = attempts(count, actor);
+    for (auto& one : *command.mutable_record_audit()->mutable_records()) {
+      one.set_action("config.reveal");
+      one.set_outcome("done");
+    }
+    return command;
+  };
+  const auto kept = [&](const AuditFilter& filter) {
+    std::vector<std::string> found;
+    for (const AuditRecord& record : audit(filter))
+      found.push_back(record.actor + " " + record.target);
+    return found;
+  };
+  done(reveals(1, "li"));
+  done(reveals(1, "wang"));
+  done(attempts(1, "wang"));
+  done(attempts(20, "li"));
+  EXPECT_THAT(kept({.action = "config.reveal"}), ElementsAre("wang 1", "li 1"));
+  reopen();
+  done(attempts(9, "li"));
+  done(reveals(9, "li"));
+  EXPECT_THAT(kept({.outcome = "permission_denied"}), ElementsAre("li 9", "li 8", "wang 1"));
+  EXPECT_THAT(kept({.action = "config.reveal"}), ElementsAre("li 9", "li 8", "wang 1"));
+  EXPECT_EQ(queries.counts().value().audit_records, audit().size());
+}
+
 TEST_F(BoundedHistory, KeepsAttemptsDespiteManyChanges) {
   done(attempts(3));
   for (int i = 1; i <= 9; ++i)
