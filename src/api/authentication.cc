@@ -174,7 +174,8 @@ void record_client(service::Context& context, const http::Request& request, cons
                            .revision = release.revision,
                            .gray = release.gray_name,
                            .who = who != nullptr ? *who : instance_of(request),
-                           .seen = now});
+                           .seen = now},
+                          session.instance_owner());
 }
 
 ReleasePtr try_fast_read(service::Context& context, const http::Request& request, std::string_view key,

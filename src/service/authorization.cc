@@ -1,5 +1,7 @@
 #include "service/authorization.h"
 
+#include <utility>
+
 #include "service/cluster/audit_writer.h"
 
 namespace cc::service {
@@ -22,6 +24,11 @@ Result<> authorise_somewhere(Context& context, const Call& call, Permission perm
                              std::string_view environment, std::string_view application) {
   if (call.caller->may_somewhere(permission, environment, application)) return {};
   return authorise(context, call, permission, action, environment, environment, application);
+}
+
+Result<> hide_refusal(const Result<>& allowed, std::string missing) {
+  if (allowed) return {};
+  return fail(Code::not_found, std::move(missing));
 }
 
 }  // namespace cc::service

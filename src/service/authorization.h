@@ -1,6 +1,7 @@
 // Checks whether the caller may do what a request asks for.
 #pragma once
 
+#include <string>
 #include <string_view>
 
 #include "base/result.h"
@@ -16,5 +17,8 @@ Result<> authorise(Context& context, const Call& call, Permission permission, st
 // For lists: refuses only callers who may see nothing at all.
 Result<> authorise_somewhere(Context& context, const Call& call, Permission permission, std::string_view action,
                              std::string_view environment = {}, std::string_view application = {});
+// For an object whose scope is known only after it was looked up: turns a refusal into the error for a missing object,
+// which has the message `missing`. The refusal would show that the object exists, and name its application.
+Result<> hide_refusal(const Result<>& allowed, std::string missing);
 
 }  // namespace cc::service

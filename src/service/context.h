@@ -24,6 +24,7 @@
 #include "service/cluster/instances.h"
 #include "service/cluster/raft_group.h"
 #include "service/configs/flat_config_cache.h"
+#include "service/response_work.h"
 #include "service/watch_memory.h"
 #include "service/workers.h"
 #include "state/apply/schema_rows.h"
@@ -103,6 +104,7 @@ struct Context {
   const notifications::Options* notifications = nullptr;  // null: this node sends no notifications
   RecentReads recent_reads{};
   FlatConfigCache flat{};
+  ResponseQueues response_queues{};
   WatchMemory watch_memory{};
 };
 

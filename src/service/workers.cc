@@ -5,6 +5,7 @@ namespace cc::service {
 void Workers::join() {
   for (auto& threads : threads_)
     threads.join();
+  responses_.join();
 }
 
 }  // namespace cc::service

@@ -4,8 +4,10 @@
 // with much memory is limited.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
+#include <thread>
 
 #include <boost/asio/thread_pool.hpp>
 
@@ -28,9 +30,12 @@ class Workers {
   static constexpr std::size_t kQueries = 4, kScans = 2, kArchiveQueries = 4;
 
   boost::asio::thread_pool& of(Work kind) { return threads_[static_cast<std::size_t>(kind)]; }
-  void join();  // waits until all tasks are done
+  boost::asio::thread_pool& for_responses() { return responses_; }  // service/response_work.h
+  void join();                                                      // waits until all tasks are done
 
  private:
+  // The other half of the cores stays free for the I/O threads.
+  boost::asio::thread_pool responses_{std::max<std::size_t>(std::thread::hardware_concurrency() / 2, 1)};
   std::array<boost::asio::thread_pool, kKindsOfWork> threads_{
       boost::asio::thread_pool{kQueries}, boost::asio::thread_pool{kScans},          boost::asio::thread_pool{2},
       boost::asio::thread_pool{2},        boost::asio::thread_pool{kArchiveQueries}, boost::asio::thread_pool{2},

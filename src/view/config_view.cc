@@ -381,12 +381,13 @@ void View::forget(Waiter& waiter) {
   --impl_->waiters;
 }
 
-std::vector<PackedPtr> View::list(std::string_view prefix, std::string_view after, std::size_t limit) const {
+std::vector<PackedPtr> View::list(std::string_view prefix, std::string_view after, std::size_t limit,
+                                  Tombstones tombstones) const {
   const ByKey& all = impl_->by_key;
   std::vector<PackedPtr> out;
   auto at = after.empty() || after < prefix ? all.lower_bound(prefix) : all.upper_bound(after);
   for (; at != all.end() && (*at)->key().starts_with(prefix) && out.size() < limit; ++at) {
-    if (!(*at)->deleted()) out.push_back(*at);
+    if (tombstones == Tombstones::include || !(*at)->deleted()) out.push_back(*at);
   }
   return out;
 }

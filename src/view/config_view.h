@@ -27,6 +27,9 @@ struct Interest {
 
 class View;
 
+// Whether a list has deleted configs.
+enum class Tombstones : unsigned char { omit, include };
+
 // Sees the published releases, and ignores gray releases.
 inline const InstanceIdentity kSeesMain{};
 
@@ -109,7 +112,8 @@ class View {
   void forget(Waiter& waiter);
 
   // Published configs with the prefix, in order of key, from `after` (exclusive), at most `limit`.
-  std::vector<PackedPtr> list(std::string_view prefix, std::string_view after, std::size_t limit) const;
+  std::vector<PackedPtr> list(std::string_view prefix, std::string_view after, std::size_t limit,
+                              Tombstones tombstones = Tombstones::omit) const;
 
  private:
   void take_waiters(const std::vector<Waiter*>& due, std::vector<std::function<void()>>& wakes);

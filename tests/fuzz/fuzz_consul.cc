@@ -12,6 +12,7 @@
 #include "api/consul/responses.h"
 #include "api/consul/transaction.h"
 #include "base/text/text.h"
+#include "identity/caller.h"
 #include "must.h"
 
 namespace {
@@ -61,8 +62,8 @@ void read_target(std::string_view target) {
 void transact(std::string_view body) {
   const auto operations = api::consul::parse_operations(body);
   if (!operations) return;
-  const api::consul::Plan plan = api::consul::plan(
-      *operations, published(), [](Permission, const ConfigKey&) { return Result<>(); }, std::uint64_t{1} << 20);
+  const identity::Caller caller{.kind = identity::Caller::Kind::system};
+  const api::consul::Plan plan = api::consul::plan(*operations, published(), caller, std::uint64_t{1} << 20);
   std::set<std::string> keys;
   for (const service::Write& write : plan.writes) {
     must(check(write.key).has_value(), "what is written has a config's key");

@@ -416,7 +416,9 @@ def test_application_administrators_manage_its_subscriptions(admin, make_user, a
     subscribe(manager, app, hook.at("/"), application=app)
     manager.put(f"{SUBSCRIPTIONS}/{app}-all", {"address": hook.at("/")}, expect=403)
     manager.put(f"{SUBSCRIPTIONS}/{app}", {"application": ""}, expect=403)
-    other.get(f"{SUBSCRIPTIONS}/{app}", expect=403)
+    other.get(f"{SUBSCRIPTIONS}/{app}", expect=404)
+    other.delete(f"{SUBSCRIPTIONS}/{app}", expect=404)
+    other.put(f"{SUBSCRIPTIONS}/{app}", {"address": hook.at("/"), "application": "elsewhere"}, expect=403)
     assert app in [each["name"] for each in manager.get(SUBSCRIPTIONS, expect=200).json()["items"]]
     assert app not in [each["name"] for each in other.get(SUBSCRIPTIONS, expect=200).json()["items"]]
 

@@ -273,6 +273,9 @@ def test_secret_config_stays_secret_and_needs_the_permission(admin, make_user, a
     admin.put(config(f"staging/{app}/default/{name}"), b"pin=staging-pin\n", query={"secret": "true"}, expect=201)
     developer = make_user("developer", application=app)
     assert by_name(promote(developer, app))[name]["result"] == "hidden"
+    guess = {"from": f"staging/{app}", "to": "prod", "dry_run": True, "configs": [name]}
+    for pattern in ("*", "no-such-key*"):
+        developer.post("/v1/promote", {**guess, "keys": [pattern]}, expect=404)
     admin.get(draft(f"prod/{app}/default/{name}"), expect=404)
 
     planned = by_name(promote(admin, app, dry_run=True, diff=True))[name]

@@ -140,6 +140,9 @@ MAY = {
     ("POST", "/v1/seal/{env}/{app}"): WRITERS,
 }
 
+# With the permission only for another application, the object seems not to exist.
+HIDE_THE_OBJECT = ("/v1/change-requests/{number}", "/v1/revisions/{revision}/rollback", SUBSCRIPTION)
+
 _numbers = itertools.count(50_000)
 
 
@@ -180,6 +183,7 @@ def test_each_operation_has_a_row():
 def test_allows_exactly_the_documented_callers(operation, node, admin, log_in_as, callers):
     """Each caller uses new objects. An administrator would succeed, or fail only because there is no second node."""
     may = set()
+    refusals = (401, 403, 404) if operation[1].startswith(HIDE_THE_OBJECT) else (401, 403)
     for kind in KINDS:
         n = next(_numbers)
         request = DOES[operation].kwargs(n, DOES[operation].prepare(admin, n))
@@ -188,7 +192,7 @@ def test_allows_exactly_the_documented_callers(operation, node, admin, log_in_as
             caller = Client(node, admin.post("/v1/keys", {"application": f"app{n}"}, expect=201).json()["key"])
         else:
             caller = log_in_as[kind]() if operation in ENDS_THE_LOGIN else callers[kind]
-        if caller.send(operation[0], request.pop("path"), request.pop("body"), **request).status not in (401, 403):
+        if caller.send(operation[0], request.pop("path"), request.pop("body"), **request).status not in refusals:
             may.add(kind)
     assert may == MAY[operation]
 

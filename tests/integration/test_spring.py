@@ -132,6 +132,13 @@ def test_reads_all_formats_with_keys_in_the_order_of_spring_boot(spring, publish
     assert {source["a"] for _, source in spring.sources(f"/{app}/default")} == {"1"}
 
 
+def test_repeated_names_count_once(spring, publish, app):
+    publish("application-dev.yml", "".join(f"key{number}: dev\n" for number in range(1000)))  # merged on a worker
+    publish("application-eu.yml", "key0: eu\n")
+    assert spring.sources(f"/{app},{app}/dev,eu,dev") == spring.sources(f"/{app}/eu,dev")
+    assert spring.get(f"/{app}-dev,eu,dev.json").json()["key0"] == "dev"
+
+
 def test_label_is_a_cluster(spring, publish, admin, app):
     publish("application.yml", "from: default\n")
     publish("application-dev.yml", "from: default\n")
@@ -139,6 +146,8 @@ def test_label_is_a_cluster(spring, publish, admin, app):
     assert spring.names(f"/{app}/dev/north") == [f"{app}/default/application-dev.yml", f"{app}/north/application.yml"]
     assert spring.get(f"/{app}/dev/north").json()["label"] == "north"
     assert spring.get(f"/{app}/dev/none", expect=404).json()["status"] == 404, "then clients try the next label"
+    admin.put(f"/v1/drafts/dev/{app}/none/notes.txt", b"x", expect=200)
+    assert spring.get(f"/{app}/dev/none", expect=404), "a draft changes nothing for clients"
     admin.put(f"/v1/clusters/dev/{app}/empty", {}, expect=201)
     assert spring.names(f"/{app}/default/empty") == [f"{app}/default/application.yml"]
     publish("x/application.yml", "from: feature/x\n", cluster="feature")

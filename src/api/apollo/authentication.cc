@@ -19,10 +19,10 @@ constexpr std::string_view kBearer = "Bearer ", kSigned = "Apollo ";
 
 std::unexpected<Error> refuse_signature(service::Context& context, const http::Request& request,
                                         std::string_view environment, std::string_view application) {
-  auto refused = fail(Code::unauthenticated,
-                      fmt::format("The signature is missing or wrong. {} has access keys in {}: set one of them as "
-                                  "apollo.access-key.secret, and compare the clocks",
-                                  application, environment));
+  auto refused =
+      fail(Code::unauthenticated, fmt::format("The signature is missing or wrong. Set an access key of {} in {} as "
+                                              "apollo.access-key.secret, and compare the clocks",
+                                              application, environment));
   record_refusal(context, request, refused.error());
   return refused;
 }
@@ -50,7 +50,8 @@ Result<service::SessionPtr> session_of_client(service::Context& context, const h
   const Wall now = context.clock.wall();
   const auto keys = context.directory->valid_keys(environment, application, now);
   Result<service::SessionPtr> session;
-  if (keys.empty()) {
+  // If a login is required anyway, the refusal must not tell whether the application has keys.
+  if (keys.empty() && context.directory->policy().anonymous_may_read) {
     TRY(session, open_session(context, request, {}, now));
   } else if (const AccessKey* signer = find_signer(context, request, keys, now)) {
     session = context.sessions.open(context.directory, *signer, request.remote_address, now);

@@ -1,9 +1,11 @@
 // Reads namespaces. A response is built once for the releases that it consists of, and kept as bytes.
 #include <algorithm>
 #include <array>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -21,6 +23,7 @@
 #include "model/keys/properties_text.h"
 #include "service/cluster/read_consistency.h"
 #include "service/configs/property_sources.h"
+#include "service/response_work.h"
 #include "service/secrets/secret_visibility.h"
 
 namespace cc::api::apollo {
@@ -99,22 +102,6 @@ std::string json_text(std::string_view text) {
   return boost::json::serialize(boost::json::string_view(text));
 }
 
-Task<Result<FlatKeys>> keys_of(service::Context& context, const service::Call& call, const Answer& answer) {
-  const Found& found = answer.found;
-  if (answer.name.is_text) {
-    const ReleasePtr text = service::with_values_for(*call.caller, found.own ? found.own : found.shared);
-    co_return FlatKeys{{"content", text->content}};
-  }
-  FlatKeys keys;
-  for (const ReleasePtr& found_one : {found.shared, found.own}) {
-    const ReleasePtr release = service::with_values_for(*call.caller, found_one);
-    if (!release) continue;
-    CO_TRY(const service::FlatConfigPtr config, co_await context.flat.get(context, call, release));
-    merge(keys, config->documents, service::kNoProfile);
-  }
-  co_return keys;
-}
-
 std::string body_of(const http::Request& request, Form form, const Answer& answer, const FlatKeys& keys) {
   if (form == Form::properties) return properties_text(keys);
   std::string configurations = flat_json(keys);
@@ -123,6 +110,34 @@ std::string body_of(const http::Request& request, Form form, const Answer& answe
   return fmt::format(R"({{"appId":{},"cluster":{},"namespaceName":{},"configurations":{},"releaseKey":"{}"}})",
                      json_text(answer.place.application), json_text(cluster), json_text(request.captures.at(3)),
                      configurations, answer.release_key);
+}
+
+Task<Result<>> build_body(service::Context& context, const service::Call& call, const http::Request& request, Form form,
+                          Answer& answer) {
+  const Found& found = answer.found;
+  if (answer.name.is_text) {
+    const ReleasePtr text = service::with_values_for(*call.caller, found.own ? found.own : found.shared);
+    co_return co_await service::run_response_work(context, call, text->content.size(), [&] {
+      answer.body = body_of(request, form, answer, FlatKeys{{"content", text->content}});
+    });
+  }
+  std::vector<service::FlatConfigPtr> configs;
+  std::uint64_t bytes = 0;
+  for (const ReleasePtr& found_one : {found.shared, found.own}) {
+    const ReleasePtr release = service::with_values_for(*call.caller, found_one);
+    if (!release) continue;
+    CO_TRY(const service::FlatConfigPtr config, co_await context.flat.get(context, call, release));
+    bytes += config->bytes;
+    configs.push_back(config);
+  }
+  // After a publish, all requests that arrive while a worker builds the response build it again. So responses of
+  // medium size stay on this thread, where the first request puts them into the cache for the others.
+  co_return co_await service::run_response_work(context, call, bytes / 4, [&] {
+    FlatKeys keys;
+    for (const service::FlatConfigPtr& config : configs)
+      merge(keys, config->documents, service::kNoProfile);
+    answer.body = body_of(request, form, answer, keys);
+  });
 }
 
 bool has_secrets(const Found& found) {
@@ -177,8 +192,7 @@ Task<Result<http::Response>> read(service::Context& context, Answers& answers, c
   }
   answer->release_key =
       release_key_of(service::with_values_for(*call.caller, own), service::with_values_for(*call.caller, shared));
-  CO_TRY(const FlatKeys keys, co_await keys_of(context, call, *answer));
-  answer->body = body_of(request, form, *answer, keys);
+  CO_TRYV(co_await build_body(context, call, request, form, *answer));
   // Callers who may see encrypted values get a different response.
   if (!has_secrets(answer->found) || may_reveal_all(*call.caller, answer->found)) {
     const std::string key = answer_key(request, data_center);

@@ -12,8 +12,28 @@
 namespace cc::api::apollo {
 namespace {
 
-// maximum number of configs in a cluster that are compared without regard to case
-constexpr std::size_t kMostNames = 1000;
+// Limits of the search without regard to case: spellings of a name, and configs that begin with one of them.
+constexpr std::size_t kMostSpellings = 8, kMostEndings = 32;
+
+// `folder` followed by `text`, in each upper and lower case with which the key of a config begins. In order of key. The
+// time does not depend on the number of configs in the folder.
+std::vector<std::string> spellings_in(const view::View& view, const std::string& folder, std::string_view text) {
+  constexpr char kToLower = 'a' - 'A';
+  std::vector<std::string> found{folder};
+  for (std::size_t i = 0; i < text.size() && !found.empty(); ++i) {
+    const char upper = text[i] >= 'a' && text[i] <= 'z' ? static_cast<char>(text[i] - kToLower) : text[i];
+    std::vector<std::string> longer;
+    const auto add = [&](std::string prefix) {
+      if (longer.size() < kMostSpellings && !view.list(prefix, {}, 1).empty()) longer.push_back(std::move(prefix));
+    };
+    for (const std::string& begun : found) {
+      add(begun + upper);
+      if (upper >= 'A' && upper <= 'Z') add(begun + static_cast<char>(upper + kToLower));
+    }
+    found = std::move(longer);
+  }
+  return found;
+}
 
 }  // namespace
 
@@ -39,12 +59,12 @@ ReleasePtr find_ignoring_case(const view::View& view, const Place& place, std::s
                               const Namespace& name) {
   for (const std::string& cluster : place.clusters) {
     const std::string folder = fmt::format("{}/{}/{}/", place.environment, application, cluster);
-    for (const view::PackedPtr& release : view.list(folder, {}, kMostNames)) {
-      const std::string_view there = release->key().substr(folder.size());
-      const bool is_named =
-          there.size() >= name.name.size() &&
-          std::ranges::any_of(name.configs, [&](std::string_view one) { return equal_ignoring_case(one, there); });
-      if (is_named) return service::find_config(view, place.environment, application, cluster, there, view::kSeesMain);
+    for (const std::string& spelled : spellings_in(view, folder, name.is_text ? name.name : name.name + '.')) {
+      for (const view::PackedPtr& release : view.list(spelled, {}, kMostEndings)) {
+        const std::string_view there = release->key().substr(folder.size());
+        if (std::ranges::any_of(name.configs, [&](std::string_view one) { return equal_ignoring_case(one, there); }))
+          return service::find_config(view, place.environment, application, cluster, there, view::kSeesMain);
+      }
     }
   }
   return nullptr;

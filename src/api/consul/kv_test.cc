@@ -1,5 +1,7 @@
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -292,6 +294,60 @@ TEST_F(ConsulKv, AppliesATransactionCompletelyOrNotAtAll) {
                            R"(\"dev/shop/default/b\", index is stale"}]})");
   EXPECT_EQ(api.get("/v1/kv/dev/shop/default/c").status, 404u);
   EXPECT_EQ(api.put("/v1/txn", "{").status, 400u);
+}
+
+TEST_F(ConsulKv, ReadsTreesWithThePreviousOperationsAndWithoutOtherApplications) {
+  for (const char* key : {"dev/bank/default/a", "dev/shop/default/a", "dev/shop/default/c", "dev/shop/default/d",
+                          "dev/shops/default/a", "prod/shop/default/a"})
+    put(key, "1");
+  api.node.user("li", {{.role = Role::publisher, .scope = {.application = "shop"}}});
+  const auto done =
+      api.send(Method::put, "/v1/txn", R"([{"KV":{"Verb":"set","Key":"dev/shop/default/b","Value":"Mg=="}},
+                                                         {"KV":{"Verb":"delete","Key":"dev/shop/default/d"}},
+                                                         {"KV":{"Verb":"get-tree","Key":""}}])",
+               {}, api.node.token("li"));
+  ASSERT_EQ(done.status, 200u) << text(done);
+  const auto results = native::json_of(done).at("Results").as_array();
+  std::vector<std::string> keys;
+  for (const auto& result : results)
+    keys.emplace_back(std::string_view(result.at("KV").at("Key").as_string()));
+  EXPECT_THAT(keys, testing::ElementsAre("dev/shop/default/b", "dev/shop/default/a", "dev/shop/default/b",
+                                         "dev/shop/default/c", "prod/shop/default/a"));
+  EXPECT_EQ(results.at(1).at("KV").at("Value"), "MQ==");
+  EXPECT_TRUE(api.node.audited({.outcome = "permission_denied"}).empty()) << "omitting a config is no refusal";
+}
+
+TEST_F(ConsulKv, AuditsOneRefusalOfATransaction) {
+  const std::string body = R"([{"KV":{"Verb":"get","Key":"dev/bank/default/a"}},
+                               {"KV":{"Verb":"delete-tree","Key":"dev/shop"}}])";
+  EXPECT_EQ(api.send(Method::put, "/v1/txn", body, {}, "").status, 403u);
+  api.node.user("li", {{.role = Role::publisher, .scope = {.application = "shop"}}});
+  const auto refused = api.send(Method::put, "/v1/txn", body, {}, api.node.token("li"));
+  EXPECT_EQ(refused.status, 409u);
+  EXPECT_EQ(native::json_of(refused).at("Errors").as_array().size(), 2u) << "dev/shop also matches dev/shops";
+  EXPECT_EQ(api.node.audited({.actor = "li", .outcome = "permission_denied"}).size(), 1u);
+}
+
+TEST_F(ConsulKv, LimitsTheKeysInTheTreesOfATransaction) {
+  const auto transact = [&](int count, const std::string& verb, bool numbered) {
+    boost::json::array operations;
+    for (int i = 0; i < count; ++i) {
+      boost::json::object kv, operation;
+      kv["Verb"] = verb;
+      kv["Key"] = "dev/shop/default/" + (numbered ? std::to_string(i) : std::string());
+      kv["Value"] = "MQ==";
+      operation["KV"] = std::move(kv);
+      operations.emplace_back(std::move(operation));
+    }
+    return api.put("/v1/txn", boost::json::serialize(operations));
+  };
+  ASSERT_EQ(transact(100, "set", true).status, 200u);
+  const auto large = transact(100, "get-tree", false);
+  ASSERT_EQ(large.status, 200u);
+  EXPECT_EQ(native::json_of(large).at("Results").as_array().size(), 10'000u);
+  const auto refused = transact(101, "get-tree", false);
+  EXPECT_EQ(refused.status, 409u);
+  EXPECT_THAT(text(refused), HasSubstr("use several transactions"));
 }
 
 TEST_F(ConsulKv, AnswersTheFirstRequestsOfClients) {

@@ -1,8 +1,8 @@
 #include "api/consul/read.h"
 
 #include <algorithm>
-#include <limits>
 #include <memory>
+#include <new>
 #include <string>
 #include <utility>
 #include <vector>
@@ -10,11 +10,15 @@
 #include <fmt/format.h>
 
 #include "api/authentication.h"
+#include "api/build_response.h"
 #include "api/consul/request.h"
 #include "api/consul/responses.h"
 #include "api/untrusted_content.h"
 #include "base/text/text.h"
 #include "service/authorization.h"
+#include "service/configs/readable_configs.h"
+#include "service/on_worker.h"
+#include "service/response_work.h"
 #include "service/secrets/secret_visibility.h"
 #include "service/watch.h"
 
@@ -73,13 +77,12 @@ struct Below {
 Below find_below(const service::Context& context, const service::Call& call, std::string_view prefix) {
   const identity::Caller& caller = *call.caller;
   Below below;
-  below.releases = context.view.list(prefix, "", std::numeric_limits<std::size_t>::max());
-  const auto hidden = std::erase_if(below.releases, [&](const view::PackedPtr& release) {
-    const KeyParts place = parts_of(release->key());
-    return !caller.may(Permission::read, place.environment, place.application) ||
-           (release->secret() && !service::may_reveal(caller, ConfigKey::of(place)));
+  below.releases = service::list_readable(context.view, caller, prefix);
+  const auto secrets = std::erase_if(below.releases, [&](const view::PackedPtr& release) {
+    return release->secret() && !service::may_reveal(caller, ConfigKey::of(parts_of(release->key())));
   });
-  below.filtered = hidden != 0;
+  // Also if there are no other configs: the header must not tell whether they exist.
+  below.filtered = secrets != 0 || !service::may_read_all_below(caller, prefix);
   for (view::PackedPtr& release : below.releases) {
     if (release->gray() != nullptr)
       release = view::PackedRelease::pack(context.view.find(release->key(), call.instance));
@@ -88,6 +91,17 @@ Below find_below(const service::Context& context, const service::Call& call, std
     below.largest = std::max(below.largest, release->content_size());
   }
   return below;
+}
+
+Task<Result<http::Chunk>> next_pairs(service::Context& context, std::shared_ptr<PairsJson> pairs, bool is_large) {
+  if (!is_large) co_return pairs->next();
+  co_return co_await offload(context.workers.for_responses(), [&]() -> Result<http::Chunk> {
+    try {
+      return pairs->next();
+    } catch (const std::bad_alloc&) {
+      return fail(service::out_of_memory());
+    }
+  });
 }
 
 Task<http::Response> many_answer(service::Context& context, service::Call call, http::Request& request, Show show,
@@ -106,20 +120,27 @@ Task<http::Response> many_answer(service::Context& context, service::Call call, 
   if (below.filtered) response.header("X-Consul-Results-Filtered-By-Acls", "true");
   if (none) co_return response;
 
+  const std::uint64_t of_keys = below.releases.size() * service::kResponseBytesPerItem;
   if (show.keys) {
-    std::string json = keys_json(below.releases, prefix, show.separator);
-    response.body(show.pretty ? indented(json) : std::move(json));
-    co_return response;
+    auto built = co_await build_response(context, call, request, of_keys, [&]() -> Result<http::Response> {
+      std::string json = keys_json(std::exchange(below.releases, {}), prefix, show.separator);
+      response.body(show.pretty ? indented(json) : std::move(json));
+      return std::move(response);
+    });
+    if (!built) co_return error_answer(built.error());
+    co_return *std::move(built);
   }
   for (const view::PackedPtr& release : below.releases) {
-    context.reads->add(std::string(parts_of(release->key()).environment));
+    context.reads->add(parts_of(release->key()).environment);
     if (release->secret()) service::record_reveal(context, call, std::string(release->key()));
   }
   // The memory for one chunk and the config at its end: in Base64, and twice while it is indented.
   const std::uint64_t needed = http::Chunk::kEnough + below.largest / 3 * (show.pretty ? 12 : 4);
   if (const auto reserved = request.reserve_answer(needed); !reserved) co_return error_answer(reserved.error());
   const auto pairs = std::make_shared<PairsJson>(std::move(below.releases), show.pretty);
-  auto whole = co_await http::stream_chunks(std::move(response), [pairs] { return http::ready_chunk(pairs->next()); });
+  const bool is_large = of_keys + below.bytes >= service::kLargeResponse;
+  auto whole = co_await http::stream_chunks(
+      std::move(response), [&context, pairs, is_large] { return next_pairs(context, pairs, is_large); });
   if (!whole) co_return error_answer(whole.error());
   co_return *std::move(whole);
 }

@@ -1,9 +1,9 @@
 #include "api/consul/transaction.h"
 
 #include <algorithm>
-#include <limits>
+#include <cstddef>
+#include <functional>
 #include <map>
-#include <set>
 #include <utility>
 
 #include <boost/json.hpp>
@@ -13,6 +13,8 @@
 #include "api/json_body.h"
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "service/configs/readable_configs.h"
+#include "service/secrets/secret_visibility.h"
 
 namespace cc::api::consul {
 namespace {
@@ -59,8 +61,8 @@ Result<Operation> operation_of(const json::value& value) {
 // The published configs, with the changes of the previous operations.
 class Planner {
  public:
-  Planner(const view::View& view, const Allow& allow, std::uint64_t most_bytes, const InstanceIdentity& who)
-      : view_(view), allow_(allow), most_bytes_(most_bytes), who_(who) {}
+  Planner(const view::View& view, const identity::Caller& caller, std::uint64_t most_bytes, const InstanceIdentity& who)
+      : view_(view), caller_(caller), most_bytes_(most_bytes), who_(who) {}
 
   Result<> run(const Operation& operation);
   Plan take();
@@ -72,9 +74,10 @@ class Planner {
   using Entry = std::optional<Shown>;
 
   Entry find(const std::string& key) const;
-  std::vector<std::string> keys_below(const std::string& prefix) const;
+  Result<std::vector<view::PackedPtr>> published_below(const std::string& prefix);
   void read(const std::string& text, bool prefix);
-  Result<ConfigKey> allowed(Permission permission, const std::string& key) const;
+  Result<> require(Permission permission, const std::string& key_or_prefix);
+  Result<ConfigKey> allowed(Permission permission, const std::string& key);
 
   Result<> get(const Operation& operation);
   Result<> get_tree(const Operation& operation);
@@ -85,44 +88,44 @@ class Planner {
   Result<> show(Shown shown, bool with_value);
 
   const view::View& view_;
-  const Allow& allow_;
+  const identity::Caller& caller_;
   const std::uint64_t most_bytes_;
   const InstanceIdentity& who_;
-  std::map<std::string, Entry> changed_;
+  std::size_t in_trees_ = 0;  // number of configs that get-tree and delete-tree have covered
+  std::map<std::string, Entry, std::less<>> changed_;
   std::map<std::string, ConfigKey> keys_;  // keys of the changed configs
 };
 
-Shown shown_of(const ReleasePtr& release, const Allow& allow) {
-  const ReleasePtr& shown =
-      release->with_values && allow(Permission::reveal, release->key) ? release->with_values : release;
+Shown shown_of(const ReleasePtr& release, const identity::Caller& caller) {
+  const ReleasePtr shown = service::with_values_for(caller, release);
   return {.key = release->key_text,
           .value = {shown, &shown->content},
           .flags = release->flags,
           .created = release->created,
           .modified = release->revision,
           .secret = release->secret,
-          .gray = !release->gray_name.empty()};
+          .gray = !release->gray_name.empty(),
+          .decrypted = shown != release};
 }
 
 Planner::Entry Planner::find(const std::string& key) const {
   if (const auto changed = changed_.find(key); changed != changed_.end()) return changed->second;
   const ReleasePtr release = view_.find(key, who_);
   if (!release || release->deleted) return std::nullopt;
-  return shown_of(release, allow_);
+  return shown_of(release, caller_);
 }
 
-std::vector<std::string> Planner::keys_below(const std::string& prefix) const {
-  std::set<std::string> keys;
-  for (const view::PackedPtr& release : view_.list(prefix, "", std::numeric_limits<std::size_t>::max()))
-    keys.emplace_hint(keys.end(), release->key());
-  for (auto at = changed_.lower_bound(prefix); at != changed_.end() && at->first.starts_with(prefix); ++at) {
-    if (at->second) {
-      keys.insert(at->first);
-    } else {
-      keys.erase(at->first);
-    }
+// Without the changes of the previous operations.
+Result<std::vector<view::PackedPtr>> Planner::published_below(const std::string& prefix) {
+  if (in_trees_ >= kMostConfigsInTrees) {
+    return fail(Code::exhausted,
+                fmt::format("the previous operations cover {} keys, and the limit is {}: use several transactions",
+                            in_trees_, kMostConfigsInTrees));
   }
-  return {keys.begin(), keys.end()};
+  read(prefix, true);
+  std::vector<view::PackedPtr> releases = service::list_readable(view_, caller_, prefix);
+  in_trees_ += releases.size();
+  return releases;
 }
 
 void Planner::read(const std::string& text, bool prefix) {
@@ -131,15 +134,25 @@ void Planner::read(const std::string& text, bool prefix) {
   plan.reads.push_back({.text = text, .prefix = prefix, .after = view_.revision()});
 }
 
-Result<ConfigKey> Planner::allowed(Permission permission, const std::string& key) const {
+// A prefix requires the permission for all keys that could begin with it.
+Result<> Planner::require(Permission permission, const std::string& key_or_prefix) {
+  const KeyParts place = parts_of(key_or_prefix);
+  auto permitted = caller_.require(permission, place.environment, place.application);
+  if (!permitted && !plan.refusal) plan.refusal = Plan::Refusal{.permission = permission, .target = key_or_prefix};
+  return permitted;
+}
+
+Result<ConfigKey> Planner::allowed(Permission permission, const std::string& key) {
   TRY(ConfigKey parsed, ConfigKey::parse(key));
-  TRYV(allow_(permission, parsed));
+  TRYV(require(permission, key));
   return parsed;
 }
 
 Result<> Planner::show(Shown shown, bool with_value) {
   if (!with_value) shown.value.reset();
   if (shown.value) plan.bytes += shown.value->size();
+  if (shown.packed) plan.bytes += shown.packed->content_size();
+  if (shown.value && (shown.secret || shown.decrypted)) plan.revealed.insert(shown.key);
   if (plan.bytes > most_bytes_) {
     return fail(Code::exhausted,
                 fmt::format("the operations read more than {}, the limit of a response: use fewer operations",
@@ -159,14 +172,29 @@ Result<> Planner::get(const Operation& operation) {
   return show(entry ? *std::move(entry) : Shown{.key = operation.key}, true);
 }
 
+// Configs that the caller may not read are omitted. That is not a refusal.
 Result<> Planner::get_tree(const Operation& operation) {
-  read(operation.key, true);
-  for (const std::string& text : keys_below(operation.key)) {
-    const ConfigKey key = ConfigKey::of(parts_of(text));
-    if (!allow_(Permission::read, key)) continue;
-    Entry shown = find(text);
-    if (!shown->secret || allow_(Permission::reveal, key)) TRYV(show(*std::move(shown), true));
+  TRY(std::vector<view::PackedPtr> releases, published_below(operation.key));
+  const auto first = static_cast<std::ptrdiff_t>(plan.results.size());
+  for (view::PackedPtr& release : releases) {
+    if (changed_.contains(release->key())) continue;
+    if (!release->secret() && !release->has_values() && release->gray() == nullptr) {
+      const Revision modified = release->revision();
+      TRYV(show({.modified = modified, .packed = std::move(release)}, true));
+      continue;
+    }
+    Entry shown = find(std::string(release->key()));
+    if (shown && (!shown->secret || service::may_reveal(caller_, ConfigKey::of(parts_of(release->key())))))
+      TRYV(show(*std::move(shown), true));
   }
+  const auto middle = static_cast<std::ptrdiff_t>(plan.results.size());
+  for (auto at = changed_.lower_bound(operation.key); at != changed_.end() && at->first.starts_with(operation.key);
+       ++at) {
+    if (at->second) TRYV(show(*at->second, true));
+  }
+  const auto key_text = [](const Shown& one) { return one.packed ? one.packed->key() : std::string_view(one.key); };
+  std::inplace_merge(plan.results.begin() + first, plan.results.begin() + middle, plan.results.end(),
+                     [&](const Shown& a, const Shown& b) { return key_text(a) < key_text(b); });
   return {};
 }
 
@@ -215,11 +243,15 @@ Result<> Planner::remove(const Operation& operation) {
 }
 
 Result<> Planner::remove_tree(const Operation& operation) {
-  read(operation.key, true);
-  for (const std::string& text : keys_below(operation.key)) {
-    TRY(ConfigKey key, allowed(Permission::remove, text));
+  TRYV(require(Permission::remove, operation.key));
+  TRY(const std::vector<view::PackedPtr> releases, published_below(operation.key));
+  for (auto at = changed_.lower_bound(operation.key); at != changed_.end() && at->first.starts_with(operation.key);
+       ++at)
+    at->second = std::nullopt;
+  for (const view::PackedPtr& release : releases) {
+    const std::string text(release->key());
     changed_[text] = std::nullopt;
-    keys_.emplace(text, std::move(key));
+    keys_.emplace(text, ConfigKey::of(parts_of(text)));
   }
   return {};
 }
@@ -275,9 +307,9 @@ Result<std::vector<Operation>> parse_operations(std::string_view body) {
   return operations;
 }
 
-Plan plan(const std::vector<Operation>& operations, const view::View& view, const Allow& allow,
+Plan plan(const std::vector<Operation>& operations, const view::View& view, const identity::Caller& caller,
           std::uint64_t most_bytes, const InstanceIdentity& who) {
-  Planner planner(view, allow, most_bytes, who);
+  Planner planner(view, caller, most_bytes, who);
   for (std::size_t i = 0; i < operations.size(); ++i) {
     if (auto done = planner.run(operations[i]); !done)
       planner.plan.failures.push_back({.operation = i, .what = std::move(done).error().message});
@@ -290,11 +322,16 @@ std::string results_json(const std::vector<Shown>& results) {
   for (const Shown& shown : results) {
     if (out.back() != '[') out += ',';
     out += R"({"KV":)";
-    append(out, {.key = shown.key,
-                 .value = shown.value ? std::string_view(*shown.value) : std::string_view(),
-                 .flags = shown.flags,
-                 .created = shown.created,
-                 .modified = shown.modified});
+    if (shown.packed) {
+      const ReleasePtr release = shown.packed->unpack();
+      append(out, pair_of(*release));
+    } else {
+      append(out, {.key = shown.key,
+                   .value = shown.value ? std::string_view(*shown.value) : std::string_view(),
+                   .flags = shown.flags,
+                   .created = shown.created,
+                   .modified = shown.modified});
+    }
     out += '}';
   }
   return out += R"(],"Errors":null})";

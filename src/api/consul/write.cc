@@ -1,6 +1,7 @@
 #include "api/consul/write.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <utility>
@@ -15,6 +16,7 @@
 #include "service/authorization.h"
 #include "service/cluster/read_consistency.h"
 #include "service/configs/transaction.h"
+#include "service/response_work.h"
 #include "service/secrets/secret_visibility.h"
 
 namespace cc::api::consul {
@@ -49,25 +51,37 @@ struct Done {
   std::optional<service::Change> change;  // nullopt when there was nothing to write
 };
 
-// Plans with the latest data of all nodes, and commits if none of it has changed in the meantime; otherwise plans
-// again.
-Task<Result<Done>> carry_out(service::Context& context, service::Call call, http::Request& request,
-                             const std::vector<Operation>& operations) {
-  const auto allow = [&](Permission permission, const ConfigKey& key) {
+// One record for a refused transaction, however many of its operations are not permitted.
+void audit_plan(service::Context& context, const service::Call& call, const Plan& planned) {
+  if (planned.refusal) {
+    const auto& [permission, target] = *planned.refusal;
     const std::string_view action = permission == Permission::read     ? "config.read"
                                     : permission == Permission::reveal ? "config.reveal"
                                     : permission == Permission::remove ? "config.delete"
                                                                        : "config.publish";
-    auto allowed = service::authorise(context, call, permission, action, key);
-    if (allowed && permission == Permission::reveal) service::record_reveal(context, call, key.to_string());
-    return allowed;
-  };
+    const KeyParts place = parts_of(target);
+    static_cast<void>(
+        service::authorise(context, call, permission, action, target, place.environment, place.application));
+  }
+  if (!planned.failures.empty()) return;
+  for (const std::string& key : planned.revealed)
+    service::record_reveal(context, call, key);
+}
+
+// Plans with the latest data of all nodes, and commits if none of it has changed in the meantime; otherwise plans
+// again.
+Task<Result<Done>> carry_out(service::Context& context, service::Call call, http::Request& request,
+                             const std::vector<Operation>& operations) {
+  // Each role that may change configs may also read them.
+  CO_TRYV(service::authorise_somewhere(context, call, Permission::read, "config.read"));
   for (int attempt = 1;; ++attempt) {
     CO_TRYV(co_await service::await_consistency(context, call.session, call.deadline, {.strong = true}));
-    Done done{.plan = plan(operations, context.view, allow, context.limits.transfer, call.instance),
+    Done done{.plan = plan(operations, context.view, *call.caller, context.limits.transfer, call.instance),
               .change = std::nullopt};
+    audit_plan(context, call, done.plan);
+    if (!done.plan.failures.empty()) co_return done;
     CO_TRYV(request.reserve_answer(done.plan.bytes / 3 * 4));  // in Base64; reserved before the commit
-    if (!done.plan.failures.empty() || done.plan.writes.empty()) co_return done;
+    if (done.plan.writes.empty()) co_return done;
     auto change = co_await service::write_configs(
         context, call, {.writes = std::move(done.plan.writes), .comment = "", .reads = done.plan.reads});
     if (change) {
@@ -156,7 +170,13 @@ Task<Result<http::Response>> transact(service::Context& context, service::Call c
   if (done.change) complete(context, *done.change, done.plan.results);
   http::Response response =
       done.change ? http::Response::json(200, "") : read_answer(context, 200, context.view.revision());
-  response.body(results_json(done.plan.results));
+  const auto build = [&] { response.body(results_json(std::exchange(done.plan.results, {}))); };
+  const std::uint64_t bytes = done.plan.bytes + done.plan.results.size() * service::kResponseBytesPerItem;
+  if (done.change && bytes >= service::kLargeResponse) {
+    co_await run_on(context.workers.for_responses().get_executor(), build);  // a commit must not end in a timeout
+  } else {
+    CO_TRYV(co_await service::run_response_work(context, call, bytes, build));
+  }
   co_return response;
 }
 

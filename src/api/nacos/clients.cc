@@ -266,13 +266,15 @@ Task<Result<std::string>> Client::listen(const service::Call& call, const json::
       }
       const auto found = all_.names_->key_of(address);
       if (!found) {
-        refused = fail(found.error());
+        if (refused) refused = fail(found.error());
         continue;
       }
       const ConfigKey& key = *found;
-      if (auto allowed = service::authorise(all_.context_, call, Permission::read, "config.watch", key); !allowed) {
+      if (!call.caller->may(Permission::read, key.environment, key.application)) {
         subscriber_->fetched(address);
-        refused = std::move(allowed);
+        // Only the first refusal of a request is audited.
+        if (refused || refused.error().code == Code::invalid_argument)
+          refused = service::authorise(all_.context_, call, Permission::read, "config.watch", key);
         continue;
       }
       any = true;
@@ -313,7 +315,8 @@ void Client::record_client(const service::Call& call, const ConfigKey& key) {
                            .revision = release->revision,
                            .gray = release->gray_name,
                            .who = instance_,
-                           .seen = now});
+                           .seen = now},
+                          service::instance_owner(*call.caller, call.address));
 }
 
 // --- all of them ---

@@ -38,8 +38,12 @@ Result<Poll> poll_of(service::Context& context, const NameMapping& names, http::
   Result<> refused;
   for (ListenedConfig& one : all) {
     const auto key = names.key_of(one.address);
-    refused = key ? service::authorise(context, call, Permission::read, "config.watch", *key) : fail(key.error());
-    if (!refused) continue;
+    if (!key || !call.caller->may(Permission::read, key->environment, key->application)) {
+      // Only the first refusal of a request is audited.
+      if (refused || (key && refused.error().code == Code::invalid_argument))
+        refused = key ? service::authorise(context, call, Permission::read, "config.watch", *key) : fail(key.error());
+      continue;
+    }
     poll.interests.push_back({.text = key->to_string(), .prefix = false, .after = 0});
     poll.listened.push_back(std::move(one));
   }

@@ -9,24 +9,13 @@
 #include "base/text/text.h"
 
 namespace cc::api::spring {
-namespace {
-
-std::vector<std::string> names_in(std::string_view list) {
-  std::vector<std::string> names;
-  for (const std::string_view name : split(list, ',')) {
-    if (!trim(name).empty()) names.emplace_back(trim(name));
-  }
-  return names;
-}
-
-}  // namespace
 
 service::SourcesRequest sources_request_of(std::string_view environment, std::string_view applications,
                                            std::string_view profiles, std::string_view label) {
   service::SourcesRequest request{.environment = std::string(environment),
-                                  .applications = names_in(applications),
+                                  .applications = service::source_names_in(applications),
                                   .cluster = std::string(label),
-                                  .profiles = names_in(profiles)};
+                                  .profiles = service::source_names_in(profiles)};
   constexpr std::string_view kSlash = "(_)";
   for (std::size_t at = 0; (at = request.cluster.find(kSlash, at)) != std::string::npos; ++at)
     request.cluster.replace(at, kSlash.size(), "/");

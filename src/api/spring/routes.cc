@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "api/authentication.h"
+#include "api/build_response.h"
 #include "api/spring/request.h"
 #include "api/spring_responses.h"
 #include "model/keys/nested_keys.h"
@@ -110,38 +111,47 @@ json::array sources_json(const PropertySources& sources, const std::vector<std::
   return list;
 }
 
-Task<Result<http::Response>> read_environment(service::Context& context, const http::Request& request,
+Task<Result<http::Response>> read_environment(service::Context& context, http::Request& request,
                                               const SourcesRequest& asked) {
   CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
   CO_TRY(const PropertySources sources, co_await service::find_sources(context, call, asked));
   note_readers(context, request, call, sources);
   const auto text_or_null = [](std::string text) { return text.empty() ? json::value() : json::value(text); };
   const Revision revision = service::revision_of(sources);
-  const json::object body{{"name", fmt::format("{}", fmt::join(asked.applications, ","))},
-                          {"profiles", json::array{json::value(fmt::format("{}", fmt::join(asked.profiles, ",")))}},
-                          {"label", text_or_null(asked.cluster)},
-                          {"version", text_or_null(revision == 0 ? "" : std::to_string(revision))},
-                          {"state", nullptr},
-                          {"propertySources", sources_json(sources, service::source_configs(context, call, asked))}};
-  http::Response response(200);
-  response.header("Content-Type", request.header("Accept").contains(kVersionedJson) ? kVersionedJson : kPlainJson);
-  response.body(json::serialize(body));
-  co_return response;
+  const std::vector<std::string> configs = service::source_configs(context, call, asked);
+  const std::string_view type = request.header("Accept").contains(kVersionedJson) ? kVersionedJson : kPlainJson;
+  const auto build = [&]() -> Result<http::Response> {
+    const json::object body{{"name", fmt::format("{}", fmt::join(asked.applications, ","))},
+                            {"profiles", json::array{json::value(fmt::format("{}", fmt::join(asked.profiles, ",")))}},
+                            {"label", text_or_null(asked.cluster)},
+                            {"version", text_or_null(revision == 0 ? "" : std::to_string(revision))},
+                            {"state", nullptr},
+                            {"propertySources", sources_json(sources, configs)}};
+    http::Response response(200);
+    response.header("Content-Type", type);
+    response.body(json::serialize(body));
+    return response;
+  };
+  co_return co_await build_response(context, call, request, service::bytes_to_merge(sources, false), build);
 }
 
 // --- the same as one file ---
 
-Task<Result<http::Response>> read_merged(service::Context& context, const http::Request& request,
-                                         const SourcesRequest& asked, std::string_view format) {
+Task<Result<http::Response>> read_merged(service::Context& context, http::Request& request, const SourcesRequest& asked,
+                                         std::string_view format) {
   CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
   CO_TRY(const PropertySources sources, co_await service::find_sources(context, call, asked));
   note_readers(context, request, call, sources);
-  FlatKeys keys = service::merged_keys(sources);
-  if (request.query("resolvePlaceholders") != "false") {
-    CO_TRY(keys, resolve_placeholders(keys));
-  }
-  if (format == "json") co_return http::Response::json(200, nested_json(keys));
-  co_return http::Response::text(200, format == "properties" ? properties_text(keys) : nested_yaml(keys));
+  const bool resolves = request.query("resolvePlaceholders") != "false";
+  const auto build = [&]() -> Result<http::Response> {
+    FlatKeys keys = service::merged_keys(sources);
+    if (resolves) {
+      TRY(keys, resolve_placeholders(keys));
+    }
+    if (format == "json") return http::Response::json(200, nested_json(keys));
+    return http::Response::text(200, format == "properties" ? properties_text(keys) : nested_yaml(keys));
+  };
+  co_return co_await build_response(context, call, request, service::bytes_to_merge(sources, resolves), build);
 }
 
 // --- a published config, unchanged ---
@@ -170,7 +180,7 @@ Task<Result<http::Response>> read_file(service::Context& context, const http::Re
 
 // --- dispatch by the form of the path ---
 
-Task<Result<http::Response>> read_path(service::Context& context, const http::Request& request) {
+Task<Result<http::Response>> read_path(service::Context& context, http::Request& request) {
   const std::vector<std::string>& path = request.captures;  // the environment, and one to four more segments
   const std::string& environment = path.at(0);
   if (path.size() == 5) {

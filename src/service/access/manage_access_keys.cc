@@ -109,8 +109,9 @@ Task<Result<CreatedKey>> create_key(Context& context, const Call& call, KeyReque
 
 Task<Result<RevokedKey>> revoke_key(Context& context, const Call& call, std::string id) {
   const AccessKey* key = find_key(context, id);
-  CO_TRYV(authorise(context, call, Permission::manage_keys, "key.revoke", id, key != nullptr ? key->environment : "",
-                    key != nullptr ? key->application : ""));
+  // The refusal is the same as for a key that does not exist, and does not name its application.
+  if (key == nullptr || !call.caller->may(Permission::manage_keys, key->environment, key->application))
+    CO_TRYV(authorise(context, call, Permission::manage_keys, "key.revoke", id));
   if (key == nullptr) {
     co_return fail(Code::not_found,
                    fmt::format("there is no access key {}; see GET /v1/keys, or config-center key list", quote(id)));

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "service/cluster/instances.h"
+
 namespace cc::service {
 namespace {
 
@@ -28,6 +30,10 @@ Result<identity::CallerPtr> Session::find_caller(const identity::UserDirectory& 
     TRY(credential_, directory.read(authorization_, now));
   }
   return directory.find_caller(*credential_, address_, now, revoked_since_);
+}
+
+std::string Session::instance_owner() const {
+  return caller_ && *caller_ ? service::instance_owner(**caller_, address_) : std::string();
 }
 
 // The session always belongs to the same user or key.

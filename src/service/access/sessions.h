@@ -26,6 +26,9 @@ class Session {
   // The caller. It is looked up again when the directory has changed or the credential has expired.
   const Result<identity::CallerPtr>& caller(const identity::UserDirectoryPtr& directory, Wall now);
 
+  // See service::instance_owner(). Empty if the session has ended.
+  std::string instance_owner() const;
+
   // exhausted when the user or the address exceeds its rate limit. Call it once for each request.
   Result<> admit(const Clock& clock) const {
     if (rate_of_address_) TRYV(rate_of_address_->admit(clock.now()));

@@ -3,14 +3,20 @@
 
 #include <array>
 #include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <limits>
+#include <list>
 #include <map>
 #include <mutex>
+#include <set>
 #include <string>
 #include <string_view>
-#include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "base/clock.h"
+#include "identity/caller.h"
 #include "model/gray.h"
 #include "model/types.h"
 #include "service/checks/client_language.h"
@@ -31,32 +37,54 @@ struct Instance {
   bool operator==(const Instance&) const = default;
 };
 
+// The position of an instance in lists.
+std::string position_of(const Instance& instance);
+// Whose share of the table an instance uses: that of its user or access key, or without a login that of its network.
+std::string instance_owner(const identity::Caller& caller, std::string_view address);
+
+struct InstancePage {
+  std::string_view after{};  // position_of() the last instance of the previous page
+  std::size_t limit = std::numeric_limits<std::size_t>::max();
+  const identity::Caller* reader = nullptr;  // only instances of configs that this caller may read; null: all
+};
+
 // Shared by all I/O threads of a node. Thread-safe.
 class Instances {
  public:
-  // `most`: maximum number of instances; further ones are not recorded.
+  // `most`: maximum number of instances. A further one replaces the oldest instance of the owner that has most.
   explicit Instances(std::size_t most = 100'000) : most_(most) {}
 
   static constexpr std::chrono::minutes kForgottenAfter{15};  // time without a request
 
   // Instances behind one load balancer have the same connection address, but gray releases distinguish them by the
   // address that they send. So this one is recorded, if there is one.
-  void note(Instance instance);
+  void note(Instance instance, std::string_view owner = {});
   // Clients of one config, or of all configs with this prefix; sorted by key, address and client.
-  std::vector<Instance> list(std::string_view key, bool prefix, Wall now) const;
+  std::vector<Instance> list(std::string_view key, bool prefix, Wall now, const InstancePage& page = {}) const;
+  // The number of clients of one config that have this gray release.
+  std::uint64_t count_with_gray(std::string_view key, std::string_view gray, Wall now) const;
   // The parsers that clients of an application probably use (lint/client_parser.h), by their User-Agent. Empty when one
   // of them is unknown.
   std::vector<std::string_view> readers(std::string_view environment, std::string_view application, Wall now) const;
 
  private:
-  void forget(Wall before);
+  using Positions = std::list<const std::string*>;  // keys of instances_, least recently seen first
+  using Owners = std::map<std::string, Positions, std::less<>>;
+  struct Entry {
+    Instance instance;
+    Owners::iterator owner;
+    Positions::iterator of_owner, of_all;
+  };
+  void forget(const std::string& position);  // requires: mutex_ is held
 
   const std::size_t most_;
   mutable std::mutex mutex_;
-  std::unordered_map<std::string, Instance> instances_;  // guarded by mutex_; by config, address, protocol and client
+  std::map<std::string, Entry, std::less<>> instances_;   // guarded by mutex_; by position_of()
+  Positions by_age_;                                      // guarded by mutex_
+  Owners owners_;                                         // guarded by mutex_
+  std::set<std::pair<std::size_t, std::string>> shares_;  // guarded by mutex_; number of instances, and their owner
   // guarded by mutex_; when last seen, by environment/application
   std::map<std::string, std::map<ClientLanguage, Wall>, std::less<>> runtimes_;
-  Wall forgotten_{};  // guarded by mutex_; last run of forget()
 };
 
 // The reads that one I/O thread has recorded within the last second, so that frequent reads are cheap. Not thread-safe.

@@ -48,12 +48,24 @@ TEST(Instances, AreForgottenAfterTheirLastRequest) {
   Instances instances(2);
   instances.note(reader("dev/a", "10.0.0.1", 1));
   instances.note(reader("dev/a", "10.0.0.2", 1));
-  instances.note(reader("dev/a", "10.0.0.3", 1));  // one more than the limit
+  instances.note(reader("dev/a", "10.0.0.3", 1));  // replaces the first
   EXPECT_EQ(instances.list("dev/a", false, kNow).size(), 2u);
   const Wall later = kNow + Instances::kForgottenAfter + std::chrono::minutes(1);
   EXPECT_THAT(instances.list("dev/a", false, later), IsEmpty());
   instances.note(reader("dev/a", "10.0.0.3", 1, later));
   EXPECT_THAT(instances.list("dev/a", false, later), ElementsAre(reader("dev/a", "10.0.0.3", 1, later)));
+}
+
+TEST(Instances, TakeRoomFromTheOwnerThatHasMost) {
+  Instances instances(4);
+  instances.note(reader("dev/bill", "10.0.0.1", 1), "bill");
+  for (int i = 0; i < 10; ++i)
+    instances.note(reader("dev/shop", "10.0.1." + std::to_string(i), 1), "shop");
+  instances.note(reader("dev/shop", "10.0.1.7", 2), "shop");  // is no longer the oldest
+  instances.note(reader("dev/bill", "10.0.0.2", 1), "bill");
+  EXPECT_THAT(instances.list("dev/", true, kNow),
+              ElementsAre(reader("dev/bill", "10.0.0.1", 1), reader("dev/bill", "10.0.0.2", 1),
+                          reader("dev/shop", "10.0.1.7", 2), reader("dev/shop", "10.0.1.9", 1)));
 }
 
 TEST(RecentReads, ReportAgainAfterASecondOrForAnotherRelease) {

@@ -11,6 +11,8 @@
 #include "model/quote.h"
 #include "service/authorization.h"
 #include "service/configs/history_source.h"
+#include "service/configs/readable_configs.h"
+#include "service/response_work.h"
 #include "service/secrets/secret_visibility.h"
 
 namespace cc::service {
@@ -36,14 +38,21 @@ bool was_there(const Moment& at, Revision revision, Wall time) {
   return true;
 }
 
+// With tombstones.
+std::vector<view::PackedPtr> releases_to_compare(const Context& context, const Call& call, const std::string& place) {
+  if (!is_config(place)) return list_readable(context.view, *call.caller, place + '/', view::Tombstones::include);
+  std::vector<view::PackedPtr> found = context.view.list(place, "", 1, view::Tombstones::include);
+  if (!found.empty() && (found.front()->key() != place || !may_read_all_below(*call.caller, place))) found.clear();
+  return found;
+}
+
 // `in_clear`: encrypted values are decrypted, if the caller may see them. The same value has different ciphertexts in
 // different configs, but one ciphertext in all releases of a config.
-Configs configs_in(const Context& context, const Call& call, const std::string& place, bool in_clear) {
+Configs configs_in(const std::vector<view::PackedPtr>& releases, const Call& call, const std::string& place,
+                   bool in_clear) {
   Configs configs;
-  const view::Interest interest{
-      .text = is_config(place) ? place : place + '/', .prefix = !is_config(place), .after = 0};
-  for (ReleasePtr& release : context.view.changes({&interest, 1}).releases) {
-    if (!call.caller->may(Permission::read, release->key.environment, release->key.application)) continue;
+  for (const view::PackedPtr& packed : releases) {
+    ReleasePtr release = packed->unpack();
     if (release->secret && call.caller->kind == identity::Caller::Kind::anonymous) continue;
     const std::string name = is_config(place) ? "" : release->key_text.substr(place.size() + 1);
     const bool may_see = may_reveal(*call.caller, release->key);
@@ -222,8 +231,13 @@ Task<Result<Comparison>> compare(Context& context, const Call& call, ComparedPla
                                quote(left.place), quote(right.place)));
   }
   const bool in_clear = left.at.index() == 0 && right.at.index() == 0;
-  const Configs before = configs_in(context, call, left.place, in_clear);
-  const Configs after = configs_in(context, call, right.place, in_clear);
+  const auto on_left = releases_to_compare(context, call, left.place);
+  const auto on_right = releases_to_compare(context, call, right.place);
+  Configs before, after;
+  CO_TRYV(co_await run_response_work(context, call, (on_left.size() + on_right.size()) * kResponseBytesPerItem, [&] {
+    before = configs_in(on_left, call, left.place, in_clear);
+    after = configs_in(on_right, call, right.place, in_clear);
+  }));
   CO_TRYV(co_await query_state(context, call, Work::query, [&](const state::Queries& queries) -> Result<> {
     TRYV(check_place_exists(queries, left.place, !before.empty(), !after.empty()));
     return check_place_exists(queries, right.place, !after.empty(), !before.empty());

@@ -152,6 +152,17 @@ Task<Result<>> authorise_new_application(Context& context, const Call& call, con
                              quote(what.name())));
 }
 
+// All applications read the shared one, and the administrators of its department may publish there. So creating it in a
+// department, or changing its department, requires the permission for all applications.
+Result<> authorise_shared_application(Context& context, const Call& call, const ApplicationChange& change) {
+  if (change.name != context.directory->policy().shared_application) return {};
+  const identity::Departments& departments = *context.directory->departments();
+  const auto at = departments.find(change.name);
+  const std::string department = at == departments.end() ? std::string() : at->second;
+  if (change.department.value_or(department) == department) return {};
+  return authorise(context, call, Permission::manage_applications, "application.put", change.name);
+}
+
 // Every logged-in user may list them: the result contains only items that the caller may read. Anonymous callers need
 // the permission to read.
 Result<> authorise_list(Context& context, const Call& call, std::string_view action) {
@@ -221,11 +232,10 @@ Task<Result<CommitResult>> delete_environment(Context& context, const Call& call
 
 Task<Result<state::Page<Application>>> list_applications(Context& context, const Call& call, state::PageRequest page) {
   CO_TRYV(authorise_list(context, call, "application.list"));
-  CO_TRY(auto all, co_await query_state(context, call, Work::scan,
-                                        [&](const state::Queries& queries) { return queries.applications(page); }));
-  std::erase_if(all.items,
-                [&](const Application& one) { return !call.caller->may_somewhere(Permission::read, "", one.name); });
-  co_return all;
+  // Filtered before the page is cut: its cursor contains the last name.
+  const auto visible = [&](const std::string& name) { return call.caller->may_somewhere(Permission::read, "", name); };
+  co_return co_await query_state(context, call, Work::scan,
+                                 [&](const state::Queries& queries) { return queries.applications(page, visible); });
 }
 
 Task<Result<Application>> read_application(Context& context, const Call& call, std::string name) {
@@ -243,6 +253,7 @@ Task<Result<PutResult<Application>>> put_application(Context& context, const Cal
   if (change.department) what.set_department(*change.department);
   if (change.owner) what.set_owner(*change.owner);
   if (change.description) what.set_description(*change.description);
+  CO_TRYV(authorise_shared_application(context, call, change));
   if (!call.caller->may(Permission::manage_applications, "", change.name)) {
     CO_TRYV(co_await authorise_new_application(context, call, what));
     what.set_create_only(true);  // another user may create it before this is committed

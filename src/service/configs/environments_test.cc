@@ -196,6 +196,18 @@ TEST_F(EnvironmentsTest, LetsADepartmentAdministratorManageOnlyItsApplications) 
   EXPECT_EQ(put_app(node.as(ann), {.name = "ledger", .department = "sales"}).error().code, Code::permission_denied);
 }
 
+TEST_F(EnvironmentsTest, LetsOnlyAnAdministratorOfAllApplicationsGiveTheSharedOneADepartment) {
+  node.user("ann", {{.role = Role::admin, .scope = {.department = "sales"}}});
+  const std::string ann = node.token("ann");
+  const auto ann_puts_it_in = [&](const std::string& department) {
+    return put_app(node.as(ann), {.name = "application", .department = department});
+  };
+  EXPECT_EQ(ann_puts_it_in("sales").error().code, Code::permission_denied);
+  ASSERT_TRUE(put_app(node.admin(), {.name = "application", .department = "sales"}));
+  EXPECT_TRUE(ann_puts_it_in("sales"));
+  EXPECT_EQ(ann_puts_it_in("games").error().code, Code::permission_denied);
+}
+
 TEST_F(EnvironmentsTest, HidesTheHistoryOfADeletedApplicationFromOtherDepartments) {
   node.user("ann", {{.role = Role::admin, .scope = {.department = "sales"}}});
   const auto put_in_sales = [&](const std::string& name) {

@@ -8,28 +8,13 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "service/authorization.h"
+#include "service/configs/readable_configs.h"
 #include "service/configs/transfer_scope.h"
 #include "service/on_worker.h"
 #include "service/secrets/secret_visibility.h"
 
 namespace cc::service {
 namespace {
-
-constexpr std::size_t kPageOfView = 1000;
-
-std::vector<view::PackedPtr> visible(const Context& context, const Call& call, const std::string& prefix) {
-  std::vector<view::PackedPtr> found;
-  std::string after;
-  for (;;) {
-    auto page = context.view.list(prefix, after, kPageOfView);
-    if (page.empty()) return found;
-    after = page.back()->key();
-    std::ranges::copy_if(page, std::back_inserter(found), [&](const view::PackedPtr& release) {
-      const KeyParts place = parts_of(release->key());
-      return call.caller->may(Permission::read, place.environment, place.application);
-    });
-  }
-}
 
 // Masks contents that the caller may not see.
 void show_all(Context& context, const Call& call, std::vector<view::PackedPtr>& releases) {
@@ -102,7 +87,7 @@ Task<Result<ExportPtr>> export_configs(Context& context, const Call& call, const
   const std::string prefix = prefix_of(environment, application);
   CO_TRYV(check_name(environment, "environment"));
   if (!application.empty()) CO_TRYV(check_name(application, "application"));
-  std::vector<view::PackedPtr> releases = visible(context, call, prefix);
+  std::vector<view::PackedPtr> releases = list_readable(context.view, *call.caller, prefix);
   show_all(context, call, releases);
   if (releases.empty()) {
     CO_TRYV(authorise(context, call, Permission::read, "config.export", prefix, environment, application));

@@ -28,7 +28,9 @@ std::size_t size_of(const FlatConfig& config) {
 Result<FlatConfigPtr> make_flat_config(const ReleasePtr& release) {
   auto documents = flatten(release->format, release->content);
   if (!documents) return fail(std::move(documents).error().with_context(release->key_text));
-  return std::make_shared<const FlatConfig>(FlatConfig{.release = release, .documents = *std::move(documents)});
+  FlatConfig config{.release = release, .documents = *std::move(documents)};
+  config.bytes = size_of(config);
+  return std::make_shared<const FlatConfig>(std::move(config));
 }
 
 }  // namespace
@@ -70,7 +72,7 @@ Task<Result<FlatConfigPtr>> FlatConfigCache::get(Context& context, const Call& c
   const Kept* newer = configs_.find(key);
   if (newer == nullptr || newer->release->revision <= release->revision)
     configs_.put(key, {.release = release, .config = made},
-                 *made ? size_of(***made) : sizeof(Kept) + release->content.size());
+                 *made ? (**made)->bytes : sizeof(Kept) + release->content.size());
   co_return *made;
 }
 

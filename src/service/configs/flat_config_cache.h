@@ -23,6 +23,7 @@ struct Context;
 struct FlatConfig {
   ReleasePtr release;
   FlatDocuments documents;
+  std::size_t bytes = 0;  // in memory
 };
 using FlatConfigPtr = std::shared_ptr<const FlatConfig>;
 

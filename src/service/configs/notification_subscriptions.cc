@@ -55,17 +55,17 @@ Task<Result<std::optional<Subscription>>> find_subscription(Context& context, co
   co_return std::move(*found);
 }
 
-// A subscription that the caller may manage. Without the permission anywhere, the error does not show whether it
-// exists.
+std::string no_subscription(const std::string& name) {
+  return fmt::format("there is no subscription {}; there are: config-center notify list", quote(name));
+}
+
+// A subscription that the caller may manage. The error does not show whether another one exists.
 Task<Result<Subscription>> require_subscription(Context& context, const Call& call, const std::string& name,
                                                 std::string_view action) {
   CO_TRYV(authorise_somewhere(context, call, Permission::manage_applications, action));
   CO_TRY(auto found, co_await find_subscription(context, call, name));
-  if (!found) {
-    co_return fail(Code::not_found,
-                   fmt::format("there is no subscription {}; there are: config-center notify list", quote(name)));
-  }
-  CO_TRYV(authorise_subscription(context, call, *found, action));
+  if (!found) co_return fail(Code::not_found, no_subscription(name));
+  CO_TRYV(hide_refusal(authorise_subscription(context, call, *found, action), no_subscription(name)));
   co_return *std::move(found);
 }
 
@@ -177,9 +177,16 @@ Task<Result<ChangedSubscription>> put_subscription(Context& context, const Call&
   ProposalRetry retry;
   do {
     CO_TRY(const auto before, co_await find_subscription(context, call, change.name));
-    if (before) CO_TRYV(authorise_subscription(context, call, *before, "subscription.put"));
-    CO_TRY(const Planned planned, plan_subscription(context, change, before));
+    // Only a request that could create a subscription shows that the name is taken.
+    const bool is_hidden = before && !may_manage(*call.caller, *before);
+    CO_TRY(const Planned planned,
+           plan_subscription(context, change, is_hidden ? std::optional<Subscription>() : before));
     CO_TRYV(authorise_subscription(context, call, planned.subscription, "subscription.put"));
+    if (is_hidden && !authorise_subscription(context, call, *before, "subscription.put")) {
+      co_return fail(Code::permission_denied,
+                     fmt::format("the name {} belongs to a subscription that you may not manage: choose another name",
+                                 quote(change.name)));
+    }
     outcome = co_await propose(context, call, put_command(*context.keyring, planned, change.secret.has_value()));
   } while (co_await retry.must_retry(context, call, outcome));
   if (!outcome) co_return fail(std::move(outcome).error());
@@ -204,9 +211,11 @@ Task<Result<CommitResult>> delete_subscription(Context& context, const Call& cal
   Call dry = call;
   dry.dry_run = true;
   const bool accepted = (co_await propose_done(context, dry, command)).has_value();
-  const auto found = co_await require_subscription(context, call, name, "subscription.delete");
+  CO_TRY(const auto found, co_await find_subscription(context, call, name));
   // Accepted although there is no such subscription: the request is repeated, and the log has its first result.
-  if (!found && !(accepted && found.error().code == Code::not_found)) co_return fail(found.error());
+  if (!found && !accepted) co_return fail(Code::not_found, no_subscription(name));
+  if (found)
+    CO_TRYV(hide_refusal(authorise_subscription(context, call, *found, "subscription.delete"), no_subscription(name)));
   co_return co_await propose_done(context, call, std::move(command));
 }
 

@@ -59,7 +59,7 @@ Result<> PromotionPlanner::plan(const PromotionJob& job, Promotion& promotion) {
   const ReleasePtr source = job.source->unpack();
   config.from_version = source->version;
   config.secret = config.secret || source->secret;
-  if (!chosen_.empty() && !has_chosen(*source, target)) return {};
+  if (!chosen_.empty() && !has_flat_keys(source->format)) return {};
   // With access to the values of the source only, the caller could compare guesses with the values of the target.
   const bool hides_values =
       keyring_ != nullptr && !(job.reveals_source && job.reveals_target) && sealing::has_sealed_values(source->content);
@@ -67,8 +67,11 @@ Result<> PromotionPlanner::plan(const PromotionJob& job, Promotion& promotion) {
       (hides_values && !has_flat_keys(source->format))) {
     config.result = Promoted::hidden;
     promotion.configs.push_back(std::move(config));
+    has_hidden_ = true;
     return {};
   }
+  // Only now: whether a hidden config has a selected key must not change the response.
+  if (!chosen_.empty() && !has_chosen(*source, target)) return {};
   auto planned = plan_text(job, *source, target, hides_values, config);
   if (!planned) return fail(std::move(planned).error().with_context(job.key.to_string()));
   compare_with_target(target, *planned, config);
@@ -81,6 +84,11 @@ Result<> PromotionPlanner::check_all_found() const {
   for (std::size_t i = 0; i < request_.keys.size(); ++i) {
     if (found_.contains(i) || request_.keys[i].starts_with('!')) continue;
     const std::string& key = request_.keys[i];
+    if (has_hidden_) {
+      return fail(Code::not_found,
+                  fmt::format("no config that you may see has a key {}; secret configs require the permission reveal",
+                              quote(key)));
+    }
     if (key.contains('*')) return fail(Code::not_found, fmt::format("no config has a key {}", quote(key)));
     return fail(Code::not_found,
                 fmt::format("no config has the key {}; for all keys below it, use {}", quote(key), quote(key + ".*")));
@@ -94,7 +102,6 @@ Result<> PromotionPlanner::check_all_found() const {
 }
 
 bool PromotionPlanner::has_chosen(const Release& source, const ReleasePtr& target) {
-  if (!has_flat_keys(source.format)) return false;
   bool any = false;
   for (const Release* release : {&source, target.get()}) {
     if (release == nullptr || !has_flat_keys(release->format)) continue;

@@ -59,6 +59,7 @@ class PromotionPlanner {
   const Deadline& until_;
   std::set<std::size_t> found_;  // indexes of the request's keys that were found
   std::set<std::string> given_;  // names of its values that were used
+  bool has_hidden_ = false;      // a config was left out, because the caller may not see it
 };
 
 }  // namespace cc::service

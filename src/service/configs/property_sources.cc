@@ -9,14 +9,17 @@
 
 #include <fmt/format.h>
 
+#include "base/text/text.h"
 #include "service/authorization.h"
 #include "service/configs/config_lookup.h"
+#include "service/response_work.h"
 #include "service/secrets/secret_visibility.h"
 
 namespace cc::service {
 namespace {
 
-constexpr std::size_t kMostNames = 100;  // maximum number of applications, profiles and configs in one request
+constexpr std::size_t kMostNames = 100;         // maximum number of applications, profiles and configs in one request
+constexpr std::size_t kMostCombinations = 250;  // of these names; each is looked up in all formats
 
 // In Spring Boot's order of precedence.
 constexpr std::array<std::string_view, 5> kFlatEndings{".properties", ".yml", ".yaml", ".json", ".toml"};
@@ -70,11 +73,30 @@ std::string_view list_of_key(std::string_view key) {
 
 }  // namespace
 
+std::vector<std::string> source_names_in(std::string_view list) {
+  const std::vector<std::string_view> given = split(list, ',');
+  std::set<std::string_view> known;
+  std::vector<std::string> names;
+  for (auto each = given.rbegin(); each != given.rend(); ++each) {
+    const std::string_view name = trim(*each);
+    if (!name.empty() && known.insert(name).second) names.emplace_back(name);
+  }
+  std::ranges::reverse(names);
+  return names;
+}
+
 Result<> authorise_sources(Context& context, const Call& call, const SourcesRequest& request) {
   if (request.applications.empty() || request.profiles.empty() || request.configs.empty() ||
       request.applications.size() + request.profiles.size() + request.configs.size() > kMostNames) {
     return fail(Code::invalid_argument,
                 fmt::format("Give an application, a profile and a config, and at most {} in total", kMostNames));
+  }
+  const std::size_t combinations = request.applications.size() * request.profiles.size() * request.configs.size();
+  if (combinations > kMostCombinations) {
+    return fail(Code::invalid_argument,
+                fmt::format("The applications, profiles and configs have {} combinations, and the limit is {}: give "
+                            "fewer names",
+                            combinations, kMostCombinations));
   }
   TRYV(check_name(request.environment, "environment", context.limits.name));
   for (const std::string& application : request.applications) {
@@ -122,6 +144,23 @@ std::vector<std::string> source_configs(const Context& context, const Call& call
     }
   }
   return configs;
+}
+
+std::uint64_t bytes_to_merge(const PropertySources& sources, bool resolves) {
+  std::uint64_t bytes = 0;
+  const FlatConfig* counted = nullptr;  // the documents of a config follow each other
+  for (const PropertySource& source : sources) {
+    if (source.config.get() != counted) bytes += source.config->bytes;
+    counted = source.config.get();
+  }
+  if (!resolves || bytes >= kLargeResponse) return bytes;
+  // A few placeholders that refer to each other can expand to megabytes.
+  for (const PropertySource& source : sources) {
+    for (const FlatKey& one : source.document->keys) {
+      if (one.value.contains("${")) return kLargeResponse;
+    }
+  }
+  return bytes;
 }
 
 FlatKeys merged_keys(const PropertySources& sources) {

@@ -7,7 +7,9 @@
 // has a key wins.
 #pragma once
 
+#include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/async/task.h"
@@ -28,6 +30,9 @@ struct SourcesRequest {
   std::vector<std::string> profiles = kNoProfile;   // the last one wins
   std::vector<std::string> configs{"application"};  // without profile and extension; the last one wins
 };
+
+// The names in "dev, eu". A repeated name counts once, at its last place.
+std::vector<std::string> source_names_in(std::string_view list);
 
 // One document of a config.
 struct PropertySource {
@@ -50,6 +55,8 @@ Task<Result<PropertySources>> find_sources(Context& context, const Call& call, c
 // requires: authorise_sources()
 std::vector<std::string> source_configs(const Context& context, const Call& call, const SourcesRequest& request);
 
+// The work of merging the sources, for run_response_work(). `resolves`: placeholders will be replaced.
+std::uint64_t bytes_to_merge(const PropertySources& sources, bool resolves);
 // Each key once. A list is taken completely from the first source that has items of it.
 FlatKeys merged_keys(const PropertySources& sources);
 // The newest revision among them; 0 when there is none.

@@ -83,6 +83,14 @@ TEST_F(PropertySourcesTest, ValidateNames) {
   EXPECT_EQ(code({.environment = "dev/shop", .applications = {"a"}}), Code::invalid_argument);
   EXPECT_EQ(code({.environment = "dev", .applications = {"a/b"}}), Code::invalid_argument);
   EXPECT_EQ(code({.environment = "dev", .applications = std::vector<std::string>(100, "a")}), Code::invalid_argument);
+  const std::vector<std::string> many(16, "a");
+  EXPECT_EQ(code({.environment = "dev", .applications = {"a"}, .profiles = many, .configs = many}),
+            Code::invalid_argument);
+}
+
+TEST(SourceNames, CountOnceAtTheirLastPlace) {
+  EXPECT_THAT(source_names_in("eu, dev,,eu,dev ,a"), ElementsAre("eu", "dev", "a"));
+  EXPECT_THAT(source_names_in("a,b,a"), ElementsAre("b", "a"));
 }
 
 // --- flat keys of one config ---

@@ -1,5 +1,7 @@
 #include "service/configs/revisions.h"
 
+#include <algorithm>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -18,18 +20,33 @@
 namespace cc::service {
 namespace {
 
+// The same for a revision that changed no config, and for one that the caller may not see.
+std::string no_visible_change_in(Revision revision) {
+  return fmt::format("revision {} changed no config that you may read, or its releases are no longer kept", revision);
+}
+
 Task<Result<std::vector<state::ConfigChange>>> changes_in(Context& context, const Call& call, Revision revision) {
   CO_TRY(auto changes, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
            return queries.changes_in(revision);
          }));
-  if (changes.empty()) {
-    co_return fail(Code::not_found,
-                   fmt::format("revision {} changed no config, or its releases are no longer kept", revision));
-  }
+  if (changes.empty()) co_return fail(Code::not_found, no_visible_change_in(revision));
   co_return changes;
 }
 
-Result<> authorise_rollback(Context& context, const Call& call, const std::vector<state::ConfigChange>& changes) {
+Result<> authorise_rollback(Context& context, const Call& call, Revision revision,
+                            const std::vector<state::ConfigChange>& changes) {
+  const auto is_readable = [&](const state::ConfigChange& change) {
+    const KeyParts place = parts_of(change.after.key);
+    return call.caller->may(Permission::read, place.environment, place.application);
+  };
+  if (const auto hidden = std::ranges::find_if_not(changes, is_readable); hidden != changes.end()) {
+    const auto refused =
+        authorise(context, call, Permission::publish, "config.rollback", ConfigKey::of(parts_of(hidden->after.key)));
+    if (std::ranges::none_of(changes, is_readable)) TRYV(hide_refusal(refused, no_visible_change_in(revision)));
+    return fail(
+        Code::permission_denied,
+        fmt::format("revision {} also changed configs that you may not read: roll back yours one by one", revision));
+  }
   for (const state::ConfigChange& change : changes) {
     const Permission needed = change.before == 0 ? Permission::remove : Permission::publish;
     TRYV(authorise(context, call, needed, "config.rollback", ConfigKey::of(parts_of(change.after.key))));
@@ -73,18 +90,17 @@ Task<Result<std::vector<state::ConfigChange>>> read_revision(Context& context, c
     const ConfigKey key = ConfigKey::of(parts_of(change.after.key));
     return !visible(key) || (anonymous && (change.after.secret || is_secret(context, key)));
   });
-  if (changes.empty()) {
-    co_return fail(Code::not_found, fmt::format("revision {} changed no config that you may read", revision));
-  }
+  if (changes.empty()) co_return fail(Code::not_found, no_visible_change_in(revision));
   for (state::ConfigChange& change : changes)
     hide_checksums(context, *call.caller, change.after);
   co_return changes;
 }
 
 Task<Result<Change>> roll_back_revision(Context& context, const Call& call, RevisionToRollBack wanted) {
+  CO_TRYV(authorise_somewhere(context, call, Permission::publish, "config.rollback"));
   CO_TRYV(check_text(context.limits, wanted.comment, "comment"));
   CO_TRY(const auto changes, co_await changes_in(context, call, wanted.revision));
-  CO_TRYV(authorise_rollback(context, call, changes));
+  CO_TRYV(authorise_rollback(context, call, wanted.revision, changes));
   log::Command command;
   log::PublishConfigs& publishing = *command.mutable_publish_configs();
   publishing.set_comment(std::move(wanted.comment));

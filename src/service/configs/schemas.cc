@@ -15,6 +15,7 @@
 #include "service/admin_helpers.h"
 #include "service/authorization.h"
 #include "service/configs/command_conversion.h"
+#include "service/configs/readable_configs.h"
 #include "service/on_worker.h"
 #include "service/propose.h"
 #include "service/secrets/secret_visibility.h"
@@ -23,7 +24,6 @@ namespace cc::service {
 namespace {
 
 constexpr std::size_t kMostConfigsTold = 100, kMostProblemsTold = 10;
-constexpr std::size_t kPageOfSchemaView = 1000;
 constexpr std::size_t kMostSamples = 100;
 
 // "" (any) if this part of the pattern contains a `*`.
@@ -45,20 +45,12 @@ bool may_see_schema(const identity::Caller& caller, const state::Schema& schema)
 // Published configs that match the pattern, if the caller may read them. Secret configs require permission to see them,
 // because the result of the check reveals something about their content.
 std::vector<view::PackedPtr> published_configs(const Context& context, const Call& call, const std::string& pattern) {
-  std::vector<view::PackedPtr> found;
-  const std::string prefix(literal_beginning(pattern));
-  std::string after;
-  for (;;) {
-    const auto page = context.view.list(prefix, after, kPageOfSchemaView);
-    if (page.empty()) return found;
-    after = page.back()->key();
-    std::ranges::copy_if(page, std::back_inserter(found), [&](const view::PackedPtr& release) {
-      if (!matches_pattern(pattern, release->key())) return false;
-      const ConfigKey key = ConfigKey::of(parts_of(release->key()));
-      return call.caller->may(Permission::read, key.environment, key.application) &&
-             (!release->secret() || may_reveal(*call.caller, key));
-    });
-  }
+  std::vector<view::PackedPtr> found = list_readable(context.view, *call.caller, literal_beginning(pattern));
+  std::erase_if(found, [&](const view::PackedPtr& release) {
+    return !matches_pattern(pattern, release->key()) ||
+           (release->secret() && !may_reveal(*call.caller, ConfigKey::of(parts_of(release->key()))));
+  });
+  return found;
 }
 
 // Blocks until all are checked, or the time is over.
@@ -177,6 +169,9 @@ Task<Result<std::string>> generate_schema(Context& context, const Call& call, st
                      fmt::format("there is no published config {} whose content you have permission to see", pattern));
     }
     configs.insert(configs.end(), found.begin(), found.end());
+    if (configs.size() > kMostSamples) break;
+    // Each pattern may visit all configs of the caller: other requests run in between.
+    co_await asio::post(context.io, asio::use_awaitable);
   }
   if (configs.size() > kMostSamples) {
     co_return fail(Code::invalid_argument, fmt::format("{} configs were given; a schema is proposed from {} at most",

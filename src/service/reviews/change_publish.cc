@@ -40,12 +40,14 @@ Task<Result<ChangeRequest>> load_change_request(Context& context, const Call& ca
 // `seen`: the revision of the contents that the user has seen.
 Task<Result<ChangeRequest>> request_to_publish(Context& context, const Call& call, std::uint64_t number,
                                                std::optional<Revision> seen) {
+  CO_TRYV(authorise_somewhere(context, call, Permission::read_draft, "change_request.publish"));
   CO_TRY(ChangeRequest request, co_await load_change_request(context, call, number));
   if (seen.value_or(0) > request.revision) {  // on another node, which is ahead of this one
     // Without a leader, the proposal fails, too.
     static_cast<void>(co_await await_consistency(context, call.session, call.deadline, {.strong = true}));
     CO_TRY(request, co_await load_change_request(context, call, number));
   }
+  CO_TRYV(require_visible(context, call, "change_request.publish", request));
   CO_TRYV(authorise_publishing(context, call, request));
   co_return request;
 }
@@ -134,6 +136,7 @@ Task<Result<>> publish_as_scheduled(Context& context, const ChangeRequest& reque
                    fmt::format("{}, who scheduled it, cannot log in any more", request.scheduled_by));
   }
   Call call = call_of(context, std::move(caller));
+  CO_TRYV(authorise_publishing(context, call, request));  // the recorded failure names the missing permission
   call.idempotency_key = fmt::format("change-request-{}-{}", request.number, due.time_since_epoch().count());
   CO_TRYV(co_await publish_change_request(context, call,
                                           {.number = request.number, .comment = {}, .revision = request.revision}));

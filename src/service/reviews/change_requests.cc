@@ -42,10 +42,11 @@ Result<> authorise_all(Context& context, const Call& call, Permission permission
 }
 
 Task<Result<ChangeRequest>> find_request(Context& context, const Call& call, std::uint64_t number) {
+  CO_TRYV(authorise_somewhere(context, call, Permission::read_draft, "change_request.read"));
   CO_TRY(ChangeRequest request, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
            return queries.change_request(number);
          }));
-  CO_TRYV(authorise_all(context, call, Permission::read_draft, "change_request.read", request));
+  CO_TRYV(require_visible(context, call, "change_request.read", request));
   co_return request;
 }
 
@@ -223,6 +224,11 @@ std::uint32_t needed_in(const std::vector<Environment>& environments, const std:
 }
 
 }  // namespace
+
+Result<> require_visible(Context& context, const Call& call, std::string_view action, const ChangeRequest& request) {
+  return hide_refusal(authorise_all(context, call, Permission::read_draft, action, request),
+                      fmt::format("there is no change request {}", request.number));
+}
 
 Task<Result<ChangeRequestDone>> put_change_request(Context& context, const Call& call, ChangeRequestChange change) {
   const bool is_new = change.number == 0;

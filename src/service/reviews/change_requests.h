@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/async/task.h"
@@ -47,6 +48,9 @@ struct ChangeRequestDone {
   std::uint64_t number = 0;
   bool repeated = false;  // the result of an earlier request with this ID
 };
+
+// not_found, as for a number that does not exist, unless the caller may read all its configs. The refusal is audited.
+Result<> require_visible(Context& context, const Call& call, std::string_view action, const ChangeRequest& request);
 
 // Contents are checked with the rules for publishing. conflict if a config has changed since its draft was created.
 // Each change requests a new review; new contents remove the approvals. With Call::dry_run it only checks the change,

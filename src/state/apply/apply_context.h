@@ -131,6 +131,8 @@ ConfigKey key_of(const log::Key& key);
 
 // not_found, with the names of the existing environments.
 Result<> require_environment(ApplyContext& context, const std::string& name);
+// Creates the application if needed.
+void ensure_application(ApplyContext& context, const std::string& name);
 // Creates the application and the cluster of a key if needed. requires: the environment exists.
 void ensure_application_and_cluster(ApplyContext& context, const std::string& environment,
                                     const std::string& application, const std::string& cluster);

@@ -85,7 +85,8 @@ Result<PlannedDraft> plan_draft(ApplyContext& context, const log::SaveDraft& wha
 void store(ApplyContext& context, PlannedDraft& planned) {
   Draft& draft = planned.draft;
   draft.revision = context.revision();
-  ensure_application_and_cluster(context, planned.key.environment, planned.key.application, planned.key.cluster);
+  // Not the cluster: a client with a list of labels reads from the first cluster that exists.
+  ensure_application(context, planned.key.application);
   context.db.run(
       "INSERT INTO draft VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (key) DO UPDATE SET format = "
       "excluded.format, base_version = excluded.base_version, revision = excluded.revision, md5 = excluded.md5, author "

@@ -166,12 +166,6 @@ std::string describe_withdrawn(int grants, int keys) {
   return withdrawn.empty() ? "" : json_text(withdrawn);
 }
 
-void make_application(ApplyContext& context, const std::string& name) {
-  const int made = context.db.run("INSERT OR IGNORE INTO application VALUES (?, '', '', '', ?, ?, '')", name,
-                                  context.revision(), context.command.time_ms());
-  if (made != 0) context.audit_change("application.create", name, "", "{}");
-}
-
 }  // namespace
 
 Result<> require_environment(ApplyContext& context, const std::string& name) {
@@ -182,6 +176,12 @@ Result<> require_environment(ApplyContext& context, const std::string& name) {
                           there_are.empty() ? "none yet" : fmt::format("{}", fmt::join(there_are, ", "))));
 }
 
+void ensure_application(ApplyContext& context, const std::string& name) {
+  const int made = context.db.run("INSERT OR IGNORE INTO application VALUES (?, '', '', '', ?, ?, '')", name,
+                                  context.revision(), context.command.time_ms());
+  if (made != 0) context.audit_change("application.create", name, "", "{}");
+}
+
 void ensure_application_and_cluster(ApplyContext& context, const std::string& environment,
                                     const std::string& application, const std::string& cluster) {
   if (context.db
@@ -189,7 +189,7 @@ void ensure_application_and_cluster(ApplyContext& context, const std::string& en
                  application, cluster)
           .next())
     return;
-  make_application(context, application);
+  ensure_application(context, application);
   context.db.run("INSERT INTO cluster VALUES (?, ?, ?, '', ?, ?)", environment, application, cluster,
                  context.revision(), context.command.time_ms());
   context.audit_change("cluster.create", fmt::format("{}/{}/{}", environment, application, cluster), "", "{}");
@@ -316,7 +316,7 @@ Result<> apply(ApplyContext& context, const log::PutCluster& what) {
     context.audit_unchanged();
     return {};
   }
-  make_application(context, what.application());
+  ensure_application(context, what.application());
   context.db.run(
       "INSERT INTO cluster VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT (environment, application, name) DO UPDATE SET "
       "description = excluded.description, revision = excluded.revision",

@@ -127,7 +127,8 @@ class Queries {
   Result<std::vector<GrayRelease>> gray_releases_with_steps() const;
 
   Result<std::vector<Environment>> environments() const;
-  Result<Page<Application>> applications(const PageRequest& page) const;
+  Result<Page<Application>> applications(const PageRequest& page,
+                                         const std::function<bool(const std::string& name)>& visible = {}) const;
   Result<Application> application(const std::string& name) const;
   // Whether a config of the application was ever published, also if the application was deleted.
   Result<bool> has_releases(const std::string& application) const;

@@ -23,13 +23,17 @@ Result<std::vector<Environment>> Queries::environments() const {
   });
 }
 
-Result<Page<Application>> Queries::applications(const PageRequest& page) const {
+Result<Page<Application>> Queries::applications(const PageRequest& page,
+                                                const std::function<bool(const std::string& name)>& visible) const {
   TRY(const std::string after, decode_cursor(page, kByApplication));
   return query([&](Database& db) -> Result<Page<Application>> {
     Page<Application> found;
     Rows rows = db.query("SELECT " CC_APPLICATION_COLUMNS " FROM application WHERE name > ? ORDER BY name", after);
     const auto name = [](const Application& application) { return application.name; };
-    while (rows.next() && add_to_page(found, page.limit, kByApplication, read_application(rows), name)) {
+    while (rows.next()) {
+      const Application application = read_application(rows);
+      if (visible && !visible(application.name)) continue;
+      if (!add_to_page(found, page.limit, kByApplication, application, name)) break;
     }
     return found;
   });
@@ -102,7 +106,7 @@ Result<Queries::Checksum> Queries::checksum() const {
 
 Result<Queries::Counts> Queries::counts() const {
   return query_committed([](Database& db) -> Result<Counts> {
-    // Audit records are numbered without gaps, and need not be counted. Ids of releases have gaps after a restore.
+    // Most audit records are numbered without gaps, and need not be counted. Ids of releases have gaps after a restore.
     return Counts{.environments = db.number("SELECT count(*) FROM environment"),
                   .applications = db.number("SELECT count(*) FROM application"),
                   .releases = db.number("SELECT count(*) FROM release"),
@@ -111,8 +115,7 @@ Result<Queries::Counts> Queries::counts() const {
                   .keys = db.number("SELECT count(*) FROM access_key WHERE revoked = 0"),
                   .audit_records = db.number("SELECT ifnull((SELECT number FROM audit ORDER BY id DESC LIMIT 1) + 1 - "
                                              "(SELECT number FROM audit ORDER BY id LIMIT 1), 0) + "
-                                             "ifnull((SELECT number FROM attempt ORDER BY id DESC LIMIT 1) + 1 - "
-                                             "(SELECT number FROM attempt ORDER BY id LIMIT 1), 0) + "
+                                             "(SELECT count(*) FROM attempt) + "
                                              "ifnull((SELECT number FROM stranger_attempt ORDER BY id DESC LIMIT 1) + "
                                              "1 - (SELECT number FROM stranger_attempt ORDER BY id LIMIT 1), 0)")};
   });

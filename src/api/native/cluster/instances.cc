@@ -1,9 +1,7 @@
 #include "service/cluster/instances.h"
 
-#include <algorithm>
 #include <utility>
-
-#include <fmt/format.h>
+#include <vector>
 
 #include "api/native/handler.h"
 #include "api/native/routes.h"
@@ -13,12 +11,6 @@
 
 namespace cc::api::native {
 namespace {
-
-// The page token: the list continues after this instance.
-std::string place_of(const service::Instance& instance) {
-  return fmt::format("{}\n{}\n{}\n{}\n{}", instance.key, instance.address, instance.client, instance.protocol,
-                     instance.name);
-}
 
 json::object instance_json(const service::Context& context, const service::Instance& instance) {
   const view::PackedRelease* const newest = context.view.look_up(instance.key);
@@ -40,23 +32,20 @@ Task<Result<http::Response>> list_instances(service::Context& context, service::
   CO_TRYV(service::authorise_somewhere(context, call, Permission::read, "instances.list"));
   const auto key = request.query("key");
   if (key && request.query("prefix")) co_return fail(Code::invalid_argument, "give key or prefix, not both");
-  std::vector<service::Instance> all;
-  if (context.instances != nullptr) {
-    all = context.instances->list(key ? *key : request.query("prefix").value_or(""), !key, context.clock.wall());
-  }
-  std::erase_if(all, [&](const service::Instance& each) {
-    const KeyParts parts = parts_of(each.key);
-    return !call.caller->may(Permission::read, parts.environment, parts.application);
-  });
   const auto after = from_base64url(page.cursor);
   if (!after) co_return fail(Code::invalid_argument, "invalid cursor: give the \"next\" of the previous page");
-  const auto begin = std::ranges::find_if(all, [&](const auto& each) { return place_of(each) > *after; });
-  const auto end = begin + std::min<std::ptrdiff_t>(all.end() - begin, static_cast<std::ptrdiff_t>(page.limit));
+  std::vector<service::Instance> found;
+  if (context.instances != nullptr) {
+    found = context.instances->list(key ? *key : request.query("prefix").value_or(""), !key, context.clock.wall(),
+                                    {.after = *after, .limit = page.limit + 1, .reader = call.caller.get()});
+  }
+  const bool has_more = found.size() > page.limit;
+  if (has_more) found.pop_back();
   json::array items;
-  for (auto each = begin; each != end; ++each)
-    items.push_back(instance_json(context, *each));
+  for (const service::Instance& each : found)
+    items.push_back(instance_json(context, each));
   json::object out{{"items", std::move(items)}};
-  if (end != all.end()) out["next"] = to_base64url(place_of(*(end - 1)));
+  if (has_more) out["next"] = to_base64url(service::position_of(found.back()));
   co_return json_response(200, out);
 }
 

@@ -2,6 +2,7 @@
 
 #include <map>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -43,11 +44,11 @@ json::object steps_json(const GrayRelease& release) {
 
 // The number of instances with each gray release, as known to this node; by key and name.
 using Counts = std::map<std::pair<std::string, std::string>, std::uint64_t>;
-Counts count_instances(const service::Context& context, const std::string& key, bool prefix) {
+Counts count_instances(const service::Context& context, const std::vector<GrayRelease>& releases) {
   Counts counts;
   if (context.instances == nullptr) return counts;
-  for (service::Instance& each : context.instances->list(key, prefix, context.clock.wall())) {
-    if (!each.gray.empty()) ++counts[{std::move(each.key), std::move(each.gray)}];
+  for (const GrayRelease& each : releases) {
+    counts[{each.key, each.name}] = context.instances->count_with_gray(each.key, each.name, context.clock.wall());
   }
   return counts;
 }
@@ -105,7 +106,7 @@ Task<Result<http::Response>> put_gray(service::Context& context, service::Call c
   change.expected = expected;
   CO_TRY(const service::ChangedGray changed, co_await service::put_gray_release(context, call, std::move(change)));
   if (call.dry_run) co_return http::Response(204);
-  json::object out = gray_json(changed.release, count_instances(context, changed.release.key, false));
+  json::object out = gray_json(changed.release, count_instances(context, {changed.release}));
   add_warnings(out, changed.warnings);
   http::Response response = json_response(changed.created ? 201 : 200, out);
   mark_repeated(response, changed.repeated);
@@ -146,7 +147,7 @@ Task<Result<http::Response>> list_gray(service::Context& context, service::Call 
   if (key && request.query("prefix")) co_return fail(Code::invalid_argument, "give key or prefix, not both");
   const std::string where = key ? *key : request.query("prefix").value_or("");
   CO_TRY(const auto found, co_await service::list_gray_releases(context, call, where, !key));
-  const Counts counts = count_instances(context, where, !key);
+  const Counts counts = count_instances(context, found);
   json::array items;
   for (const GrayRelease& each : found)
     items.push_back(gray_json(each, counts));

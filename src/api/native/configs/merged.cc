@@ -1,9 +1,9 @@
 // The configs of an application as one list of keys and values.
 #include <algorithm>
 
+#include "api/build_response.h"
 #include "api/native/handler.h"
 #include "api/native/routes.h"
-#include "base/text/text.h"
 #include "model/keys/nested_keys.h"
 #include "service/configs/property_sources.h"
 
@@ -12,12 +12,27 @@ namespace {
 
 // "dev,eu"; no change when the parameter is absent.
 void take_names(const http::Request& request, std::string_view parameter, std::vector<std::string>& names) {
-  const auto list = request.query(parameter);
-  if (!list) return;
-  names.clear();
-  for (const std::string_view name : split(*list, ',')) {
-    if (!trim(name).empty()) names.emplace_back(trim(name));
+  if (const auto list = request.query(parameter)) names = service::source_names_in(*list);
+}
+
+Result<http::Response> merged_response(const service::PropertySources& sources, bool resolve) {
+  FlatKeys keys = service::merged_keys(sources);
+  if (resolve) {
+    TRY(keys, resolve_placeholders(keys));
   }
+  json::array names;
+  for (const service::PropertySource& source : sources)
+    names.emplace_back(source.name);
+  json::object values;
+  for (const auto& [key, value] : keys)
+    values.emplace(key, value);
+  const bool secret = std::ranges::any_of(sources, [](const auto& source) {
+    return source.config->release->secret || source.config->release->shows_values;
+  });
+  return json_response(200, {{"revision", service::revision_of(sources)},
+                             {"secret", secret},
+                             {"sources", std::move(names)},
+                             {"keys", std::move(values)}});
 }
 
 Task<Result<http::Response>> read_merged(service::Context& context, service::Call call, http::Request& request) {
@@ -31,23 +46,9 @@ Task<Result<http::Response>> read_merged(service::Context& context, service::Cal
   CO_TRYV(check_name(asked.cluster, "cluster", context.limits.name));
   CO_TRYV(service::authorise_sources(context, call, asked));
   CO_TRY(const service::PropertySources sources, co_await service::find_sources(context, call, asked));
-  FlatKeys keys = service::merged_keys(sources);
-  if (resolve.value_or(false)) {
-    CO_TRY(keys, resolve_placeholders(keys));
-  }
-  json::array names;
-  for (const service::PropertySource& source : sources)
-    names.emplace_back(source.name);
-  json::object values;
-  for (const auto& [key, value] : keys)
-    values.emplace(key, value);
-  const bool secret = std::ranges::any_of(sources, [](const auto& source) {
-    return source.config->release->secret || source.config->release->shows_values;
-  });
-  co_return json_response(200, {{"revision", service::revision_of(sources)},
-                                {"secret", secret},
-                                {"sources", std::move(names)},
-                                {"keys", std::move(values)}});
+  const bool resolves = resolve.value_or(false);
+  co_return co_await build_response(context, call, request, service::bytes_to_merge(sources, resolves),
+                                    [&] { return merged_response(sources, resolves); });
 }
 
 }  // namespace

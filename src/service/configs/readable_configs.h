@@ -1,0 +1,21 @@
+// Lists the configs that a caller may read.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "identity/caller.h"
+#include "view/config_view.h"
+
+namespace cc::service {
+
+// Whether the caller may read every key that begins with `prefix`. "dev/shop" also matches the application "shops".
+bool may_read_all_below(const identity::Caller& caller, std::string_view prefix);
+
+// The configs with the prefix that the caller may read, also secret ones, in order of key. Other configs are not
+// visited, so the time does not depend on them.
+std::vector<view::PackedPtr> list_readable(const view::View& view, const identity::Caller& caller,
+                                           std::string_view prefix,
+                                           view::Tombstones tombstones = view::Tombstones::omit);
+
+}  // namespace cc::service

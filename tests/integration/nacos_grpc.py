@@ -1,0 +1,61 @@
+"""A minimal gRPC client of Nacos: one request at a time, on HTTP/2 without compression of headers."""
+
+import json
+import socket
+import struct
+
+from node import PATIENCE
+
+DATA, HEADERS, SETTINGS, WINDOW_UPDATE = 0, 1, 4, 8  # types of frames
+END_STREAM, ACK, END_HEADERS = 1, 1, 4  # their flags
+
+
+def field(number, content):
+    """A field of Protocol Buffers that is a string or a message."""
+    size, length = len(content), b""
+    while size >= 128:
+        size, length = size >> 7, length + bytes([size & 127 | 128])
+    return bytes([number << 3 | 2]) + length + bytes([size]) + content
+
+
+class NacosGrpc:
+    def __init__(self, host, port, token):
+        self.token, self.stream = token or "", -1
+        self.socket = socket.create_connection((host, port), timeout=30 * PATIENCE)
+        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        self.received = self.socket.makefile("rb")
+        self.socket.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")
+        self._send(SETTINGS, 0, 0, b"")
+        self._send(WINDOW_UPDATE, 0, 0, struct.pack(">I", 1 << 30))
+        self._call("/BiRequestStream/requestBiStream", "ConnectionSetupRequest", {}, 0)
+
+    def request(self, kind, body):
+        """The JSON of the response."""
+        self._call("/Request/request", kind, body, END_STREAM)
+        message = b""
+        while True:
+            length, frame, flags, stream = struct.unpack(">IBBI", b"\0" + self.received.read(9))
+            content = self.received.read(length)
+            if frame == SETTINGS and not flags & ACK:
+                self._send(SETTINGS, ACK, 0, b"")
+            if stream == self.stream and frame == DATA:
+                message += content
+            if stream == self.stream and frame in (DATA, HEADERS) and flags & END_STREAM:
+                return json.loads(message[message.index(b'{"') :])
+
+    def close(self):
+        self.received.close()
+        self.socket.close()
+
+    def _call(self, path, kind, body, flags):
+        self.stream += 2
+        headers = {":method": "POST", ":scheme": "http", ":path": path, ":authority": "node"}
+        headers |= {"content-type": "application/grpc", "te": "trailers"}
+        block = "".join(f"\0{chr(len(name))}{name}{chr(len(value))}{value}" for name, value in headers.items())
+        self._send(HEADERS, END_HEADERS, self.stream, block.encode())
+        token = field(1, b"accessToken") + field(2, self.token.encode())
+        message = field(2, field(3, kind.encode()) + field(7, token)) + field(3, field(2, json.dumps(body).encode()))
+        self._send(DATA, flags, self.stream, struct.pack(">BI", 0, len(message)) + message)
+
+    def _send(self, frame, flags, stream, content):
+        self.socket.sendall(struct.pack(">IBBI", len(content), frame, flags, stream)[1:] + content)

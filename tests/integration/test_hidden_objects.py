@@ -1,0 +1,294 @@
+"""Permissions are checked before anything is looked up. Callers without the permission send the same requests to every
+route of every protocol twice: before the objects exist, and afterwards. Both responses must be equal.
+
+The routes of /v1 are those of openapi.json. The others are in tests/data/protocol_routes.txt. Unit tests compare both
+files with the router."""
+
+import json
+import pathlib
+import re
+import urllib.parse
+
+import pytest
+
+from api_operations import DOCUMENT, DOES, ENDS_THE_LOGIN, OPERATIONS, RECEIVER
+from client import Client, log_in
+from nacos_grpc import NacosGrpc
+from node import Node, free_port
+
+ROOT = pathlib.Path(__file__).parents[2]
+PROTOCOL_ROUTES = [tuple(line.split()) for line in (ROOT / "tests/data/protocol_routes.txt").read_text().splitlines()]
+
+# The hidden application is app1. Its name sorts between the two applications that some callers may read.
+FOLDER = "dev/app1/default/"
+CONFIG, SECRET = FOLDER + "a.yaml", FOLDER + "secret.yaml"
+PREFIXES = ("", "dev/", "dev/app", "dev/app1/", FOLDER + "a")
+ABSENT_NUMBER = 1_000_000
+
+GRANTS = {
+    "user without roles": None,
+    "admin of another application": {"role": "admin", "application": "another"},
+    "admin of another department": {"role": "admin", "department": "games"},
+    "admin of another environment": {"role": "admin", "environment": "prod"},
+}
+KEYS = {
+    "key of another application": {"application": "another"},
+    "pipeline of another application": {"application": "another", "role": "publisher"},
+}
+CALLERS = ("nobody", *GRANTS, *KEYS)
+
+# These callers have the permission. Users and environments belong to no application, and applications to no environment.
+OF_ALL_ENVIRONMENTS = {caller for caller in CALLERS if caller.endswith(("application", "department"))}
+ADMINS = {caller for caller in CALLERS if caller.startswith("admin")}
+PERMITTED = {
+    ("GET", "/v1/users"): ADMINS,
+    ("GET", "/v1/users/{name}"): ADMINS,
+    ("GET", "/v1/environments"): OF_ALL_ENVIRONMENTS,
+    ("GET", "/v1/environment-keys"): {"admin of another environment"},
+    ("GET", "/v1/applications"): {"admin of another environment"},
+    ("GET", "/v1/applications/{app}"): {"admin of another environment"},
+}
+
+
+def request(path, body=None, headers=None, **query):
+    return {"path": path, "body": body, "query": query, "headers": headers or {}}
+
+
+def variants_of(operation, number):
+    """Requests for an operation of /v1: the one that succeeds for an administrator, and its variants."""
+    method, template = operation
+    first = DOES[operation].kwargs(1, number)
+    names = {each["name"] for each in parameters_of(operation)}
+    queries = [{}]
+    queries += [{"limit": 1}, {"limit": 2}] if "limit" in names else []
+    queries += [{"dry_run": "true"}] if "dry_run" in names else []
+    queries += [{"key": CONFIG}] if "key" in names else []
+    queries += [{"prefix": prefix} for prefix in PREFIXES[1:]] if "prefix" in names else []
+    queries += [{"app": "app1"}] if "app" in names else []
+    queries += [{"application": "app1"}] if "application" in names else []
+    variants = [{**first, "query": first["query"] | query} for query in queries]
+    if method != "GET":
+        variants += [{**first, "headers": {name: "*"}} for name in ("If-Match", "If-None-Match") if name in names]
+    variants += [{**each, "path": each["path"].replace(CONFIG, SECRET)} for each in variants if CONFIG in each["path"]]
+    return variants + MORE.get(template, [])
+
+
+def parameters_of(operation):
+    item = DOCUMENT["paths"][operation[1]]
+    for each in item.get("parameters", []) + item[operation[0].lower()].get("parameters", []):
+        yield DOCUMENT["components"]["parameters"][each["$ref"].rpartition("/")[2]] if "$ref" in each else each
+
+
+MORE = {
+    "/v1/compare": [request("/v1/compare", left="dev", right="dev", left_at=1)],
+    "/v1/watch": [
+        request("/v1/watch", {"items": [{kind: text, "revision": 0}]}, wait="0s")
+        for kind, text in (("key", CONFIG), ("prefix", "dev/"), ("prefix", "dev/app"), ("prefix", FOLDER))
+    ],
+    "/v1/schemas/propose": [request("/v1/schemas/propose", {"configs": ["dev/*/*/a.yaml"]})],
+    "/v1/check": [request("/v1/check", {"key": SECRET, "content": "a: [\n"})],
+}
+
+# --- the other protocols ---
+
+VERBS = "get get-or-empty get-tree check-index check-not-exists set cas delete delete-cas delete-tree".split()
+NACOS = {"tenant": "dev", "namespaceId": "dev", "group": "app1", "groupName": "app1"}
+NACOS_CONFIGS = [{**NACOS, "dataId": name} for name in ("a.yaml", "secret.yaml")]
+
+
+def consul_keys(keys):
+    queries = ({}, {"raw": ""}, {"recurse": ""}, {"keys": "", "separator": "/"}, {"cas": 0})
+    queries += ({"index": 1, "wait": "1ms"}, {"recurse": "", "index": 1, "wait": "1ms"})
+    return [request("/v1/kv" + key, b"", **query) for key in keys for query in queries]
+
+
+def nacos_configs(path):
+    return [
+        request(path, b"", headers, **config, content=content)
+        for config in NACOS_CONFIGS
+        for headers, content in (({}, "a: 1"), ({}, "a: ["), ({"casMd5": "0" * 32}, "a: 1"))
+    ]
+
+
+def nacos_listener(config):
+    form = {"Listening-Configs": "\2".join((config["dataId"], config["group"], "", config["tenant"])) + "\1"}
+    return request("/nacos/v1/cs/configs/listener", urllib.parse.urlencode(form))
+
+
+def apollo_polls(path):
+    listed = json.dumps([{"namespaceName": "a.yaml", "notificationId": -1}])
+    return [request(path, appId="app1", cluster="default", notifications=listed)]
+
+
+def constant(*patterns):
+    return {pattern: [request(pattern.replace("{env}", "dev").replace("{what...}", "x"))] for pattern in patterns}
+
+
+REQUESTS = {
+    "/v1/kv": consul_keys([""]),
+    "/v1/kv/": consul_keys(["/"]),
+    "/v1/kv/{key...}": consul_keys("/" + key for key in (CONFIG, SECRET, *PREFIXES[1:])),
+    "/v1/txn": [
+        request("/v1/txn", [{"KV": {"Verb": verb, "Key": key, "Index": 1}}])
+        for verb in VERBS
+        for key in ((CONFIG, *PREFIXES) if verb.endswith("tree") else (CONFIG, SECRET))
+    ],
+    **constant("/v1/session/{what...}", "/v1/status/leader", "/v1/status/peers", "/v1/agent/self"),
+    **constant("/v1/catalog/datacenters", "/v1/catalog/services"),
+    **constant(*(f"/apollo/{{env}}/services/{name}" for name in ("config", "admin", "meta"))),
+    **{
+        f"/apollo/{{env}}/{form}/{{app}}/{{cluster}}/{{namespace...}}": [
+            request(f"/apollo/dev/{form}/app1/default/{name}", None, headers)
+            for name in ("application", "a.yaml", "secret.yaml")
+            for headers in ({}, {"Authorization": "Apollo app1:c2lnbmF0dXJl", "Timestamp": "1"})
+        ]
+        for form in ("configs", "configfiles", "configfiles/json", "configfiles/raw")
+    },
+    "/apollo/{env}/notifications": apollo_polls("/apollo/dev/notifications"),
+    "/apollo/{env}/notifications/v2": apollo_polls("/apollo/dev/notifications/v2"),
+    "/spring/{env}/{file}": [request("/spring/dev/app1-default.yml")],
+    "/spring/{env}/{application}/{profiles}": [
+        request("/spring/dev/" + path) for path in ("app1/default", "another,app1/default", "beijing/app1-default.json")
+    ],
+    "/spring/{env}/{application}/{profiles}/{label}": [
+        request("/spring/dev/app1/default/beijing"),
+        request("/spring/dev/another/default/beijing"),
+        request("/spring/dev/app1/default/a.yaml", useDefaultLabel=""),
+    ],
+    "/spring/{env}/{application}/{profiles}/{label}/{file...}": [request("/spring/dev/app1/default/default/a.yaml")],
+    **{
+        path: nacos_configs(path)
+        for path in ("/nacos/v1/cs/configs", "/nacos/v2/cs/config", "/nacos/v3/client/cs/config")
+    },
+    "/nacos/v1/cs/configs/listener": [nacos_listener(config) for config in NACOS_CONFIGS],
+    **{
+        path: [request(path, username="user1", password="ck_wrong")]
+        for path in ("/nacos/v1/auth/login", "/nacos/v1/auth/users/login", "/nacos/v3/auth/user/login")
+    },
+    **constant("/nacos/v1/ns/{what...}", "/nacos/v2/ns/{what...}", "/nacos/v3/client/ns/{what...}"),
+}
+GRPC_REQUESTS = {
+    "ConfigQueryRequest": NACOS_CONFIGS,
+    "ConfigPublishRequest": [
+        {**config, "content": "a: 1", "casMd5": md5} for config in NACOS_CONFIGS for md5 in ("", "0" * 32)
+    ],
+    "ConfigRemoveRequest": NACOS_CONFIGS,
+    "ConfigBatchListenRequest": [{"configListenContexts": [{**config, "md5": ""}]} for config in NACOS_CONFIGS],
+}
+
+# --- the responses ---
+
+# The revision of the cluster is visible to all callers. It does not tell what has changed.
+HEADERS_THAT_VARY = {"date", "x-request-id", "content-length", "x-consul-index", "x-config-revision"}
+MEMBERS_THAT_VARY = re.compile(r'"(request_id|timestamp|revision)":("[^"]*"|\d+)')
+# Their responses are about the caller or the node, and their requests name no object.
+NAME_NO_OBJECT = ENDS_THE_LOGIN | {
+    ("POST", "/v1/login"),
+    ("POST", "/v1/session"),
+    ("PUT", "/v1/session"),
+    ("GET", "/v1/cluster"),
+    ("GET", "/healthz"),
+    ("GET", "/openapi.json"),
+}
+
+
+def comparable(answer, number):
+    headers = {name: value for name, value in answer.headers.items() if name.lower() not in HEADERS_THAT_VARY}
+    text = MEMBERS_THAT_VARY.sub("", answer.content.decode("latin-1"))
+    return answer.status, headers, text if number is None else re.sub(rf"\b{number}\b", "N", text)
+
+
+def responses(node, tokens, numbers):
+    """{route: {(caller, request): response}}. `numbers`: by operation, the number or ID that the server has assigned."""
+    found = {}
+    for caller, token in tokens.items():
+        client = Client(node, token, checked=False)
+        for route in [*(each for each in OPERATIONS if each not in NAME_NO_OBJECT), *PROTOCOL_ROUTES]:
+            if caller in PERMITTED.get(route, ()):
+                continue
+            number = numbers.get(route)
+            sent, named = (variants_of(route, n) if route in DOES else REQUESTS[route[1]] for n in (number, "N"))
+            for each, name in zip(sent, named):
+                answer = client.send(route[0], each["path"], each["body"], query=each["query"], headers=each["headers"])
+                found.setdefault(route, {})[caller, repr(name)] = comparable(answer, number)
+        client.close()
+        grpc = NacosGrpc(node.host, node.settings["protocols_nacos_grpc_port"], token)
+        for kind, bodies in GRPC_REQUESTS.items():
+            for body in bodies:
+                response = grpc.request(kind, body)
+                assert response["errorCode"] == 403, response
+                found.setdefault(("gRPC", kind), {})[caller, repr(body)] = response
+        grpc.close()
+    return found
+
+
+def tokens_of_callers(node, admin):
+    for application in ("another", "zoo"):
+        admin.put(f"/v1/applications/{application}", {"department": "games"}, expect=201)
+    tokens = {"nobody": None}
+    for caller, grant in GRANTS.items():
+        name = caller.replace(" ", "-")
+        admin.put(f"/v1/users/{name}", {"password": f"password of {name}"}, expect=201)
+        if grant:
+            admin.post(f"/v1/users/{name}/grants", grant, expect=200)
+        tokens[caller] = log_in(node, name, f"password of {name}").token
+    return tokens | {caller: admin.post("/v1/keys", key, expect=201).json()["key"] for caller, key in KEYS.items()}
+
+
+def create_objects(node, admin):
+    """One object of each kind. Returns the numbers and IDs by the placeholder in their paths."""
+    admin.put("/v1/environments/env1", {}, expect=201)
+    admin.put("/v1/applications/app1", {"department": "sales"}, expect=201)
+    admin.put("/v1/clusters/dev/app1/beijing", {}, expect=201)
+    admin.put("/v1/users/user1", {"password": "a good password"}, expect=201)
+    admin.post("/v1/users/user1/grants", {"role": "viewer"}, expect=200)
+    admin.put("/v1/environment-keys", {"application": "app1", "patterns": ["*.region"]}, expect=200)
+    subscription = {**RECEIVER, "environment": "dev", "application": "app1"}
+    admin.put("/v1/notifications/subscriptions/sub1", subscription, expect=201)
+    admin.publish(FOLDER + "application.yaml", "a: 1\n")
+    admin.publish(SECRET, "a: 1\n", secret="true")
+    revision = admin.publish(CONFIG, "a: 1\n")["revision"]
+    admin.put("/v1/schemas/" + CONFIG, {"type": "object"}, expect=201)
+    admin.put("/v1/drafts/" + CONFIG, b"a: 2\n", expect=200)
+    change = {"title": "Raise a", "configs": [{"key": CONFIG, "content": "a: 3\n"}]}
+    number = admin.post("/v1/change-requests", change, expect=201).json()["number"]
+    admin.put("/v1/gray/" + CONFIG, {"content": "a: 2\n"}, query={"gray": "canary"}, expect=201)
+    key = admin.post("/v1/keys", {"application": "app1", "environment": "dev"}, expect=201).json()
+    Client(node, key["key"]).read(CONFIG)  # an instance
+    return {"{revision}": revision, "{number}": number, "{id}": key["id"]}
+
+
+def by_operation(numbers):
+    return {at: number for at in OPERATIONS for placeholder, number in numbers.items() if placeholder in at[1]}
+
+
+@pytest.fixture(scope="module")
+def before_and_after(tmp_path_factory):
+    node = Node(
+        tmp_path_factory.mktemp("hidden"), protocols_nacos="true", protocols_nacos_grpc_port=free_port()
+    ).start()
+    admin = log_in(node)
+    tokens = tokens_of_callers(node, admin)
+    absent = {"{revision}": ABSENT_NUMBER, "{number}": ABSENT_NUMBER, "{id}": "ck_none"}
+    before = responses(node, tokens, by_operation(absent))
+    yield before, responses(node, tokens, by_operation(create_objects(node, admin)))
+    node.stop()
+    node.check_log()
+
+
+def test_each_route_has_requests():
+    assert set(OPERATIONS) == set(DOES), "add the operation to DOES in api_operations.py"
+    assert {pattern for _, pattern in PROTOCOL_ROUTES} == set(REQUESTS), "add requests for the route to REQUESTS"
+    served = re.findall(r'\{"(\w+)", "\w+", &Client::', (ROOT / "src/api/nacos/clients.cc").read_text())
+    assert set(served) == set(GRPC_REQUESTS), "add requests of this type to GRPC_REQUESTS"
+
+
+def test_responses_do_not_depend_on_objects_that_the_caller_may_not_see(before_and_after):
+    before, after = before_and_after
+    differences = [
+        f"{' '.join(route)} by {caller}: {sent}\n  absent:  {response}\n  present: {after[route][caller, sent]}"
+        for route, found in before.items()
+        for (caller, sent), response in found.items()
+        if response != after[route][caller, sent]
+    ]
+    assert not differences, "\n".join(differences)
