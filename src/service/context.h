@@ -25,6 +25,7 @@
 #include "service/cluster/raft_group.h"
 #include "service/configs/flat_config_cache.h"
 #include "service/configs/gray_reads.h"
+#include "service/response_work.h"
 #include "service/watch_memory.h"
 #include "service/workers.h"
 #include "state/apply/schema_rows.h"
@@ -105,6 +106,7 @@ struct Context {
   RecentReads recent_reads{};
   FlatConfigCache flat{};
   GrayReads gray_reads{};
+  ResponseQueues response_queues{};
   WatchMemory watch_memory{};
 };
 

@@ -65,6 +65,7 @@ void Workers::start_next(const Owner& owner) {
 void Workers::join() {
   for (auto& threads : threads_)
     threads.join();
+  responses_.join();
 }
 
 }  // namespace cc::service

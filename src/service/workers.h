@@ -4,6 +4,7 @@
 // with much memory is limited. One caller gets all threads of a pool but one, so that other callers do not wait for it.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <functional>
@@ -11,6 +12,7 @@
 #include <map>
 #include <mutex>
 #include <string>
+#include <thread>
 #include <utility>
 
 #include <boost/asio/thread_pool.hpp>
@@ -41,7 +43,8 @@ class Workers {
   Task<> run(Work kind, std::string caller, std::function<void()> work);
   // Tasks of the caller that run or wait.
   std::size_t tasks_of(Work kind, const std::string& caller);
-  void join();  // waits until all tasks are done
+  boost::asio::thread_pool& for_responses() { return responses_; }  // service/response_work.h
+  void join();                                                      // waits until all tasks are done
 
  private:
   using Job = std::move_only_function<void()>;
@@ -59,6 +62,8 @@ class Workers {
   std::mutex mutex_;
   std::map<Owner, Share> shares_;  // guarded by mutex_; only callers with tasks
   // Last, because their threads use the other members.
+  // Half of the cores stay free for the I/O threads.
+  boost::asio::thread_pool responses_{std::max<std::size_t>(std::thread::hardware_concurrency() / 2, 1)};
   std::array<boost::asio::thread_pool, kKindsOfWork> threads_{
       boost::asio::thread_pool{kThreads[0]}, boost::asio::thread_pool{kThreads[1]},
       boost::asio::thread_pool{kThreads[2]}, boost::asio::thread_pool{kThreads[3]},
