@@ -121,6 +121,10 @@ struct Node::Impl {
   void stop();
   void broadcast(const MessagePtr& message, std::move_only_function<void()> then);
   void make_cluster(const std::stop_token& stop);
+  void outvoted(consensus::Index index) const {
+    events.state_is_wrong(
+        fmt::format("the results of the log up to entry {} differ from those of the majority of the nodes", index));
+  }
   std::string cluster_id() {
     const std::lock_guard lock(cluster_mutex);
     return cluster;
@@ -173,50 +177,44 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
   TRY(state, state::State::open(state_file, {.known_version = known_version()}, stop));
   machine = std::make_unique<StateMachine>(*state, counters, committed, policy_of(settings), encryption_keys(settings));
   machine->read_ahead();
-  TRY(log,
-      consensus::Log::open(
-          {.directory = folder.path() / "raft",
-           .node_id = settings.raft.node_id,
-           .address = settings.raft.address,
-           .peers = std::move(peers),
-           .join = settings.raft.join,
-           .fetch_state = fetch_state,
-           .listen = settings.raft.listen,
-           .secret = settings.raft.secret,
-           .settings_id = to_hex(sealing::id_of(settings.security.encryption_key)),
-           .tls_certificate_file = settings.raft.tls_certificate_file,
-           .tls_key_file = settings.raft.tls_key_file,
-           .tls_ca_file = settings.raft.tls_ca_file,
-           .election_timeout = settings.raft.election_timeout,
-           .heartbeat_interval = settings.raft.heartbeat_interval,
-           .snapshot_after_entries = settings.raft.snapshot_entries,
-           .copied_state = settings.raft.copied_state,
-           .min_free_disk = settings.server.min_free_disk,
-           .make_room =
-               [path = folder.path()] {
-                 if (release_deletion_reserve(path))
-                   kLog.error(
-                       "the disk is full: the node has released its reserve, so "
-                       "that deletions are possible; free some space",
-                       {{"data_dir", path.string()}});
-               },
-           .clock = &clock,
-           .stop = stop},
-          *machine,
-          {.committed = [this](auto took) { counters.commit.add(took); },
-           .applied =
-               [this](auto took, std::size_t commands) {
-                 counters.apply.add(took);
-                 counters.applied += commands;
-               },
-           .written = [this](auto took) { counters.write.add(took); },
-           .leads = [this](bool leads, consensus::Term term) { jobs.lead(leads, term); },
-           .refused = [this](const Error& why) { events.failed(why); },
-           .outvoted =
-               [this](consensus::Index index) {
-                 events.state_is_wrong(fmt::format(
-                     "the results of the log up to entry {} differ from those of the majority of the nodes", index));
-               }}));
+  TRY(log, consensus::Log::open({.directory = folder.path() / "raft",
+                                 .node_id = settings.raft.node_id,
+                                 .address = settings.raft.address,
+                                 .peers = std::move(peers),
+                                 .join = settings.raft.join,
+                                 .fetch_state = fetch_state,
+                                 .listen = settings.raft.listen,
+                                 .secret = settings.raft.secret,
+                                 .settings_id = to_hex(sealing::id_of(settings.security.encryption_key)),
+                                 .tls_certificate_file = settings.raft.tls_certificate_file,
+                                 .tls_key_file = settings.raft.tls_key_file,
+                                 .tls_ca_file = settings.raft.tls_ca_file,
+                                 .election_timeout = settings.raft.election_timeout,
+                                 .heartbeat_interval = settings.raft.heartbeat_interval,
+                                 .snapshot_after_entries = settings.raft.snapshot_entries,
+                                 .copied_state = settings.raft.copied_state,
+                                 .min_free_disk = settings.server.min_free_disk,
+                                 .make_room =
+                                     [path = folder.path()] {
+                                       if (release_deletion_reserve(path))
+                                         kLog.error(
+                                             "the disk is full: the node has released its reserve, so "
+                                             "that deletions are possible; free some space",
+                                             {{"data_dir", path.string()}});
+                                     },
+                                 .clock = &clock,
+                                 .stop = stop},
+                                *machine,
+                                {.committed = [this](auto took) { counters.commit.add(took); },
+                                 .applied =
+                                     [this](auto took, std::size_t commands) {
+                                       counters.apply.add(took);
+                                       counters.applied += commands;
+                                     },
+                                 .written = [this](auto took) { counters.write.add(took); },
+                                 .leads = [this](bool leads, consensus::Term term) { jobs.lead(leads, term); },
+                                 .refused = [this](const Error& why) { events.failed(why); },
+                                 .outvoted = [this](auto index) { outvoted(index); }}));
   queries = std::make_unique<state::Queries>(state_file, service::Workers::kQueries + service::Workers::kScans,
                                              [this](auto patience) { return log->flush(patience); });
   audit = std::make_unique<service::AuditWriter>(*log, clock);

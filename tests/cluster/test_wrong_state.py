@@ -14,6 +14,7 @@ from node import SLOWNESS, wait_until
 from state_file import edited_state, flip_bit
 
 FLIPS = int(os.environ.get("CC_FLIPS", "5"))  # script/test --bit-flips
+GROUPS = 1 if FLIPS < 100 else 4  # they share the flips, and run at the same time
 REVIEWED = "prod/shop/default/a.txt"
 REPLACED = "config_center_state_replaced_timestamp_seconds"
 
@@ -45,10 +46,12 @@ def test_node_with_other_results_fetches_the_state_of_the_majority(make_group, l
         state.execute("UPDATE environment SET approvals = 0")
     wrong.start()
     chosen = 3 if leads else 1
-    wait_until(
-        lambda: group.leader() == chosen or not group.client(1).post("/v1/cluster/leader", {"node": chosen}),
-        "the chosen node leads",
-    )
+
+    def chosen_node_leads():
+        group.client(1).post("/v1/cluster/transfer", {"to": chosen})
+        return group.leader() == chosen
+
+    wait_until(chosen_node_leads, "the chosen node leads")
     assert not was_replaced(wrong)
 
     group.client(1).put(config(REVIEWED), b"not reviewed")
@@ -68,7 +71,7 @@ class Follower:
     KEYS = [f"dev/shop/default/{number}.txt" for number in range(4)]
 
     def __init__(self, group, dice):
-        self.group, self.dice = group, dice
+        self.group, self.dice, self.flipped = group, dice, None
         leader = group.wait_leader()
         self.node, self.other = group[leader % 3 + 1], group.client(leader)
         self.published = collections.defaultdict(list, {REVIEWED: [b"reviewed"]})
@@ -83,7 +86,7 @@ class Follower:
 
     def flip(self, running):
         """Returns whether the file belongs to the state, and not to the log."""
-        of_state = self.dice.random() < 0.7
+        of_state = self.dice.random() < 0.8
         files = self.node.data.glob("state.db*") if of_state else (self.node.data / "raft").rglob("*")
         # While the node runs, the -shm file is a part of its memory.
         files = sorted(file for file in files if file.is_file() and not (running and file.name.endswith("-shm")))
@@ -93,6 +96,7 @@ class Follower:
                 if used := len(file.read_bytes().rstrip(b"\0")):
                     offset, bit = self.dice.randrange(used), self.dice.randrange(8)
                     flip_bit(file, offset, bit)
+                    self.flipped = file, offset, bit
                     print(f"flipped bit {bit} of byte {offset} in {file.name}; running: {running}")
                     return of_state
 
@@ -137,7 +141,15 @@ class Follower:
         )
         return self.node.process.poll() is None and time.monotonic() <= until
 
-    def join_again(self):
+    def repair_log(self):
+        """Puts the bit back, which is fast. If that is not enough, the node joins again with an empty folder."""
+        if self.node.process.poll() is not None:
+            self.node.wait_end()
+            with contextlib.suppress(FileNotFoundError, ValueError):  # the node has renamed or shortened the file
+                flip_bit(*self.flipped)
+            self.node.start(wait=False)
+            if self.recovers(3 * SLOWNESS):
+                return
         self.node.process.kill()
         self.node.wait_end()
         self.node.wipe()
@@ -145,11 +157,13 @@ class Follower:
         self.group.wait_caught_up()
 
 
-def test_no_wrong_answer_after_a_flipped_bit(make_group, seed):
-    dice = random.Random(seed)
-    follower = Follower(make_group(raft_snapshot_entries=50, raft_election_timeout=f"{3 * SLOWNESS}s"), dice)
+@pytest.mark.parametrize("part", range(GROUPS))
+def test_no_wrong_answer_after_a_flipped_bit(make_group, seed, part):
+    dice = random.Random(f"{seed} {part}")
+    group = make_group(raft_snapshot_entries=50, raft_election_timeout=f"{SLOWNESS}s", raft_heartbeat_interval="20ms")
+    follower = Follower(group, dice)
     node, outcomes = follower.node, collections.Counter()
-    for _ in range(FLIPS):
+    for _ in range(part, FLIPS, GROUPS):
         follower.publish(dice.choice(follower.KEYS))
         wait_until(follower.answers_everything, "the follower has everything")
         end = dice.choice([node.kill, node.kill, node.stop])
@@ -168,6 +182,6 @@ def test_no_wrong_answer_after_a_flipped_bit(make_group, seed):
             # A node does not repair its log. It may find an earlier flip only now.
             assert not of_state or "/raft" in node.log_since_start(), "it must repair its state by itself"
             outcomes["refused its log"] += 1
-            follower.join_again()
-    follower.group.wait_one()
-    print(f"{FLIPS} flipped bits, no wrong answer: {dict(outcomes)}")
+            follower.repair_log()
+    group.wait_one()
+    print(f"{outcomes.total()} flipped bits, no wrong answer: {dict(outcomes)}")

@@ -24,7 +24,7 @@ using PageBuffer = std::array<char, kPageBytes>;
 using PageTrailer = std::array<std::uint32_t, 4>;
 
 template <class Number>
-Number number_at(const char* bytes) {
+[[gnu::always_inline]] inline Number number_at(const char* bytes) {
   Number number;
   std::memcpy(&number, bytes, sizeof number);
   return number;
@@ -32,8 +32,8 @@ Number number_at(const char* bytes) {
 
 // --- the checksum; tests/integration/state_file.py has a copy ---
 
-// In independent lanes, which the processor computes at the same time.
-std::uint64_t hash_of_page(const char* page) {
+// In independent lanes, which the processor computes at the same time. With sanitizers it would slow down all tests.
+[[clang::no_sanitize("address", "undefined")]] std::uint64_t hash_of_page(const char* page) {
   std::uint64_t a = 1, b = 2, c = 3, d = 4, e = 5, f = 6;
   static_assert(kPageContentBytes % 48 == 0);
   for (const char* at = page; at != page + kPageContentBytes; at += 48) {
@@ -89,6 +89,8 @@ int read_verified_page(ChecksummedFile& file, char* page, sqlite3_int64 offset) 
   const int outcome = file.inner()->pMethods->xRead(file.inner(), page, kPageBytes, offset);
   if (outcome != SQLITE_OK && outcome != SQLITE_IOERR_SHORT_READ) return outcome;
   if (outcome == SQLITE_OK && page_is_intact(page, file.page_number(offset))) return SQLITE_OK;
+  // SQLite also reads new pages behind the end of the file, and expects zeros.
+  if (outcome != SQLITE_OK && !file.is_wal && number_at<PageBuffer>(page) == PageBuffer{}) return outcome;
   DamageWatch::report(sqlite3_filename_database(file.name),
                       fmt::format("the page at byte {} of {} has a wrong checksum", offset, file.name));
   return SQLITE_CORRUPT;
@@ -105,7 +107,8 @@ int read_checksummed(sqlite3_file* raw, void* to, int bytes, sqlite3_int64 offse
   if (within + bytes > kPageBytes) return SQLITE_CORRUPT;  // the header has another page size
   PageBuffer page;
   const int outcome = read_verified_page(file, page.data(), offset - within);
-  if (outcome == SQLITE_OK) std::memcpy(to, page.data() + within, static_cast<std::size_t>(bytes));
+  if (outcome == SQLITE_OK || outcome == SQLITE_IOERR_SHORT_READ)
+    std::memcpy(to, page.data() + within, static_cast<std::size_t>(bytes));
   return outcome;
 }
 
