@@ -15,7 +15,7 @@ class ComparedStates : public testing::Test {
   void start(const std::vector<std::uint64_t>& hashes) {
     for (const std::uint64_t hash : hashes) {
       const MemberId id = members_.all.size() + 1;
-      members_.all.push_back({.id = id, .node = NodeId(id)});
+      members_.all.push_back({.id = id, .node = NodeId(static_cast<int>(id))});
       nodes_[id].begin({.index = 1, .hash = hash});
     }
   }

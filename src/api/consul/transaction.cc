@@ -187,14 +187,13 @@ Result<> Planner::get_tree(const Operation& operation) {
     if (shown && (!shown->secret || service::may_reveal(caller_, ConfigKey::of(parts_of(release->key())))))
       TRYV(show(*std::move(shown), true));
   }
-  const auto middle = static_cast<std::ptrdiff_t>(plan.results.size());
+  const std::size_t sorted = plan.results.size();
   for (auto at = changed_.lower_bound(operation.key); at != changed_.end() && at->first.starts_with(operation.key);
        ++at) {
     if (at->second) TRYV(show(*at->second, true));
   }
   const auto key_text = [](const Shown& one) { return one.packed ? one.packed->key() : std::string_view(one.key); };
-  std::inplace_merge(plan.results.begin() + first, plan.results.begin() + middle, plan.results.end(),
-                     [&](const Shown& a, const Shown& b) { return key_text(a) < key_text(b); });
+  if (plan.results.size() > sorted) std::ranges::sort(plan.results.begin() + first, plan.results.end(), {}, key_text);
   return {};
 }
 
