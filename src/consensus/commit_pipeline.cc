@@ -53,7 +53,7 @@ class Pipeline::Deliveries {
   std::vector<Awaiting> waiting_;  // guarded by mutex_
 };
 
-Pipeline::Pipeline(Path folder, const SnapshotFiles& snapshots, StateMachine& machine, Proposals& proposals,
+Pipeline::Pipeline(Path folder, const SnapshotStore& snapshots, StateMachine& machine, Proposals& proposals,
                    const Observer& observer)
     : folder_(std::move(folder)),
       snapshots_(snapshots),

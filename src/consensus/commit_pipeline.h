@@ -24,14 +24,14 @@
 #include "base/system/file.h"
 #include "consensus/log.h"
 #include "consensus/proposals.h"
-#include "consensus/snapshot/snapshot_files.h"
+#include "consensus/snapshot/snapshot_store.h"
 
 namespace cc::consensus {
 
 class Pipeline {
  public:
   // `folder` is used in error messages.
-  Pipeline(Path folder, const SnapshotFiles& snapshots, StateMachine& machine, Proposals& proposals,
+  Pipeline(Path folder, const SnapshotStore& snapshots, StateMachine& machine, Proposals& proposals,
            const Observer& observer);
 
   // --- in flight ---
@@ -106,7 +106,7 @@ class Pipeline {
   std::unexpected<Error> log_mismatch(std::string_view what, Index index) const;
 
   const Path folder_;
-  const SnapshotFiles& snapshots_;
+  const SnapshotStore& snapshots_;
   StateMachine& machine_;
   Proposals& proposals_;
   const Observer& observer_;

@@ -153,6 +153,7 @@ void LogThread::turn() {
   }
   if (phase_ == Phase::closing && closed_) {
     raft_.reset();
+    files_.reset();
     phase_ = Phase::closed;
     if (!stopping) {
       phase_ = Phase::waiting;
@@ -195,7 +196,8 @@ Result<> LogThread::open_raft() {
   closed_ = false;
   broken_.reset();
   pipeline.begin();
-  raft_ = std::make_unique<RaftNode>(loop_, options, folder, snapshots, *this);
+  files_ = std::make_unique<LogFiles>(loop_, folder);
+  raft_ = std::make_unique<RaftNode>(clock_, *files_, snapshots, options, *this);
   TRYV(raft_->open(pipeline.applied()));
   if (raft_->empty() && options.secret.empty() && !options.join) {
     TRYV(raft_->form(check_bootstrap(options, folder.member(), {}).members));

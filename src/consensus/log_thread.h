@@ -23,6 +23,7 @@
 #include "consensus/proposals.h"
 #include "consensus/raft_node.h"
 #include "consensus/snapshot/snapshot_files.h"
+#include "consensus/storage/log_files.h"
 #include "consensus/storage/log_folder.h"
 #include "consensus/transport/network.h"
 
@@ -162,6 +163,8 @@ class LogThread final : public RaftNode::Owner, public Network::Receiver {
   uv_prepare_t before_waiting_{};
   uv_check_t after_waiting_{};
   std::unique_ptr<Network> network_;  // set from open() until stop()
+  SystemClock clock_;
+  std::unique_ptr<LogFiles> files_;  // of raft_
   std::unique_ptr<RaftNode> raft_;
   Phase phase_ = Phase::closed;
   bool closed_ = false;          // RaftNode::close() has finished

@@ -80,7 +80,7 @@ std::vector<cc_change> difference(const Members& from, const Members& to) {
   return changes;
 }
 
-Result<RestartPoint> restart_point(const LogFiles::Stored& log, MemberId self, Index committed) {
+Result<RestartPoint> restart_point(const LogStorage::Stored& log, MemberId self, Index committed) {
   RestartPoint out{
       .term = log.snapshot.term, .members = log.snapshot.members, .members_index = log.snapshot.members_index};
   const Index last = log.entries.empty() ? log.snapshot.index : log.first + log.entries.size() - 1;

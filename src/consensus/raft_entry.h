@@ -10,7 +10,7 @@
 #include "consensus/engine/cc_raft.h"
 #include "consensus/membership/member_list.h"
 #include "consensus/storage/entry.h"
-#include "consensus/storage/log_files.h"
+#include "consensus/storage/log_storage.h"
 
 namespace cc::consensus {
 
@@ -42,6 +42,6 @@ struct RestartPoint {
 };
 // `committed`: an index that is known to be committed from elsewhere, such as the state machine. If this node is the
 // only voter in the last list of members, its whole log is committed: no entry can have been committed without it.
-Result<RestartPoint> restart_point(const LogFiles::Stored& log, MemberId self, Index committed);
+Result<RestartPoint> restart_point(const LogStorage::Stored& log, MemberId self, Index committed);
 
 }  // namespace cc::consensus

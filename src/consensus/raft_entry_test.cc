@@ -53,7 +53,8 @@ std::vector<std::uint64_t> kinds_of(const RestartPoint& start) {
 }
 
 TEST(RestartPoint, InitialMembersKnowOnlyAppliedEntriesAsCommitted) {
-  LogFiles::Stored log{.term = 2, .entries = {list(group_of({1, 2, 3})), command("a"), command("b"), command("c", 2)}};
+  LogStorage::Stored log{.term = 2,
+                         .entries = {list(group_of({1, 2, 3})), command("a"), command("b"), command("c", 2)}};
   const auto start = restart_point(log, 1, 3);
   ASSERT_TRUE(start);
   EXPECT_EQ(start->committed, 3u);
@@ -67,7 +68,7 @@ TEST(RestartPoint, InitialMembersKnowOnlyAppliedEntriesAsCommitted) {
 TEST(RestartPoint, OnlyVoterKnowsAllEntriesAsCommitted) {
   Members members = group_of({1, 2});
   members.all[1].membership = Membership::observer;
-  const LogFiles::Stored log{
+  const LogStorage::Stored log{
       .entries = {list(group_of({1})), command("a"), change_of(group_of({1}), members), command("b")}};
   const auto start = restart_point(log, 1, kNothing);
   ASSERT_TRUE(start);
@@ -78,7 +79,7 @@ TEST(RestartPoint, OnlyVoterKnowsAllEntriesAsCommitted) {
 }
 
 TEST(RestartPoint, BeginsAfterTheMemberListOfARecovery) {
-  const LogFiles::Stored log{.entries = {list(group_of({1, 2, 3})), command("a"), list(group_of({2})), command("b")}};
+  const LogStorage::Stored log{.entries = {list(group_of({1, 2, 3})), command("a"), list(group_of({2})), command("b")}};
   const auto start = restart_point(log, 2, kNothing);
   ASSERT_TRUE(start);
   EXPECT_EQ(start->committed, 4u);
@@ -89,7 +90,7 @@ TEST(RestartPoint, BeginsAfterTheMemberListOfARecovery) {
 TEST(RestartPoint, IgnoresACorrectedAddress) {
   Members moved = group_of({1, 2, 3});
   moved.all[2].address = "10.0.0.33:7848";
-  const LogFiles::Stored log{.entries = {list(group_of({1, 2, 3})), entry_of(moved.encode(), Frame::members)}};
+  const LogStorage::Stored log{.entries = {list(group_of({1, 2, 3})), entry_of(moved.encode(), Frame::members)}};
   const auto start = restart_point(log, 1, 2);
   ASSERT_TRUE(start);
   EXPECT_THAT(kinds_of(*start), ElementsAre(CC_COMMAND));
@@ -97,14 +98,14 @@ TEST(RestartPoint, IgnoresACorrectedAddress) {
 }
 
 TEST(RestartPoint, RejectsACommandWithoutAFrame) {
-  const LogFiles::Stored log{.entries = {list(group_of({1})), owned({.term = 1}, std::string(16, '\0'))}};
+  const LogStorage::Stored log{.entries = {list(group_of({1})), owned({.term = 1}, std::string(16, '\0'))}};
   const auto start = restart_point(log, 1, kNothing);
   ASSERT_FALSE(start);
   EXPECT_EQ(start.error().code, Code::corruption);
 }
 
 TEST(RestartPoint, IsTheSnapshotWithoutALog) {
-  LogFiles::Stored log{.term = 5, .first = 10};
+  LogStorage::Stored log{.term = 5, .first = 10};
   log.snapshot = {.index = 9, .term = 4, .members = group_of({1, 2, 3}), .members_index = 7};
   const auto start = restart_point(log, 1, 8);
   ASSERT_TRUE(start);
@@ -123,7 +124,7 @@ TEST(RaftEntry, RoundTrips) {
   const Entry change = to_disk({.index = 2, .term = 7, .kind = CC_MEMBERS, .data = data, .members = {}});
   EXPECT_EQ(change.bytes.size() % 8, 0u);
   EXPECT_EQ(members_after(change), after);
-  const LogFiles::Stored log{.entries = {list(before), change}};
+  const LogStorage::Stored log{.entries = {list(before), change}};
   const auto start = restart_point(log, 1, kNothing);
   ASSERT_TRUE(start);
   ASSERT_THAT(start->entries, SizeIs(1));

@@ -14,57 +14,62 @@
 namespace cc::consensus {
 namespace {
 
-constexpr std::uint64_t kBytesOfAnEntry = 64;      // overhead of an entry beside its content
-constexpr std::size_t kMostEntriesAtOnce = 8192;   // maximum number of entries in one write
-constexpr std::uint64_t kMessageBytes = 1u << 20;  // maximum size of the entries in one message
+constexpr std::size_t kMostEntriesAtOnce = 8192;  // maximum number of entries in one write
 constexpr int kTicksOfAHeartbeat = 4;
 constexpr std::uint64_t kCandidate = 1;  // cc_status::role: asks for votes, after a majority has given its pre-vote
 constexpr int kTimeoutsOfAnInstallation = 20;  // election timeouts until a snapshot is offered again
 
 }  // namespace
 
-RaftNode::RaftNode(uv_loop_t& loop, const Options& options, const LogFolder& folder, SnapshotFiles& snapshots,
-                   Owner& owner)
-    : loop_(loop), options_(options), folder_(folder), snapshots_(snapshots), owner_(owner) {}
+RaftNode::RaftNode(const Clock& clock, LogStorage& storage, SnapshotStore& snapshots, const Options& options,
+                   Owner& owner, const EngineOptions& engine)
+    : clock_(clock),
+      storage_(storage),
+      snapshots_(snapshots),
+      options_(options),
+      owner_(owner),
+      engine_(engine),
+      self_(storage.member()),
+      taker_(clock, storage, snapshots, options, *this),
+      receiver_(storage, snapshots) {
+  storage_.set_owner(*this);
+}
 
 // --- opening and closing ---
 
 Result<> RaftNode::open(Index applied) {
-  TRY(const bool exists, folder_.prepare());
+  TRY(const bool exists, storage_.prepare());
   TRYV(snapshots_.prepare());
   if (!exists && applied > 0) {
     return fail(Code::corruption,
                 fmt::format("there is a state but no log in {}: they belong together. Put the folder back, or move the "
                             "state away too and restore a backup, or let the node join its group again",
-                            folder_.path().string()));
+                            storage_.path().string()));
   }
-  storage_ = std::make_unique<LogFiles>(loop_, folder_, *this);
   return load(applied);
 }
 
 Result<> RaftNode::form(const Members& members) {
-  TRYV(storage_->bootstrap(members));
+  TRYV(storage_.bootstrap(members));
   return load(0);
 }
 
 Result<> RaftNode::load(Index applied) {
-  TRY(auto loaded, storage_->load());
+  TRY(auto loaded, storage_.load());
   SnapshotReference reference;
   if (!loaded.reference.empty()) {
     TRY(reference, SnapshotReference::decode(loaded.reference));
-    in_place_ = reference.in_place;
-    lacks_state_ = in_place_ && applied < reference.applied.index;
+    lacks_state_ = reference.in_place && applied < reference.applied.index;
     if (!reference.is_empty()) {
       if (!lacks_state_) TRYV(owner_.restore(reference, false));
       snapshots_.found(reference);
-      snapshot_size_ = reference.bytes;
     }
   }
   on_disk_ = loaded.stored.first + loaded.stored.entries.size() - 1;
-  TRY(const Index known, folder_.committed());
-  TRY(RestartPoint start, restart_point(loaded.stored, folder_.member(), std::max(applied, known)));
-  snapshot_ = loaded.stored.snapshot;
-  applied_ = {.index = snapshot_.index, .term = snapshot_.term};
+  TRY(const Index known, storage_.committed());
+  TRY(RestartPoint start, restart_point(loaded.stored, self_, std::max(applied, known)));
+  SnapshotPoint point = loaded.stored.snapshot;
+  applied_ = {.index = point.index, .term = point.term};
   while (applied_.index < start.committed) {
     const Entry& entry = loaded.stored.entries[applied_.index + 1 - loaded.stored.first];
     if (entry.kind == EntryKind::command && frame_of(entry.bytes) == Frame::command) {
@@ -81,7 +86,7 @@ Result<> RaftNode::load(Index applied) {
           Code::corruption,
           fmt::format("the log in {} begins after entry {}, and the state has applied {}: its file was lost, or "
                       "is an old one, and this node is the only voter. Put the file back, or restore a backup",
-                      folder_.path().string(), reference.applied.index, applied));
+                      storage_.path().string(), reference.applied.index, applied));
     }
     log.error("the state is missing, or older than the beginning of the log; requesting it from another node",
               {{"applied", applied}, {"needed", reference.applied.index}});
@@ -96,13 +101,13 @@ Result<> RaftNode::load(Index applied) {
 
   const std::int64_t election_ticks = options_.election_timeout / tick_interval(options_);
   const cc_raft_options with{
-      .id = folder_.member(),
+      .id = self_,
       .election_ticks = static_cast<std::uint64_t>(std::max<std::int64_t>(election_ticks, kTicksOfAHeartbeat + 1)),
       .heartbeat_ticks = kTicksOfAHeartbeat,
-      .message_bytes = kMessageBytes,
-      .messages_on_the_way = 256,
-      .proposed_bytes = kMessageBytes + 2 * options_.max_pending_bytes,  // Proposals has a lower limit
-      .seed = 0};
+      .message_bytes = engine_.message_bytes,
+      .messages_on_the_way = engine_.messages_on_the_way,
+      .proposed_bytes = engine_.message_bytes + 2 * options_.max_pending_bytes,  // Proposals has a lower limit
+      .seed = engine_.seed};
   const std::string members = encode_for_raft(members_);
   const cc_snapshot from{.index = start.committed, .term = start.term, .members = view_of(members), .data = {}};
   raft_.reset(cc_raft_new(&with, loaded.stored.term, loaded.stored.vote, start.committed, &from, start.entries.data(),
@@ -110,16 +115,17 @@ Result<> RaftNode::load(Index applied) {
   if (raft_ == nullptr) {
     return fail(Code::corruption, fmt::format("the log in {} lacks entries: restore a backup, or let the node join its "
                                               "group again",
-                                              folder_.path().string()));
+                                              storage_.path().string()));
   }
   // For nodes that lack the beginning of the log: until the first snapshot, this is the list of the initial members.
-  if (snapshot_.index == 0 && loaded.stored.first == 1 && !loaded.stored.entries.empty()) {
+  if (point.index == 0 && loaded.stored.first == 1 && !loaded.stored.entries.empty()) {
     TRY(auto founders, members_after(loaded.stored.entries.front()));
-    if (founders) snapshot_ = {.index = 1, .term = 1, .members = *std::move(founders), .members_index = 1};
+    if (founders) point = {.index = 1, .term = 1, .members = *std::move(founders), .members_index = 1};
   }
-  if (snapshot_.index > 0) compact(snapshot_, reference, 0);
+  taker_.loaded(point, reference);
+  if (point.index > 0) compact(reference, 0);
   cc_raft_status(raft_.get(), &status_);
-  last_term_ = loaded.stored.entries.empty() ? snapshot_.term : loaded.stored.entries.back().term;
+  last_term_ = loaded.stored.entries.empty() ? point.term : loaded.stored.entries.back().term;
   if (only_voter()) require(cc_raft_campaign(raft_.get()));
   process_ready();
   if (broken_) return fail(*broken_);
@@ -128,11 +134,9 @@ Result<> RaftNode::load(Index applied) {
 
 void RaftNode::close() {
   closing_ = true;
-  if (storage_) {
-    storage_->close();
-  } else {
-    owner_.closed();
-  }
+  taker_.close();
+  receiver_.close();
+  storage_.close();
 }
 
 void RaftNode::storage_closed() {
@@ -169,7 +173,7 @@ void RaftNode::tick() {
   for (auto at = offered_.begin(); at != offered_.end();) {
     cc_member member{};
     const bool waits = cc_raft_member(raft_.get(), at->first, &member) && member.snapshot;
-    const bool late = mono_now() - at->second >= longest;
+    const bool late = clock_.now() - at->second >= longest;
     if (waits && late) require(cc_raft_snapshot_sent(raft_.get(), at->first, false));
     at = !waits || late ? offered_.erase(at) : std::next(at);
   }
@@ -179,7 +183,7 @@ void RaftNode::tick() {
 void RaftNode::receive(MemberId from, std::string_view message) {
   if (!runs()) return;
   const bool was_empty = empty();
-  heard_[from] = mono_now();
+  heard_[from] = clock_.now();
   require(cc_raft_step(raft_.get(), from, view_of(message)));
   process_ready();
   if (status_.leader == from) leader_heard_ = heard_[from];
@@ -197,7 +201,7 @@ void RaftNode::process_ended(MemberId member) {
   if (!runs() || member == 0 || status_.leader != member || role() == Role::leader) return;
   log.info("the leader closed its connections; a new leader will be elected",
            {{"leader", node_of(member).text()}, {"term", term()}});
-  early_election_.emplace(members_, folder_.member(), member, options_, mono_now());
+  early_election_.emplace(members_, self_, member, options_, clock_.now());
   require(cc_raft_forget_leader(raft_.get(), member));
   process_ready();
   campaign_early();
@@ -205,14 +209,14 @@ void RaftNode::process_ended(MemberId member) {
 
 void RaftNode::campaign_early() {
   if (!early_election_ || !runs()) return;
-  if (status_.leader != 0 || early_election_->is_over(mono_now())) return early_election_.reset();
-  if (!early_election_->should_campaign(mono_now(), status_.role == kCandidate)) return;
+  if (status_.leader != 0 || early_election_->is_over(clock_.now())) return early_election_.reset();
+  if (!early_election_->should_campaign(clock_.now(), status_.role == kCandidate)) return;
   require(cc_raft_campaign(raft_.get()));
   process_ready();
 }
 
 void RaftNode::check() {
-  if (storage_) storage_->check();
+  storage_.check();
   if (runs()) hand_over_fetched();
 }
 
@@ -223,7 +227,7 @@ void RaftNode::flush() {
     process_ready();
   }
   write();
-  if (snapshot_is_due()) begin_snapshot();
+  take_snapshot_if_due(false);
 }
 
 // Carries out the work that raft-rs returns, until there is none left.
@@ -235,16 +239,12 @@ void RaftNode::process_ready() {
   }
   if (*cc_raft_error(raft_.get()) != '\0') require(false);
   cc_raft_status(raft_.get(), &status_);
-  if (!status_.snapshot_wanted) {
-    copy_wanted_.reset();
-  } else if (!copy_wanted_) {
-    copy_wanted_ = {.from = status_.last, .since = mono_now()};
-  }
+  taker_.set_copy_wanted(status_.snapshot_wanted, status_.last);
   if (role() != Role::leader) change_ = 0;
 }
 
 void RaftNode::handle_ready(Ready ready) {
-  if (ready->vote_changed) require(storage_->store(ready->term, ready->vote));
+  if (ready->vote_changed) require(storage_.store(ready->term, ready->vote));
   if (broken_) return;
   for (const cc_message& message : std::span(ready->now, ready->now_n))
     send(message);
@@ -260,14 +260,14 @@ void RaftNode::handle_ready(Ready ready) {
 }
 
 void RaftNode::send(const cc_message& message) {
-  if (message.kind == CC_MESSAGE_SNAPSHOT) offered_[message.to] = mono_now();
+  if (message.kind == CC_MESSAGE_SNAPSHOT) offered_[message.to] = clock_.now();
   owner_.send(message.to, message);
 }
 
 // --- the disk ---
 // One write at a time, with everything that has accumulated.
 void RaftNode::write() {
-  if (broken_ || closing_ || writing_ > 0 || unwritten_.empty() || storage_->writing()) return;
+  if (broken_ || closing_ || writing_ > 0 || unwritten_.empty() || storage_.writing()) return;
   if (const cc_snapshot& snapshot = unwritten_.front()->snapshot; snapshot.index > 0) return put_fetched(snapshot);
   std::vector<Entry> entries;
   std::size_t readies = 0;
@@ -277,9 +277,9 @@ void RaftNode::write() {
       const Index first = ready->entries[0].index;
       if (first <= on_disk_) {
         // Truncating the log and writing a snapshot must not overlap.
-        if (!entries.empty() || storage_->putting()) break;
+        if (!entries.empty() || storage_.putting()) break;
         changes_.erase(changes_.lower_bound(first), changes_.end());
-        storage_->truncate(first);
+        storage_.truncate(first);
       }
       for (const cc_entry& entry : std::span(ready->entries, ready->entries_n)) {
         entries.push_back(to_disk(entry));
@@ -296,7 +296,7 @@ void RaftNode::write() {
     return write();
   }
   writing_ = readies;
-  storage_->append(std::move(entries));
+  storage_.append(std::move(entries));
 }
 
 void RaftNode::appended(Result<> how, std::chrono::nanoseconds took) {
@@ -346,16 +346,14 @@ void RaftNode::apply(const cc_entry& entry) {
 void RaftNode::applied(Index index, Term term, std::size_t bytes) {
   applied_ = {.index = index, .term = term};
   changes_.erase(changes_.begin(), changes_.upper_bound(index));
-  bytes_applied_ += bytes + kBytesOfAnEntry;
-  sizes_.push_back(bytes);
-  if (sizes_.size() > options_.trailing_entries) sizes_.pop_front();
+  taker_.entry_applied(bytes);
 }
 
 // After a restart, votes are counted by the last list that is known to be committed.
 void RaftNode::change_members(Members members, Index index) {
   members_ = std::move(members);
   members_index_ = index;
-  require(folder_.set_committed(index));
+  require(storage_.set_committed(index));
 }
 
 // --- leadership ---
@@ -394,7 +392,7 @@ Role RaftNode::role() const {
 
 bool RaftNode::stale() const {
   if (role() == Role::unavailable) return true;
-  return role() != Role::leader && mono_now() - leader_heard_ >= options_.election_timeout;
+  return role() != Role::leader && clock_.now() - leader_heard_ >= options_.election_timeout;
 }
 
 NodeId RaftNode::node_of(MemberId id) const {
@@ -405,7 +403,7 @@ NodeId RaftNode::node_of(MemberId id) const {
 
 bool RaftNode::was_heard_recently(MemberId member) const {
   const auto heard = heard_.find(member);
-  return heard != heard_.end() && mono_now() - heard->second < options_.election_timeout;
+  return heard != heard_.end() && clock_.now() - heard->second < options_.election_timeout;
 }
 
 bool RaftNode::is_reachable(const NodeId& node) const {
@@ -440,7 +438,7 @@ void RaftNode::fill(Status& status) const {
   for (std::size_t i = 0; i < members_.all.size(); ++i) {
     Status::Server& server = status.servers[i];
     const MemberId id = members_.all[i].id;
-    const bool self = id == folder_.member();
+    const bool self = id == self_;
     cc_member known{};
     server.reachable = self || (leads && was_heard_recently(id));
     server.match = self ? status_.written : leads && cc_raft_member(raft_.get(), id, &known) ? known.match : 0;

@@ -6,12 +6,11 @@
 //                                          ├─► entries, snapshots: one write at a time, then what waits for it is sent
 //                                          └─► committed entries: applied
 //
-// Everything here runs on the log thread, on one uv loop, except Snapshot::write. After any failure the owner closes
-// this object and creates a new one.
+// Everything here runs on the log thread, except Snapshot::write. Clock, disk and network come from outside, so the
+// simulation runs this class, too. After any failure the owner closes this object and creates a new one.
 //
-// Besides raft_node.cc: add_and_remove_members.cc (changes of the members and of the leader),
-// raft_node_take_snapshot.cc (of this node's state, and truncating the log), raft_node_receive_snapshot.cc (snapshots
-// from the leader), raft_node_lost_state.cc (a node that has its log, but not its state).
+// Besides raft_node.cc: add_and_remove_members.cc (changes of the members and of the leader), raft_node_snapshots.cc
+// (taking and receiving snapshots), raft_node_lost_state.cc (a node that has its log, but not its state).
 #pragma once
 
 #include <cstddef>
@@ -30,13 +29,21 @@
 #include "consensus/log.h"
 #include "consensus/membership/member_list.h"
 #include "consensus/proposals.h"
-#include "consensus/snapshot/snapshot_files.h"
-#include "consensus/storage/log_files.h"
-#include "consensus/storage/log_folder.h"
+#include "consensus/snapshot/snapshot_receiver.h"
+#include "consensus/snapshot/snapshot_store.h"
+#include "consensus/snapshot/snapshot_taker.h"
+#include "consensus/storage/log_storage.h"
 
 namespace cc::consensus {
 
-class RaftNode final : public LogFiles::Owner {
+// See cc_raft_options. Only the simulation uses other values.
+struct EngineOptions {
+  std::uint64_t message_bytes = 1u << 20;
+  std::uint64_t messages_on_the_way = 256;
+  std::uint64_t seed = 0;
+};
+
+class RaftNode final : LogStorage::Owner, SnapshotTaker::Owner {
  public:
   // Called on the log thread. After a returned error the RaftNode has failed, and must be closed.
   class Owner {
@@ -59,7 +66,9 @@ class RaftNode final : public LogFiles::Owner {
     virtual void closed() = 0;  // after close(): this may be destroyed in the next iteration of the loop
   };
 
-  RaftNode(uv_loop_t& loop, const Options& options, const LogFolder& folder, SnapshotFiles& snapshots, Owner& owner);
+  // `storage` is new, and is used by this object only. It is opened by open(), and closed by close().
+  RaftNode(const Clock& clock, LogStorage& storage, SnapshotStore& snapshots, const Options& options, Owner& owner,
+           const EngineOptions& engine = {});
   RaftNode(const RaftNode&) = delete;
 
   // Reads the log from disk and applies the entries that are known to be committed: all of them in a group of one.
@@ -79,7 +88,7 @@ class RaftNode final : public LogFiles::Owner {
   // The process of this member has probably ended. If it was the leader, the voters elect another one without waiting
   // for the election timeout, unless a majority still hears from it.
   void process_ended(MemberId member);
-  void fetched(const Path& into, Result<> how);
+  void fetched(const Path& into, Result<> how) { receiver_.fetched(into, std::move(how)); }
   // Called each time before the loop waits: continues postponed work, and finishes close().
   void check();
   // Called last in each iteration of the loop: tells the others what is committed, and writes to disk.
@@ -114,7 +123,7 @@ class RaftNode final : public LogFiles::Owner {
 
   // --- status ---
   Role role() const;
-  bool only_voter() const { return members_.voters() == 1 && members_.votes(folder_.member()); }
+  bool only_voter() const { return members_.voters() == 1 && members_.votes(self_); }
   // There is no log yet: this node waits for a leader to add it, or forms a group.
   bool empty() const { return status_.last == 0; }
   bool formed() const { return status_.last > 1; }
@@ -125,8 +134,8 @@ class RaftNode final : public LogFiles::Owner {
   Index first() const { return status_.first; }
   Index last() const { return status_.last; }
   Index commit() const { return status_.commit; }
-  Index applied() const { return lacks_state_ ? 0 : applied_.index; }           // passed to the owner
-  Index snapshot() const { return snapshot_size_ == 0 ? 0 : snapshot_.index; }  // the newest snapshot
+  Index applied() const { return lacks_state_ ? 0 : applied_.index; }                   // passed to the owner
+  Index snapshot() const { return taker_.has_snapshot() ? taker_.newest().index : 0; }  // the newest snapshot
   const Members& members() const { return members_; }
   Index members_index() const { return members_index_; }
   bool change_pending() const;
@@ -147,28 +156,13 @@ class RaftNode final : public LogFiles::Owner {
   };
   using Ready = std::unique_ptr<cc_ready, FreeReady>;
 
-  struct LocalSnapshot {  // a snapshot on its way to disk
-    std::unique_ptr<StateMachine::Snapshot> source;
-    std::optional<Result<SnapshotReference>> written;
-    SnapshotPoint point;
-    std::uint64_t bytes_applied = 0;
-    unsigned keep = 1;
-    bool copies = true;  // false: the state stays in the machine's own file
-  };
-  struct RemoteSnapshot {  // a snapshot from the leader
-    MemberId from = 0;
-    std::string message;  // the message that offers it
-    SnapshotReference reference;
-    Path beside;                         // the fetched file; empty: there is none
-    Result<> verdict;                    // of the verification; written by a worker thread
-    bool sound = false;                  // verified: may be passed to raft-rs
-    std::optional<SnapshotPoint> point;  // set while it is being written to the log
-  };
-
-  // LogFiles::Owner
+  // LogStorage::Owner
   void appended(Result<> how, std::chrono::nanoseconds took) override;
   void snapshot_put(Result<> how) override;
   void storage_closed() override;
+  // SnapshotTaker::Owner
+  Result<std::unique_ptr<StateMachine::Snapshot>> begin_snapshot() override { return owner_.begin_snapshot(); }
+  bool member_is_behind(Index index) const override;
 
   bool runs() const { return raft_ && !closing_ && !broken_ && !after_writing_; }
   void require(Result<> outcome);
@@ -196,27 +190,20 @@ class RaftNode final : public LogFiles::Owner {
   std::string why_no_successor() const;
   void report_no_successor();
 
-  void begin_snapshot();
-  void snapshot_written();
-  void end_snapshot(Result<> how);
-  void fetched_and_verified();
+  bool writes_snapshot() const { return taker_.busy() || storage_.putting(); }
+  void take_snapshot_if_due(bool requested);
+  void compact(const SnapshotReference& reference, Index until);
   void hand_over_fetched();
   void put_fetched(const cc_snapshot& snapshot);
-  Result<> installed();
-  void compact(const SnapshotPoint& point, const SnapshotReference& reference, Index until);
-  unsigned entries_worth_keeping() const;
-  bool is_copied(std::uint64_t bytes) const { return bytes <= options_.copied_state; }
-  bool copy_is_due() const;
-  bool others_need_entries() const;
-  std::uint64_t bytes_between_snapshots() const;
-  bool snapshot_is_due() const;
+  Result<> installed(const SnapshotPoint& point, const SnapshotReference& reference);
 
-  uv_loop_t& loop_;
+  const Clock& clock_;
+  LogStorage& storage_;
+  SnapshotStore& snapshots_;
   const Options& options_;
-  const LogFolder& folder_;
-  SnapshotFiles& snapshots_;
   Owner& owner_;
-  std::unique_ptr<LogFiles> storage_;
+  const EngineOptions engine_;
+  const MemberId self_;
   std::unique_ptr<cc_raft, FreeRaft> raft_;
   cc_status status_{};  // as of the last process_ready()
   bool closing_ = false;
@@ -232,24 +219,19 @@ class RaftNode final : public LogFiles::Owner {
     Index index = 0;
     Term term = 0;
   } applied_;
-  std::deque<std::size_t> sizes_;  // sizes of the entries that were applied last
-  Members members_;                // after the last applied entry
-  Index members_index_ = 0;        // the entry with this list
-  Index change_ = 0;               // the newest membership change in the log of this leader
-  std::set<Index> changes_;        // membership changes on disk that are not applied
+  Members members_;          // after the last applied entry
+  Index members_index_ = 0;  // the entry with this list
+  Index change_ = 0;         // the newest membership change in the log of this leader
+  std::set<Index> changes_;  // membership changes on disk that are not applied
   std::map<MemberId, Mono> heard_;
   Mono leader_heard_{};                          // the last message from any leader
   std::optional<EarlyElection> early_election_;  // while no leader is known
   std::vector<cc_read> reads_;
 
-  std::unique_ptr<LocalSnapshot> local_snapshot_;
-  std::optional<RemoteSnapshot> remote_snapshot_;
-  bool snapshot_wanted_ = false;
-  struct Wanted {  // a member needs a copy of the state
-    Index from = 0;
-    Mono since{};
-  };
-  std::optional<Wanted> copy_wanted_;
+  SnapshotTaker taker_;
+  SnapshotReceiver receiver_;
+  std::map<MemberId, Mono> offered_;  // when a snapshot was offered, by member
+
   bool lacks_state_ = false;
   std::size_t asked_to_lead_ = 0;  // number of leadership transfers because of the missing state
   struct NoSuccessor {             // this node leads without a state
@@ -257,11 +239,6 @@ class RaftNode final : public LogFiles::Owner {
     Mono since{};
     std::string why;  // empty in the first election timeout
   } no_successor_;
-  bool in_place_ = false;             // the newest snapshot has no file
-  SnapshotPoint snapshot_;            // the newest
-  std::map<MemberId, Mono> offered_;  // when a snapshot was offered, by member
-  std::uint64_t bytes_applied_ = 0, bytes_at_snapshot_ = 0;
-  std::uint64_t snapshot_size_ = 0;  // size of the last snapshot
 };
 
 }  // namespace cc::consensus

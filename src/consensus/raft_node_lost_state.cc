@@ -20,7 +20,7 @@
 namespace cc::consensus {
 
 bool RaftNode::has_state(MemberId member) const {
-  return member == folder_.member() ? !lacks_state_ : !owner_.first_entry_without_state(member);
+  return member == self_ ? !lacks_state_ : !owner_.first_entry_without_state(member);
 }
 
 // What fails here is repeated at the next tick.
@@ -47,7 +47,7 @@ MemberId RaftNode::successor() {
   Index first = status_.first;
   for (const Member& member : members_.all) {
     cc_member known{};
-    const bool can_lead = member.membership == Membership::voter && member.id != folder_.member() &&
+    const bool can_lead = member.membership == Membership::voter && member.id != self_ &&
                           was_heard_recently(member.id) && cc_raft_member(raft_.get(), member.id, &known) &&
                           known.match == status_.last;
     if (!can_lead) continue;
@@ -95,8 +95,8 @@ std::string RaftNode::why_no_successor() const {
 
 // A new leader needs a moment until it has heard from all members.
 void RaftNode::report_no_successor() {
-  if (no_successor_.term != term()) no_successor_ = {.term = term(), .since = mono_now()};
-  if (mono_now() - no_successor_.since < options_.election_timeout) return;
+  if (no_successor_.term != term()) no_successor_ = {.term = term(), .since = clock_.now()};
+  if (clock_.now() - no_successor_.since < options_.election_timeout) return;
   std::string why = why_no_successor();
   if (!why.empty() && why != no_successor_.why) log.error("changes are not possible", {{"reason", why}});
   no_successor_.why = std::move(why);

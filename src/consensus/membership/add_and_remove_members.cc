@@ -26,7 +26,7 @@ Result<Index> RaftNode::change(const Change& change) {
 
 Result<> RaftNode::replace_folder(const NodeId& node, MemberId by) {
   TRY(const Members next, members_.with_new_folder(node, by));
-  const bool itself_votes = members_.votes(folder_.member());
+  const bool itself_votes = members_.votes(self_);
   if (itself_votes && members_.voters() == 2 && next.voters() == 1) return continue_as_only_voter(next);
   TRYV(propose_members(next));
   return {};
@@ -60,10 +60,10 @@ Result<Index> RaftNode::propose_members(const Members& next) {
 // Exception: this node's log has an uncommitted membership change. The other node may have known that it was committed,
 // and continued with other voters. So that change is applied first.
 Result<> RaftNode::continue_as_only_voter(const Members& next) {
-  if (writing_ > 0 || !unwritten_.empty() || storage_->writing() || storage_->putting())
+  if (writing_ > 0 || !unwritten_.empty() || storage_.writing() || storage_.putting())
     return fail(Code::unavailable, "the log is being written");
   if (!changes_.empty()) {
-    TRYV(folder_.set_committed(*changes_.begin()));
+    TRYV(storage_.set_committed(*changes_.begin()));
     const Error why{
         Code::unavailable,
         "the other of two voters lost its data folder during a membership change; this node applies the change first"};
@@ -71,12 +71,12 @@ Result<> RaftNode::continue_as_only_voter(const Members& next) {
     return std::unexpected(why);
   }
   const Term term = status_.term + 1;  // no other node can lead in it
-  TRYV(storage_->store(term, folder_.member()));
+  TRYV(storage_.store(term, self_));
   const auto list = std::make_shared<const std::string>(next.encode());
   after_writing_ = Error{
       Code::unavailable,
       "the other of two voters lost its data folder; this node has all acknowledged changes, and continues alone"};
-  storage_->append({{.term = term, .kind = EntryKind::members, .bytes = *list, .owner = list}});
+  storage_.append({{.term = term, .kind = EntryKind::members, .bytes = *list, .owner = list}});
   return {};
 }
 
@@ -84,7 +84,7 @@ std::vector<NodeId> RaftNode::transfer_candidates() const {
   std::vector<std::pair<Index, NodeId>> found;
   for (const Member& member : members_.all) {
     cc_member known{};
-    const bool votes = member.membership == Membership::voter && member.id != folder_.member();
+    const bool votes = member.membership == Membership::voter && member.id != self_;
     if (votes && has_state(member.id) && was_heard_recently(member.id) &&
         cc_raft_member(raft_.get(), member.id, &known))
       found.emplace_back(known.match, member.node);
@@ -111,7 +111,7 @@ Result<> RaftNode::transfer(const NodeId& to) {
     member = members_.find_node(all.front());
   }
   if (member == nullptr) return fail(Code::not_found, fmt::format("node {} is not in the group", to));
-  if (member->id == folder_.member()) return fail(Code::already_exists, fmt::format("node {} leads already", to));
+  if (member->id == self_) return fail(Code::already_exists, fmt::format("node {} leads already", to));
   if (member->membership != Membership::voter) {
     return fail(Code::invalid_argument, fmt::format("node {} has no vote, and cannot lead: promote it first", to));
   }

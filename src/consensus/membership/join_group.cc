@@ -47,8 +47,7 @@ void RaftNode::correct_voters() {
     // A longer log is not of this group: the node was restored alone.
     const bool caught_up = was_heard_recently(member.id) && !known.snapshot && known.match <= status_.last &&
                            known.match + kCaughtUp >= status_.last;
-    if (member.membership != Membership::joining || member.id == folder_.member() || !caught_up || !status_.reads)
-      continue;
+    if (member.membership != Membership::joining || member.id == self_ || !caught_up || !status_.reads) continue;
     Members next = members_;
     std::ranges::find(next.all, member.id, &Member::id)->membership = Membership::voter;
     if (propose_members(next)) return;

@@ -5,53 +5,17 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
-#include "base/little_endian.h"
 #include "base/text/text.h"
 #include "consensus/logger.h"
 
 namespace cc::consensus {
 namespace {
 
-constexpr std::string_view kSnapshotMagic = "CCSNAP02";
-constexpr std::string_view kMagicInPlace = "CCSNAP03";  // the snapshot has no file
 constexpr std::string_view kUnfinished = ".unfinished";
-constexpr std::size_t kSha256 = 32;
-// Magic, index, CRC of the command, CRC of the reference, bytes; the SHA-256 follows.
-constexpr std::size_t kIndexAt = 8, kCommandCrcAt = 16, kCrcAt = 20, kBytesAt = 24, kShaAt = 32;
 constexpr auto kFirstDelay = std::chrono::seconds(10);
 constexpr auto kLongestDelay = std::chrono::seconds(600);
 
-// The checksum of a reference, computed without the checksum field.
-std::uint32_t checksum_of(std::string encoded) {
-  put_little_endian(encoded.data() + kCrcAt, std::uint32_t{0});
-  return crc32(encoded);
-}
-
 }  // namespace
-
-std::string SnapshotReference::encode() const {
-  std::string out(kShaAt, '\0');
-  std::ranges::copy(in_place ? kMagicInPlace : kSnapshotMagic, out.begin());
-  put_little_endian(out.data() + kIndexAt, applied.index);
-  put_little_endian(out.data() + kCommandCrcAt, applied.crc);
-  put_little_endian(out.data() + kBytesAt, bytes);
-  out += sha256;
-  put_little_endian(out.data() + kCrcAt, checksum_of(out));
-  return out;
-}
-
-Result<SnapshotReference> SnapshotReference::decode(std::string_view bytes) {
-  const bool in_place = bytes.starts_with(kMagicInPlace);
-  if (bytes.size() != kShaAt + kSha256 || (!in_place && !bytes.starts_with(kSnapshotMagic)))
-    return fail(Code::corruption, "the snapshot was not created by config-center, or was created by a newer version");
-  if (get_little_endian<std::uint32_t>(bytes.substr(kCrcAt)) != checksum_of(std::string(bytes)))
-    return fail(Code::corruption, "the reference to a snapshot is damaged: its checksum does not match");
-  return SnapshotReference{.applied = {.index = get_little_endian<std::uint64_t>(bytes.substr(kIndexAt)),
-                                       .crc = get_little_endian<std::uint32_t>(bytes.substr(kCommandCrcAt))},
-                           .bytes = get_little_endian<std::uint64_t>(bytes.substr(kBytesAt)),
-                           .sha256 = std::string(bytes.substr(kShaAt)),
-                           .in_place = in_place};
-}
 
 SnapshotFiles::SnapshotFiles(const Path& log_folder, std::uint64_t min_free_disk, std::stop_token stop)
     : folder_(log_folder / "snapshots"), min_free_disk_(min_free_disk), stop_(std::move(stop)), delay_(kFirstDelay) {}
@@ -112,12 +76,6 @@ Result<SnapshotReference> SnapshotFiles::write(StateMachine::Snapshot& snapshot)
   return written;
 }
 
-Result<SnapshotReference> SnapshotFiles::leave_in_place(StateMachine::Snapshot& snapshot) {
-  const SnapshotReference reference{.applied = snapshot.applied(), .bytes = snapshot.bytes(), .in_place = true};
-  TRYV(snapshot.secure());
-  return reference;
-}
-
 void SnapshotFiles::failed(const Error& why) {
   not_before_ = std::chrono::steady_clock::now() + delay_;
   log.warn("cannot take a snapshot; will retry, and the log grows until then",
@@ -140,6 +98,15 @@ void SnapshotFiles::done(const SnapshotReference& reference) {
 
 Path SnapshotFiles::file_to_fetch() {
   return folder_ / fmt::format("fetched.{}{}", ++fetches_, kUnfinished);
+}
+
+Result<> SnapshotFiles::keep_fetched(const Path& fetched, const SnapshotReference& reference) {
+  return move_file(fetched, file(reference));
+}
+
+void SnapshotFiles::remove_fetched(const Path& fetched) {
+  std::error_code ignored;
+  std::filesystem::remove(fetched, ignored);
 }
 
 Result<> SnapshotFiles::verify(const Path& path, const SnapshotReference& reference) const {

@@ -6,7 +6,7 @@
 
 #include "base/result.h"
 #include "consensus/membership/member_list.h"
-#include "consensus/snapshot/snapshot_files.h"
+#include "consensus/snapshot/snapshot_store.h"
 #include "consensus/storage/entry.h"
 
 namespace cc::consensus {

@@ -23,9 +23,6 @@ void run_for_result(LogFiles& files, Work work, Done done) {
 
 }  // namespace
 
-LogFiles::LogFiles(uv_loop_t& loop, const LogFolder& folder, Owner& owner)
-    : folder_(folder), owner_(owner), disk_(loop) {}
-
 Result<> LogFiles::explained(Result<> how, std::string_view doing) const {
   if (how) return how;
   return fail(Code::unavailable, fmt::format("cannot {} in {}: {}. Check the disk and its free space", doing,
@@ -88,7 +85,7 @@ void LogFiles::close() {
 }
 
 void LogFiles::check() {
-  if (closing_ && disk_.idle() && disk_.closed() && !std::exchange(close_reported_, true)) owner_.storage_closed();
+  if (closing_ && disk_.idle() && disk_.closed() && !std::exchange(close_reported_, true)) owner().storage_closed();
 }
 
 void LogFiles::run(std::move_only_function<void()> work, std::move_only_function<void()> done) {
@@ -169,7 +166,7 @@ void LogFiles::write_entries() {
 void LogFiles::end_append(Result<> how) {
   open_is_busy_ = false;
   entries_.clear();
-  owner_.appended(explained(std::move(how), "write to the log"), std::chrono::steady_clock::now() - began_);
+  owner().appended(explained(std::move(how), "write to the log"), std::chrono::steady_clock::now() - began_);
 }
 
 // Appends continue meanwhile, unless the snapshot replaces the log.
@@ -185,7 +182,7 @@ void LogFiles::write_snapshot() {
   run_for_result(*this, std::move(write), [this](Result<> how) {
     if (keep_ == 0) next_ = snapshot_->point.index + 1;
     snapshot_.reset();
-    owner_.snapshot_put(explained(std::move(how), "write a snapshot"));
+    owner().snapshot_put(explained(std::move(how), "write a snapshot"));
   });
 }
 

@@ -13,13 +13,13 @@
 
 namespace cc::consensus {
 
-class OfflineStorage final : LogFiles::Owner {
+class OfflineStorage final : LogStorage::Owner {
  public:
   // requires: folder.prepare() was called
   Result<> open(const LogFolder& folder) {
     if (const int error = uv_loop_init(&loop_); error != 0)
       return fail(Code::unavailable, fmt::format("cannot open the log: {}", uv_strerror(error)));
-    storage_.emplace(loop_, folder, static_cast<LogFiles::Owner&>(*this));
+    storage_.emplace(loop_, folder).set_owner(*this);
     return {};
   }
   ~OfflineStorage() override {
