@@ -32,18 +32,14 @@ Error unknown_change() {
   return {Code::timeout, "the leader has changed: the change may or may not be done. Check the cluster status"};
 }
 
-std::uint64_t random_number() {
-  return get_little_endian<std::uint64_t>(random_bytes(sizeof(std::uint64_t)));
-}
-
 }  // namespace
 
-LeaderRequests::LeaderRequests(Proposals& proposals, Pipeline& pipeline, Send send)
-    : proposals_(proposals),
-      pipeline_(pipeline),
-      send_(std::move(send)),
-      next_read_(random_number()),
-      next_id_(random_number()) {}
+LeaderRequests::LeaderRequests(Proposals& proposals, Pipeline& pipeline, Send send, std::uint64_t first_id)
+    : proposals_(proposals), pipeline_(pipeline), send_(std::move(send)), next_read_(first_id), next_id_(first_id) {}
+
+std::uint64_t LeaderRequests::random_id() {
+  return get_little_endian<std::uint64_t>(random_bytes(sizeof(std::uint64_t)));
+}
 
 void LeaderRequests::barrier(Mono until, Log::Then then) {
   const std::lock_guard lock(mutex_);
@@ -96,6 +92,8 @@ void LeaderRequests::read(RaftNode& raft, Mono now) {
     raft.read(context);
   }
   for (const cc_read& answer : raft.take_reads()) {
+    // An answer for the process before a restart may have any context, and its index is too old.
+    if (answer.context >= next_read_) continue;
     const auto later = reading_.upper_bound(answer.context);
     for (auto read = reading_.begin(); read != later; read = reading_.erase(read)) {
       for (Barrier& each : read->second)

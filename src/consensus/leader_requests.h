@@ -30,7 +30,9 @@ namespace cc::consensus {
 class LeaderRequests {
  public:
   using Send = std::function<void(NodeId to, std::string bytes)>;
-  LeaderRequests(Proposals& proposals, Pipeline& pipeline, Send send);
+  // `first_id`: where the numbers of requests and reads begin. It must differ widely between all processes.
+  LeaderRequests(Proposals& proposals, Pipeline& pipeline, Send send, std::uint64_t first_id = random_id());
+  static std::uint64_t random_id();
 
   // Any thread. The caller then wakes the log thread.
   void barrier(Mono until, Log::Then then);
