@@ -77,5 +77,5 @@ cc_python_tests(monitoring)
 set_tests_properties(deploy/small_topology monitoring/rules PROPERTIES COST 100)  # too long to start last
 
 add_custom_target(program_tests DEPENDS config-center config-center-agent shifted_clock disk_faults fuzz_replays engine_test
-  large_tests)
+  simulation_test large_tests)
 add_custom_target(sanitized_tests DEPENDS config-center unit_tests shifted_clock)

@@ -23,18 +23,9 @@ endfunction()
 cc_raft_library(cc_raft "")
 
 if(BUILD_TESTING)
-  add_library(cc_raft_simulation STATIC simulation.cc simulated_cluster.cc)
-  target_include_directories(cc_raft_simulation PUBLIC ${PROJECT_SOURCE_DIR}/src)
-  target_link_libraries(cc_raft_simulation PRIVATE cc_warnings)
+  add_executable(engine_test cc_raft_test.cc ${CC_SANITIZER_OBJECT})
+  target_link_libraries(engine_test PRIVATE cc_raft cc_warnings GTest::gmock GTest::gtest_main)
+  cc_unit_tests(engine_test consensus/engine TIMEOUT 2400 LABELS program FILES cc_raft_test.cc)
 
-  add_executable(engine_test cc_raft_test.cc simulation_test.cc ${CC_SANITIZER_OBJECT})
-  target_link_libraries(engine_test PRIVATE cc_raft_simulation cc_raft cc_warnings GTest::gmock GTest::gtest_main)
-  target_compile_definitions(engine_test PRIVATE CC_CLUSTERS=$<IF:$<BOOL:${CC_SANITIZE}>,20,100>)
-  # Under a sanitizer fewer clusters are simulated.
-  cc_unit_tests(engine_test consensus/engine TIMEOUT 2400 LABELS program FILES cc_raft_test.cc simulation_test.cc)
-
-  # On demand, by script/soak --rules: it needs a second build of the crate.
-  cc_raft_library(cc_raft_breakable breakable-rules)
-  add_executable(broken_rules_test EXCLUDE_FROM_ALL broken_rules_test.cc ${CC_SANITIZER_OBJECT})
-  target_link_libraries(broken_rules_test PRIVATE cc_raft_simulation cc_raft_breakable cc_warnings GTest::gtest_main)
+  cc_raft_library(cc_raft_breakable breakable-rules)  # for simulation/broken_rules_test.cc
 endif()

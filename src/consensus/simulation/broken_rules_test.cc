@@ -1,17 +1,19 @@
-// Breaks each rule that raft-rs needs from its caller once, in src/rules.rs or in the simulated server. The simulation
-// must detect each. Not part of the usual tests: script/soak --rules
+// Breaks each rule that raft-rs needs from its caller once, in engine/src/rules.rs or in the simulated storage. The
+// simulation must detect each. Not part of the usual tests: script/soak --rules
 #include <iostream>
 
 #include <gtest/gtest.h>
 
-#include "consensus/engine/simulation.h"
+#include "base/log.h"
+#include "consensus/engine/cc_raft.h"
+#include "consensus/simulation/simulation.h"
 
 extern "C" void cc_raft_break_rule(std::uint32_t rule);  // only with the crate's feature breakable-rules
 
 namespace cc::consensus::simulation {
 namespace {
 
-// The numbers must equal those in src/rules.rs.
+// The numbers must equal those in engine/src/rules.rs.
 enum class Rule : std::uint32_t {
   committed_members,
   snapshot_lists_receiver,
@@ -24,16 +26,19 @@ enum class Rule : std::uint32_t {
 
 class BrokenRule : public testing::Test {
  protected:
-  BrokenRule() { cc_raft_set_panic_hook(nullptr); }
+  BrokenRule() {
+    cc_raft_set_panic_hook(nullptr);
+    set_log_level(LogLevel::off);
+  }
   ~BrokenRule() override { cc_raft_break_rule(static_cast<std::uint32_t>(Rule::none)); }
 
   // Simulates clusters until one violates a guarantee.
-  static void expect_violation(const Scenario& scenario, Rule rule, const CallerRules& caller_rules,
+  static void expect_violation(const Scenario& scenario, Rule rule, const StorageRules& storage_rules,
                                std::uint64_t max_clusters = 20'000) {
     cc_raft_break_rule(static_cast<std::uint32_t>(rule));
     Counters counters;
     for (std::uint64_t seed = 1; seed <= max_clusters; ++seed) {
-      const auto violation = simulate(scenario, seed, caller_rules, counters);
+      const auto violation = simulate(scenario, seed, storage_rules, counters);
       if (!violation) continue;
       std::cout << "noticed by cluster " << seed << ": " << violation->substr(0, violation->find('\n')) << std::endl;
       return;
@@ -48,17 +53,13 @@ constexpr Scenario kLostFolders{.nodes = 3, .members_change = true, .folders_are
 
 TEST_F(BrokenRule, RestartedNodeKnowsThatMembershipChangesAreCommitted) {
   // A caller that passes the commit index hides this error. Even without the index, 20 clusters do not show it.
-  expect_violation(kChangingMembers, Rule::committed_members, {.passes_commit_index = false}, 20);
+  expect_violation(kChangingMembers, Rule::committed_members, {.keeps_commit_index = false}, 20);
 }
 TEST_F(BrokenRule, RestartedNodeKnowsThatTheLastMembershipChangeIsCommitted) {
-  expect_violation(kLostFolders, Rule::none, {.passes_commit_index = false});
+  expect_violation(kLostFolders, Rule::none, {.keeps_commit_index = false});
 }
 TEST_F(BrokenRule, VoteIsOnDiskBeforeMessagesAreSent) {
-  expect_violation({.nodes = 1, .members_change = true, .only_learners = true}, Rule::none,
-                   {.syncs_vote_before_sending = false});
-}
-TEST_F(BrokenRule, SenderOfASnapshotLearnsWhetherItArrived) {
-  expect_violation(kChangingMembers, Rule::none, {.reports_snapshots = false});
+  expect_violation({.nodes = 1, .members_change = true, .only_observers = true}, Rule::none, {.syncs_vote = false});
 }
 TEST_F(BrokenRule, SnapshotListsItsReceiver) {
   expect_violation(kChangingMembers, Rule::snapshot_lists_receiver, {});

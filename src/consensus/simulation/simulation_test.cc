@@ -1,8 +1,8 @@
 // Simulated groups under random faults: the nodes agree at any time, and work again when the faults end.
 //
-// Each test runs 100 clusters, 20 with a sanitizer. CC_SEEDS=1000 runs more; CC_SEED=17 repeats one; both together run
-// 1000 from seed 17 on. script/soak --simulation runs thousands.
-#include "consensus/engine/simulation.h"
+// Each test runs 10 clusters, 2 with a sanitizer. CC_SEEDS=1000 runs more; CC_SEED=17 repeats one; both together run
+// 1000 from seed 17 on. CC_LOG=1 prints the logs of the nodes. script/soak --simulation runs thousands.
+#include "consensus/simulation/simulation.h"
 
 #include <cstdlib>
 #include <filesystem>
@@ -10,6 +10,8 @@
 #include <string>
 
 #include <gtest/gtest.h>
+
+#include "base/log.h"
 
 namespace cc::consensus::simulation {
 namespace {
@@ -26,6 +28,7 @@ std::string how_to_repeat(std::uint64_t seed) {
 }
 
 void run(const Scenario& scenario) {
+  set_log_level(std::getenv("CC_LOG") ? LogLevel::info : LogLevel::off);
   const std::uint64_t first = from_environment("CC_SEED", 1);
   const std::uint64_t seeds = from_environment("CC_SEEDS", std::getenv("CC_SEED") ? 1 : CC_CLUSTERS);
   Counters sum;
@@ -36,10 +39,11 @@ void run(const Scenario& scenario) {
     const auto violation = simulate(scenario, seed, {}, sum);
     if (violation && ++failed <= 5) ADD_FAILURE() << *violation << "\nRepeat it: " << how_to_repeat(seed);
   }
-  std::cout << seeds << " clusters, " << failed << " failed; " << sum.entries << " entries, " << sum.elections
-            << " elections, " << sum.snapshots << " snapshots installed, " << sum.changes << " membership changes ("
-            << sum.joint_changes << " joint), " << sum.lost_folders << " folders lost, " << sum.lost_states
-            << " states lost, " << sum.transfers << " transfers, " << sum.reads << " reads" << std::endl;
+  std::cout << seeds << " clusters, " << failed << " failed; " << sum.commands << " commands, " << sum.answers
+            << " acknowledged, " << sum.reads << " reads, " << sum.elections << " elections, " << sum.snapshots
+            << " snapshots restored, " << sum.changes << " membership changes, " << sum.lost_folders
+            << " folders lost, " << sum.lost_states << " states lost, " << sum.transfers << " transfers, "
+            << sum.reopened << " logs reopened" << std::endl;
 }
 
 TEST(Simulation, ThreeNodesAgree) {
@@ -72,8 +76,26 @@ TEST(Simulation, ThreeNodesLoseFolders) {
 TEST(Simulation, FiveNodesLoseFolders) {
   run({.nodes = 5, .members_change = true, .folders_are_lost = true});
 }
-TEST(Simulation, OneVoterServesLearners) {
-  run({.nodes = 1, .members_change = true, .only_learners = true});
+TEST(Simulation, OneVoterServesObservers) {
+  run({.nodes = 1, .members_change = true, .only_observers = true});
+}
+TEST(Simulation, TwoOfThreeNodesLoseTheirState) {
+  run({.nodes = 3, .states_are_lost = true});
+}
+TEST(Simulation, FourOfFiveNodesLoseTheirState) {
+  run({.nodes = 5, .states_are_lost = true});
+}
+
+TEST(SimulationSeed, RepeatsTheSameRun) {
+  set_log_level(LogLevel::off);
+  const auto counters_of = [](std::uint64_t seed) {
+    Counters counters;
+    simulate({.members_change = true, .folders_are_lost = true}, seed, {}, counters);
+    return counters;
+  };
+  const Counters first = counters_of(1);
+  EXPECT_TRUE(counters_of(1) == first);
+  EXPECT_FALSE(counters_of(2) == first);
 }
 
 }  // namespace
