@@ -33,27 +33,27 @@ class BrokenRule : public testing::Test {
   ~BrokenRule() override { cc_raft_break_rule(static_cast<std::uint32_t>(Rule::none)); }
 
   // Simulates clusters until one violates a guarantee.
-  static void expect_violation(const Scenario& scenario, Rule rule, const StorageRules& storage_rules,
-                               std::uint64_t max_clusters = 20'000) {
+  static void expect_violation(const Scenario& scenario, Rule rule, const StorageRules& storage_rules) {
+    constexpr std::uint64_t kMostClusters = 20'000;
     cc_raft_break_rule(static_cast<std::uint32_t>(rule));
     Counters counters;
-    for (std::uint64_t seed = 1; seed <= max_clusters; ++seed) {
+    for (std::uint64_t seed = 1; seed <= kMostClusters; ++seed) {
       const auto violation = simulate(scenario, seed, storage_rules, counters);
       if (!violation) continue;
       std::cout << "noticed by cluster " << seed << ": " << violation->substr(0, violation->find('\n')) << std::endl;
       return;
     }
-    ADD_FAILURE() << max_clusters << " clusters did not notice";
+    ADD_FAILURE() << kMostClusters << " clusters did not notice";
   }
 };
 
-constexpr Scenario kFixedMembers{.nodes = 3};
+constexpr Scenario kLateTransfers{.nodes = 3, .late_transfers = true};
 constexpr Scenario kChangingMembers{.nodes = 3, .members_change = true};
 constexpr Scenario kLostFolders{.nodes = 3, .members_change = true, .folders_are_lost = true};
 
 TEST_F(BrokenRule, RestartedNodeKnowsThatMembershipChangesAreCommitted) {
-  // A caller that passes the commit index hides this error. Even without the index, 20 clusters do not show it.
-  expect_violation(kChangingMembers, Rule::committed_members, {.keeps_commit_index = false}, 20);
+  // A caller that passes the commit index hides this error.
+  expect_violation(kChangingMembers, Rule::committed_members, {.keeps_commit_index = false});
 }
 TEST_F(BrokenRule, RestartedNodeKnowsThatTheLastMembershipChangeIsCommitted) {
   expect_violation(kLostFolders, Rule::none, {.keeps_commit_index = false});
@@ -68,10 +68,10 @@ TEST_F(BrokenRule, LeaderWithoutAVoteStepsDown) {
   expect_violation(kChangingMembers, Rule::step_down, {});
 }
 TEST_F(BrokenRule, NoMessagesWhileASnapshotIsWritten) {
-  expect_violation(kFixedMembers, Rule::no_messages_during_snapshot, {});
+  expect_violation(kLateTransfers, Rule::no_messages_during_snapshot, {});
 }
 TEST_F(BrokenRule, NoTicksWhileEntriesAreWritten) {
-  expect_violation(kFixedMembers, Rule::no_ticks_before_persisted, {});
+  expect_violation(kLateTransfers, Rule::no_ticks_before_persisted, {});
 }
 TEST_F(BrokenRule, NoMessagesForAnotherNode) {
   expect_violation(kLostFolders, Rule::own_messages_only, {});

@@ -52,7 +52,8 @@ void Process::open(const Members* founders) {
 
 void Process::crash() {
   if (storage_) storage_->crash();
-  if (world_.chance(0.3)) disk_.state = disk_.synced_state;
+  // The last applied command would also tell the next process what is committed.
+  if (world_.chance(0.3) || !world_.rules.keeps_commit_index) disk_.state = disk_.synced_state;
 }
 
 // Only a failed disk and a change of the members close the log.

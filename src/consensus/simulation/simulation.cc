@@ -43,6 +43,7 @@ class Schedule {
   void inject_fault();
   void crash_repeatedly(Node& node);
   void transfer_leadership(const Node& to);
+  void transfer_leadership_late(Node& to);
   void lose_state(Node& node);
   void lose_states_except(Node& kept);
   bool members_are_settled(const RaftNode& leader) const;
@@ -115,7 +116,7 @@ void Schedule::inject_fault() {
       if (node.process) node.process->take_snapshot();
       break;
     case 8:
-      transfer_leadership(node);
+      scenario_.late_transfers ? transfer_leadership_late(node) : transfer_leadership(node);
       break;
     case 9:  // power failure
       if (!world_.chance(0.3)) break;
@@ -166,6 +167,28 @@ void Schedule::transfer_leadership(const Node& to) {
   const double held = std::exchange(cluster_.held, world_.chance(0.5) ? 1 : cluster_.held);
   cluster_.run(1);
   cluster_.held = held;
+  ++cluster_.history.counters.transfers;
+}
+
+// The node is down until the leader has given up the transfer and truncated its log. Then its disk is so slow that
+// the installation of the snapshot may take longer than an election timeout.
+void Schedule::transfer_leadership_late(Node& to) {
+  recover();
+  Node& leader = *cluster_.leader();
+  if (&leader == &to) return;
+  leader.process->change({.kind = Change::Kind::transfer, .node = to.id()}, [](auto) {});
+  const double held = std::exchange(cluster_.held, 1);
+  cluster_.run(1);
+  cluster_.held = held;
+  to.crash();
+  cluster_.run(4 * kStepsOfATimeout);
+  work();
+  work();
+  leader.process->take_snapshot();
+  work();
+  to.disk.slowdown = 60;
+  to.start();
+  cluster_.run(6 * kStepsOfATimeout);
   ++cluster_.history.counters.transfers;
 }
 
@@ -221,6 +244,7 @@ void Schedule::put_states_back() {
 // No change is in progress, and the disk of each member shows that the last one is committed.
 bool Schedule::members_are_settled(const RaftNode& leader) const {
   if (leader.change_pending() || world_.now() < change_ends_) return false;
+  if (leader.members().find_node(leader.leader()) == nullptr) return false;  // only with a broken rule
   const Index index = leader.members_index();
   return std::ranges::all_of(leader.members().all, [&](const Member& member) {
     const Disk& disk = cluster_.node(member.node).disk;

@@ -17,6 +17,7 @@ struct Scenario {
   bool folders_are_lost = false;  // nodes lose their data folder, and come back with the same node id
   bool only_observers = false;    // nodes that join get no vote
   bool states_are_lost = false;   // of all nodes but one at once, and there are no copies
+  bool late_transfers = false;    // a node is asked to lead, and gets that message while it installs a snapshot
 };
 
 // Returns the violated guarantee. Nothing: the nodes agreed all the time, and made progress after the faults ended.

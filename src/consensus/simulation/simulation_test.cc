@@ -58,6 +58,9 @@ TEST(Simulation, ThreeNodesWorkWhileOneIsDown) {
 TEST(Simulation, FiveNodesWorkWhileTwoAreDown) {
   run({.nodes = 5, .minority_down = true});
 }
+TEST(Simulation, ThreeNodesIgnoreLateTransfers) {
+  run({.nodes = 3, .late_transfers = true});
+}
 TEST(Simulation, OneNodeGrowsToAGroup) {
   run({.nodes = 1, .members_change = true});
 }
