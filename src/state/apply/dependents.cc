@@ -67,7 +67,7 @@ void touch_owned_subscriptions(ApplyContext& context, const std::string& user) {
 
 void pause_owned_subscriptions(ApplyContext& context, const std::string& user) {
   touch_owned_subscriptions(context, user);
-  Rows rows = context.db.query("SELECT name, environment, application, " CC_SUBSCRIPTION_IS_PAUSED
+  Rows rows = context.db.query("SELECT name, environment, application, " CC_SUBSCRIPTION_NEEDS_OWNER
                                " FROM subscription WHERE owner = ? AND until = 0 ORDER BY name",
                                user);
   while (rows.next()) {

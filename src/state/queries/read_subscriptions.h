@@ -9,8 +9,10 @@ namespace cc::state {
 
 // Without its owner, a subscription sends nothing. Refreshes continue: they have no details, and applications need
 // them.
+#define CC_SUBSCRIPTION_NEEDS_OWNER "form NOT LIKE 'spring-%'"
 #define CC_SUBSCRIPTION_IS_PAUSED \
-  "(form NOT LIKE 'spring-%' AND (owner LIKE 'deleted/%' OR owner IN (SELECT u.name FROM user u WHERE u.disabled)))"
+  "(" CC_SUBSCRIPTION_NEEDS_OWNER \
+  " AND (owner LIKE 'deleted/%' OR owner IN (SELECT u.name FROM user u WHERE u.disabled)))"
 #define CC_SUBSCRIPTION_COLUMNS                                                                                  \
   "name, environment, application, events, form, language, shows_values, address, secret, created_by, created, " \
   "revision, made, position, until, attempts, failing_since, failure, " CC_SUBSCRIPTION_IS_PAUSED
