@@ -180,7 +180,8 @@ LaterAccess read_later_access(Database& database, Revision backup) {
                     .withdrawn = request_numbers_in(database, "withdrawn"),
                     .sent_back = request_numbers_in(database, "sent_back"),
                     .keyring = wrapped_keyring_in(database)};
-  for (Rows rows = database.query("SELECT name FROM user WHERE max(revision, token_epoch) <= ?", backup); rows.next();)
+  // Not by token_epoch: the restore of an older backup raises it, and that backup has older passwords.
+  for (Rows rows = database.query("SELECT name FROM user WHERE revision <= ?", backup); rows.next();)
     later.users.at(rows.text(0)).password_hash.clear();
   for (const auto& [name, hash] : receiver_hashes_in(database))
     later.subscriptions.insert(hash);

@@ -96,10 +96,24 @@ int read_verified_page(ChecksummedFile& file, char* page, sqlite3_int64 offset) 
   return SQLITE_CORRUPT;
 }
 
+constexpr int kFrameHeaderBytes = 24;
+
+// SQLite's checksum of a frame does not depend on the trailer. So a write that a power failure has cut before the
+// trailer would count as complete, and its page as damaged. Such a frame gets a wrong checksum, which ends the log.
+int read_wal_frame(ChecksummedFile& file, char* frame, sqlite3_int64 offset) {
+  constexpr int kChecksumInFrame = 16;
+  const int outcome = file.inner()->pMethods->xRead(file.inner(), frame, kFrameHeaderBytes + kPageBytes, offset);
+  if (outcome == SQLITE_OK && !page_is_intact(frame + kFrameHeaderBytes, 0))
+    frame[kChecksumInFrame] = static_cast<char>(~frame[kChecksumInFrame]);
+  return outcome;
+}
+
 int read_checksummed(sqlite3_file* raw, void* to, int bytes, sqlite3_int64 offset) {
   ChecksummedFile& file = ChecksummedFile::of(raw);
   if (bytes == kPageBytes) return read_verified_page(file, static_cast<char*>(to), offset);
-  // Headers and whole frames of the log have SQLite's checksums. The header of the file is verified with its page.
+  if (file.is_wal && bytes == kFrameHeaderBytes + kPageBytes)
+    return read_wal_frame(file, static_cast<char*>(to), offset);
+  // Headers in the log have SQLite's checksums. The header of the file is verified with its page.
   if (file.is_wal || (offset < kPageBytes && bytes < kPageBytes))
     return pass_to_inner_file<&sqlite3_io_methods::xRead>(raw, to, bytes, offset);
   // SQLite 3.45 and later read parts of overflow pages directly.

@@ -87,6 +87,17 @@ TEST_F(PageChecksums, KeepTheWriteAheadLogValidAfterACrash) {
   EXPECT_EQ(State::open(copy).value()->checksum().value(), checksum());
 }
 
+TEST_F(PageChecksums, TakeAFrameWithoutItsTrailerAsAnIncompleteWrite) {
+  const std::string before = checksum();
+  done(commands.publish(kKey, "lost", "text"));
+  copy_files();
+  std::string wal = read_file(wal_of(copy)).value();
+  constexpr std::size_t kTrailer = kReservedPageBytes;
+  wal.replace(wal.size() - kTrailer, kTrailer, std::string(kTrailer, '\0'));
+  ASSERT_TRUE(write_file(wal_of(copy), wal));
+  EXPECT_EQ(State::open(copy).value()->checksum().value(), before);
+}
+
 TEST_F(PageChecksums, SurviveACheckpointByAnotherProgram) {
   copy_files();
   SQLite::Database(copy.string(), SQLite::OPEN_READWRITE).exec("PRAGMA wal_checkpoint(TRUNCATE)");

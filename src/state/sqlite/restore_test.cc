@@ -257,6 +257,17 @@ TEST_F(RestoreTest, DoesNotBringBackUsersRolesOrPasswords) {
               ElementsAre("admin, $argon2id$of-admin, 1", "demoted, old, 0", "renewed, new, 1", "same, old, 1"));
 }
 
+TEST_F(RestoreTest, TakesNoPasswordFromAnOlderBackupThatWasRestoredBefore) {
+  done(commands.put_user("li", "old"));
+  const Path older = copy("older.db");
+  done(commands.put_user("li", "new"));
+  const Path newer = copy("newer.db");
+  const Revision at_newer = revision();
+  restore(older, {.seen = Seen::unknown});
+  restore(newer, {.seen = Seen::since, .since = since(at_newer)});
+  EXPECT_THAT(enabled_users(), ElementsAre("admin, $argon2id$of-admin, 1", "li, new, 0"));
+}
+
 TEST_F(RestoreTest, KeepsTheNewAdministratorIfNoOtherIsLeft) {
   const Path backup = copy("backup.db");
   const Revision at_backup = revision();
