@@ -68,6 +68,15 @@ void audit_plan(service::Context& context, const service::Call& call, const Plan
     service::record_reveal(context, call, key);
 }
 
+// An automatic promotion waits until an instance has read the gray release.
+void note_gray_results(service::Context& context, const service::Call& call, const Plan& planned) {
+  for (const Shown& shown : planned.results) {
+    if (!shown.gray || !shown.value) continue;
+    if (const ReleasePtr release = context.view.find(shown.key, call.instance))
+      context.gray_reads.note(context.log, context.clock, *release);
+  }
+}
+
 // Plans with the latest data of all nodes, and commits if none of it has changed in the meantime; otherwise plans
 // again.
 Task<Result<Done>> carry_out(service::Context& context, service::Call call, http::Request& request,
@@ -81,6 +90,7 @@ Task<Result<Done>> carry_out(service::Context& context, service::Call call, http
     audit_plan(context, call, done.plan);
     if (!done.plan.failures.empty()) co_return done;
     CO_TRYV(request.reserve_answer(done.plan.bytes / 3 * 4));  // in Base64; reserved before the commit
+    note_gray_results(context, call, done.plan);
     if (done.plan.writes.empty()) co_return done;
     auto change = co_await service::write_configs(
         context, call, {.writes = std::move(done.plan.writes), .comment = "", .reads = done.plan.reads});
