@@ -156,9 +156,22 @@ std::vector<lint::Problem> problems_in_format(const ContentPolicy& policy, Forma
   return problems;
 }
 
+// If the name tells no format, the schemas would not apply to the next version of a config that becomes a text.
+std::vector<lint::Problem> loss_of_schemas(const ContentPolicy& policy, Format format) {
+  const Format read_as = format_for_applications(policy);
+  if (format_of_name(policy.key.name) != Format::text || schema::has_schema(format) ||
+      !has_schemas_for(policy, read_as))
+    return {};
+  return {lint::Problem{.severity = lint::Severity::error,
+                        .code = schema::kSchema,
+                        .message = fmt::format("a schema applies, so the format cannot become {}: publish it as {}",
+                                               to_string(format), to_string(read_as))}};
+}
+
 // Only the problems that concern the schemas. requires: `content` passes check_format()
 std::vector<lint::Problem> schema_problems_in(const ContentPolicy& policy, Format format, std::string_view content,
                                               const Deadline& until) {
+  if (auto problems = loss_of_schemas(policy, format); !problems.empty()) return problems;
   schema::Budget budget{.until = until};
   if (const Format read_as = format_for_applications(policy); read_as != format && has_schemas_for(policy, read_as)) {
     // Invalid content has only the syntax error.
@@ -196,6 +209,7 @@ ContentPolicy content_policy(const Context& context, const ConfigKey& key, bool 
 
 std::vector<lint::Problem> problems_in(const ContentPolicy& policy, Format format, std::string_view content,
                                        const Deadline& until) {
+  if (auto problems = loss_of_schemas(policy, format); !problems.empty()) return problems;
   schema::Budget budget{.until = until};
   const Format read_as = format_for_applications(policy);
   if (read_as != format && (has_schemas_for(policy, read_as) || refuses_warnings_of(policy, read_as))) {

@@ -80,6 +80,8 @@ TEST_F(Schemas, ApplyInTheFormatOfTheName) {
 
   EXPECT_FALSE(publish_as("dev/shop/default/b.yaml", Format::properties, nested));
   EXPECT_FALSE(publish_as("dev/shop/default/plain", Format::text, nested)) << "applications read it as YAML";
+  EXPECT_FALSE(publish_as("dev/shop/default/plain", Format::text, "server:\n  port: 81\n"))
+      << "the next version would not be checked";
   const auto unreadable = publish_as("dev/shop/default/b.yaml", Format::text, nested + "a: 1\na: 2\n");
   ASSERT_FALSE(unreadable);
   EXPECT_THAT(unreadable.error().message, HasSubstr("must be valid yaml"));

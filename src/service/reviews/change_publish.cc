@@ -10,6 +10,7 @@
 #include "service/checks/content_check.h"
 #include "service/cluster/read_consistency.h"
 #include "service/configs/command_conversion.h"
+#include "service/configs/configs.h"
 #include "service/on_worker.h"
 #include "service/propose.h"
 #include "service/reviews/change_requests.h"
@@ -33,8 +34,11 @@ Result<> authorise_publishing(Context& context, const Call& call, const ChangeRe
 }
 
 Task<Result<ChangeRequest>> load_change_request(Context& context, const Call& call, std::uint64_t number) {
-  co_return co_await query_state(context, call, Work::query,
-                                 [&](const state::Queries& queries) { return queries.change_request(number); });
+  // Contents that the caller may not read are not loaded. require_visible() then refuses the request.
+  const state::Visible readable = visible_to(call, Permission::read_draft);
+  co_return co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
+    return queries.change_request(number, readable);
+  });
 }
 
 // `seen`: the revision of the contents that the user has seen.
