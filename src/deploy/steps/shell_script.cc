@@ -1,6 +1,11 @@
 #include "deploy/steps/shell_script.h"
 
+#include <algorithm>
+#include <ranges>
+
 #include <fmt/format.h>
+
+#include "embedded/host_scripts.h"
 
 namespace cc::deploy {
 namespace {
@@ -11,6 +16,19 @@ std::string end_of(std::string_view text) {
   while (text.contains(end))
     end += '-';
   return end;
+}
+
+std::string with_sourced_files(std::string_view name) {
+  const auto* const file =
+      std::ranges::find_if(embedded::host_scripts, [&](const auto& each) { return each.first == name; });
+  if (file == embedded::host_scripts.end()) return fmt::format("echo 'there is no script {}' >&2; exit 127\n", name);
+  constexpr std::string_view kSource = "source ";
+  std::string text;
+  for (const auto range : std::views::split(file->second, '\n')) {
+    const std::string_view line(range);
+    text += line.starts_with(kSource) ? with_sourced_files(line.substr(kSource.size())) : fmt::format("{}\n", line);
+  }
+  return text;
 }
 
 }  // namespace
@@ -30,6 +48,14 @@ std::string shell_word(std::string_view text) {
 std::string here_document(std::string_view content) {
   const std::string end = end_of(content);
   return fmt::format(" <<'{0}'\n{1}{2}{0}\n", end, content, content.empty() || content.ends_with('\n') ? "" : "\n");
+}
+
+std::string host_script(std::string_view file, std::string_view function, const ShellVariables& variables) {
+  std::string script = with_sourced_files(fmt::format("{}.sh", file));
+  for (const auto& [name, value] : variables)
+    script += fmt::format("{}={}\n", name, shell_word(value));
+  // The script itself is the standard input of bash: a command that reads it would consume the rest.
+  return fmt::format("{}{} </dev/null\n", script, function);
 }
 
 std::string as_root(std::string_view script) {

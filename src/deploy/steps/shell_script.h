@@ -1,8 +1,10 @@
-// Quotes text for a shell on a host.
+// Makes scripts for a shell on a host.
 #pragma once
 
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 namespace cc::deploy {
 
@@ -12,6 +14,14 @@ std::string shell_word(std::string_view text);
 // Passes `content` to the command before it as standard input: "cat >file" + here_document(content). Adds a newline at
 // the end if there is none.
 std::string here_document(std::string_view content);
+
+// Names and values of shell variables. A value can be any text without a NUL byte.
+using ShellVariables = std::vector<std::pair<std::string_view, std::string>>;
+
+// A script for bash that sets the variables and calls `function` of deploy/scripts/`file`.sh. A line "source NAME.sh"
+// in that file is replaced by the other file. The variables are not exported, so secrets in them reach no process.
+// A function begins with `: "${name?}"` for each variable that it needs. If there is no such file, the script fails.
+std::string host_script(std::string_view file, std::string_view function, const ShellVariables& variables = {});
 
 // Runs the script with bash as root. It ends at the first command that fails. Uses sudo without a password if the user
 // is not root.
