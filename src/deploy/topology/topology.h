@@ -234,6 +234,7 @@ struct Topology {
 
   std::optional<LoadBalancer> load_balancer;
   NodeService app;
+  // Only servers that we deploy. The operator's own servers (section `external`) are settings in `app`.
   std::optional<Database> database;
   std::optional<Cache> cache;
   std::optional<Prometheus> prometheus;
@@ -254,6 +255,16 @@ struct Topology {
 };
 
 bool is_among(std::string_view host, const std::vector<std::string>& hosts);
+
+// The settings that the topology gives to the node on a host: those for all nodes, overridden by those for the host.
+std::map<std::string, std::string> given_settings(const NodeService& app, std::string_view host);
+
+// Whether the nodes use a PostgreSQL or Redis that the operator runs. We never change, restart or monitor it.
+bool has_external_database(const Topology& topology);
+bool has_external_cache(const Topology& topology);
+// Whether the nodes use PostgreSQL or Redis at all, deployed or external.
+bool has_archive(const Topology& topology);
+bool has_edge_copy(const Topology& topology);
 
 // Parses topology.yaml. invalid_argument with all errors, one on each line with its line number: invalid YAML, unknown
 // keys (with a suggestion), invalid values, unknown hosts, ports or folders that are used twice, invalid numbers of

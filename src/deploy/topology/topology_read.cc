@@ -270,6 +270,12 @@ void read_all(YamlFields& root, Topology& topology) {
   root.section("container", [&](YamlFields& fields) { read_container(fields, topology.container); });
 }
 
+// Whether any node has a value for the setting.
+bool is_given(const NodeService& app, const std::string& setting) {
+  return std::ranges::any_of(app.hosts,
+                             [&](const std::string& host) { return !given_settings(app, host)[setting].empty(); });
+}
+
 }  // namespace
 
 const Host* Topology::find_host(std::string_view host_name) const {
@@ -285,6 +291,35 @@ const Host& Topology::host(std::string_view host_name) const {
 
 bool is_among(std::string_view host, const std::vector<std::string>& hosts) {
   return std::ranges::find(hosts, host) != hosts.end();
+}
+
+std::map<std::string, std::string> given_settings(const NodeService& app, std::string_view host) {
+  std::map<std::string, std::string> settings = app.settings;
+  const auto own = app.host_settings.find(std::string(host));
+  if (own == app.host_settings.end()) return settings;
+  for (const auto& [name, value] : own->second) {
+    // A secret is given by its value or by a file, not by both.
+    settings.erase(name.ends_with("_file") ? name.substr(0, name.rfind('_')) : name + "_file");
+  }
+  for (const auto& [name, value] : own->second)
+    settings[name] = value;
+  return settings;
+}
+
+bool has_external_database(const Topology& topology) {
+  return !topology.database && is_given(topology.app, "database.host");
+}
+
+bool has_external_cache(const Topology& topology) {
+  return !topology.cache && (is_given(topology.app, "cache.host") || is_given(topology.app, "cache.sentinels"));
+}
+
+bool has_archive(const Topology& topology) {
+  return topology.database || has_external_database(topology);
+}
+
+bool has_edge_copy(const Topology& topology) {
+  return topology.cache || has_external_cache(topology);
 }
 
 Result<Topology> read_topology(std::string_view text, std::string_view file) {
