@@ -21,8 +21,8 @@ from machine import cannot
 from node import PATIENCE, environment, wait_until
 from scratch import Scratch
 
-SETTINGS = "/etc/postgresql/15/main/conf.d/config-center.conf"
-ACCESS = "/etc/postgresql/15/main/pg_hba.conf"
+SETTINGS = "/etc/postgresql/VERSION/main/conf.d/config-center.conf"
+ACCESS = "/etc/postgresql/VERSION/main/pg_hba.conf"
 PASSWORDS = "/var/lib/postgresql/config-center.pgpass"
 PROGRAMS = {"promtool": "prometheus", "amtool": "prometheus-alertmanager"}
 
@@ -161,7 +161,7 @@ class RenderedPostgres(postgres.Server):
         settings = settings.replace(PASSWORDS, str(self.passwords)).replace(
             "/etc/ssl/config-center/ca.pem", f"{self.folder}/ca.pem"
         )
-        settings = self._adapt(settings, "/etc/postgresql/15/main/config-center.", f"{self.folder}/server.")
+        settings = self._adapt(settings, "/etc/postgresql/config-center.", f"{self.folder}/server.")
         for address, port in ports.items():
             settings = settings.replace(f"host={address} port=5432", f"host=127.0.0.1 port={port}")
         (self.folder / "config-center.conf").write_text(settings)

@@ -106,7 +106,8 @@ std::string diagnosis(const Installation& installation, const deploy::Host& host
       "say() { echo; echo \"== $*\"; \"$@\"; }\n"
       "say date; say uname -a; say uptime; say free -m; say df -h; say ip -br addr; say ss -ltn\n"
       "say systemctl --failed --no-pager\n"
-      "say dpkg-query -W postgresql-15 redis-server haproxy keepalived prometheus prometheus-alertmanager grafana\n"
+      "say dpkg-query -W 'postgresql-[0-9]*' redis-server haproxy keepalived prometheus prometheus-alertmanager "
+      "grafana\n"
       "say ls -l /opt/config-center /opt/config-center/releases\n";
   for (const deploy::RenderedFile& file : deploy::files_of(installation.topology, installation.secrets, host)) {
     if (!file.secret) script += fmt::format("say cat {}\n", deploy::shell_word(file.path));

@@ -18,9 +18,10 @@ namespace {
 
 // Debian's postgresql.conf includes conf.d, which is outside the data folder. So pg_rewind does not change these files
 // when it copies the files of the other server.
-constexpr std::string_view kValidator = "/usr/lib/postgresql/15/bin/postgres -C port -D / -c config_file={}";
+constexpr std::string_view kValidator = "/usr/lib/postgresql/VERSION/bin/postgres -C port -D / -c config_file={}";
 
-constexpr std::string_view kDatabaseCertificate = "/etc/postgresql/15/main/config-center";
+// Without the version, because the settings name it.
+constexpr std::string_view kDatabaseCertificate = "/etc/postgresql/config-center";
 
 struct Setting {
   std::string_view name;

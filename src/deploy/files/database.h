@@ -11,11 +11,12 @@
 
 namespace cc::deploy {
 
-inline constexpr std::string_view kDatabaseUnit = "postgresql@15-main.service";
-inline constexpr std::string_view kDatabaseData = "/var/lib/postgresql/15/main";
-inline constexpr std::string_view kStandbySignal = "/var/lib/postgresql/15/main/standby.signal";  // on replicas
-inline constexpr std::string_view kDatabaseSettings = "/etc/postgresql/15/main/conf.d/config-center.conf";
-inline constexpr std::string_view kDatabaseAccess = "/etc/postgresql/15/main/pg_hba.conf";
+// Each release of Debian has its own version of PostgreSQL. as_root() replaces VERSION by that of the host.
+inline constexpr std::string_view kDatabaseUnit = "postgresql@VERSION-main.service";
+inline constexpr std::string_view kDatabaseData = "/var/lib/postgresql/VERSION/main";
+inline constexpr std::string_view kStandbySignal = "/var/lib/postgresql/VERSION/main/standby.signal";  // on replicas
+inline constexpr std::string_view kDatabaseSettings = "/etc/postgresql/VERSION/main/conf.d/config-center.conf";
+inline constexpr std::string_view kDatabaseAccess = "/etc/postgresql/VERSION/main/pg_hba.conf";
 inline constexpr std::string_view kDatabasePasswords = "/var/lib/postgresql/config-center.pgpass";
 
 // PostgreSQL's roles for replication and monitoring. The nodes use Database::username. They must be created with

@@ -92,13 +92,13 @@ Step copy_step(const Topology& topology, const Host& replica) {
           "as_postgres() {{ runuser -u postgres -- \"$@\"; }}\n"
           // Data with the same system identifier belong to an old primary or a replica. pg_rewind removes the changes
           // that the new primary does not have, if possible.
-          "here=$(/usr/lib/postgresql/15/bin/pg_controldata $data 2>/dev/null | sed -n 's/^Database system "
+          "here=$(/usr/lib/postgresql/VERSION/bin/pg_controldata $data 2>/dev/null | sed -n 's/^Database system "
           "identifier: *//p')\n"
           "there=$(as_postgres psql -wXAtq -d {replication} -c IDENTIFY_SYSTEM | cut -d'|' -f1)\n"
           "if [ -n \"$here\" ] && [ \"$here\" = \"$there\" ]; then\n"
           "  systemctl stop {unit}\n"
-          "  if as_postgres /usr/lib/postgresql/15/bin/pg_rewind -D $data --source-server={rewind} "
-          "--config-file=/etc/postgresql/15/main/postgresql.conf >/dev/null; then\n"
+          "  if as_postgres /usr/lib/postgresql/VERSION/bin/pg_rewind -D $data --source-server={rewind} "
+          "--config-file=/etc/postgresql/VERSION/main/postgresql.conf >/dev/null; then\n"
           // After a planned failover there is nothing to rewind, and the slots of the old primary are still there.
           "    rm -rf $data/pg_replslot/*\n"
           "    as_postgres touch $data/standby.signal; exit 0\n"

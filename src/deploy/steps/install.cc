@@ -99,7 +99,7 @@ std::vector<std::string> packages_of(const Topology& topology, const Host& host)
   };
   if (const auto& database = topology.database) {
     const bool has = is_among(host.name, hosts_of(*database));
-    add_if(has, "postgresql-15");
+    add_if(has, "postgresql");
     add_if(has && topology.exporters, "prometheus-postgres-exporter");
   }
   if (const auto& cache = topology.cache) {

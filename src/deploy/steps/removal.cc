@@ -28,7 +28,8 @@ std::string data_of(const Topology& topology, const Host& host) {
   if (is_among(host.name, topology.app.hosts)) script += fmt::format("rm -rf {}\n", shell_word(topology.app.data_dir));
   // Creates the default cluster, as the Debian package does.
   if (topology.database && is_among(host.name, hosts_of(*topology.database)))
-    script += "pg_dropcluster --stop 15 main\npg_createcluster 15 main >/dev/null\n";
+    script +=
+        "v=$(basename /etc/postgresql/VERSION); pg_dropcluster --stop $v main\npg_createcluster $v main >/dev/null\n";
   if (topology.cache && is_among(host.name, hosts_of(*topology.cache)))
     script += "find /var/lib/redis -mindepth 1 -delete\n";
   if (topology.prometheus && topology.prometheus->host == host.name)

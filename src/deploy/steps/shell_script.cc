@@ -59,9 +59,16 @@ std::string host_script(std::string_view file, std::string_view function, const 
 }
 
 std::string as_root(std::string_view script) {
-  return "root=; [ \"$(id -u)\" = 0 ] || root='sudo -n'\n"
-         "LC_ALL=C; PATH=\"$PATH:/usr/sbin:/sbin\"; export LC_ALL PATH\n"
-         "$root bash -eu" +
+  const std::string start =
+      "root=; [ \"$(id -u)\" = 0 ] || root='sudo -n'\n"
+      "LC_ALL=C; PATH=\"$PATH:/usr/sbin:/sbin\"; export LC_ALL PATH\n";
+  if (!script.contains("postgresql/VERSION") && !script.contains("postgresql@VERSION"))
+    return start + "$root bash -eu" + here_document(script);
+  // The oldest cluster has the data: an upgrade of Debian adds an empty one.
+  return start +
+         "version=$(ls -dv /etc/postgresql/[0-9]*/main 2>/dev/null | head -n 1 | cut -d/ -f4)\n"
+         "run() { sed -E \"s#(postgresql[/@])VERSION#\\1${version:-VERSION}#g\" | $root bash -eu; }\n"
+         "run" +
          here_document(script);
 }
 

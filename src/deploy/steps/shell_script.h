@@ -24,7 +24,8 @@ using ShellVariables = std::vector<std::pair<std::string_view, std::string>>;
 std::string host_script(std::string_view file, std::string_view function, const ShellVariables& variables = {});
 
 // Runs the script with bash as root. It ends at the first command that fails. Uses sudo without a password if the user
-// is not root.
+// is not root. In "postgresql/VERSION" and "postgresql@VERSION", VERSION is replaced by the version of the host's
+// PostgreSQL cluster "main", if it has one.
 std::string as_root(std::string_view script);
 
 // Scripts that begin with this can call "http_get ADDRESS PORT PATH". It succeeds on status 200 and prints the body.
