@@ -15,7 +15,7 @@ tests:
             exp_annotations:
               summary: 'The last backup is 1d 4h 0m 0s old'
               description: 'Later changes exist only on the nodes. The log of the leader shows the reason: journalctl -u config-center'
-              runbook: 'docs/runbooks/ConfigCenterBackupTooOld.md'
+              runbook_url: '/docs/runbooks.html#configcenterbackuptooold'
   - name: 'ConfigCenterBackupTooOld is silent: one each day'
     interval: 10m
     input_series:
@@ -44,7 +44,7 @@ tests:
             exp_annotations:
               summary: 'The last backup failed'
               description: 'Failed backups within a day: 1. Check the free space at the destination, and the permission to write there.'
-              runbook: 'docs/runbooks/ConfigCenterBackupFails.md'
+              runbook_url: '/docs/runbooks.html#configcenterbackupfails'
   - name: 'ConfigCenterBackupFails is silent: the next one succeeded'
     interval: 10m
     input_series:
@@ -66,7 +66,7 @@ tests:
             exp_annotations:
               summary: 'No backup has been verified for 9d 0h 0m 0s'
               description: 'It is unknown whether the backups can be restored.'
-              runbook: 'docs/runbooks/ConfigCenterBackupNotVerified.md'
+              runbook_url: '/docs/runbooks.html#configcenterbackupnotverified'
   - name: 'ConfigCenterBackupNotVerified is silent: one a week ago'
     interval: 10m
     input_series:

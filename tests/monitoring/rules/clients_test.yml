@@ -17,7 +17,7 @@ tests:
             exp_annotations:
               summary: '5% of the requests to app1 fail'
               description: 'They get a status of 5xx. For the routes, see config_center_http_requests_total; for the reason: journalctl -u config-center'
-              runbook: 'docs/runbooks/ConfigCenterErrors.md'
+              runbook_url: '/docs/runbooks.html#configcentererrors'
   - name: 'ConfigCenterErrors is silent: one in a thousand; one of two, which are all; probes of a node that starts'
     interval: 1m
     input_series:
@@ -41,7 +41,7 @@ tests:
             exp_annotations:
               summary: 'Requests to app1 take 4.2s'
               description: 'This is the 99th percentile, without long polls and logins.'
-              runbook: 'docs/runbooks/ConfigCenterSlowRequests.md'
+              runbook_url: '/docs/runbooks.html#configcenterslowrequests'
   - name: 'ConfigCenterSlowRequests is silent: a slow request among few, logins, and what is fast'
     interval: 1m
     input_series:
@@ -74,7 +74,7 @@ tests:
             exp_annotations:
               summary: 'Watchers on app1 are notified 4.2s late'
               description: 'This is the time from a commit until the last watcher has its response. There are too many watchers on this node, or its CPUs are busy.'
-              runbook: 'docs/runbooks/ConfigCenterWatchersLate.md'
+              runbook_url: '/docs/runbooks.html#configcenterwatcherslate'
   - name: 'ConfigCenterWatchersLate is silent: it takes milliseconds'
     interval: 1m
     input_series:
@@ -97,7 +97,7 @@ tests:
             exp_annotations:
               summary: '90% of the connections of app1 are in use'
               description: 'Connections above server.max_connections get 503. Raise it, add nodes, or find the clients that open so many connections.'
-              runbook: 'docs/runbooks/ConfigCenterConnectionsNearLimit.md'
+              runbook_url: '/docs/runbooks.html#configcenterconnectionsnearlimit'
   - name: 'ConfigCenterConnectionsNearLimit is silent: half of them'
     interval: 1m
     input_series:
@@ -118,7 +118,7 @@ tests:
             exp_annotations:
               summary: '100 logins failed in ten minutes'
               description: 'Possible causes are guessed passwords, or a program with an old secret. For users and addresses: config-center audit --action login'
-              runbook: 'docs/runbooks/ConfigCenterFailedLogins.md'
+              runbook_url: '/docs/runbooks.html#configcenterfailedlogins'
   - name: 'ConfigCenterFailedLogins is silent: people who mistype, and many who do not'
     interval: 1m
     input_series:
@@ -138,7 +138,7 @@ tests:
             exp_annotations:
               summary: '200 requests were refused for lack of permission in ten minutes'
               description: 'A user tries forbidden actions, or a program needs another role. For details: config-center audit --outcome permission_denied'
-              runbook: 'docs/runbooks/ConfigCenterPermissionDenials.md'
+              runbook_url: '/docs/runbooks.html#configcenterpermissiondenials'
   - name: 'ConfigCenterPermissionDenials is silent: one a minute'
     interval: 1m
     input_series:
@@ -158,7 +158,7 @@ tests:
             exp_annotations:
               summary: '100 configs were deleted in prod within an hour'
               description: 'This is more than ten times the usual number. For the user: config-center audit --action config.delete. Deleted configs can be rolled back.'
-              runbook: 'docs/runbooks/ConfigCenterUnusualDeletes.md'
+              runbook_url: '/docs/runbooks.html#configcenterunusualdeletes'
   - name: 'ConfigCenterUnusualDeletes is silent: many where there always are many, and few'
     interval: 1m
     input_series:
@@ -179,7 +179,7 @@ tests:
             exp_annotations:
               summary: 'Receivers that do not accept notifications: 2'
               description: 'Messages are retried, and marked as failed after notifications.give_up_after. For receivers and reasons: config-center notify list'
-              runbook: 'docs/runbooks/ConfigCenterNotificationsFail.md'
+              runbook_url: '/docs/runbooks.html#configcenternotificationsfail'
   - name: 'ConfigCenterNotificationsFail is silent: it was away for ten minutes'
     interval: 1m
     input_series:

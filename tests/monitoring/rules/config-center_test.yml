@@ -15,7 +15,7 @@ tests:
             exp_annotations:
               summary: 'The node on app1 is down'
               description: 'Prometheus has not reached 10.0.0.21:8849 for a minute. On the host: journalctl -u config-center'
-              runbook: 'docs/runbooks/ConfigCenterNodeDown.md'
+              runbook_url: '/docs/runbooks.html#configcenternodedown'
   - name: 'ConfigCenterNodeDown is silent: a node that is restarted'
     interval: 1m
     input_series:
@@ -35,7 +35,7 @@ tests:
             exp_annotations:
               summary: 'No node is monitored'
               description: 'Prometheus has no targets in the job config-center, so no other alert of the nodes can fire. Check its targets and /etc/prometheus/targets.'
-              runbook: 'docs/runbooks/ConfigCenterNotMonitored.md'
+              runbook_url: '/docs/runbooks.html#configcenternotmonitored'
   - name: 'ConfigCenterNotMonitored is silent: a node that is down is monitored all the same'
     interval: 1m
     input_series:
@@ -55,7 +55,7 @@ tests:
             exp_annotations:
               summary: 'The node on app1 has no leader'
               description: 'It refuses changes, and its configs can be outdated. Check that more than half of the nodes are running and connected: config-center cluster status'
-              runbook: 'docs/runbooks/ConfigCenterNoLeader.md'
+              runbook_url: '/docs/runbooks.html#configcenternoleader'
   - name: 'ConfigCenterNoLeader is silent: an election'
     interval: 1m
     input_series:
@@ -75,7 +75,7 @@ tests:
             exp_annotations:
               summary: '2 nodes are leaders'
               description: 'Only one of them can have a majority. This also happens if nodes of two clusters are in the same job. Check each node: config-center cluster status'
-              runbook: 'docs/runbooks/ConfigCenterTwoLeaders.md'
+              runbook_url: '/docs/runbooks.html#configcentertwoleaders'
   - name: 'ConfigCenterTwoLeaders is silent: one, and who follows'
     interval: 1m
     input_series:
@@ -98,7 +98,7 @@ tests:
             exp_annotations:
               summary: 'If one more node fails, changes are impossible'
               description: 'The leader on app1 reaches 2 voters, including itself, which is the smallest majority. Restart the other nodes: config-center cluster status'
-              runbook: 'docs/runbooks/ConfigCenterQuorumAtRisk.md'
+              runbook_url: '/docs/runbooks.html#configcenterquorumatrisk'
   - name: 'ConfigCenterQuorumAtRisk is silent: four of five; one alone, and two, can lose none anyway'
     interval: 1m
     input_series:
@@ -121,7 +121,7 @@ tests:
             exp_annotations:
               summary: 'There were 15 elections in 15 minutes'
               description: 'Each election stops changes for about a second. The network between the nodes, their disks or their CPUs are too slow for raft.election_timeout.'
-              runbook: 'docs/runbooks/ConfigCenterLeaderChangesOften.md'
+              runbook_url: '/docs/runbooks.html#configcenterleaderchangesoften'
   - name: 'ConfigCenterLeaderChangesOften is silent: two elections'
     interval: 1m
     input_series:
@@ -141,7 +141,7 @@ tests:
             exp_annotations:
               summary: 'The node on app1 can serve outdated configs'
               description: 'It has no contact with a leader, or needs long to fetch what it has missed. Other nodes can have acknowledged newer changes.'
-              runbook: 'docs/runbooks/ConfigCenterStale.md'
+              runbook_url: '/docs/runbooks.html#configcenterstale'
   - name: 'ConfigCenterStale is silent: an election'
     interval: 1m
     input_series:
@@ -161,7 +161,7 @@ tests:
             exp_annotations:
               summary: 'The clock of app1 is wrong'
               description: 'It differs by -2h 0m 0s from those of the other nodes. Synchronise it: timedatectl'
-              runbook: 'docs/runbooks/ConfigCenterClockWrong.md'
+              runbook_url: '/docs/runbooks.html#configcenterclockwrong'
   - name: 'ConfigCenterClockWrong is silent: a clock that was corrected'
     interval: 1m
     input_series:
@@ -181,7 +181,7 @@ tests:
             exp_annotations:
               summary: 'The leader does not reach node 2'
               description: 'The leader on app1 has had no response for two minutes. If that node is running, check the network between them.'
-              runbook: 'docs/runbooks/ConfigCenterPeerUnreachable.md'
+              runbook_url: '/docs/runbooks.html#configcenterpeerunreachable'
   - name: 'ConfigCenterPeerUnreachable is silent: both are heard'
     interval: 1m
     input_series:
@@ -202,7 +202,7 @@ tests:
             exp_annotations:
               summary: 'Node 2 is 5000 entries behind'
               description: 'It is reachable, but does not catch up. Its disk or CPU is too slow, or it is receiving a snapshot.'
-              runbook: 'docs/runbooks/ConfigCenterFollowerBehind.md'
+              runbook_url: '/docs/runbooks.html#configcenterfollowerbehind'
   - name: 'ConfigCenterFollowerBehind is silent: one that is not reached is another alert; one that keeps up'
     interval: 1m
     input_series:
@@ -227,7 +227,7 @@ tests:
             exp_annotations:
               summary: 'Changes on app1 take 4.2s'
               description: 'This is the 99th percentile of the time from the proposal until the change is served. Check the disks and the network between the nodes.'
-              runbook: 'docs/runbooks/ConfigCenterCommitSlow.md'
+              runbook_url: '/docs/runbooks.html#configcentercommitslow'
   - name: 'ConfigCenterCommitSlow is silent: all take less than 250 ms'
     interval: 1m
     input_series:
@@ -252,7 +252,7 @@ tests:
             exp_annotations:
               summary: 'The disk of app1 takes 4.2s to write the log'
               description: 'This is the 99th percentile. A slow disk of the leader delays all changes.'
-              runbook: 'docs/runbooks/ConfigCenterLogWriteSlow.md'
+              runbook_url: '/docs/runbooks.html#configcenterlogwriteslow'
   - name: 'ConfigCenterLogWriteSlow is silent: all take less than 10 ms'
     interval: 1m
     input_series:
@@ -275,7 +275,7 @@ tests:
             exp_annotations:
               summary: 'The node on app1 cannot write its log'
               description: 'Its disk is full or broken. The node continues to serve reads, and retries. On the host: journalctl -u config-center'
-              runbook: 'docs/runbooks/ConfigCenterLogTrouble.md'
+              runbook_url: '/docs/runbooks.html#configcenterlogtrouble'
   - name: 'ConfigCenterLogTrouble is silent: a write that failed once'
     interval: 1m
     input_series:
@@ -294,7 +294,7 @@ tests:
             exp_annotations:
               summary: 'The node on app1 had a damaged or differing state'
               description: 'It stopped serving that state, and fetches another one by itself. The reason is in damaged-state/reason in its data folder.'
-              runbook: 'docs/runbooks/ConfigCenterStateReplaced.md'
+              runbook_url: '/docs/runbooks.html#configcenterstatereplaced'
   - name: 'ConfigCenterStateReplaced is silent: before, and more than an hour later'
     interval: 1m
     input_series:
@@ -314,7 +314,7 @@ tests:
             exp_annotations:
               summary: 'The node on app1 has other results than another node'
               description: 'The difference was not repaired. Clients may get different answers from the nodes.'
-              runbook: 'docs/runbooks/ConfigCenterNodesDiffer.md'
+              runbook_url: '/docs/runbooks.html#configcenternodesdiffer'
   - name: 'ConfigCenterNodesDiffer is silent: the other node has repaired itself'
     interval: 1m
     input_series:
@@ -335,7 +335,7 @@ tests:
             exp_annotations:
               summary: 'The node on app1 will soon refuse changes'
               description: '95.37MiB are free on the disk with its data. Below server.min_free_disk, the node refuses changes.'
-              runbook: 'docs/runbooks/ConfigCenterDiskLow.md'
+              runbook_url: '/docs/runbooks.html#configcenterdisklow'
   - name: 'ConfigCenterDiskLow is silent: a gigabyte'
     interval: 1m
     input_series:
@@ -355,7 +355,7 @@ tests:
             exp_annotations:
               summary: 'The node on app1 has started 3 times in half an hour'
               description: 'It crashes, or another program restarts it. On the host: journalctl -u config-center'
-              runbook: 'docs/runbooks/ConfigCenterRestarts.md'
+              runbook_url: '/docs/runbooks.html#configcenterrestarts'
   - name: 'ConfigCenterRestarts is silent: an upgrade, and Prometheus itself started often'
     interval: 1m
     input_series:
@@ -376,7 +376,7 @@ tests:
             exp_annotations:
               summary: 'The node on app1 uses 90% of its file descriptors'
               description: 'Each connection uses one. At the limit, new connections are refused: raise LimitNOFILE, or find the clients that open so many connections.'
-              runbook: 'docs/runbooks/ConfigCenterFileDescriptorsNearLimit.md'
+              runbook_url: '/docs/runbooks.html#configcenterfiledescriptorsnearlimit'
   - name: 'ConfigCenterFileDescriptorsNearLimit is silent: half of them; another program'
     interval: 1m
     input_series:
@@ -399,7 +399,7 @@ tests:
             exp_annotations:
               summary: 'Nodes run 2 different versions'
               description: 'An upgrade is incomplete, or one node was not upgraded: config-center status -t topology.yaml'
-              runbook: 'docs/runbooks/ConfigCenterVersionsDiffer.md'
+              runbook_url: '/docs/runbooks.html#configcenterversionsdiffer'
   - name: 'ConfigCenterVersionsDiffer is silent: an upgrade that is going on'
     interval: 1m
     input_series:
@@ -419,7 +419,7 @@ tests:
             exp_annotations:
               summary: 'A certificate on app1 expires in 10d 0h 0m 0s'
               description: 'It is used for clients. Replace its file, then: systemctl reload config-center'
-              runbook: 'docs/runbooks/ConfigCenterCertificateExpiring.md'
+              runbook_url: '/docs/runbooks.html#configcentercertificateexpiring'
   - name: 'ConfigCenterCertificateExpiring is silent: two months are left'
     interval: 1m
     input_series:

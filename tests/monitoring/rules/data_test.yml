@@ -15,7 +15,7 @@ tests:
             exp_annotations:
               summary: 'The archive in PostgreSQL is 2m 0s behind'
               description: 'Nothing is lost: the nodes keep all data that the archive does not have. For the reason: config-center archive status'
-              runbook: 'docs/runbooks/ConfigCenterArchiveBehind.md'
+              runbook_url: '/docs/runbooks.html#configcenterarchivebehind'
   - name: 'ConfigCenterArchiveBehind is silent: a little behind'
     interval: 1m
     input_series:
@@ -35,7 +35,7 @@ tests:
             exp_annotations:
               summary: 'PostgreSQL has lost changes of the archive'
               description: 'The nodes have written their own data again. This happens if a replica becomes the primary before it has received everything.'
-              runbook: 'docs/runbooks/ConfigCenterArchiveWentBack.md'
+              runbook_url: '/docs/runbooks.html#configcenterarchivewentback'
   - name: 'ConfigCenterArchiveWentBack is silent: it never had'
     interval: 1m
     input_series:
@@ -55,7 +55,7 @@ tests:
             exp_annotations:
               summary: 'PostgreSQL has no primary'
               description: '2 servers respond, but all are replicas, so the archive cannot be written: config-center failover database --lost'
-              runbook: 'docs/runbooks/PostgresNoPrimary.md'
+              runbook_url: '/docs/runbooks.html#postgresnoprimary'
   - name: 'PostgresNoPrimary is silent: a primary and a replica'
     interval: 1m
     input_series:
@@ -76,7 +76,7 @@ tests:
             exp_annotations:
               summary: 'PostgreSQL has 2 primaries'
               description: 'After a failover, the old primary has started as a primary. Nodes can write to both: stop the wrong one.'
-              runbook: 'docs/runbooks/PostgresTwoPrimaries.md'
+              runbook_url: '/docs/runbooks.html#postgrestwoprimaries'
   - name: 'PostgresTwoPrimaries is silent: a primary and a replica'
     interval: 1m
     input_series:
@@ -97,7 +97,7 @@ tests:
             exp_annotations:
               summary: 'Replicas of PostgreSQL without replication: 1'
               description: 'They are running, but the primary does not stream to them, so their data is outdated. Their logs show the reason.'
-              runbook: 'docs/runbooks/PostgresReplicaDetached.md'
+              runbook_url: '/docs/runbooks.html#postgresreplicadetached'
   - name: 'PostgresReplicaDetached is silent: a replica that streams'
     interval: 1m
     input_series:
@@ -118,7 +118,7 @@ tests:
             exp_annotations:
               summary: 'The replica db2 is 95.37MiB behind'
               description: 'The primary on db1 writes faster than the replica can follow, or replication is stuck.'
-              runbook: 'docs/runbooks/PostgresReplicationBehind.md'
+              runbook_url: '/docs/runbooks.html#postgresreplicationbehind'
   - name: 'PostgresReplicationBehind is silent: 1 MB'
     interval: 1m
     input_series:
@@ -138,7 +138,7 @@ tests:
             exp_annotations:
               summary: 'The replication slot db2 is unused'
               description: 'The primary on db1 keeps its whole log for it, until its disk is full. Restart the replica, or drop the slot.'
-              runbook: 'docs/runbooks/PostgresSlotUnused.md'
+              runbook_url: '/docs/runbooks.html#postgresslotunused'
   - name: 'PostgresSlotUnused is silent: both are read'
     interval: 1m
     input_series:
@@ -160,7 +160,7 @@ tests:
             exp_annotations:
               summary: '90% of the connections of PostgreSQL on db1 are in use'
               description: 'At the limit, nodes can no longer connect. Check database.pool_size for this number of nodes, and other clients of the database.'
-              runbook: 'docs/runbooks/PostgresConnectionsNearLimit.md'
+              runbook_url: '/docs/runbooks.html#postgresconnectionsnearlimit'
   - name: 'PostgresConnectionsNearLimit is silent: twenty of a hundred'
     interval: 1m
     input_series:
@@ -181,7 +181,7 @@ tests:
             exp_annotations:
               summary: 'The copy in Redis is 2m 0s behind'
               description: 'Programs that read from Redis get outdated configs. For the reason: config-center edge status'
-              runbook: 'docs/runbooks/ConfigCenterEdgeCopyBehind.md'
+              runbook_url: '/docs/runbooks.html#configcenteredgecopybehind'
   - name: 'ConfigCenterEdgeCopyBehind is silent: a little behind'
     interval: 1m
     input_series:
@@ -201,7 +201,7 @@ tests:
             exp_annotations:
               summary: 'Redis has no primary'
               description: '2 servers respond, but all are replicas, so the copy cannot be written. The Sentinels should have selected a new primary.'
-              runbook: 'docs/runbooks/RedisNoPrimary.md'
+              runbook_url: '/docs/runbooks.html#redisnoprimary'
   - name: 'RedisNoPrimary is silent: a primary and a replica; a Sentinel has no role'
     interval: 1m
     input_series:
@@ -222,7 +222,7 @@ tests:
             exp_annotations:
               summary: 'The Redis on cache2 does not reach its primary'
               description: 'Its data is no longer updated. If the primary fails now, the latest changes are missing here.'
-              runbook: 'docs/runbooks/RedisReplicationBroken.md'
+              runbook_url: '/docs/runbooks.html#redisreplicationbroken'
   - name: 'RedisReplicationBroken is silent: a replica with it'
     interval: 1m
     input_series:
@@ -242,7 +242,7 @@ tests:
             exp_annotations:
               summary: 'The Redis on cache1 uses 95% of its memory'
               description: 'At the limit, it refuses new configs, and the copy is outdated. Raise components.cache.max_memory in topology.yaml.'
-              runbook: 'docs/runbooks/RedisMemoryNearLimit.md'
+              runbook_url: '/docs/runbooks.html#redismemorynearlimit'
   - name: 'RedisMemoryNearLimit is silent: half of it; no limit'
     interval: 1m
     input_series:
@@ -264,7 +264,7 @@ tests:
             exp_annotations:
               summary: 'The Sentinels cannot select a new Redis primary'
               description: 'Too few of them are connected. If the primary fails now, it is not replaced.'
-              runbook: 'docs/runbooks/SentinelNoQuorum.md'
+              runbook_url: '/docs/runbooks.html#sentinelnoquorum'
   - name: 'SentinelNoQuorum is silent: all agree'
     interval: 1m
     input_series:

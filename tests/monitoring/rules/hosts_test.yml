@@ -16,7 +16,7 @@ tests:
             exp_annotations:
               summary: 'The host db1 is down'
               description: 'No program on it has responded to Prometheus for a minute. Check the machine and its network.'
-              runbook: 'docs/runbooks/HostDown.md'
+              runbook_url: '/docs/runbooks.html#hostdown'
   - name: 'HostDown is silent: only its exporter does not'
     interval: 1m
     input_series:
@@ -37,7 +37,7 @@ tests:
             exp_annotations:
               summary: '/ on db1 is nearly full'
               description: '5% of it is free. A node refuses changes below server.min_free_disk; PostgreSQL and Redis stop.'
-              runbook: 'docs/runbooks/DiskNearlyFull.md'
+              runbook_url: '/docs/runbooks.html#disknearlyfull'
   - name: 'DiskNearlyFull is silent: half is free; what is in memory is full'
     interval: 1m
     input_series:
@@ -60,7 +60,7 @@ tests:
             exp_annotations:
               summary: '/ on db1 will be full within a day'
               description: 'This assumes the growth of the last six hours. For large folders: du -xh --max-depth=2 / | sort -h | tail'
-              runbook: 'docs/runbooks/DiskFillingUp.md'
+              runbook_url: '/docs/runbooks.html#diskfillingup'
   - name: 'DiskFillingUp is silent: 1 % of it a day; as fast, and much is free'
     interval: 1m
     input_series:
@@ -83,7 +83,7 @@ tests:
             exp_annotations:
               summary: '/ on db1 is running out of inodes'
               description: '2% of its inodes are free. A program creates very many small files.'
-              runbook: 'docs/runbooks/DiskOutOfFiles.md'
+              runbook_url: '/docs/runbooks.html#diskoutoffiles'
   - name: 'DiskOutOfFiles is silent: half are free; a file system that does not count'
     interval: 1m
     input_series:
@@ -105,7 +105,7 @@ tests:
             exp_annotations:
               summary: '/ on db1 has become read-only'
               description: 'The system does this when a disk fails. On the host: dmesg | tail -50'
-              runbook: 'docs/runbooks/DiskReadOnly.md'
+              runbook_url: '/docs/runbooks.html#diskreadonly'
   - name: 'DiskReadOnly is silent: it always was'
     interval: 1m
     input_series:
@@ -125,7 +125,7 @@ tests:
             exp_annotations:
               summary: '95% of the memory of db1 is in use'
               description: 'When no memory is left, the system kills a process. For the largest ones: ps aux --sort=-rss | head'
-              runbook: 'docs/runbooks/HostMemoryLow.md'
+              runbook_url: '/docs/runbooks.html#hostmemorylow'
   - name: 'HostMemoryLow is silent: half is'
     interval: 1m
     input_series:
@@ -145,7 +145,7 @@ tests:
             exp_annotations:
               summary: 'The CPUs of db1 are 95% busy'
               description: 'Requests, elections and writes are delayed. For the process: top'
-              runbook: 'docs/runbooks/HostBusy.md'
+              runbook_url: '/docs/runbooks.html#hostbusy'
   - name: 'HostBusy is silent: one of two CPUs is idle'
     interval: 1m
     input_series:
@@ -166,7 +166,7 @@ tests:
             exp_annotations:
               summary: 'db1 uses 90% of its file descriptors'
               description: 'At the limit, no program on it can open files or connections. For the processes: lsof -n | cut -d'' '' -f1 | sort | uniq -c | sort -n | tail'
-              runbook: 'docs/runbooks/HostFileDescriptorsNearLimit.md'
+              runbook_url: '/docs/runbooks.html#hostfiledescriptorsnearlimit'
   - name: 'HostFileDescriptorsNearLimit is silent: half of them'
     interval: 1m
     input_series:
@@ -186,7 +186,7 @@ tests:
             exp_annotations:
               summary: 'The clock of db1 is 1m 0s off'
               description: 'This is the difference from the clock of Prometheus. Tokens expire at wrong times, and the audit log contains wrong times. On the host: timedatectl'
-              runbook: 'docs/runbooks/HostClockSkewed.md'
+              runbook_url: '/docs/runbooks.html#hostclockskewed'
   - name: 'HostClockSkewed is silent: a second'
     interval: 1m
     input_series:
@@ -206,7 +206,7 @@ tests:
             exp_annotations:
               summary: 'The clock of db1 is not synchronised'
               description: 'It will drift. On the host: timedatectl; systemctl status chrony systemd-timesyncd'
-              runbook: 'docs/runbooks/HostClockNotSynchronised.md'
+              runbook_url: '/docs/runbooks.html#hostclocknotsynchronised'
   - name: 'HostClockNotSynchronised is silent: synchronised a while ago'
     interval: 1m
     input_series:

@@ -15,7 +15,7 @@ tests:
             exp_annotations:
               summary: 'No load balancer is running'
               description: 'Clients cannot use the virtual address. On the hosts: journalctl -u haproxy -u keepalived'
-              runbook: 'docs/runbooks/LoadBalancersDown.md'
+              runbook_url: '/docs/runbooks.html#loadbalancersdown'
   - name: 'LoadBalancersDown is silent: one of them is'
     interval: 1m
     input_series:
@@ -35,7 +35,7 @@ tests:
             exp_annotations:
               summary: 'The load balancer on lb1 reaches no node'
               description: 'Clients get 503. Check /readyz of the nodes, and the network between them and the load balancer.'
-              runbook: 'docs/runbooks/LoadBalancerNoNodes.md'
+              runbook_url: '/docs/runbooks.html#loadbalancernonodes'
   - name: 'LoadBalancerNoNodes is silent: one is; the balancer''s other proxy has none'
     interval: 1m
     input_series:
@@ -56,7 +56,7 @@ tests:
             exp_annotations:
               summary: 'The load balancer on lb1 does not reach app1'
               description: 'It sends no requests to this node. If the node is running, its /readyz shows the reason.'
-              runbook: 'docs/runbooks/LoadBalancerNodeDown.md'
+              runbook_url: '/docs/runbooks.html#loadbalancernodedown'
   - name: 'LoadBalancerNodeDown is silent: one is taken out on purpose, one is up'
     interval: 1m
     input_series:
@@ -78,7 +78,7 @@ tests:
             exp_annotations:
               summary: '90% of the connections of the load balancer on lb1 are in use'
               description: 'At the limit, new clients wait for a free connection. Each watcher uses one.'
-              runbook: 'docs/runbooks/LoadBalancerConnectionsNearLimit.md'
+              runbook_url: '/docs/runbooks.html#loadbalancerconnectionsnearlimit'
   - name: 'LoadBalancerConnectionsNearLimit is silent: half of them'
     interval: 1m
     input_series:
@@ -99,7 +99,7 @@ tests:
             exp_annotations:
               summary: 'No load balancer has the address 10.0.0.10'
               description: 'Clients cannot use it. On the hosts: journalctl -u keepalived'
-              runbook: 'docs/runbooks/VirtualAddressNowhere.md'
+              runbook_url: '/docs/runbooks.html#virtualaddressnowhere'
   - name: 'VirtualAddressNowhere is silent: one has it; there is none'
     interval: 1m
     input_series:
@@ -120,7 +120,7 @@ tests:
             exp_annotations:
               summary: '2 load balancers have the address 10.0.0.10'
               description: 'They do not receive each other''s messages, so clients reach one or the other. Check that the network permits IP protocol 112.'
-              runbook: 'docs/runbooks/VirtualAddressTwice.md'
+              runbook_url: '/docs/runbooks.html#virtualaddresstwice'
   - name: 'VirtualAddressTwice is silent: it moves from one to the other'
     interval: 1m
     input_series:
@@ -140,7 +140,7 @@ tests:
             exp_annotations:
               summary: 'On lb1, keepalived is down'
               description: 'It has not checked HAProxy for a minute, so it cannot move the virtual address. On the host: journalctl -u keepalived'
-              runbook: 'docs/runbooks/VirtualAddressNotWatched.md'
+              runbook_url: '/docs/runbooks.html#virtualaddressnotwatched'
   - name: 'VirtualAddressNotWatched is silent: it is written; another file is old'
     interval: 1m
     input_series:

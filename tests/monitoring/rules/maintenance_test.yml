@@ -15,7 +15,7 @@ tests:
             exp_annotations:
               summary: 'The maintenance of the data folder on app1 has failed'
               description: 'Possible causes include a damaged index. The log of the node shows the reason.'
-              runbook: 'docs/runbooks/ConfigCenterMaintenanceFails.md'
+              runbook_url: '/docs/runbooks.html#configcentermaintenancefails'
   - name: 'ConfigCenterMaintenanceFails is silent: the next one went well'
     interval: 10m
     input_series:
@@ -36,7 +36,7 @@ tests:
             exp_annotations:
               summary: 'The last maintenance of db1 was 36d 0h 0m 0s ago'
               description: 'Its security updates are not installed, and old files are not deleted.'
-              runbook: 'docs/runbooks/ConfigCenterHostNotMaintained.md'
+              runbook_url: '/docs/runbooks.html#configcenterhostnotmaintained'
   - name: 'ConfigCenterHostNotMaintained is silent: one a month ago'
     interval: 10m
     input_series:

@@ -14,7 +14,7 @@ tests:
             exp_annotations:
               summary: 'Alerting works (test)'
               description: 'This alert always fires. Send it to a service that notifies you if it stops: then Prometheus, Alertmanager or the delivery has failed.'
-              runbook: 'docs/runbooks/Watchdog.md'
+              runbook_url: '/docs/runbooks.html#watchdog'
   - name: 'ComponentDown fires: a program that is down; one that does not answer its exporter'
     interval: 1m
     input_series:
@@ -31,12 +31,12 @@ tests:
             exp_annotations:
               summary: 'postgres on db1 is down'
               description: '10.0.0.31:9187 has not responded for two minutes, or the program that it monitors is down.'
-              runbook: 'docs/runbooks/ComponentDown.md'
+              runbook_url: '/docs/runbooks.html#componentdown'
           - exp_labels: {host: 'lb1', instance: '10.0.0.11:8404', job: 'haproxy', severity: 'warning'}
             exp_annotations:
               summary: 'haproxy on lb1 is down'
               description: '10.0.0.11:8404 has not responded for two minutes, or the program that it monitors is down.'
-              runbook: 'docs/runbooks/ComponentDown.md'
+              runbook_url: '/docs/runbooks.html#componentdown'
   - name: 'ComponentDown is silent: nodes and hosts have alerts of their own'
     interval: 1m
     input_series:
@@ -56,7 +56,7 @@ tests:
             exp_annotations:
               summary: 'Prometheus has refused its new configuration'
               description: 'It continues with the previous one. For the error: promtool check config /etc/prometheus/prometheus.yml'
-              runbook: 'docs/runbooks/PrometheusReloadFailed.md'
+              runbook_url: '/docs/runbooks.html#prometheusreloadfailed'
   - name: 'PrometheusReloadFailed is silent: it was taken'
     interval: 1m
     input_series:
@@ -75,7 +75,7 @@ tests:
             exp_annotations:
               summary: 'Prometheus on monitor1 cannot evaluate rules of /etc/prometheus/custom.d/own.rules.yml;own'
               description: 'Their alerts cannot fire. The page /rules of Prometheus shows the error. To check your own file: promtool check rules'
-              runbook: 'docs/runbooks/PrometheusRulesFail.md'
+              runbook_url: '/docs/runbooks.html#prometheusrulesfail'
   - name: 'PrometheusRulesFail is silent: none'
     interval: 1m
     input_series:
@@ -94,7 +94,7 @@ tests:
             exp_annotations:
               summary: 'Prometheus has no Alertmanager'
               description: 'No alerts are sent. Check components.alertmanager in topology.yaml, and whether it is deployed.'
-              runbook: 'docs/runbooks/PrometheusNoAlertmanager.md'
+              runbook_url: '/docs/runbooks.html#prometheusnoalertmanager'
   - name: 'PrometheusNoAlertmanager is silent: there is one'
     interval: 1m
     input_series:
@@ -113,7 +113,7 @@ tests:
             exp_annotations:
               summary: 'Prometheus on monitor1 has dropped 10 alerts'
               description: 'Alertmanager does not respond, or is too slow. These alerts were not sent.'
-              runbook: 'docs/runbooks/PrometheusNotificationsDropped.md'
+              runbook_url: '/docs/runbooks.html#prometheusnotificationsdropped'
   - name: 'PrometheusNotificationsDropped is silent: none since long ago'
     interval: 1m
     input_series:
@@ -132,7 +132,7 @@ tests:
             exp_annotations:
               summary: 'Alertmanager has refused its new configuration'
               description: 'It continues with the previous one. For the error: amtool check-config /etc/prometheus/alertmanager.yml'
-              runbook: 'docs/runbooks/AlertmanagerReloadFailed.md'
+              runbook_url: '/docs/runbooks.html#alertmanagerreloadfailed'
   - name: 'AlertmanagerReloadFailed is silent: it was taken'
     interval: 1m
     input_series:
@@ -152,7 +152,7 @@ tests:
             exp_annotations:
               summary: 'Alertmanager on monitor1 cannot send notifications with email'
               description: '15 notifications failed in 15 minutes. For the reason: journalctl -u prometheus-alertmanager'
-              runbook: 'docs/runbooks/AlertmanagerNotificationsFail.md'
+              runbook_url: '/docs/runbooks.html#alertmanagernotificationsfail'
   - name: 'AlertmanagerNotificationsFail is silent: nothing fails'
     interval: 1m
     input_series:

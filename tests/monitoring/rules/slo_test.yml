@@ -15,7 +15,7 @@ tests:
             exp_annotations:
               summary: 'The monthly error budget for failed requests will be used up within days'
               description: '5% of the requests get a status of 5xx; the objective is 0.1 %.'
-              runbook: 'docs/runbooks/ConfigCenterAvailabilityBurnsFast.md'
+              runbook_url: '/docs/runbooks.html#configcenteravailabilityburnsfast'
   - name: 'ConfigCenterAvailabilityBurnsFast is silent: one in five hundred fails'
     interval: 1m
     input_series:
@@ -36,7 +36,7 @@ tests:
             exp_annotations:
               summary: 'More requests fail than the objective allows'
               description: '0.4% of the requests get a status of 5xx; the objective is 0.1 %.'
-              runbook: 'docs/runbooks/ConfigCenterAvailabilityBurnsSlowly.md'
+              runbook_url: '/docs/runbooks.html#configcenteravailabilityburnsslowly'
   - name: 'ConfigCenterAvailabilityBurnsSlowly is silent: it is over'
     interval: 1m
     input_series:
@@ -59,7 +59,7 @@ tests:
             exp_annotations:
               summary: 'The monthly error budget for slow requests will be used up within days'
               description: '20% of the requests take longer than 250 ms; the objective is 1 %.'
-              runbook: 'docs/runbooks/ConfigCenterLatencyBurnsFast.md'
+              runbook_url: '/docs/runbooks.html#configcenterlatencyburnsfast'
   - name: 'ConfigCenterLatencyBurnsFast is silent: one in fifty is slow'
     interval: 1m
     input_series:
@@ -84,7 +84,7 @@ tests:
             exp_annotations:
               summary: 'More requests are slow than the objective allows'
               description: '4% of the requests take longer than 250 ms; the objective is 1 %.'
-              runbook: 'docs/runbooks/ConfigCenterLatencyBurnsSlowly.md'
+              runbook_url: '/docs/runbooks.html#configcenterlatencyburnsslowly'
   - name: 'ConfigCenterLatencyBurnsSlowly is silent: four in a thousand are'
     interval: 1m
     input_series:
