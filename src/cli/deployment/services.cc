@@ -46,14 +46,7 @@ Result<> services_status(Session& session, const ServicesOptions& options) {
   std::vector<deploy::Probe> probes;
   probes.reserve(services.size());
   for (const deploy::Service& each : services) {
-    probes.push_back(
-        {.host = each.host,
-         .name = each.unit,
-         .script = fmt::format("state=$(systemctl is-active {0} || true)\n"
-                               "[ \"$state\" = active ] || {{ echo \"$state\"; exit 1; }}\n"
-                               "(set +e\n{1}\n) >/dev/null 2>&1 || {{ echo 'active, not ready'; exit 1; }}\n"
-                               "echo \"since $(systemctl show -P ActiveEnterTimestamp {0})\"\n",
-                               each.unit, each.ready)});
+    probes.push_back({.host = each.host, .name = each.unit, .script = deploy::status_script(each)});
   }
   std::vector<deploy::CheckResult> findings;
   {
@@ -119,9 +112,9 @@ Result<> logs(const ServicesOptions& options) {
   for (const deploy::Service& each : services) {
     const auto connection = deploy::connect(installation.topology, installation.topology.host(each.host));
     TRY(const ProcessResult finished,
-        connection->run(
-            deploy::as_root(fmt::format("journalctl -u {} -n {} --no-pager -o short-iso\n", each.unit, options.lines)),
-            {installation.clock, installation.clock.now() + 1min}));
+        connection->run(deploy::as_root(deploy::host_script(
+                            "services", "show_log", {{"unit", each.unit}, {"lines", std::to_string(options.lines)}})),
+                        {installation.clock, installation.clock.now() + 1min}));
     if (!finished.good()) return fail(Code::unavailable, fmt::format("{}: {}", each.host, trim(finished.errors)));
     TRYV(write_output(for_output(translated("== {} on {}\n{}", each.unit, each.host, finished.output))));
   }

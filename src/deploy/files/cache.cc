@@ -128,22 +128,14 @@ std::uint64_t bytes_of(std::string_view size) {
 Step tls_step(const Topology& topology, const Run& run, const std::string& host, std::string_view unit,
               std::string_view file, std::string_view lines) {
   const bool tls = speaks_tls(topology, *topology.cache);
-  const std::string before = fmt::format("{}/before-tls-{}", run.kept(), unit);
+  const ShellVariables variables{{"unit", std::string(unit)},   {"file", std::string(file)},  {"tls", yes_or_no(tls)},
+                                 {"lines", std::string(lines)}, {"kept", std::string(kKept)}, {"run", run.kept()}};
   return {.host = host,
           .name = fmt::format("{} speaks {}", file, tls ? "TLS" : "without TLS"),
-          .check = fmt::format("[ -f {0} ] || exit 0\n"
-                               "if grep -q '^tls-port' {0}; then now=yes; else now=no; fi\n"
-                               "[ $now = {1} ] && exit 0\n"
-                               "echo 'is changed over'; exit 1\n",
-                               file, tls ? "yes" : "no"),
-          .action = fmt::format("install -d -m 0700 {run}; systemctl stop {unit}; cp -p {file} {before}\n"
-                                "sed -i -e '/^port /d' -e '/^tls-/d' {file}\n"
-                                "cat >>{file}{lines}",
-                                fmt::arg("run", run.kept()), fmt::arg("unit", unit), fmt::arg("file", file),
-                                fmt::arg("before", before), fmt::arg("lines", here_document(lines))),
-          .undo = fmt::format("if [ -e {0} ]; then systemctl stop {1}; cp -p {0} {2}; fi\n", before, unit, file),
-          .again = fmt::format("if [ -e {} ]; then\nsystemctl start {}\n{}fi\n", before, unit,
-                               wait_until_ready_as_before(unit))};
+          .check = host_script("cache", "check_cache_tls", variables),
+          .action = host_script("cache", "change_cache_tls", variables),
+          .undo = host_script("cache", "restore_cache_tls", variables),
+          .again = host_script("cache", "start_cache_as_before", variables)};
 }
 
 }  // namespace
@@ -156,6 +148,12 @@ std::string redis_command(const Topology& topology, const Secrets& secrets, Port
   return fmt::format("REDISCLI_AUTH={} redis-cli{} -p {}", secrets.cache,
                      speaks_tls(topology, *topology.cache) ? fmt::format(" --tls --cacert {}", kInstalledCaFile) : "",
                      port);
+}
+
+ShellVariables redis_variables(const Topology& topology, const Secrets& secrets, Port port) {
+  return {{"redis_password", secrets.cache},
+          {"redis_port", std::to_string(port)},
+          {"redis_ca", std::string(speaks_tls(topology, *topology.cache) ? kInstalledCaFile : "")}};
 }
 
 Stage cache_tls_stage(const Topology& topology, const Run& run) {
@@ -176,28 +174,17 @@ Stage cache_memory_stage(const Topology& topology, const Secrets& secrets, const
   const Cache& cache = *topology.cache;
   Stage stage{.name = "memory limit of the cache"};
   if (cache.sentinels.empty()) return stage;
-  const std::string functions = fmt::format(
-      "ask() {{ {} config \"$@\"; }}\n"
-      "limit() {{ ask get maxmemory 2>/dev/null | tail -1; }}\n"
-      "change() {{ [ \"$(ask set maxmemory $1)\" = OK ] && [ \"$(ask rewrite)\" = OK ]; }}\n",
-      redis_command(topology, secrets, cache.port));
-  const std::string before = run.kept() + "/cache-memory";
-  // Before a change to TLS, the server has only a port without it, and redis-cli would wait for its response for ever.
-  const std::string_view port = speaks_tls(topology, cache) ? "tls-port" : "port";
+  const ShellVariables variables = redis_variables(topology, secrets, cache.port) +
+                                   ShellVariables{{"unit", std::string(kCacheUnit)},
+                                                  {"file", std::string(kServerFile)},
+                                                  {"limit", std::to_string(bytes_of(cache.max_memory))},
+                                                  {"run", run.kept()}};
   for (const std::string& host : hosts_of(cache)) {
-    stage.steps.push_back(
-        {.host = host,
-         .name = "memory limit of Redis",
-         .check = fmt::format("systemctl is-active --quiet {} && grep -q '^{} [1-9]' {} || exit 0\n{}"
-                              "now=$(limit)\n"
-                              // 0: no limit. No number: the server does not answer, which its own step reports.
-                              "[ \"$now\" != 0 ] && [ \"$now\" -lt {} ] 2>/dev/null || exit 0\n"
-                              "echo 'will be raised'; exit 1\n",
-                              kCacheUnit, port, kServerFile, functions, bytes_of(cache.max_memory)),
-         .action = fmt::format("{}install -d -m 0700 {}; limit >{}\n"
-                               "change {} || {{ echo 'Redis refuses the new limit: see its log' >&2; exit 1; }}\n",
-                               functions, run.kept(), before, bytes_of(cache.max_memory)),
-         .undo = fmt::format("{}if [ -s {} ]; then change $(cat {}); fi\n", functions, before, before)});
+    stage.steps.push_back({.host = host,
+                           .name = "memory limit of Redis",
+                           .check = host_script("cache", "check_memory_limit", variables),
+                           .action = host_script("cache", "raise_memory_limit", variables),
+                           .undo = host_script("cache", "restore_memory_limit", variables)});
   }
   return stage;
 }

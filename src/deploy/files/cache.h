@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "deploy/files/secrets.h"
+#include "deploy/steps/shell_script.h"
 #include "deploy/steps/step.h"
 #include "deploy/topology/topology.h"
 
@@ -22,6 +23,8 @@ bool speaks_tls(const Topology& topology, const Cache& cache);
 // The beginning of a command for a host of the installation: "redis-cli" with password and port. The caller adds the
 // Redis command.
 std::string redis_command(const Topology& topology, const Secrets& secrets, Port port);
+// The variables that `redis_cli` of scripts/redis.sh needs for the server or sentinel on this port.
+ShellVariables redis_variables(const Topology& topology, const Secrets& secrets, Port port);
 
 // Switches the files that Redis and the Sentinels rewrite themselves to TLS or back to plain TCP. Stops their service;
 // the next stage starts it.

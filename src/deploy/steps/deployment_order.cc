@@ -31,24 +31,6 @@ Stage configure_stage(const DesiredState& desired) {
   return stage;
 }
 
-// Notes which of the $stale services run, so that undo can start them again.
-std::string note_removed_services(const std::string& folder) {
-  return fmt::format(
-      "install -d -m 0700 {}\n"
-      "for each in $stale; do if systemctl is-active --quiet $each; then cp {}/started/$each {}/; fi; done\n",
-      folder, kKept, folder);
-}
-
-std::string start_removed_services(const std::string& folder) {
-  return fmt::format(
-      "status=0\n"
-      "for each in $(ls {} 2>/dev/null); do\n"
-      "  systemctl enable --now --quiet $each && mv {}/$each {}/started/ && (\n{}) || status=1\n"
-      "done\n"
-      "exit $status\n",
-      folder, folder, kKept, wait_until_ready_as_before("$each"));
-}
-
 // Stops services that no longer belong to their hosts: either the nodes or all others.
 Stage removed_services_stage(const DesiredState& desired, bool nodes) {
   Stage stage{.name = nodes ? "nodes no longer" : "no longer"};
@@ -57,27 +39,20 @@ Stage removed_services_stage(const DesiredState& desired, bool nodes) {
     std::string own;
     for (const Service& service : services)
       if (service.host == host.name) own += " " + service.unit;
-    const std::string find = fmt::format(
-        "stale=; for each in $(ls {}/started 2>/dev/null | grep {} {}); do case \"{} \" in *\" $each \"*) ;; *) "
-        "stale=\"$stale "
-        "$each\" ;; "
-        "esac; done\n",
-        kKept, nodes ? "-x" : "-vx", kServiceUnit, own);
-    const std::string removed = desired.run.kept() + "/removed";
-    stage.steps.push_back(
-        {.host = host.name,
-         .name = nodes ? "removed nodes" : "removed services",
-         .check = find + "[ -z \"$stale\" ] && exit 0\necho \"will be stopped:$stale; their data are kept\"; exit 1\n",
-         // Renames the data folder, because a node that is added again must start without old data.
-         .action = find + (nodes ? "" : note_removed_services(removed)) +
-                   fmt::format("for each in $stale; do systemctl disable --now --quiet $each; rm -f "
-                               "{}/started/$each\n"
-                               "  if [ $each = {} ] && [ -e {} ]; then mv {} {}.left-$(date +%s); fi\ndone\n",
-                               kKept, kServiceUnit, desired.topology.app.data_dir, desired.topology.app.data_dir,
-                               desired.topology.app.data_dir),
-         .undo = "",
-         // Not for a node: it has already left the cluster.
-         .again = nodes ? "" : start_removed_services(removed)});
+    const ShellVariables variables{{"kept", std::string(kKept)},
+                                   {"run", desired.run.kept()},
+                                   {"own", own},
+                                   {"nodes", yes_or_no(nodes)},
+                                   {"node_unit", std::string(kServiceUnit)},
+                                   {"data", desired.topology.app.data_dir}};
+    stage.steps.push_back({.host = host.name,
+                           .name = nodes ? "removed nodes" : "removed services",
+                           .check = host_script("removed_services", "check_removed_services", variables),
+                           .action = nodes ? host_script("removed_services", "stop_removed_node", variables)
+                                           : host_script("removed_services", "stop_removed_services", variables),
+                           .undo = "",
+                           // Not for a node: it has already left the cluster.
+                           .again = nodes ? "" : host_script("removed_services", "start_removed_services", variables)});
   }
   return stage;
 }
@@ -88,12 +63,12 @@ bool is_replica(const Topology& topology, const Service& service) {
 }
 
 Step only_if_inactive(Step step, std::string_view unit) {
-  step.check = fmt::format("systemctl is-active --quiet {} && exit 0\n{}", unit, step.check);
+  step.check = host_script("services", "skip_if_active", {{"unit", std::string(unit)}}) + step.check;
   return step;
 }
 
 Step only_if_active(Step step, std::string_view unit) {
-  step.check = fmt::format("systemctl is-active --quiet {} || exit 0\n{}", unit, step.check);
+  step.check = host_script("services", "skip_if_inactive", {{"unit", std::string(unit)}}) + step.check;
   return step;
 }
 
@@ -102,20 +77,12 @@ Step only_if_active(Step step, std::string_view unit) {
 // the script that starts the previous release.
 std::string start_either_release(const std::string& start_previous, const DesiredState& desired,
                                  const Service& service) {
-  return fmt::format(
-      "if ! (\n{previous}\n); then\n"
-      // If the release is the same, another attempt would be useless.
-      "[ \"$(cat {run}/release 2>/dev/null)\" != releases/{name} ] || exit 1\n"
-      "{choose}"
-      "rm -f {kept}/started/{unit}\n"  // the next deployment restarts it, also with the same release
-      "systemctl reset-failed {unit} 2>/dev/null || true\n"
-      "systemctl --no-block restart {unit}\n"
-      "{ready}"
-      "echo 'the previous release does not start, so this node runs the new one again' >&2; exit 1\n"
-      "fi\n",
-      fmt::arg("previous", start_previous), fmt::arg("run", desired.run.kept()), fmt::arg("name", desired.release.name),
-      fmt::arg("choose", choose_release(desired.release, desired.run)), fmt::arg("kept", kKept),
-      fmt::arg("unit", service.unit), fmt::arg("ready", wait_until_ready(service)));
+  return host_script(
+             "services", "try_previous_release",
+             {{"start_previous", start_previous}, {"run", desired.run.kept()}, {"release", desired.release.name}}) +
+         choose_release(desired.release, desired.run) +
+         host_script("services", "restart_with_new_release",
+                     {{"unit", service.unit}, {"ready", service.ready}, {"kept", std::string(kKept)}});
 }
 
 Step running_step_of(const DesiredState& desired, const Service& service) {
@@ -175,9 +142,10 @@ Stages stages_to_stop(const std::vector<Service>& services) {
 Stages stages_to_restart(const DesiredState& desired, const std::vector<Service>& services) {
   Stages stages = staged(desired.topology, services, [&](const Service& service) {
     Step step = running_step_of(desired, service);
-    const std::string done = fmt::format("{}/restarted-{}", desired.run.kept(), service.unit);
-    step.check = fmt::format("[ -e {} ] && exit 0\necho 'will be restarted'; exit 1\n", done);
-    step.action += fmt::format("touch {}\n", done);
+    const ShellVariables variables{{"marker", fmt::format("{}/restarted-{}", desired.run.kept(), service.unit)},
+                                   {"message", "will be restarted"}};
+    step.check = host_script("common", "check_marker", variables);
+    step.action += host_script("common", "set_marker", variables);
     return step;
   });
   for (Stage& stage : stages) {

@@ -49,8 +49,7 @@ std::string checks_script(const std::vector<Planned>& steps, const std::string& 
 
 // Ends the script on a host without systemd; "" if no check needs systemd.
 std::string needs_systemd(const std::vector<Planned>& steps) {
-  const bool needs =
-      std::ranges::any_of(steps, [](const Planned& each) { return each.step->check.contains("systemctl"); });
+  const bool needs = std::ranges::any_of(steps, [](const Planned& each) { return each.step->needs_systemd; });
   return needs ? fmt::format("[ -d /run/systemd/system ] || exit {}\n", kNoSystemd) : "";
 }
 

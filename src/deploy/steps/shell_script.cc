@@ -50,6 +50,15 @@ std::string here_document(std::string_view content) {
   return fmt::format(" <<'{0}'\n{1}{2}{0}\n", end, content, content.empty() || content.ends_with('\n') ? "" : "\n");
 }
 
+ShellVariables operator+(ShellVariables first, const ShellVariables& second) {
+  first.insert(first.end(), second.begin(), second.end());
+  return first;
+}
+
+std::string yes_or_no(bool value) {
+  return value ? "yes" : "no";
+}
+
 std::string host_script(std::string_view file, std::string_view function, const ShellVariables& variables) {
   std::string script = with_sourced_files(fmt::format("{}.sh", file));
   for (const auto& [name, value] : variables)

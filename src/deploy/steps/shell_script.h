@@ -18,6 +18,12 @@ std::string here_document(std::string_view content);
 // Names and values of shell variables. A value can be any text without a NUL byte.
 using ShellVariables = std::vector<std::pair<std::string_view, std::string>>;
 
+// The variables of both. Of two with the same name, the later one counts.
+ShellVariables operator+(ShellVariables first, const ShellVariables& second);
+
+// The value of a variable that is a switch: "yes" or "no".
+std::string yes_or_no(bool value);
+
 // A script for bash that sets the variables and calls `function` of deploy/scripts/`file`.sh. A line "source NAME.sh"
 // in that file is replaced by the other file. The variables are not exported, so secrets in them reach no process.
 // A function begins with `: "${name?}"` for each variable that it needs. If there is no such file, the script fails.

@@ -42,6 +42,7 @@ struct Step {
   std::optional<Upload> upload = {};      // before the action
   std::optional<Download> download = {};  // after the action
   std::chrono::seconds timeout{120};      // for the action
+  bool needs_systemd = false;             // then a host without systemd is refused before any step runs
 };
 
 inline constexpr int kChangedByHand = 3;

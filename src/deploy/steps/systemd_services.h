@@ -32,9 +32,8 @@ std::string unit_of(std::string_view path);
 // A script that waits until the service is ready, or fails with the reason.
 std::string wait_until_ready(const Service& service);
 
-// The same for a service that an undo has started again. It has its previous settings, so this uses the readiness check
-// of its last successful start, which is stored on the host. `unit` may be a shell variable.
-std::string wait_until_ready_as_before(std::string_view unit);
+// A script that prints the state of the service in one line, and fails if it is not ready.
+std::string status_script(const Service& service);
 
 // Starts or restarts the service if it does not run with the current files, and waits until it is ready. `release`: for
 // a node, the release that it runs. Undo stops a service that was not active before, and restarts others with their

@@ -1,0 +1,69 @@
+#!/bin/bash
+# Changes the settings of a Redis server or sentinel that writes its $file itself, so that a deployment cannot replace it.
+source redis.sh
+source services.sh
+
+# $tls: yes or no.
+check_cache_tls() {
+  : "${file?}" "${tls?}"
+  [[ -f "$file" ]] || return 0
+  local now=no
+  if grep -q '^tls-port' "$file"; then now=yes; fi
+  [[ "$now" == "$tls" ]] || pending 'is changed over'
+}
+
+# $lines: the new settings of ports and certificates.
+change_cache_tls() {
+  : "${unit?}" "${file?}" "${lines?}" "${run?}"
+  install -d -m 0700 "$run"
+  systemctl stop "$unit"
+  cp -p "$file" "$run/before-tls-$unit"
+  sed -i -e '/^port /d' -e '/^tls-/d' "$file"
+  printf '%s\n' "${lines%$'\n'}" >>"$file"
+}
+
+restore_cache_tls() {
+  : "${unit?}" "${file?}" "${run?}"
+  [[ -e "$run/before-tls-$unit" ]] || return 0
+  systemctl stop "$unit"
+  cp -p "$run/before-tls-$unit" "$file"
+}
+
+start_cache_as_before() {
+  : "${unit?}" "${run?}"
+  [[ -e "$run/before-tls-$unit" ]] || return 0
+  start_as_before
+}
+
+memory_limit() {
+  redis_cli config get maxmemory 2>/dev/null | tail -1
+}
+
+# set_memory_limit BYTES
+set_memory_limit() {
+  [[ "$(redis_cli config set maxmemory "$1")" == OK && "$(redis_cli config rewrite)" == OK ]]
+}
+
+check_memory_limit() {
+  : "${file?}" "${limit?}" "${redis_ca?}"
+  skip_if_inactive
+  # Before a change to TLS, the server has only a port without it, and redis-cli would wait for ever.
+  grep -q "^${redis_ca:+tls-}port [1-9]" "$file" || return 0
+  local now
+  now=$(memory_limit)
+  # 0: no limit. No number: the server does not answer, which its own step reports.
+  if [[ "$now" =~ ^[1-9][0-9]*$ ]] && ((now < limit)); then pending 'will be raised'; fi
+}
+
+raise_memory_limit() {
+  : "${limit?}" "${run?}"
+  install -d -m 0700 "$run"
+  memory_limit >"$run/cache-memory"
+  set_memory_limit "$limit" || die 'Redis refuses the new limit: see its log'
+}
+
+restore_memory_limit() {
+  : "${run?}"
+  [[ -s "$run/cache-memory" ]] || return 0
+  set_memory_limit "$(cat "$run/cache-memory")"
+}
