@@ -13,54 +13,24 @@ namespace cc::deploy {
 namespace {
 
 Step packages_step(const Topology& topology, const Host& host) {
-  const std::string packages = fmt::format("{}", fmt::join(packages_of(topology, host), " "));
+  const ShellVariables variables =
+      apt_variables(topology) +
+      ShellVariables{{"packages", fmt::format("{}", fmt::join(packages_of(topology, host), " "))}};
   return {.host = host.name,
           .name = "packages",
-          .check = fmt::format("missing=\nfor each in {}; do\n"
-                               "  case \"$(dpkg-query -W -f='${{db:Status-Abbrev}}' $each 2>/dev/null)\" in ii*) ;; *) "
-                               "missing=\"$missing $each\" ;; esac\n"
-                               "done\n"
-                               "[ -z \"$missing\" ] && exit 0\n"
-                               "echo \"will be installed:$missing\"; exit 1\n",
-                               packages),
-          // Prevents services from starting before their configuration exists.
-          .action =
-              fmt::format("export DEBIAN_FRONTEND=noninteractive\n"
-                          "if [ ! -e /usr/sbin/policy-rc.d ]; then\n"
-                          "  trap 'rm -f /usr/sbin/policy-rc.d' EXIT\n"
-                          "  printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d; chmod 755 /usr/sbin/policy-rc.d\n"
-                          "fi\n"
-                          "install() {{ apt-get install -y -q --no-install-recommends {arguments} -o "
-                          "Dpkg::Options::=--force-confold {packages}; }}\n"
-                          "if ! said=$(install 2>&1); then\n"
-                          "  {update}"
-                          "  if ! said=$(install 2>&1); then echo \"$said\" | grep -E '^E:|^dpkg: error' >&2 || echo "
-                          "\"$said\" | tail -5 "
-                          ">&2; exit 1; fi\n"
-                          "fi\n",
-                          fmt::arg("packages", packages), fmt::arg("arguments", apt_arguments(topology)),
-                          fmt::arg("update", apt_update(topology))),
+          .check = host_script("install", "check_packages", variables),
+          .action = host_script("install", "install_packages", variables),
           .undo = "",
           .timeout = std::chrono::minutes(15)};
 }
 
 Step user_step(const Topology& topology, const Host& host) {
-  return {
-      .host = host.name,
-      .name = "user config-center and its folders",
-      .check =
-          "id config-center >/dev/null 2>&1 || { echo 'will be created'; exit 1; }\n"
-          "[ \"$(stat -c '%a %U' /etc/config-center/secrets 2>/dev/null)\" = '700 config-center' ] || { echo "
-          "'folders will be created'; exit 1; }\n"
-          "[ -d /opt/config-center/releases ] || { echo 'folders will be created'; exit 1; }\n",
-      .action = fmt::format(
-          "id config-center >/dev/null 2>&1 || useradd --system --user-group --home-dir {} --no-create-home --shell "
-          "/usr/sbin/nologin config-center\n"
-          "install -d -m 0755 {}/releases\n"
-          "install -d -m 0750 -g config-center /etc/config-center\n"
-          "install -d -m 0700 -o config-center -g config-center /etc/config-center/secrets\n",
-          topology.app.data_dir, kServiceFolder),
-      .undo = ""};
+  const ShellVariables variables{{"service_folder", std::string(kServiceFolder)}, {"data", topology.app.data_dir}};
+  return {.host = host.name,
+          .name = "user config-center and its folders",
+          .check = host_script("install", "check_user", variables),
+          .action = host_script("install", "create_user", variables),
+          .undo = ""};
 }
 
 Step grafana_step(const Topology& topology, const Grafana& grafana) {

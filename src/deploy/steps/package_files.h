@@ -1,10 +1,12 @@
 // Installs packages from files of the operator, for hosts without access to a package repository. Each host gets a
-// local repository with these files, from which APT installs packages and their dependencies.
+// local repository with these files, from which APT installs packages and their dependencies. Files in a
+// folder with the name of a release of Debian, such as "13", are only for hosts of that release.
 #pragma once
 
 #include <string>
 #include <string_view>
 
+#include "deploy/steps/shell_script.h"
 #include "deploy/steps/step.h"
 #include "deploy/topology/topology.h"
 
@@ -13,6 +15,9 @@ namespace cc::deploy {
 inline constexpr std::string_view kPackagesFolder = "/var/lib/config-center-packages";  // on the hosts
 
 Step package_files_step(const Topology& topology, const Host& host);
+
+// The variables that scripts/apt.sh needs. If the topology names package files, APT uses no other sources.
+ShellVariables apt_variables(const Topology& topology);
 
 // Arguments for apt-get: it waits for a running apt. If the topology names package files, it uses no other sources.
 std::string apt_arguments(const Topology& topology);

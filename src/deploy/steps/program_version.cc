@@ -22,7 +22,7 @@ std::unexpected<Error> no_package(const Path& file, std::string_view why) {
 }
 
 struct Manifest {
-  std::string name, version, dependencies;
+  std::string name, version, dependencies, architecture;
 };
 
 Result<std::string> field(const Path& package, const char* name, const Deadline& until) {
@@ -36,6 +36,7 @@ Result<Manifest> manifest_of_deb(const Path& package, const Deadline& until) {
   TRY(manifest.name, field(package, "Package", until));
   TRY(manifest.version, field(package, "Version", until));
   TRY(manifest.dependencies, field(package, "Depends", until));
+  TRY(manifest.architecture, field(package, "Architecture", until));
   return manifest;
 }
 
@@ -46,8 +47,9 @@ Result<Manifest> manifest_of_archive(const Path& package, const Deadline& until)
   boost::system::error_code error;
   const boost::json::value all = boost::json::parse(finished.output, error);
   Manifest manifest;
-  for (const auto& [key, into] : {std::pair("name", &manifest.name), std::pair("version", &manifest.version),
-                                  std::pair("depends", &manifest.dependencies)}) {
+  for (const auto& [key, into] :
+       {std::pair("name", &manifest.name), std::pair("version", &manifest.version),
+        std::pair("depends", &manifest.dependencies), std::pair("architecture", &manifest.architecture)}) {
     const boost::json::value* value = error || !all.is_object() ? nullptr : all.get_object().if_contains(key);
     if (value == nullptr || !value->is_string()) return no_package(package, fmt::format("its manifest has no {}", key));
     *into = value->get_string();
@@ -65,6 +67,14 @@ std::string Release::folder() const {
   return fmt::format("{}/releases/{}", kServiceFolder, name);
 }
 
+std::string Release::least_libc() const {
+  constexpr std::string_view kBefore = "libc6 (>= ";
+  const auto found = dependencies.find(kBefore);
+  if (found == std::string::npos) return "";
+  const auto begin = found + kBefore.size();
+  return dependencies.substr(begin, dependencies.find_first_not_of("0123456789.", begin) - begin);
+}
+
 Result<Release> read_release(const Path& package, const Deadline& until) {
   TRY(const std::string bytes, read_file(package));
   Release release{.package = package};
@@ -73,6 +83,7 @@ Result<Release> read_release(const Path& package, const Deadline& until) {
   if (manifest.name != "config-center") return no_package(package, fmt::format("but of {}'s", manifest.name));
   release.version = manifest.version;
   release.dependencies = manifest.dependencies;
+  release.architecture = manifest.architecture;
   release.name = fmt::format("{}-{}", release.version, sha256_hex(bytes).substr(0, 12));
   return release;
 }
@@ -84,43 +95,20 @@ Release release_on_hosts(const std::string& name) {
 Stage release_stage(const Topology& topology, const Release& release) {
   Stage stage{.name = "package"};
   const std::string there = fmt::format("/var/tmp/config-center-{}{}", release.name, release.form());
-  const std::string unpack = release.form() == kForms[1]
-                                 ? fmt::format("tar -xzOf {} --wildcards 'config-center-*/bin/config-center'", there)
-                                 : fmt::format("dpkg-deb --fsys-tarfile {} | tar -xO ./usr/bin/config-center", there);
+  const ShellVariables variables =
+      apt_variables(topology) + ShellVariables{{"service_folder", std::string(kServiceFolder)},
+                                               {"release", release.name},
+                                               {"current", std::string(kCurrentRelease)},
+                                               {"uploaded", there},
+                                               {"depends", release.dependencies}};
   for (const std::string& host : topology.app.hosts) {
-    Step step{.host = host,
-              .name = "release " + release.name,
-              .check = fmt::format("[ -x {}/bin/config-center ] && exit 0\necho 'will be installed'; exit 1\n",
-                                   release.folder())};
+    Step step{
+        .host = host, .name = "release " + release.name, .check = host_script("release", "check_release", variables)};
     if (release.package.empty()) {
-      step.action = fmt::format(
-          "echo 'release {} is no longer on this host: give its package with --package' >&2; exit 1\n", release.name);
+      step.action = host_script("release", "refuse_missing_release", variables);
     } else {
       step.upload = Upload{.from = release.package, .to = there};
-      // Unpacks into a temporary folder and then renames it, so that a release is complete or missing.
-      step.action = fmt::format(
-          "trap 'rm -rf {there} {folder}.new' EXIT\n"
-          "export DEBIAN_FRONTEND=noninteractive\n"
-          "satisfy() {{ apt-get satisfy -y --no-install-recommends {arguments} {depends} >/dev/null; }}\n"
-          "if ! satisfy 2>/dev/null; then\n"
-          "  {update}"
-          "  satisfy\n"
-          "fi\n"
-          "need=$(( $(stat -c %s {there}) * 5 / 1024 )) free=$(df -Pk {app} | awk 'NR==2 {{print $4}}')\n"
-          "[ $free -ge $need ] || {{ echo \"not enough disk space: $free KB are free on the disk of {app}, but $need "
-          "KB "
-          "are needed\" >&2; exit 1; }}\n"
-          "rm -rf {folder}.new; install -d -m 0755 {folder}.new/bin\n"
-          "{unpack} >{folder}.new/bin/config-center\n"
-          "chmod 0755 {folder}.new/bin/config-center\n"
-          "{folder}.new/bin/config-center version >/dev/null\n"
-          "mv {folder}.new {folder}\n"
-          // The link is needed to validate settings and for `health` before the first start of a node.
-          "[ -e {current} ] || ln -s releases/{name} {current}\n",
-          fmt::arg("there", there), fmt::arg("folder", release.folder()), fmt::arg("unpack", unpack),
-          fmt::arg("arguments", apt_arguments(topology)), fmt::arg("update", apt_update(topology)),
-          fmt::arg("depends", shell_word(release.dependencies)), fmt::arg("current", kCurrentRelease),
-          fmt::arg("name", release.name), fmt::arg("app", kServiceFolder));
+      step.action = host_script("release", "install_release", variables);
       step.timeout = std::chrono::minutes(10);
     }
     stage.steps.push_back(std::move(step));
@@ -129,18 +117,13 @@ Stage release_stage(const Topology& topology, const Release& release) {
 }
 
 std::string choose_release(const Release& release, const Run& run) {
-  return fmt::format(
-      "install -d -m 0700 {run}\n"
-      "[ -e {run}/release ] || readlink {current} >{run}/release || true\n"
-      "ln -sfn releases/{name} {current}.new; mv -T {current}.new {current}\n",
-      fmt::arg("run", run.kept()), fmt::arg("current", kCurrentRelease), fmt::arg("name", release.name));
+  return host_script("release", "choose_release",
+                     {{"run", run.kept()}, {"current", std::string(kCurrentRelease)}, {"release", release.name}});
 }
 
 std::string choose_release_before(const Run& run) {
-  return fmt::format(
-      "if [ -s {run}/release ]; then ln -sfn \"$(cat {run}/release)\" {current}.new; mv -T {current}.new {current}; "
-      "fi\n",
-      fmt::arg("run", run.kept()), fmt::arg("current", kCurrentRelease));
+  return host_script("release", "choose_release_before",
+                     {{"run", run.kept()}, {"current", std::string(kCurrentRelease)}});
 }
 
 }  // namespace cc::deploy

@@ -19,9 +19,11 @@ struct Release {
   std::string name;               // "0.1.0-3f2a91bc04de": the version, and what the package's bytes are
   std::string version;            // "0.1.0"
   std::string dependencies;       // the Depends field of the Debian package
+  std::string architecture;       // "amd64"; empty if unknown
   Path package;                   // a .deb or .tar.gz of script/package; empty: the release is already on the hosts
   std::string_view form() const;  // the suffix of the package, one of kForms
   std::string folder() const;
+  std::string least_libc() const;  // "2.36"; empty if unknown
 };
 
 // Returns invalid_argument with advice if the file is not a package of config-center.

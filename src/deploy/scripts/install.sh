@@ -1,0 +1,79 @@
+#!/bin/bash
+# What a host needs before it is configured: packages, and the user of the node.
+source apt.sh
+
+# $packages: names, separated by blanks.
+check_packages() {
+  : "${packages?}"
+  local package missing=
+  for package in $packages; do
+    is_installed "$package" || missing+=" $package"
+  done
+  [[ -z "$missing" ]] || pending "will be installed:$missing"
+}
+
+install_packages() {
+  : "${packages?}"
+  local names
+  read -ra names <<<"$packages"
+  # Services must not start before their configuration exists.
+  if [[ ! -e /usr/sbin/policy-rc.d ]]; then
+    trap 'rm -f /usr/sbin/policy-rc.d' EXIT
+    printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d
+    chmod 755 /usr/sbin/policy-rc.d
+  fi
+  apt_install install "${names[@]}"
+}
+
+check_user() {
+  : "${service_folder?}"
+  id config-center >/dev/null 2>&1 || pending 'will be created'
+  [[ "$(stat -c '%a %U' /etc/config-center/secrets 2>/dev/null)" == '700 config-center' && -d "$service_folder/releases" ]] ||
+    pending 'folders will be created'
+}
+
+create_user() {
+  : "${service_folder?}" "${data?}"
+  id config-center >/dev/null 2>&1 ||
+    useradd --system --user-group --home-dir "$data" --no-create-home --shell /usr/sbin/nologin config-center
+  install -d -m 0755 "$service_folder/releases"
+  install -d -m 0750 -g config-center /etc/config-center
+  install -d -m 0700 -o config-center -g config-center /etc/config-center/secrets
+}
+
+debian_release() {
+  sed -n 's/^VERSION_ID="\?\([0-9]*\).*/\1/p' /etc/os-release
+}
+
+check_package_files() {
+  : "${folder?}" "${fingerprint?}"
+  [[ "$(cat "$folder/fingerprint" 2>/dev/null)" == "$fingerprint $(debian_release)" ]] || pending 'will be uploaded'
+}
+
+# Makes a repository in $folder from the archive $uploaded: of its files, and of those in its folder for this release of
+# Debian. Does the same as dpkg-scanpackages, which minimal systems do not have.
+install_package_files() {
+  : "${folder?}" "${fingerprint?}" "${uploaded?}"
+  local file release
+  release=$(debian_release)
+  trap 'rm -rf "$uploaded" "$folder.new"' EXIT
+  rm -rf "$folder.new"
+  install -d -m 0755 "$folder.new"
+  cd "$folder.new" || exit
+  tar -xf "$uploaded" --no-same-owner
+  [[ ! -d "$release" ]] || find "$release" -maxdepth 1 -name '*.deb' -exec mv -t . {} +
+  find . -mindepth 1 -maxdepth 1 ! -name '*.deb' -exec rm -rf {} +
+  compgen -G '*.deb' >/dev/null || die "the folder in the setting packages of the topology has no .deb files for Debian $release"
+  for file in *.deb; do
+    dpkg-deb -f "./$file"
+    printf 'Filename: ./%s\nSize: %s\nSHA256: %s\n\n' "$file" "$(stat -c %s "./$file")" "$(sha256sum <"$file" | cut -d' ' -f1)"
+  done >Packages
+  echo "deb [trusted=yes] file:$folder ./" >sources.list
+  chmod 0644 ./*
+  chmod 0755 .
+  cd /
+  rm -rf "$folder"
+  mv "$folder.new" "$folder"
+  apt_update
+  echo "$fingerprint $release" >"$folder/fingerprint"
+}
