@@ -1,6 +1,7 @@
 """Temporary hosts with systemd, SSH and their own addresses, on this machine. The script testhosts creates them."""
 
 import contextlib
+import fcntl
 import os
 import pathlib
 import re
@@ -10,17 +11,34 @@ import tempfile
 
 REPOSITORY = pathlib.Path(__file__).resolve().parent.parent.parent
 TESTHOSTS = pathlib.Path(__file__).with_name("testhosts")
-# As in testhosts.
-FOLDER = pathlib.Path(os.environ.get("CONFIG_CENTER_TEST_BED", "/var/tmp/config-center-hosts"))
-NETWORK = "10.78.0"
-DEBS = FOLDER / "packages"  # the files of the servers that are installed on the hosts
+TOP = pathlib.Path("/var/tmp/config-center-hosts")  # as in testhosts, like FOLDER and NETWORK
+RELEASE = os.environ.get("CONFIG_CENTER_TEST_RELEASE", "12")  # of Debian, for hosts that name none
+DEBS = TOP / f"debian-{RELEASE}" / "packages"  # the files of the servers that are installed on the hosts
+
+
+def _claim_a_bed():
+    """The number of a bed that belongs to this process until it ends. Bed 0 is for hosts that are started by hand."""
+    TOP.mkdir(exist_ok=True)
+    for number in range(1, 10):
+        lock = os.open(TOP / f"bed-{number}.lock", os.O_CREAT | os.O_WRONLY)
+        try:
+            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            return number
+        except BlockingIOError:
+            os.close(lock)
+    raise AssertionError("all beds are in use")
+
+
+NUMBER = _claim_a_bed()
+FOLDER = TOP / f"bed-{NUMBER}"
+NETWORK = f"10.78.{NUMBER}"
 
 
 class Bed:
-    """Starts new hosts with these `names`. `ssh` in environment() reaches them, and knows no other host keys."""
+    """Starts new `hosts`: names, or NAME:RELEASE. `ssh` in environment() reaches them, and knows no other host keys."""
 
-    def __init__(self, names, tmp_path):
-        self.names = names
+    def __init__(self, hosts, tmp_path):
+        self.names = [host.partition(":")[0] for host in hosts]
         self.processes = []  # that work on the hosts in the background; close() ends them
         self._bin = tmp_path / "bin"
         self._bin.mkdir()
@@ -28,17 +46,18 @@ class Bed:
         ssh = self._bin / "ssh"
         ssh.write_text(
             f"#!/bin/sh\nexec /usr/bin/ssh -F {FOLDER}/ssh_config -o UserKnownHostsFile={FOLDER}/known_hosts "
-            f'-i {FOLDER}/id_ed25519 -o "ControlPath={self._sockets}/%C" "$@"\n'
+            f'-i {TOP}/id_ed25519 -o "ControlPath={self._sockets}/%C" "$@"\n'
         )
         ssh.chmod(0o755)
         try:
-            self("up", *names, timeout=1800)  # the first run creates the base tree
+            self("up", *hosts, timeout=1800)  # the first run creates the base tree
         except BaseException:
             self.close()
             raise
 
     def __call__(self, *words, timeout=300):
-        done = subprocess.run([TESTHOSTS, *words], capture_output=True, text=True, timeout=timeout)
+        variables = dict(os.environ, CONFIG_CENTER_TEST_BED=str(NUMBER))
+        done = subprocess.run([TESTHOSTS, *words], env=variables, capture_output=True, text=True, timeout=timeout)
         assert done.returncode == 0, f"testhosts {' '.join(words)}: {done.stdout}{done.stderr}"
         return done.stdout
 
@@ -50,6 +69,12 @@ class Bed:
             subprocess.run(["ssh", "-S", socket, "-O", "exit", "any"], capture_output=True, timeout=60)
         self("down")
         shutil.rmtree(self._sockets)
+
+    def reinstall(self, name, release):
+        """Replaces the host with an empty one."""
+        # The shared connection would notice the loss only with the next command, which would fail.
+        subprocess.run([self._bin / "ssh", "-O", "exit", f"deploy@{self.address(name)}"], capture_output=True)
+        self("reinstall", f"{name}:{release}", timeout=1800)
 
     def environment(self):
         return dict(os.environ, PATH=f"{self._bin}:{os.environ['PATH']}")

@@ -107,7 +107,7 @@ class Packages:
         subprocess.run(["dpkg-deb", "-R", self.good, tree], check=True)
         change(tree)
         subprocess.run(
-            ["dpkg-deb", "--root-owner-group", "-Zgzip", "-b", tree, package], check=True, capture_output=True
+            ["dpkg-deb", "--root-owner-group", "-Zzstd", "-z1", "-b", tree, package], check=True, capture_output=True
         )
         return package
 

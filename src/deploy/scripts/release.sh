@@ -14,6 +14,7 @@ refuse_missing_release() {
 
 # unpack_program FOLDER: bin and lib of the package $uploaded.
 unpack_program() {
+  : "${uploaded?}"
   if [[ "$uploaded" == *.deb ]]; then
     dpkg-deb --fsys-tarfile "$uploaded" | tar -x -C "$1" --no-same-owner --exclude=./usr/share --strip-components=2 ./usr
   else
