@@ -1,46 +1,43 @@
 #include <fmt/format.h>
 
-#include "deploy/files/cache.h"
+#include "deploy/files/server_settings.h"
 #include "playground/component_group.h"
 
 namespace cc::playground {
 namespace {
 
+deploy::Cache cache_of_playground() {
+  deploy::Cache cache{.primary = "redis1", .primary_name = std::string(kPrimaryName), .max_memory = "64mb"};
+  for (unsigned number = 2; number <= kCaches; ++number)
+    cache.replicas.push_back(numbered("redis", number));
+  for (unsigned number = 1; number <= kSentinels; ++number)
+    cache.sentinels.push_back(numbered("sentinel", number));
+  return cache;
+}
+
 std::string places(const Site& site, const std::string& name) {
-  return fmt::format(
-      "bind 127.0.0.1\n"
-      "port 0\n"
-      "tls-port {0}\n"
-      "tls-cert-file \"{1}/host.pem\"\n"
-      "tls-key-file \"{1}/host.pem.key\"\n"
-      "tls-ca-cert-file \"{1}/ca.pem\"\n"
-      "tls-auth-clients no\n"
-      "tls-replication yes\n"
-      "dir \"{1}\"\n",
-      site.port(name), (site.folder / name).string());
+  const std::string folder = (site.folder / name).string();
+  const deploy::TlsPaths tls{
+      .certificate = folder + "/host.pem", .key = folder + "/host.pem.key", .ca = folder + "/ca.pem"};
+  return fmt::format("bind 127.0.0.1\n{}dir \"{}\"\n", deploy::redis_port_settings(site.port(name), tls), folder);
 }
 
 std::string server_settings(const Site& site, unsigned number) {
   const std::string name = numbered("redis", number);
   std::string text = places(site, name) + "save \"\"\nrepl-diskless-sync-delay 0\n";
-  const deploy::Cache cache{.primary = "redis1", .replicas = {"redis2"}, .sentinels = {}, .max_memory = "64mb"};
-  for (const deploy::CacheSetting& setting : deploy::cache_settings(cache, site.secrets))
-    text += fmt::format("{} {}\n", setting.name, setting.value);
+  text += deploy::redis_password_settings(site.secrets.cache);
+  text += deploy::redis_text(deploy::redis_data_settings(cache_of_playground()));
   text += fmt::format("replica-announce-ip 127.0.0.1\nreplica-announce-port {}\n", site.port(name));
   if (number > 1) text += fmt::format("replicaof 127.0.0.1 {}\n", site.port("redis1"));
   return text;
 }
 
 std::string sentinel_settings(const Site& site, const std::string& name) {
-  return places(site, name) + fmt::format(
-                                  "requirepass {0}\n"
-                                  "sentinel sentinel-pass {0}\n"
-                                  "sentinel monitor {1} 127.0.0.1 {2} {3}\n"
-                                  "sentinel auth-pass {1} {0}\n"
-                                  "sentinel down-after-milliseconds {1} 5000\n"
-                                  "sentinel failover-timeout {1} 60000\n"
-                                  "sentinel parallel-syncs {1} 1\n",
-                                  site.secrets.cache, kPrimaryName, site.port("redis1"), kSentinels / 2 + 1);
+  return places(site, name) + deploy::sentinel_settings(cache_of_playground(), {.address = "127.0.0.1",
+                                                                                .port = site.port(name),
+                                                                                .primary = "127.0.0.1",
+                                                                                .primary_port = site.port("redis1"),
+                                                                                .password = site.secrets.cache});
 }
 
 }  // namespace

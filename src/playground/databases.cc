@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "deploy/files/database.h"
+#include "deploy/files/server_settings.h"
 #include "playground/component_group.h"
 
 namespace cc::playground {
@@ -54,36 +55,30 @@ std::string connection_to_primary(const Site& site, const std::string& name) {
 
 std::string settings(const Site& site, unsigned number) {
   const std::string name = numbered("postgres", number);
-  std::string text = fmt::format(
-      "listen_addresses = '127.0.0.1'\n"
-      "port = {0}\n"
-      "unix_socket_directories = ''     # whose paths may not be long\n"
-      "dynamic_shared_memory_type = mmap # in the data folder: a killed process leaves nothing\n"
-      "shared_buffers = 32MB\n"
-      "fsync = off                       # survives a killed process anyway\n"
-      "wal_level = replica\n"
-      "max_wal_size = 256MB\n"
-      "wal_keep_size = 256MB             # an unused slot holds nothing back\n"
-      "max_slot_wal_keep_size = 1GB\n"
-      "hot_standby = on\n"
-      "wal_log_hints = on\n"
-      "wal_receiver_status_interval = 1s\n"
-      "wal_retrieve_retry_interval = 500ms\n"
-      "log_line_prefix = '%m [%p] %q%a '\n"
-      "timezone = UTC\n"
-      "ssl = on\n"
-      "ssl_cert_file = '{1}/host.pem'\n"
-      "ssl_key_file = '{1}/host.pem.key'\n",
-      site.port(name), (site.folder / name).string());
+  const std::string certificate = (site.folder / name / "host.pem").string();
+  deploy::PostgresServer server{
+      .listen_addresses = "127.0.0.1",
+      .port = site.port(name),
+      .tls = deploy::TlsPaths{.certificate = certificate, .key = certificate + ".key"},
+      .overrides = {{"unix_socket_directories", ""},         // the path of a socket cannot be long
+                    {"dynamic_shared_memory_type", "mmap"},  // in the data folder: a killed process leaves nothing
+                    {"fsync", "off"},                        // data survive a killed process anyway
+                    {"shared_buffers", "32MB"},
+                    {"max_wal_size", "256MB"},
+                    {"wal_keep_size", "256MB"},
+                    {"max_slot_wal_keep_size", "1GB"},
+                    {"wal_receiver_status_interval", "1s"},
+                    {"wal_retrieve_retry_interval", "500ms"},
+                    {"log_line_prefix", "%m [%p] %q%a "},
+                    {"timezone", "UTC"}}};
   if (number == 1) {
-    text +=
-        "# As in an installation: a commit is on a replica too before it is confirmed.\n"
-        "synchronous_standby_names = 'ANY 1 (postgres2, postgres3)'\n";
+    for (unsigned replica = 2; replica <= kDatabases; ++replica)
+      server.replicas.push_back(numbered("postgres", replica));
   } else {
-    text += fmt::format("primary_conninfo = {}\nprimary_slot_name = {}\n",
-                        deploy::quoted_setting(connection_to_primary(site, name)), name);
+    server.primary_conninfo = connection_to_primary(site, name);
+    server.primary_slot_name = name;
   }
-  return text;
+  return deploy::postgres_settings(server);
 }
 
 // One statement on each line, as PostgreSQL's single-user mode requires.

@@ -396,17 +396,16 @@ def test_redis_uses_its_settings(caches):
             "maxmemory-policy": "noeviction",
             "appendonly": "yes",
             "protected-mode": "yes",
-            "min-replicas-to-write": "1",
+            "min-replicas-to-write": "0",
         }.items():
             assert client.config_get(name) == {name: value}
     with caches["cache1"].client(password=None) as stranger, pytest.raises(redis.exceptions.AuthenticationError):
         stranger.get("a")
 
 
-def test_redis_waits_for_its_replica(caches):
+def test_redis_accepts_writes_with_and_without_its_only_replica(caches):
     primary, replica = caches["cache1"].start().client(), caches["cache2"]
-    with pytest.raises(redis.exceptions.ResponseError, match="NOREPLICAS"):
-        primary.set("a", "1")
+    assert primary.set("a", "1")
     replica.start()
     wait_until(lambda: replicates(primary), "the replica follows")
     primary.set("a", "2")
@@ -438,3 +437,5 @@ def test_sentinels_promote_the_replica(caches):
         lambda: "replicaof" not in caches["cache2"].file.read_text(),
         "Sentinel has written it into the server's own file",
     )
+    caches["cache1"].close()
+    assert caches["cache2"].client().set("a", "1"), "the last server accepts writes"

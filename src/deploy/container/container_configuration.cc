@@ -8,6 +8,7 @@
 #include "deploy/files/database.h"
 #include "deploy/files/haproxy_config.h"
 #include "deploy/files/monitoring.h"
+#include "deploy/files/server_settings.h"
 
 namespace cc::deploy {
 namespace {
@@ -61,35 +62,14 @@ std::string haproxy(const Topology& topology, const Services& services) {
 
 // --- PostgreSQL ---
 
-constexpr std::string_view kPostgres = R"(# Made by: config-center container write
-listen_addresses = '*'
-hba_file = '/config/pg_hba.conf'
-password_encryption = 'scram-sha-256'
-wal_level = 'replica'
-max_wal_senders = 10
-max_replication_slots = 10
-wal_keep_size = '512MB'
-# A replica that is gone does not fill the disk.
-max_slot_wal_keep_size = '8GB'
-wal_log_hints = on
-hot_standby = on
-)";
-
+// One file for all servers. pg_basebackup gives each replica its connection to the primary.
 std::string postgres(const Topology& topology, const Services& services) {
-  std::string out(kPostgres);
-  std::string replicas;
+  PostgresServer server{.overrides = topology.database->settings};
   for (std::size_t i = 1; i < services.databases.size(); ++i)
-    replicas += fmt::format("{}{}", replicas.empty() ? "" : ", ", replication_slot(services.databases[i].host));
-  // A commit is confirmed when it is on at least one replica.
-  if (!replicas.empty()) out += fmt::format("synchronous_standby_names = 'ANY 1 ({})'\n", replicas);
-  if (topology.security.tls.enabled) {
-    out += fmt::format(
-        "ssl = on\nssl_cert_file = '{}'\nssl_key_file = '/tmp/tls.key'\nssl_min_protocol_version = 'TLSv1.2'\n",
-        kContainerCertificate);
-  }
-  for (const auto& [name, value] : topology.database->settings)
-    out += fmt::format("{} = {}\n", name, quoted_setting(value));
-  return out;
+    server.replicas.push_back(replication_slot(services.databases[i].host));
+  if (topology.security.tls.enabled)
+    server.tls = TlsPaths{.certificate = std::string(kContainerCertificate), .key = "/tmp/tls.key"};
+  return "# Made by: config-center container write\nhba_file = '/config/pg_hba.conf'\n" + postgres_settings(server);
 }
 
 // The user postgres can only log in through the local socket.
@@ -164,81 +144,67 @@ std::string database_script(std::string_view script, const Topology& topology) {
 
 // --- Redis ---
 
-// Port and TLS settings. Redis rewrites its own configuration file, but these lines are replaced at each start.
 std::string port_of_redis(const Topology& topology, Port port) {
-  const std::string begin = "# Made by: config-center container write\n";
-  if (!speaks_tls(topology, *topology.cache)) return begin + fmt::format("port {}\n", port);
-  return begin + fmt::format(
-                     "port 0\n"
-                     "tls-port {0}\n"
-                     "tls-cert-file {1}\n"
-                     "tls-key-file {1}.key\n"
-                     "tls-ca-cert-file {1}\n"
-                     "tls-auth-clients no\n"
-                     "tls-replication yes\n",
-                     port, kContainerCertificate);
+  std::optional<TlsPaths> tls;
+  const std::string certificate(kContainerCertificate);
+  if (speaks_tls(topology, *topology.cache))
+    tls = TlsPaths{.certificate = certificate, .key = certificate + ".key", .ca = certificate};
+  return "# Made by: config-center container write\n" + redis_port_settings(port, tls);
 }
 
-// A primary that returns after a failover has no replicas. It then refuses writes, which would be lost.
-std::string redis(const Topology& topology, const Services& services) {
-  std::string out = fmt::format(
-      "# Made by: config-center container write\n"
-      "dir /data\nappendonly yes\nmaxmemory {}\nmaxmemory-policy noeviction\n",
-      topology.cache->max_memory);
-  if (services.caches.size() > 1)
-    out +=
-        "# Refuse writes without a replica, because they would be lost with this server.\nmin-replicas-to-write "
-        "1\nmin-replicas-max-lag 10\n";
-  return out;
+std::string redis(const Cache& cache) {
+  return "# Made by: config-center container write\n" + redis_text(redis_data_settings(cache));
 }
 
-// Redis and Sentinel change their files after a failover. So the files are created once, in the volume.
 constexpr std::string_view kRedisStart = R"~(#!/bin/sh
 # Made by: config-center container write
-# Redis changes its settings when another server becomes the primary: they are made once, in the volume.
+# Redis rewrites its file when another server becomes the primary, so the file is created once, in the volume.
 set -eu
 umask 077
 if [ ! -s /data/redis.conf ]; then
   password="$(cat /run/secrets/cache_password)"
-  {
-    cat /config/redis.conf
-    printf 'requirepass %s\nmasterauth %s\nreplica-announce-ip %s\n' "$password" "$password" "$(hostname)"
-    [ -z "${PRIMARY:-}" ] || printf 'replicaof %s 6379\n' "$PRIMARY"
-  } > /data/redis.conf.new
+  cat > /data/redis.conf.new <<END
+dir /data
+replica-announce-ip $(hostname)
+{passwords}END
+  [ -z "${PRIMARY:-}" ] || printf 'replicaof %s 6379\n' "$PRIMARY" >> /data/redis.conf.new
   mv /data/redis.conf.new /data/redis.conf
 fi
-sed -e '/^port /d' -e '/^tls-/d' /data/redis.conf | cat - /config/port.conf > /data/redis.conf.new
+# The settings of the topology are replaced at each start.
+sed -E '/^(#|$|port |tls-{names})/d' /data/redis.conf |
+  cat - /config/redis.conf /config/port.conf > /data/redis.conf.new
 mv /data/redis.conf.new /data/redis.conf
 exec redis-server /data/redis.conf
 )~";
 
+std::string redis_script(const Cache& cache) {
+  std::string names;
+  for (const ServerSetting& setting : redis_data_settings(cache))
+    names += fmt::format("|{} ", setting.name);
+  return filled(filled(kRedisStart, "{passwords}", redis_password_settings("$password")), "{names}", names);
+}
+
 constexpr std::string_view kSentinelStart = R"~(#!/bin/sh
 # Made by: config-center container write
-# A Sentinel writes what it finds out into its settings: they are made once, in the volume.
+# A Sentinel rewrites its file, so the file is created once, in the volume.
 set -eu
 umask 077
 if [ ! -s /data/sentinel.conf ]; then
   password="$(cat /run/secrets/cache_password)"
   cat > /data/sentinel.conf.new <<END
 dir /data
-requirepass $password
-sentinel sentinel-pass $password
-sentinel resolve-hostnames yes
-sentinel announce-hostnames yes
-sentinel announce-ip $(hostname)
-sentinel deny-scripts-reconfig yes
-sentinel monitor {0} $PRIMARY 6379 {1}
-sentinel auth-pass {0} $password
-sentinel down-after-milliseconds {0} 5000
-sentinel failover-timeout {0} 60000
-sentinel parallel-syncs {0} 1
-END
+{settings}END
   mv /data/sentinel.conf.new /data/sentinel.conf
 fi
-sed -e '/^port /d' -e '/^tls-/d' /data/sentinel.conf | cat - /config/sentinel-port.conf > /data/sentinel.conf.new
+sed -E '/^(#|$|port |tls-)/d' /data/sentinel.conf | cat - /config/sentinel-port.conf > /data/sentinel.conf.new
 mv /data/sentinel.conf.new /data/sentinel.conf
 exec redis-sentinel /data/sentinel.conf
 )~";
+
+std::string sentinel_script(const Cache& cache) {
+  return filled(kSentinelStart, "{settings}",
+                sentinel_settings(cache, {.address = "$(hostname)", .primary = "$PRIMARY", .password = "$password"}));
+}
 
 // --- monitoring ---
 
@@ -308,13 +274,12 @@ RenderedFiles configuration_files(const Topology& topology) {
     if (replicated) add("postgresql/replica.sh", database_script(kReplica, topology));
   }
   if (topology.cache) {
-    add("redis/redis.conf", redis(topology, services));
-    add("redis/redis.sh", std::string(kRedisStart));
+    add("redis/redis.conf", redis(*topology.cache));
+    add("redis/redis.sh", redis_script(*topology.cache));
     add("redis/port.conf", port_of_redis(topology, 6379));
     if (!services.sentinels.empty()) {
       add("redis/sentinel-port.conf", port_of_redis(topology, 26379));
-      const std::string quorum = std::to_string(services.sentinels.size() / 2 + 1);
-      add("redis/sentinel.sh", filled(filled(kSentinelStart, "{0}", topology.cache->primary_name), "{1}", quorum));
+      add("redis/sentinel.sh", sentinel_script(*topology.cache));
     }
   }
   const Monitoring& monitoring = topology.monitoring;

@@ -6,6 +6,7 @@
 
 #include "base/text/text.h"
 #include "deploy/files/listen_address.h"
+#include "deploy/files/server_settings.h"
 #include "deploy/files/tls_files.h"
 #include "deploy/steps/shell_script.h"
 #include "deploy/steps/systemd_services.h"
@@ -28,18 +29,11 @@ std::string bind(const Host& host) {
 constexpr std::string_view kServerCertificate = "/etc/redis/tls/redis",
                            kSentinelCertificate = "/etc/redis/tls/sentinel";
 
-// Port and TLS settings. Clients need a password, but no certificate.
 std::string port_lines(bool tls, Port port, std::string_view certificate) {
-  if (!tls) return fmt::format("port {}\n", port);
-  return fmt::format(
-      "port 0\n"
-      "tls-port {0}\n"
-      "tls-cert-file {1}.pem\n"
-      "tls-key-file {1}.key\n"
-      "tls-ca-cert-file {2}\n"
-      "tls-auth-clients no\n"
-      "tls-replication yes\n",
-      port, certificate, kInstalledCaFile);
+  if (!tls) return redis_port_settings(port, std::nullopt);
+  return redis_port_settings(port, TlsPaths{.certificate = fmt::format("{}.pem", certificate),
+                                            .key = fmt::format("{}.key", certificate),
+                                            .ca = std::string(kInstalledCaFile)});
 }
 
 std::string places(const Host& host, std::string_view port, std::string_view log) {
@@ -61,10 +55,7 @@ std::string server_file(const Topology& topology, const Secrets& secrets, const 
               : "# Created once by config-center deploy. Redis rewrites this file when the Sentinels change its role:\n"
                 "# change settings with CONFIG SET and CONFIG REWRITE.\n\n";
   text += places(host, port_lines(speaks_tls(topology, cache), cache.port, kServerCertificate), "redis-server");
-  for (const CacheSetting& setting : cache_settings(cache, secrets)) {
-    if (!setting.why.empty()) text += fmt::format("\n# {}\n", setting.why);
-    text += fmt::format("{} {}\n", setting.name, setting.value);
-  }
+  text += redis_password_settings(secrets.cache) + redis_text(redis_data_settings(cache));
   if (cache.replicas.empty()) return text;
   text += fmt::format(
       "\n# The address for other servers and the Sentinels.\n"
@@ -80,38 +71,17 @@ std::string server_file(const Topology& topology, const Secrets& secrets, const 
 
 std::string sentinel_file(const Topology& topology, const Secrets& secrets, const Host& host) {
   const Cache& cache = *topology.cache;
-  const std::string& primary = topology.host(cache.primary).address;
   std::string text = fmt::format(
       "# Sentinel on {}, for {}'s edge copy. If the primary fails, the Sentinels promote a replica.\n"
       "# Created once by config-center deploy. Sentinel rewrites this file: change settings with SENTINEL SET.\n\n",
       host.name, topology.name);
   text += places(host, port_lines(speaks_tls(topology, cache), cache.sentinel_port, kSentinelCertificate),
                  "redis-sentinel");
-  text += fmt::format(
-      "\n# The password of the Sentinels, for clients and for each other.\n"
-      "requirepass {0}\n"
-      "sentinel sentinel-pass {0}\n",
-      secrets.cache);
-  // Redis disables host names by default, because a slow DNS resolver blocks a Sentinel.
-  const bool names = !is_ip_address(primary) || !is_ip_address(host.address);
-  text += fmt::format(
-      "\n# The address for the other Sentinels.\n"
-      "sentinel resolve-hostnames {0}\n"
-      "sentinel announce-hostnames {0}\n"
-      "sentinel announce-ip {1}\n"
-      "sentinel announce-port {2}\n",
-      names ? "yes" : "no", host.address, cache.sentinel_port);
-  text += fmt::format(
-      "\n# {1} of {2} Sentinels must agree that the primary has failed.\n"
-      "sentinel monitor {0} {3} {4} {1}\n"
-      "sentinel auth-pass {0} {5}\n"
-      "sentinel down-after-milliseconds {0} 5000\n"
-      "sentinel failover-timeout {0} 60000\n"
-      "sentinel parallel-syncs {0} 1\n"
-      "\n# Clients cannot configure scripts.\n"
-      "sentinel deny-scripts-reconfig yes\n",
-      cache.primary_name, cache.sentinels.size() / 2 + 1, cache.sentinels.size(), primary, cache.port, secrets.cache);
-  return text;
+  return text + sentinel_settings(cache, {.address = host.address,
+                                          .port = cache.sentinel_port,
+                                          .primary = topology.host(cache.primary).address,
+                                          .primary_port = cache.port,
+                                          .password = secrets.cache});
 }
 
 // A size with a unit of Redis: 1k is 1000 bytes, 1kb is 1024.
@@ -193,25 +163,6 @@ std::vector<std::string> hosts_of(const Cache& cache) {
   std::vector<std::string> hosts{cache.primary};
   hosts.insert(hosts.end(), cache.replicas.begin(), cache.replicas.end());
   return hosts;
-}
-
-std::vector<CacheSetting> cache_settings(const Cache& cache, const Secrets& secrets) {
-  const bool replicated = !cache.replicas.empty();
-  return {
-      {"requirepass", secrets.cache, "The password for clients, and for connections between the servers."},
-      {"masterauth", secrets.cache, ""},
-      {"maxmemory", cache.max_memory,
-       "When the memory is full, writes fail and no keys are evicted, so that the copy stays complete."},
-      {"maxmemory-policy", "noeviction", ""},
-      {"appendonly", "yes", "Data survive a restart, except for the last second."},
-      {"appendfsync", "everysec", ""},
-      {"min-replicas-to-write", replicated ? "1" : "0",
-       replicated ? "An old primary refuses writes that would be lost when it becomes a replica. Writes also fail "
-                    "while no replica is\n"
-                    "# connected; the nodes write the missing data afterwards."
-                  : "There are no replicas."},
-      {"min-replicas-max-lag", "10", ""},
-  };
 }
 
 RenderedFiles cache_files(const Topology& topology, const Secrets& secrets, const Host& host) {

@@ -34,13 +34,4 @@ Stage cache_tls_stage(const Topology& topology, const Run& run);
 // then created once. A higher limit that was set by hand stays.
 Stage cache_memory_stage(const Topology& topology, const Secrets& secrets, const Run& run);
 
-struct CacheSetting {
-  std::string_view name;
-  std::string value;
-  std::string_view why;  // comment in the file; empty: same as the previous setting
-};
-
-// Settings that are the same on the primary and the replicas, and that a running server accepts by CONFIG SET.
-std::vector<CacheSetting> cache_settings(const Cache& cache, const Secrets& secrets);
-
 }  // namespace cc::deploy

@@ -64,11 +64,15 @@ TEST(CacheFiles, FollowTheTopologyWithoutSentinels) {
   EXPECT_THAT(cache_file_on(topology, "cache1", kServer).content, HasSubstr("\nreplicaof 10.0.0.42 6379\n"));
 }
 
-TEST(CacheFiles, RequireNoReplicaForASingleServer) {
+TEST(CacheFiles, RequireAReplicaOnlyIfOneRemainsAfterTheLossOfAServer) {
   Topology topology = whole_topology();
-  EXPECT_THAT(cache_file_on(topology, "cache1", kServer).content, HasSubstr("\nmin-replicas-to-write 1\n"));
-  topology.cache = Cache{.primary = "cache1"};
-  EXPECT_THAT(cache_file_on(topology, "cache1", kServer).content, HasSubstr("\nmin-replicas-to-write 0\n"));
+  const auto with_replicas = [&](std::vector<std::string> replicas) {
+    topology.cache->replicas = std::move(replicas);
+    return cache_file_on(topology, "cache1", kServer).content;
+  };
+  EXPECT_THAT(with_replicas({}), HasSubstr("\nmin-replicas-to-write 0\n"));
+  EXPECT_THAT(with_replicas({"cache2"}), HasSubstr("\nmin-replicas-to-write 0\n"));
+  EXPECT_THAT(with_replicas({"cache2", "monitor1"}), HasSubstr("\nmin-replicas-to-write 1\n"));
 }
 
 TEST(CacheFiles, RequireAMajorityOfTheSentinels) {

@@ -4,12 +4,12 @@
 #include <vector>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "base/text/text.h"
 #include "deploy/files/file_text.h"
 #include "deploy/files/listen_address.h"
 #include "deploy/files/rendered_files.h"
+#include "deploy/files/server_settings.h"
 #include "deploy/files/tls_files.h"
 #include "deploy/steps/shell_script.h"
 
@@ -22,12 +22,6 @@ constexpr std::string_view kValidator = "/usr/lib/postgresql/VERSION/bin/postgre
 
 // Without the version, because the settings name it.
 constexpr std::string_view kDatabaseCertificate = "/etc/postgresql/config-center";
-
-struct Setting {
-  std::string_view name;
-  std::string value;
-  std::string_view why;  // comment in the file
-};
 
 const std::string* own_setting(const Database& database, std::string_view name) {
   const auto found =
@@ -48,64 +42,21 @@ bool has_our_certificate(const Topology& topology) {
          own_setting(*topology.database, "ssl_cert_file") == nullptr;
 }
 
-std::string any_of(const std::vector<std::string>& replicas) {
-  return fmt::format("ANY 1 (\"{}\")", fmt::join(replicas, "\", \""));
-}
-
-std::vector<Setting> settings_of(const Topology& topology, const Host& host) {
-  const Database& database = *topology.database;
-  std::vector<Setting> settings{
-      {"listen_addresses", "*", "pg_hba.conf contains the access rules."},
-      {"port", fmt::to_string(database.port), ""},
-      {"wal_level", "replica",
-       "Replication. Same on all hosts, since each may become the primary. Change max_* settings on the replicas\n"
-       "first."},
-      {"max_wal_senders", "10", ""},
-      {"max_replication_slots", "10", ""},
-      {"hot_standby", "on", "Replicas answer queries."},
-      {"wal_log_hints", "on", "pg_rewind needs this to make an old primary a replica."},
-      {"max_slot_wal_keep_size", "8GB",
-       "The primary keeps WAL for a disconnected replica up to this size, so that the disk does not fill up. Beyond "
-       "it, the\n"
-       "replica must be copied again."},
-      {"wal_keep_size", "512MB", "For a replica that follows a new primary before its slot exists there."},
-  };
-  if (has_our_certificate(topology)) {
-    settings.push_back(
-        {"ssl", "on", "Network connections require TLS; the nodes and replicas verify the certificate."});
-    settings.push_back({"ssl_cert_file", fmt::format("{}.pem", kDatabaseCertificate), ""});
-    settings.push_back({"ssl_key_file", fmt::format("{}.key", kDatabaseCertificate), ""});
-    settings.push_back({"ssl_min_protocol_version", "TLSv1.2", ""});
-  }
-  if (host.name == database.primary && !database.replicas.empty()) {
-    settings.push_back({"synchronous_standby_names", any_of(database.replicas),
-                        "A commit waits until a replica has it, so that no commit is lost with the primary. While no "
-                        "replica streams, commits\n"
-                        "and the archive wait; nodes do not."});
-  }
-  if (host.name != database.primary) {
-    settings.push_back({"primary_conninfo", connection_to_primary(topology, host),
-                        "The primary of this host. Only used while standby.signal exists in the data folder."});
-    settings.push_back({"primary_slot_name", replication_slot(host.name), ""});
-  }
-  return settings;
-}
-
 std::string settings_file(const Topology& topology, const Host& host) {
   const Database& database = *topology.database;
-  std::string text = header_comment("To change settings, use components.database.settings in topology.yaml.") +
-                     "# Settings in postgresql.auto.conf (ALTER SYSTEM) override this file.\n";
-  for (const Setting& setting : settings_of(topology, host)) {
-    if (own_setting(database, setting.name) != nullptr) continue;
-    if (!setting.why.empty()) text += "\n";
-    for (const std::string_view line : split(setting.why, '\n'))
-      if (!line.empty()) text += fmt::format("# {}\n", line);
-    text += fmt::format("{} = {}\n", setting.name, quoted_setting(setting.value));
+  PostgresServer server{.port = database.port, .overrides = database.settings};
+  if (has_our_certificate(topology)) {
+    server.tls = TlsPaths{.certificate = fmt::format("{}.pem", kDatabaseCertificate),
+                          .key = fmt::format("{}.key", kDatabaseCertificate)};
   }
-  if (!database.settings.empty()) text += "\n# From topology.yaml:\n";
-  for (const auto& [name, value] : database.settings)
-    text += fmt::format("{} = {}\n", name, quoted_setting(value));
-  return text;
+  if (host.name == database.primary) {
+    server.replicas = database.replicas;
+  } else {
+    server.primary_conninfo = connection_to_primary(topology, host);
+    server.primary_slot_name = replication_slot(host.name);
+  }
+  return header_comment("To change settings, use components.database.settings in topology.yaml.") +
+         "# Settings in postgresql.auto.conf (ALTER SYSTEM) override this file.\n" + postgres_settings(server);
 }
 
 struct Access {

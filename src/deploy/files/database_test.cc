@@ -40,6 +40,12 @@ TEST(DatabaseFiles, WaitForAReplicaOnlyOnThePrimary) {
   EXPECT_THAT(database_content_on(topology, "db2", kSettings), Not(HasSubstr("synchronous_standby_names")));
 }
 
+TEST(DatabaseFiles, DoNotWaitForTheOnlyReplica) {
+  Topology topology = whole_topology();
+  topology.database->replicas = {"db2"};
+  EXPECT_THAT(database_content_on(topology, "db1", kSettings), Not(HasSubstr("synchronous")));
+}
+
 TEST(DatabaseFiles, UseNoSynchronousCommitsWithoutReplicas) {
   Topology topology = whole_topology();
   topology.database->replicas.clear();
