@@ -7,5 +7,5 @@ redis_cli() {
   : "${redis_password?}" "${redis_port?}" "${redis_ca?}"
   local options=()
   [[ -z "$redis_ca" ]] || options=(--tls --cacert "$redis_ca")
-  REDISCLI_AUTH=$redis_password redis-cli "${options[@]}" -p "$redis_port" "$@"
+  REDISCLI_AUTH=$redis_password timeout 10 redis-cli "${options[@]}" -p "$redis_port" "$@"
 }

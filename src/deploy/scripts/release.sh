@@ -31,12 +31,14 @@ install_release() {
   needed=$(($(stat -c %s "$uploaded") * 5 / 1024))
   free=$(df -Pk "$service_folder" | awk 'NR == 2 {print $4}')
   ((free >= needed)) || die "not enough disk space: $free KB are free on the disk of $service_folder, but $needed KB are needed"
-  apt_install satisfy "$depends"
   # Renamed at the end, so that a release is complete or missing.
   rm -rf "$folder.new"
   install -d -m 0755 "$folder.new"
   (umask 022 && unpack_program "$folder.new")
-  "$folder.new/bin/config-center" version >/dev/null
+  if ! "$folder.new/bin/config-center" version >/dev/null 2>&1; then
+    apt_install satisfy "$depends"
+    "$folder.new/bin/config-center" version >/dev/null
+  fi
   touch "$folder.new" # the age of a release is that of its installation
   mv "$folder.new" "$folder"
   # The link is needed to validate settings and for `health` before the first start of a node.

@@ -1,0 +1,106 @@
+#!/bin/bash
+# Sets up the primary of PostgreSQL and its replicas, and changes their roles.
+#
+#   $kept/database  the checksum of the statements that have created the roles and slots
+source postgresql.sh
+
+check_roles() {
+  : "${kept?}" "${checksum?}"
+  if is_standby || [[ "$(cat "$kept/database" 2>/dev/null)" != "$checksum" ]]; then pending 'will be created'; fi
+}
+
+create_roles() {
+  : "${kept?}" "${checksum?}" "${statements?}" "${host?}" "${database_port?}"
+  if is_standby; then
+    [[ ! -e "$kept/database-read-only" ]] ||
+      die 'the database was moved away from this host, or the move was interrupted: repeat config-center failover database --move-to'
+    die "this host is a replica; to make it the primary: config-center failover database --to $host"
+  fi
+  # No replica exists yet that could confirm a commit.
+  PGOPTIONS='-c synchronous_commit=local' as_postgres psql -Xq -p "$database_port" -v ON_ERROR_STOP=1 <<<"$statements" >/dev/null
+  install -d -m 0700 "$kept"
+  echo "$checksum" >"$kept/database"
+}
+
+# A primary and its replicas have the same system identifier.
+own_system() {
+  : "${database_programs?}" "${database_data?}"
+  "$database_programs/pg_controldata" "$database_data" 2>/dev/null | sed -n 's/^Database system identifier: *//p'
+}
+
+# $replication: the connection string for the primary.
+system_of_primary() {
+  : "${replication?}"
+  as_postgres psql -wXAtq -d "$replication dbname=replication replication=true" -c IDENTIFY_SYSTEM | cut -d'|' -f1
+}
+
+check_copy() {
+  is_standby || pending 'will be created'
+  local primary
+  primary=$(system_of_primary 2>/dev/null)
+  [[ -z "$primary" || "$primary" == "$(own_system)" ]] || pending 'will be created'
+}
+
+# Makes an old primary a replica: pg_rewind removes the changes that the new primary does not have. Fails if it cannot.
+rewind() {
+  : "${database_programs?}" "${database_data?}" "${database_settings?}" "${rewinding?}"
+  as_postgres "$database_programs/pg_rewind" -D "$database_data" --source-server="$rewinding" \
+    --config-file="$database_settings" >/dev/null || return 1
+  # After a planned failover there is nothing to rewind, and the slots of the old primary are still there.
+  rm -rf "$database_data"/pg_replslot/*
+  as_postgres touch "$database_data/standby.signal"
+}
+
+copy_primary() {
+  : "${kept?}" "${database_unit?}" "${database_data?}" "${database_programs?}" "${replication?}" "${slot?}"
+  local primary
+  primary=$(system_of_primary)
+  [[ -n "$primary" ]] || exit 1
+  if [[ "$primary" != "$(own_system)" ]] && has_a_database; then
+    die "$database_data contains another database, which a copy of the primary would replace. If it is no longer needed: $(how_to_empty)"
+  fi
+  # The slots are deleted with the data. If this host becomes the primary again, they are created again.
+  rm -f "$kept/database" "$kept/database-read-only"
+  systemctl stop "$database_unit"
+  if [[ "$primary" == "$(own_system)" ]] && rewind; then return 0; fi
+  rm -rf "$database_data.new"
+  as_postgres "$database_programs/pg_basebackup" -d "$replication" -D "$database_data.new" -X stream -S "$slot" -c fast
+  as_postgres touch "$database_data.new/standby.signal"
+  chmod 0700 "$database_data.new"
+  rm -rf "$database_data"
+  mv "$database_data.new" "$database_data"
+}
+
+check_fenced() {
+  : "${database_unit?}"
+  if ! is_standby && systemctl is-active --quiet "$database_unit"; then pending 'will be stopped'; fi
+}
+
+# On a clean stop, PostgreSQL sends all remaining data to the replicas. $successor: the host that will be promoted.
+fence() {
+  : "${database_unit?}" "${successor?}"
+  [[ "$(sql "SELECT count(*) FROM pg_stat_replication WHERE application_name = '$successor' AND state = 'streaming'")" == 1 ]] ||
+    die "$successor is not connected to the primary, so data would be lost: fix the replication first"
+  sql CHECKPOINT
+  systemctl stop "$database_unit"
+}
+
+check_promoted() {
+  if is_standby || ! has_a_database; then pending 'will be promoted'; fi
+}
+
+promote() {
+  has_a_database || die 'this host has no copy of the database: choose another replica'
+  local attempt
+  for ((attempt = 0; attempt < 100; attempt++)); do
+    [[ "$(sql 'SELECT pg_last_wal_receive_lsn() = pg_last_wal_replay_lsn()')" != t ]] || break
+    sleep 0.2
+  done
+  [[ "$(sql 'SELECT pg_promote(true, 60)')" == t ]] || die 'the promotion timed out after a minute'
+  sql CHECKPOINT # pg_rewind reads the new timeline from it
+}
+
+# Prints how many bytes of WAL this replica has received.
+received_position() {
+  sql "SELECT pg_wal_lsn_diff(COALESCE(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()), '0/0')::bigint"
+}

@@ -1,0 +1,66 @@
+#!/bin/bash
+# Moves the database to a server that cannot be a replica, because it has another major version: by dump and restore.
+#
+#   $kept/database-read-only  on the old primary: it runs as a standby for the move, and stays one afterwards
+source postgresql.sh
+
+check_no_replica() {
+  if is_standby; then pending 'is a replica'; fi
+}
+
+refuse_replica() {
+  die "this host is a replica: promote it with --to, or empty it first: $(how_to_empty)"
+}
+
+check_read_only() {
+  : "${kept?}" "${access_file?}" "${access?}"
+  [[ -e "$kept/database-read-only" && "$(sql 'SELECT pg_is_in_recovery()')" == t ]] && grep -qF "$access" "$access_file" && return 0
+  pending 'will be restarted'
+}
+
+remove_access() {
+  : "${access_file?}"
+  sed -i '/# for the move$/d' "$access_file"
+}
+
+# A standby answers reads, and no client can write to it, also after a restart. The nodes keep what they cannot write.
+# $access: the line of pg_hba.conf for the new host.
+make_read_only() {
+  : "${kept?}" "${access_file?}" "${access?}" "${database_data?}" "${database_unit?}"
+  if [[ ! -e "$kept/database-read-only" ]]; then
+    [[ "$(sql 'SELECT pg_is_in_recovery()')" == f ]] || die 'this host is not a running primary: complete the failover, or start it'
+    sql CHECKPOINT # shortens the restart
+    touch "$kept/database-read-only"
+  fi
+  remove_access
+  echo "$access  # for the move" >>"$access_file"
+  as_postgres touch "$database_data/standby.signal"
+  systemctl restart "$database_unit"
+}
+
+make_writable() {
+  : "${kept?}" "${database_data?}" "${database_unit?}"
+  [[ -e "$kept/database-read-only" ]] || return 0
+  remove_access
+  systemctl stop "$database_unit"
+  rm -f "$database_data/standby.signal" "$kept/database-read-only"
+  systemctl start "$database_unit"
+}
+
+# Restores all of the database $name, or nothing. $source: the connection string for the old primary.
+copy_database() {
+  : "${name?}" "${owner?}" "${password?}" "${source?}" "${database_programs?}" "${database_port?}"
+  # No replica exists yet that could confirm a commit.
+  local -x PGOPTIONS='-c synchronous_commit=local -c statement_timeout=0'
+  local tables
+  tables=$(sql 'SELECT count(*) FROM pg_stat_user_tables' "$name")
+  if ((tables > 0)); then # of an interrupted move, or of an earlier time
+    sql "ALTER DATABASE \"$name\" RENAME TO before_move_$(date +%s)"
+    sql "CREATE DATABASE \"$name\" OWNER \"$owner\""
+  fi
+  set -o pipefail
+  PGPASSWORD=$password as_postgres "$database_programs/pg_dump" -w --format=custom --compress=0 -d "$source" |
+    as_postgres "$database_programs/pg_restore" --single-transaction --no-owner --no-privileges --role="$owner" \
+      -p "$database_port" -d "$name"
+  sql ANALYZE "$name"
+}

@@ -1,0 +1,13 @@
+#!/bin/bash
+# What `config-center check --fix` corrects.
+
+set_kernel_settings() {
+  : "${settings?}"
+  local file=/etc/sysctl.d/60-config-center.conf
+  printf '# Written by config-center check --fix.\n%s' "$settings" >"$file"
+  sysctl -q -p "$file" || true
+}
+
+synchronise_clock() {
+  systemctl is-active --quiet chrony ntp || systemctl enable --now --quiet systemd-timesyncd
+}
