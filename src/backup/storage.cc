@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "backup/credentials.h"
 #include "backup/local_storage.h"
 #include "backup/object_store/azure.h"
 #include "backup/object_store/gcs.h"
@@ -77,8 +78,10 @@ Result<std::shared_ptr<Storage>> open_gcs(const StorageOptions& options, HttpCli
 
 }  // namespace
 
-Result<std::shared_ptr<Storage>> open_storage(const StorageOptions& options, const Clock& clock,
+Result<std::shared_ptr<Storage>> open_storage(const StorageOptions& given, const Clock& clock,
                                               const std::stop_token& stop) {
+  StorageOptions options = given;
+  TRY(options.credentials, credentials_as_text(given.type, given.credentials));
   const HttpClient::Options web{.ca_file = options.ca_file, .timeout = options.timeout, .stop = stop};
   if (options.type == "s3") return open_s3(options, {.web = web}, clock);
   if (options.type == "azure") return open_azure(options, web, clock);

@@ -65,7 +65,7 @@ struct StorageOptions {
 };
 // Does not connect yet. invalid_argument if an option is missing or invalid. Reading and writing of backups ends early,
 // with `unavailable`, once `stop` is requested. The clock must outlive the storage.
-Result<std::shared_ptr<Storage>> open_storage(const StorageOptions& options, const Clock& clock,
+Result<std::shared_ptr<Storage>> open_storage(const StorageOptions& given, const Clock& clock,
                                               const std::stop_token& stop = {});
 
 }  // namespace cc::backup

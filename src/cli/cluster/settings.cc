@@ -9,6 +9,7 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
+#include "node/server_access.h"
 #include "node/settings/certificate_warnings.h"
 #include "node/settings/security_warnings.h"
 
@@ -46,6 +47,22 @@ Result<> check_settings(Session& session, const std::string& file) {
     add(exposure);
   return session.print({{"file", file}, {"valid", true}, {"warnings", warnings}},
                        [&] { return lines + translated("{}: valid\n", name_of(file)); });
+}
+
+Result<> connect_to_servers(Session& session, const std::string& file) {
+  auto settings = node::load_settings(sources_of(file));
+  if (!settings) return wrong_usage(std::move(settings).error());
+  TRY(const std::vector<node::ServerAccess> servers, node::check_server_access(*settings, SystemClock()));
+  if (servers.empty())
+    return wrong_usage(translated("the settings name no server: set database.host, cache.host or cache.sentinels"));
+  boost::json::array items;
+  std::string lines;
+  for (const node::ServerAccess& each : servers) {
+    items.push_back({{"server", each.name}, {"primary", each.primary}, {"warning", each.warning}});
+    lines += translated("ok: a node can write to {} at {}\n", each.name, each.primary);
+    if (!each.warning.empty()) lines += translated("warning: {}\n", translated_report("error", each.warning));
+  }
+  return session.print({{"servers", items}}, [&] { return lines; });
 }
 
 // JSON output is flat, and contains the source of each value. Other output has the format of a settings file.
@@ -88,6 +105,13 @@ void add_config(CLI::App& root, Session& session) {
   check_command->footer(examples({"config-center config check /etc/config-center/config.yaml",
                                   "APP_ENV=production config-center config check config.yaml"}));
   on_run(*check_command, session, [&session, file] { return check_settings(session, *file); });
+
+  CLI::App* connect_command =
+      add_command(*group, "connect", "Test the login and the permissions at PostgreSQL and Redis; changes nothing");
+  connect_command->add_option("file,--config", *file, meaning)->type_name("FILE");
+  connect_command->footer(examples(
+      {"config-center config connect /etc/config-center/config.yaml", "config-center config connect -o json"}));
+  on_run(*connect_command, session, [&session, file] { return connect_to_servers(session, *file); });
 
   CLI::App* show_command =
       add_command(*group, "show", "Print the effective settings as YAML with their sources; secrets are masked");

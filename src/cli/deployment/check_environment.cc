@@ -11,6 +11,7 @@
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "deploy/hosts/connection.h"
+#include "deploy/hosts/external_servers.h"
 #include "deploy/hosts/host_check.h"
 #include "deploy/hosts/in_parallel.h"
 #include "deploy/hosts/network_check.h"
@@ -57,27 +58,29 @@ std::vector<Result<deploy::Facts>> ask_all(const deploy::Topology& topology, boo
 
 Result<> check_hosts(Session& session, const CheckEnvironmentOptions& options) {
   TRY(const deploy::Topology topology, read_topology_file(options.file));
-  const std::vector<deploy::CheckResult> findings = check_all(topology, options.fix);
+  TRY(const deploy::LocalFiles local, local_files_of(Path(options.file).parent_path(), topology));
+  const std::vector<deploy::CheckResult> findings = check_all(topology, local, options.fix);
   return print_findings(session, findings, options.all);
 }
 
 }  // namespace
 
-std::vector<deploy::CheckResult> check_all(const deploy::Topology& topology, bool fix) {
+std::vector<deploy::CheckResult> check_all(const deploy::Topology& topology, const deploy::LocalFiles& local, bool fix) {
   const std::vector<Result<deploy::Facts>> facts = ask_all(topology, fix);
   std::map<std::string, deploy::Facts> found;
   for (std::size_t i = 0; i < facts.size(); ++i)
     if (facts[i]) found.emplace(topology.hosts[i].name, *facts[i]);
+  const SystemClock clock;
+  const deploy::Hosts hosts{.topology = topology,
+                            .connect = [&](const deploy::Host& host) { return deploy::connect(topology, host); },
+                            .clock = clock};
   deploy::Network network;
   if (topology.hosts.size() > 1) {
     const Waiting waiting(translated("measuring the network"));
-    const SystemClock clock;
-    network =
-        deploy::measure_network({.topology = topology,
-                                 .connect = [&](const deploy::Host& host) { return deploy::connect(topology, host); },
-                                 .clock = clock},
-                                found);
+    network = deploy::measure_network(hosts, found);
   }
+  std::error_code unknown;  // without the program, the logins are reported as not tested
+  const Path own_program = std::filesystem::read_symlink("/proc/self/exe", unknown);
   std::vector<deploy::CheckResult> all;
   for (std::size_t i = 0; i < facts.size(); ++i) {
     const deploy::Host& host = topology.hosts[i];
@@ -90,6 +93,7 @@ std::vector<deploy::CheckResult> check_all(const deploy::Topology& topology, boo
     }
     std::ranges::move(deploy::check_host(topology, host, *facts[i]), std::back_inserter(all));
     std::ranges::move(deploy::check_network(topology, host, network), std::back_inserter(all));
+    std::ranges::move(deploy::check_external(hosts, host, local, own_program), std::back_inserter(all));
   }
   return all;
 }

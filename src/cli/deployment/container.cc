@@ -44,6 +44,11 @@ Result<Written> write_all(const std::filesystem::path& folder, const deploy::Ren
     out.written.push_back(path.string());
     if (dry_run) continue;
     TRYV(make_directories(path.parent_path()));
+    if (file.secret) {
+      std::filesystem::permissions(path.parent_path(), std::filesystem::perms::owner_all, error);
+      if (error)
+        return fail(Code::internal, translated("cannot write {}: {}", path.parent_path().string(), error.message()));
+    }
     TRYV(write_file(path, file.content, file.mode));
   }
   return out;
@@ -51,7 +56,8 @@ Result<Written> write_all(const std::filesystem::path& folder, const deploy::Ren
 
 Result<> write(Session& session, const std::string& topology_file, const std::string& folder) {
   TRY(const deploy::Topology topology, topology_of(topology_file));
-  TRY(const Written done, write_all(folder, deploy::container_files(topology, CC_VERSION), session.dry_run));
+  TRY(const deploy::LocalFiles local, local_files_of(Path(topology_file).parent_path(), topology));
+  TRY(const Written done, write_all(folder, deploy::container_files(topology, CC_VERSION, local), session.dry_run));
   const boost::json::value told{{"dry_run", session.dry_run},
                                 {"written", boost::json::array(done.written.begin(), done.written.end())},
                                 {"kept", boost::json::array(done.kept.begin(), done.kept.end())}};

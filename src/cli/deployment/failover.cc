@@ -20,6 +20,7 @@ struct FailoverOptions {
 
 Result<> failover_database(Session& session, const FailoverOptions& options) {
   TRY(const Installation before, open_installation(options.file));
+  TRYV(must_not_be_external(before.topology, "database"));
   if (!before.topology.database || before.topology.database->replicas.empty())
     return wrong_usage(translated("the topology has no replica of the database that could become the primary"));
   const std::string old_primary = before.topology.database->primary;
@@ -61,6 +62,7 @@ Result<> failover_database(Session& session, const FailoverOptions& options) {
 
 Result<> failover_cache(Session& session, const FailoverOptions& options) {
   TRY(const Installation installation, open_installation(options.file));
+  TRYV(must_not_be_external(installation.topology, "cache"));
   if (!installation.topology.cache || installation.topology.cache->sentinels.empty())
     return wrong_usage(translated("the topology has no Sentinels, which a failover of the cache requires"));
   TRYV(session.confirm(translated("let the Sentinels promote another Redis to primary")));

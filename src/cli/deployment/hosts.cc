@@ -90,6 +90,10 @@ Result<> destroy(Session& session, const HostsOptions& options) {
                  {.name = "destroy", .release = "", .text = installation.text, .undo = false, .whole = false},
                  {.number = installation.records.next_number()}, stages));
   if (options.keep_data) return {};
+  if (session.output == Output::table && deploy::has_external_database(installation.topology))
+    TRYV(write_output(translated("the external PostgreSQL still has the archive, in the schema config_center\n")));
+  if (session.output == Output::table && deploy::has_external_cache(installation.topology))
+    TRYV(write_output(translated("the external Redis still has the copy of the configs\n")));
   // The nodes of the next installation are initial members again.
   std::error_code error;
   std::filesystem::remove(installation.numbers_file, error);

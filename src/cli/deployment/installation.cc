@@ -13,6 +13,7 @@
 #include "cli/signals.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
+#include "deploy/hosts/external_servers.h"
 #include "deploy/steps/failover.h"
 
 namespace cc::cli {
@@ -246,7 +247,7 @@ Result<> deploy_installation(Session& session, const Installation& installation,
   TRYV(keep_package(installation, release));
   // Only before the first deployment, because the measurements would slow down a running installation.
   if (deployment.check && !installation.records.last_good())
-    TRYV(print_findings(session, check_all(installation.topology, false), false));
+    TRYV(print_findings(session, check_all(installation.topology, installation.secrets.local_files, false), false));
   const deploy::Run run{.number = installation.records.next_number()};
   TRY(const TempDirectory work, TempDirectory::make());
   const deploy::Stages stages = stages_of(installation, release, run, deployment, work.path());
@@ -293,6 +294,8 @@ Result<std::vector<deploy::Outcome>> plan_of(const Installation& installation, c
 Result<> verify_installation(Session& session, const Installation& installation,
                              const std::vector<deploy::Probe>& more) {
   std::vector<deploy::Probe> probes = deploy::probes_of(installation.topology, installation.secrets);
+  for (deploy::Probe& probe : deploy::external_probes(installation.topology, installation.secrets.local_files))
+    probes.push_back(std::move(probe));
   probes.insert(probes.end(), more.begin(), more.end());
   std::vector<deploy::CheckResult> findings;
   {

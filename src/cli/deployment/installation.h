@@ -76,7 +76,7 @@ Result<> deploy_installation(Session& session, const Installation& installation,
 
 // Checks all hosts in parallel. Returns the results in the order of the hosts. With `fix`, first fixes problems that
 // are safe to fix.
-std::vector<deploy::CheckResult> check_all(const deploy::Topology& topology, bool fix);
+std::vector<deploy::CheckResult> check_all(const deploy::Topology& topology, const deploy::LocalFiles& local, bool fix);
 
 // The changes that the stages would make on each host. Changes nothing.
 Result<std::vector<deploy::Outcome>> plan_of(const Installation& installation, const deploy::Stages& stages);

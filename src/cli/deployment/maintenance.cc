@@ -109,6 +109,9 @@ std::string text_of(const std::vector<deploy::Outcome>& outcomes) {
 Result<> installation_maintenance(Session& session, const MaintenanceOptions& options) {
   TRY(const Installation installation, open_installation(options.file));
   TRY(const deploy::Record last, installation.records.last_good());
+  if (session.output == Output::table && options.has("databases") &&
+      deploy::has_external_database(installation.topology))
+    TRYV(write_output(translated("the external PostgreSQL is skipped: its operator maintains it\n")));
   if (session.dry_run) {
     TRY(const auto outcomes, due(installation, options, {.number = installation.records.next_number()}));
     return session.print({{"due", list_of(outcomes)}}, [&] { return text_of(outcomes); });

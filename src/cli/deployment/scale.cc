@@ -18,6 +18,7 @@ struct ScaleOptions {
 // Changes the topology, checks and deploys it, saves it after a success, and verifies the installation.
 Result<> scale(Session& session, const ScaleOptions& options, bool out) {
   TRY(const Installation before, open_installation(options.file));
+  TRYV(must_not_be_external(before.topology, options.component));
   const std::string list = options.component == "app" ? "app.hosts" : options.component + ".replicas";
   auto text = out ? deploy::with_hosts(before.text, list, options.hosts)
                   : deploy::without_hosts(before.text, list, options.hosts);

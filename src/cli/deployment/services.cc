@@ -27,6 +27,8 @@ struct ServicesOptions {
 Result<std::vector<deploy::Service>> chosen(const Installation& installation, const ServicesOptions& options) {
   const auto all = deploy::services_of(installation.topology, installation.secrets);
   TRYV(must_be_hosts(installation.topology, options.hosts));
+  for (const std::string& component : options.components)
+    TRYV(must_not_be_external(installation.topology, component));
   std::vector<deploy::Service> services;
   for (const deploy::Service& each : all) {
     if ((options.components.empty() || deploy::is_among(each.component, options.components)) &&

@@ -46,6 +46,12 @@ std::vector<Line> lines_of(const deploy::Topology& topology) {
     lines.push_back({"cache", hosts_of(*cache), {cache->port}});
     if (!cache->sentinels.empty()) lines.push_back({"sentinel", cache->sentinels, {cache->sentinel_port}});
   }
+  auto given = deploy::given_settings(app, app.hosts.front());
+  if (deploy::has_external_database(topology)) lines.push_back({"external.database", {given["database.host"]}, {}});
+  if (deploy::has_external_cache(topology)) {
+    const bool sentinels = !given["cache.sentinels"].empty();
+    lines.push_back({"external.cache", {given[sentinels ? "cache.sentinels" : "cache.host"]}, {}});
+  }
   if (const auto& prometheus = topology.prometheus)
     lines.push_back({"prometheus", {prometheus->host}, {prometheus->port}});
   if (const auto& alertmanager = topology.alertmanager)
@@ -78,6 +84,9 @@ Result<> check_topology(Session& session, const TopologyOptions& options) {
                           {"ports", boost::json::array(line.ports.begin(), line.ports.end())}});
   }
   boost::json::array notes;
+  // Not an error: a topology is also checked where its secrets are not available, such as in CI.
+  if (const auto files = deploy::read_local_files(topology.app, Path(options.file).parent_path()); !files)
+    notes.push_back(boost::json::string(translated_report("error", files.error().message)));
   if (!topology.grafana && topology.prometheus) {
     notes.push_back(
         boost::json::string(translated("Grafana will not be installed, because it is not part of Debian; to install "

@@ -24,6 +24,12 @@ Result<deploy::Topology> read_topology_file(const std::string& file);
 // The folder with generated secrets, next to the topology.
 Path secrets_folder(const std::string& file, const deploy::Topology& topology);
 
+// Reads the local files that the settings of nodes name. Returns a usage error if one is missing.
+Result<deploy::LocalFiles> local_files_of(const Path& folder, const deploy::Topology& topology);
+
+// Returns a usage error if the component ("database", "cache", "sentinel") is run by the operator.
+Result<> must_not_be_external(const deploy::Topology& topology, std::string_view component);
+
 // Reads the passwords and certificates of the installation whose topology is in that folder. Creates missing ones and
 // renews certificates.
 Result<deploy::Secrets> keep_secrets_of(const Path& folder, const deploy::Topology& topology);

@@ -164,18 +164,28 @@ Environment environment_of_nodes(const Topology& topology, const Services& servi
     }
     set_secret(out, "cache.password", "cache_password");
   }
-  for (const auto& [setting, value] : app.settings)
+  const ContainerNodeSettings given = container_node_settings(app, "");
+  for (const auto& [setting, value] : given.settings)
     set(out, setting, value);
   for (const auto& [name, value] : topology.container.environment)
     out[name] = value;
   return out;
 }
 
-std::string node_template(const Topology& topology, const Services& services) {
-  const auto& health = topology.container.health_check;
+// The secrets that every node has.
+std::vector<std::string> secrets_of_nodes(const Topology& topology) {
   std::vector<std::string> secrets;
   for (const std::string& each : secrets_of(topology))
     if (each != "replication_password" && each != "grafana_admin_password") secrets.push_back(each);
+  const ContainerNodeSettings given = container_node_settings(topology.app, "");
+  for (const NodeFile& file : given.files)
+    secrets.push_back(file.name);
+  return secrets;
+}
+
+std::string node_template(const Topology& topology, const Services& services) {
+  const auto& health = topology.container.health_check;
+  const std::vector<std::string> secrets = secrets_of_nodes(topology);
   std::string out = "\nx-node: &node\n  <<: *service\n  image: \"${CONFIG_CENTER_IMAGE:?}\"\n  user: \"10001:10001\"\n";
   out += "  tmpfs: [/tmp]\n  stop_grace_period: 30s\n";
   out += fmt::format("  secrets: [{}]\n", fmt::join(secrets, ", "));
@@ -246,6 +256,8 @@ class Composer {
     out += "\nsecrets:\n";
     for (const std::string& name : secrets_of(topology_))
       out += fmt::format("  {0}: {{file: \"${{SECRETS_DIR:?}}/{0}\"}}\n", name);
+    for (const NodeFile& file : container_node_files(topology_.app))
+      out += fmt::format("  {0}: {{file: \"./{1}/{0}\"}}\n", file.name, kNodeFilesFolder);
     return out;
   }
 
@@ -292,10 +304,16 @@ class Composer {
                          node.name);
       Environment own;
       if (!alone) set(own, "raft.node_id", std::to_string(i + 1));
-      if (const auto found = topology_.app.host_settings.find(node.host); found != topology_.app.host_settings.end())
-        for (const auto& [setting, value] : found->second)
-          set(own, setting, value);
+      const ContainerNodeSettings given = container_node_settings(topology_.app, node.host);
+      for (const auto& [setting, value] : given.settings)
+        set(own, setting, value);
       out += environment_of("      ", own);
+      if (!given.files.empty()) {
+        std::vector<std::string> secrets = secrets_of_nodes(topology_);
+        for (const NodeFile& file : given.files)
+          secrets.push_back(file.name);
+        out += fmt::format("    secrets: [{}]\n", fmt::join(secrets, ", "));
+      }
       out += published(ports_of_node(topology_, ports_));
       bool own_data = false;
       out += "    volumes:\n" + mounts_of_node(topology_, node, alone, own_data);

@@ -1,5 +1,5 @@
 // The installation as containers on one machine: a Dockerfile, and a compose file with all components. Pure functions
-// of the topology. The files contain no secrets; the compose file refers to files with them.
+// of the topology. Secrets are only in files of their own, to which the compose file refers.
 #pragma once
 
 #include <string>
@@ -22,6 +22,7 @@ std::string environment_file(const Topology& topology, std::string_view version)
 
 // The folder of the installation: all files above, and config/ with the files that the compose file mounts. Paths are
 // relative to the folder. Files that users edit are marked with `once`.
-RenderedFiles container_files(const Topology& topology, std::string_view version);
+// Files marked with `secret` come from the settings of the nodes: their folder must be closed to other users.
+RenderedFiles container_files(const Topology& topology, std::string_view version, const LocalFiles& local = {});
 
 }  // namespace cc::deploy

@@ -302,12 +302,19 @@ RenderedFiles configuration_files(const Topology& topology) {
   return out;
 }
 
-RenderedFiles container_files(const Topology& topology, std::string_view version) {
+RenderedFiles container_files(const Topology& topology, std::string_view version, const LocalFiles& local) {
   RenderedFiles out{{.path = "Dockerfile", .content = dockerfile(topology)},
                     {.path = "compose.yaml", .content = compose_file(topology)},
                     {.path = ".env", .content = environment_file(topology, version), .once = true}};
   for (RenderedFile& file : configuration_files(topology))
     out.push_back(std::move(file));
+  // The containers run as another user.
+  for (NodeFile& file : container_node_files(topology.app, local)) {
+    out.push_back({.path = fmt::format("{}/{}", kNodeFilesFolder, file.name),
+                   .content = std::move(file.content),
+                   .mode = 0444,
+                   .secret = true});
+  }
   return out;
 }
 

@@ -43,6 +43,31 @@ std::vector<std::string> secrets_of(const Topology& topology) {
   return out;
 }
 
+ContainerNodeSettings container_node_settings(const NodeService& app, const std::string& host,
+                                              const LocalFiles& local) {
+  ContainerNodeSettings out;
+  if (host.empty()) {
+    out.settings = app.settings;
+  } else if (const auto own = app.host_settings.find(host); own != app.host_settings.end()) {
+    out.settings = own->second;
+  }
+  const std::string prefix = host.empty() ? "" : host + "-";
+  out.files = extract_files(out.settings, local, "/run/secrets/" + prefix);
+  for (NodeFile& file : out.files)
+    file.name.insert(0, prefix);
+  return out;
+}
+
+std::vector<NodeFile> container_node_files(const NodeService& app, const LocalFiles& local) {
+  std::vector<NodeFile> files = container_node_settings(app, "", local).files;
+  for (const std::string& host : app.hosts) {
+    ContainerNodeSettings own = container_node_settings(app, host, local);
+    for (NodeFile& file : own.files)
+      files.push_back(std::move(file));
+  }
+  return files;
+}
+
 std::string names_in_certificate(const Topology& topology) {
   std::string all = "DNS:localhost,IP:127.0.0.1";
   for (const std::string& name : topology.security.tls.names)
@@ -76,7 +101,11 @@ std::string quoted_text(std::string_view text, Dollars dollars) {
 }
 
 std::vector<std::string> health_test(const Container& container) {
-  const std::string& command = container.health_check.command;
+  if (std::vector<std::string> words = container.health_check.command; words.size() != 1) {
+    words.insert(words.begin(), "CMD");
+    return words;
+  }
+  const std::string& command = container.health_check.command.front();
   // Commands with special characters need a shell.
   if (command.find_first_of("|&;<>()$`\\\"'*?[]#~") != std::string::npos) return {"CMD-SHELL", command};
   std::vector<std::string> out{"CMD"};

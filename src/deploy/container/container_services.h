@@ -28,6 +28,18 @@ Services services_of(const Topology& topology);
 // Files with one secret each, which the services read. The user creates them.
 std::vector<std::string> secrets_of(const Topology& topology);
 
+// The secrets and local files in the settings of the nodes. `container write` puts them into kNodeFilesFolder.
+inline constexpr std::string_view kNodeFilesFolder = "node-files";
+struct ContainerNodeSettings {
+  NodeSettings settings;        // with the paths of the files in the container
+  std::vector<NodeFile> files;  // the name of each is also that of its secret in the compose file
+};
+// What the topology sets for one host, or with an empty `host` for all nodes.
+ContainerNodeSettings container_node_settings(const NodeService& app, const std::string& host,
+                                              const LocalFiles& local = {});
+// The files of all nodes.
+std::vector<NodeFile> container_node_files(const NodeService& app, const LocalFiles& local = {});
+
 // The certificate of all services in the container, which is also the trusted CA. Its key is in the same folder, with
 // the suffix ".key".
 inline constexpr std::string_view kContainerCertificate = "/run/secrets/tls.pem";

@@ -60,7 +60,7 @@ TEST(Container, FullInstallationMatchesTheGoldenFiles) {
 TEST(Container, UsesHealthCheckAndBaseImageOfTheTopology) {
   Topology topology = one_node();
   topology.container.base_image = "debian:trixie-slim";
-  topology.container.health_check = {.command = "/app/config-center health",
+  topology.container.health_check = {.command = {"/app/config-center health"},
                                      .interval = std::chrono::seconds(10),
                                      .timeout = std::chrono::milliseconds(1'500),
                                      .retries = 2};
@@ -80,10 +80,33 @@ TEST(Container, IncludesThePostgresqlClientIfBackupsNeedIt) {
 
 TEST(Container, RunsAHealthCheckWithShellSyntaxInAShell) {
   Topology topology = one_node();
-  topology.container.health_check.command = "test \"$(date +%u)\" = 7 || /app/config-center health";
+  topology.container.health_check.command = {"test \"$(date +%u)\" = 7 || /app/config-center health"};
   EXPECT_THAT(dockerfile(topology), HasSubstr("\n  CMD test \"$(date +%u)\" = 7 || /app/config-center health\n"));
   EXPECT_THAT(compose_file(topology),
               HasSubstr(R"(test: ["CMD-SHELL", "test \"$$(date +%u)\" = 7 || /app/config-center health"])"));
+}
+
+TEST(Container, RunsAHealthCheckThatIsAListWithoutAShell) {
+  Topology topology = one_node();
+  topology.container.health_check.command = {"/app/check", "two words", "$HOME"};
+  EXPECT_THAT(dockerfile(topology), HasSubstr(R"(CMD ["/app/check", "two words", "$HOME"])"));
+  EXPECT_THAT(compose_file(topology), HasSubstr(R"(test: ["CMD", "/app/check", "two words", "$$HOME"])"));
+}
+
+TEST(Container, MountsSecretsAndLocalFilesOfTheNodes) {
+  Topology topology = everything();
+  topology.app.settings = {{"sso.client_secret", "writtenInTheTopology"}, {"sso.ca_file", "/etc/ssl/sso.pem"}};
+  topology.app.host_settings = {{"app2", {{"notifications.mail.password_file", "private/mail"}}}};
+  const RenderedFiles files = container_files(topology, "1.2.3", {{"private/mail", "readFromAFile"}});
+  EXPECT_EQ(file_at(files, "node-files/sso.client_secret").content, "writtenInTheTopology\n");
+  EXPECT_EQ(file_at(files, "node-files/app2-notifications.mail.password").content, "readFromAFile");
+  for (const RenderedFile& file : files)
+    EXPECT_EQ(file.secret, file.content.contains("writtenInTheTopology") || file.content.contains("readFromAFile"));
+  const std::string compose = file_at(files, "compose.yaml").content;
+  EXPECT_THAT(compose, HasSubstr("CONFIG_CENTER_SSO_CLIENT_SECRET_FILE: \"/run/secrets/sso.client_secret\"\n"));
+  EXPECT_THAT(compose, HasSubstr("CONFIG_CENTER_SSO_CA_FILE: \"/etc/ssl/sso.pem\"\n"));
+  EXPECT_THAT(compose, HasSubstr(", sso.client_secret, app2-notifications.mail.password]\n"));
+  EXPECT_THAT(compose, HasSubstr("  sso.client_secret: {file: \"./node-files/sso.client_secret\"}\n"));
 }
 
 TEST(Container, PrefersTheEnvironmentOfTheTopologyWithoutSubstitution) {

@@ -15,6 +15,7 @@
 #include "deploy/files/listen_address.h"
 #include "deploy/files/load_balancer.h"
 #include "deploy/files/monitoring.h"
+#include "deploy/files/node_files.h"
 #include "deploy/files/rendered_files.h"
 #include "deploy/files/tls_files.h"
 #include "deploy/steps/shell_script.h"
@@ -22,27 +23,15 @@
 namespace cc::deploy {
 namespace {
 
-using NodeSettings = std::map<std::string, std::string>;
-
 constexpr std::string_view kSecretsFolder = "/etc/config-center/secrets/";
 // Read by the leader when the cluster is created, so every node has it.
 constexpr std::string_view kAdministratorFile = "/etc/config-center/secrets/administrator.env";
 constexpr std::string_view kNodeCertificate = "/etc/config-center/tls/host";
 constexpr std::string_view kDefaultDataFolder = "/var/lib/config-center";
 
-// The secret settings of docs/settings.md. Each one is written to its own file, and the settings contain the file's
-// name.
-constexpr std::array<std::string_view, 10> kSecretSettings = {
-    "backup.storage.credentials",       "cache.password",   "cache.sentinel_password", "database.password",
-    "notifications.mail.password",      "raft.secret",      "security.encryption_key", "security.jwt_secret",
-    "security.previous_encryption_key", "sso.client_secret"};
 // Lists, written with one value per line.
 constexpr std::array<std::string_view, 5> kLists = {"cache.sentinels", "database.host", "raft.peers",
                                                     "server.tls.plain_http_from", "server.trusted_proxies"};
-
-bool is_secret(std::string_view setting) {
-  return std::ranges::find(kSecretSettings, setting) != kSecretSettings.end();
-}
 
 bool is_secret_variable(std::string_view name) {
   constexpr std::array<std::string_view, 5> kSigns = {"SECRET", "PASSWORD", "KEY", "CREDENTIALS", "TOKEN"};
@@ -53,7 +42,7 @@ std::set<std::string> secrets_in(const Topology& topology) {
   std::set<std::string> secrets;
   const auto add = [&](const NodeSettings& settings) {
     for (const auto& [name, value] : settings)
-      if (is_secret(name) && !value.empty()) secrets.insert(value);
+      if (is_secret_setting(name) && !value.empty()) secrets.insert(value);
   };
   add(topology.app.settings);
   for (const auto& [host, settings] : topology.app.host_settings)
@@ -168,23 +157,12 @@ void add_anonymous_hosts(NodeSettings& settings, const Topology& topology) {
   if (!names.empty()) settings.try_emplace("security.anonymous_hosts", names);
 }
 
-// A secret is given by its value or by a file of the operator, not by both.
-void give(NodeSettings& settings, const std::string& name, const std::string& value) {
-  settings.erase(name + "_file");
-  if (name.ends_with("_file")) settings.erase(name.substr(0, name.size() - std::string_view("_file").size()));
-  settings[name] = value;
-}
-
 // All settings, with the values of the secrets.
 NodeSettings settings_of(const Topology& topology, const Secrets& secrets, const Host& host) {
   const NodeService& app = topology.app;
   NodeSettings settings = derived_settings(topology, secrets, host);
-  for (const auto& [name, value] : app.settings)
-    give(settings, name, value);
-  if (const auto own = app.host_settings.find(host.name); own != app.host_settings.end()) {
-    for (const auto& [name, value] : own->second)
-      give(settings, name, value);
-  }
+  for (const auto& [name, value] : given_settings(app, host.name))
+    override_setting(settings, name, value);
   add_anonymous_hosts(settings, topology);
   // Node IDs are computed only from the topology, because all nodes must use the same ones.
   settings["raft.node_id"] = std::to_string(node_id(app, host));
@@ -400,31 +378,20 @@ std::string members_of(const Topology& topology) {
 }
 
 bool backs_up_archive(const NodeService& app, std::string_view host) {
-  if (!is_among(host, app.hosts)) return false;
-  constexpr std::string_view kSetting = "backup.archive";
-  const auto value_in = [&](const NodeSettings& settings) -> std::string_view {
-    const auto found = settings.find(std::string(kSetting));
-    return found == settings.end() ? std::string_view() : std::string_view(found->second);
-  };
-  const auto own = app.host_settings.find(std::string(host));
-  const std::string_view of_host = own == app.host_settings.end() ? "" : value_in(own->second);
-  return (of_host.empty() ? value_in(app.settings) : of_host) == "included";
+  return is_among(host, app.hosts) && given_settings(app, host)["backup.archive"] == "included";
 }
 
 RenderedFiles app_files(const Topology& topology, const Secrets& secrets, const Host& host) {
   if (!is_among(host.name, topology.app.hosts)) return {};
   RenderedFiles files;
   if (topology.security.tls.enabled) files = certificate_files(secrets, host, kNodeCertificate, kServiceUser);
-  NodeSettings named;  // secrets replaced by the names of their files
-  for (const auto& [name, value] : settings_of(topology, secrets, host)) {
-    if (!is_secret(name)) {
-      named[name] = value;
-      continue;
-    }
-    const std::string path = fmt::format("{}{}", kSecretsFolder, name);
-    files.push_back(
-        {.path = path, .content = value + "\n", .mode = 0600, .owner = std::string(kServiceUser), .secret = true});
-    named[name + "_file"] = path;
+  NodeSettings named = settings_of(topology, secrets, host);
+  for (NodeFile& file : extract_files(named, secrets.local_files, kSecretsFolder)) {
+    files.push_back({.path = fmt::format("{}{}", kSecretsFolder, file.name),
+                     .content = std::move(file.content),
+                     .mode = 0600,
+                     .owner = std::string(kServiceUser),
+                     .secret = true});
   }
   files.push_back({.path = std::string(kAdministratorFile),
                    .content = fmt::format("CONFIG_CENTER_ADMIN_PASSWORD={}\n", secrets.admin),

@@ -8,6 +8,7 @@
 #include "base/result.h"
 #include "base/system/file.h"
 #include "deploy/files/certificates.h"
+#include "deploy/files/node_files.h"
 
 namespace cc::deploy {
 
@@ -23,6 +24,7 @@ struct Secrets {
   std::string admin;               // initial password of the administrator
   std::string monitoring;          // Prometheus and Alertmanager
   Certificates certificates = {};  // from keep_certificates(), which needs the topology
+  LocalFiles local_files = {};  // the operator's own, from read_local_files()
 };
 
 std::vector<std::string> all_of(const Secrets& secrets);

@@ -10,6 +10,7 @@
 #include "deploy/files/database.h"
 #include "deploy/files/monitoring.h"
 #include "deploy/files/node_service.h"
+#include "deploy/hosts/external_servers.h"
 #include "deploy/steps/file_step.h"
 #include "deploy/steps/install.h"
 #include "deploy/steps/membership.h"
@@ -174,7 +175,10 @@ Stages stages_of(const DesiredState& desired) {
     append(stages, std::move(parts.before));
     restore = std::move(parts.after);
   }
-  append(stages, {install_stage(topology), release_stage(topology, desired.release), configure_stage(desired)});
+  append(stages, {install_stage(topology), release_stage(topology, desired.release)});
+  stages.push_back(
+      external_stage(topology, desired.secrets.local_files, desired.release.folder() + "/bin/config-center"));
+  stages.push_back(configure_stage(desired));
   // A replica must be stopped before its slot can be deleted. Nodes are stopped last, after they were removed from the
   // cluster.
   stages.push_back(removed_services_stage(desired, false));

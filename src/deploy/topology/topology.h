@@ -45,6 +45,9 @@ struct LoadBalancer {
   std::uint64_t router_id = 51;                       // VRRP router ID, 1 … 255: unique in the network
 };
 
+// The CA certificates that Debian trusts: the default for an external PostgreSQL.
+inline constexpr std::string_view kSystemCaFile = "/etc/ssl/certs/ca-certificates.crt";
+
 // The nodes of config-center.
 struct NodeService {
   std::vector<std::string> hosts;
@@ -215,7 +218,8 @@ struct Container {
     bool read_only = false;
   };
   struct HealthCheck {
-    std::string command = "/app/config-center health --ready";
+    // A program and its arguments, or a single command line.
+    std::vector<std::string> command{"/app/config-center health --ready"};
     std::chrono::milliseconds interval{5'000}, timeout{3'000};
     std::uint64_t retries = 3;
   };

@@ -7,6 +7,7 @@
 
 #include "base/text/text.h"
 #include "deploy/files/database.h"
+#include "deploy/files/node_files.h"
 #include "deploy/topology/ports.h"
 
 namespace cc::deploy {
@@ -37,6 +38,7 @@ class Check {
     members();
     counts();
     words();
+    secrets();
     virtual_address();
     tls();
     ports();
@@ -200,6 +202,29 @@ class Check {
           wrong(fmt::format("components.cache.{}", what), fmt::format("\"{}\" is not valid", name));
       }
     }
+  }
+
+  void secrets(const std::string& place, const NodeSettings& settings) {
+    for (const auto& [name, value] : settings) {
+      if (is_secret_setting(name) && settings.contains(name + "_file"))
+        wrong(place, fmt::format("{0} and {0}_file are both set: remove one of them", name));
+    }
+    // With another address, the nodes may reach our server through a pooler that has its own passwords.
+    for (const auto& [section, deployed] :
+         {std::pair("database", topology_.database.has_value()), std::pair("cache", topology_.cache.has_value())}) {
+      const auto has = [&, prefix = section](std::string_view key) {
+        return settings.contains(fmt::format("{}.{}", prefix, key));
+      };
+      if (deployed && (has("password") || has("password_file")) && !has("host") && !has("sentinels")) {
+        wrong(place, fmt::format("the password of components.{0} is the file {1}/{0}: remove {0}.password", section,
+                                 topology_.security.secrets_dir));
+      }
+    }
+  }
+  void secrets() {
+    secrets("components.app.settings", topology_.app.settings);
+    for (const auto& [host, settings] : topology_.app.host_settings)
+      secrets("components.app.host_settings." + host, settings);
   }
 
   void tls() {

@@ -4,9 +4,12 @@
 #include <fmt/format.h>
 #include <yaml-cpp/yaml.h>
 
+#include "base/text/text.h"
+#include "deploy/files/node_files.h"
 #include "deploy/topology/topology.h"
 #include "deploy/topology/topology_check.h"
 #include "deploy/topology/topology_monitoring.h"
+#include "deploy/topology/topology_node_settings.h"
 #include "deploy/topology/yaml_fields.h"
 #include "model/formats/format.h"
 
@@ -64,11 +67,11 @@ void read_app(YamlFields& fields, NodeService& app) {
   fields.read("raft_port", app.raft_port);
   fields.read("metrics_port", app.metrics_port);
   fields.read("data_dir", app.data_dir);
-  fields.read("settings", app.settings);
+  read_node_settings(fields, "settings", app.settings);
   fields.section("host_settings", [&](YamlFields& by_host) {
     for (const std::string& host : app.hosts) {
       std::map<std::string, std::string> settings;
-      by_host.read(host, settings);
+      read_node_settings(by_host, host, settings);
       if (!settings.empty()) app.host_settings.emplace(host, std::move(settings));
     }
   });
@@ -205,36 +208,17 @@ void read_container(YamlFields& fields, Container& container) {
   });
   fields.read("environment", container.environment);
   fields.section("health_check", [&](YamlFields& at) {
-    at.read("command", container.health_check.command);
+    std::vector<std::string>& command = container.health_check.command;
+    at.read("command", command);
+    // A list can also be written as in a compose file.
+    if (!command.empty() && (command[0] == "CMD" || (command[0] == "CMD-SHELL" && command.size() <= 2)))
+      command.erase(command.begin());
+    if (command.empty() || trim(command[0]).empty() || command[0].contains('\n'))
+      at.wrong("command", "must be one line, or a list of a program and its arguments");
     at.read("interval", container.health_check.interval);
     at.read("timeout", container.health_check.timeout);
     at.read("retries", container.health_check.retries);
   });
-}
-
-// These settings are written to the nodes' settings files.
-void read_backup(YamlFields& fields, NodeService& app) {
-  const auto read_section = [&](std::string_view section, std::initializer_list<std::string_view> names) {
-    fields.section(section, [&](YamlFields& at) {
-      for (const std::string_view name : names) {
-        if (!at.has(name)) continue;
-        std::string value;
-        at.read(name, value);
-        if (!app.settings.emplace(fmt::format("backup.{}.{}", section, name), value).second)
-          at.wrong(name, "it is also set in components.app.settings: set it once");
-      }
-    });
-  };
-  if (fields.has("archive")) {
-    std::string value;
-    fields.read("archive", value);
-    if (value != "referenced" && value != "included") fields.wrong("archive", "use referenced or included");
-    if (!app.settings.emplace("backup.archive", value).second)
-      fields.wrong("archive", "it is also set in components.app.settings: set it once");
-  }
-  read_section("schedule", {"cron", "enabled"});
-  read_section("retention", {"max_backups", "max_age"});
-  read_section("storage", {"type", "path", "credentials", "credentials_file"});
 }
 
 Result<Tls::PlainHttp> parse_plain_http(std::string_view text) {
@@ -262,6 +246,7 @@ void read_all(YamlFields& root, Topology& topology) {
   read_hosts(root, topology);
   root.require("components", "components: {app: {hosts: [app1]}}");
   root.section("components", [&](YamlFields& components) { read_components(components, topology); });
+  root.section("external", [&](YamlFields& fields) { read_external(fields, topology); });
   root.read("packages", topology.packages);
   root.section("requirements", [&](YamlFields& fields) { read_requirements(fields, topology.requirements); });
   root.section("monitoring", [&](YamlFields& fields) { read_monitoring(fields, topology.monitoring); });
@@ -297,12 +282,8 @@ std::map<std::string, std::string> given_settings(const NodeService& app, std::s
   std::map<std::string, std::string> settings = app.settings;
   const auto own = app.host_settings.find(std::string(host));
   if (own == app.host_settings.end()) return settings;
-  for (const auto& [name, value] : own->second) {
-    // A secret is given by its value or by a file, not by both.
-    settings.erase(name.ends_with("_file") ? name.substr(0, name.rfind('_')) : name + "_file");
-  }
   for (const auto& [name, value] : own->second)
-    settings[name] = value;
+    override_setting(settings, name, value);
   return settings;
 }
 

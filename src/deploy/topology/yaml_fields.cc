@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <optional>
 
 #include <fmt/format.h>
 
@@ -12,6 +13,23 @@ namespace {
 
 int line_of(const YAML::Node& node) {
   return node.Mark().line + 1;
+}
+
+// A single value, the values of a list with commas, or a list of mappings in flow style; nothing for other nodes.
+std::optional<std::string> comma_separated(const YAML::Node& node) {
+  if (node.IsScalar()) return node.Scalar();
+  if (!node.IsSequence()) return std::nullopt;
+  std::string text;
+  for (const YAML::Node& each : node) {
+    if (each.IsMap()) {
+      YAML::Node list = YAML::Clone(node);
+      list.SetStyle(YAML::EmitterStyle::Flow);
+      return YAML::Dump(list);
+    }
+    if (!each.IsScalar()) return std::nullopt;
+    text += (text.empty() ? "" : ",") + each.Scalar();
+  }
+  return text;
 }
 
 }  // namespace
@@ -166,14 +184,22 @@ void YamlFields::read(std::string_view name, std::map<std::string, std::string>&
   node.IsMap() ? flatten(node, "", into) : wrong(name, "must be a mapping of names to values");
 }
 
+void YamlFields::read_settings(std::string_view name, const std::string& as, std::map<std::string, std::string>& into) {
+  const YAML::Node node = member(name);
+  if (!node.IsDefined()) return;
+  if (node.IsMap()) return flatten(node, as, into, true);
+  const auto text = comma_separated(node);
+  text ? void(into[as] = *text) : wrong(name, "the items of the list must be single values");
+}
+
 void YamlFields::flatten(const YAML::Node& mapping, const std::string& above,
-                         std::map<std::string, std::string>& into) {
+                         std::map<std::string, std::string>& into, bool with_lists) {
   for (const auto& each : mapping) {
     const std::string name = above.empty() ? each.first.Scalar() : above + "." + each.first.Scalar();
     if (each.second.IsMap()) {
-      flatten(each.second, name, into);
-    } else if (each.second.IsScalar()) {
-      if (!into.emplace(name, each.second.Scalar()).second) errors_.add(line_of(each.first), name + " is set twice");
+      flatten(each.second, name, into, with_lists);
+    } else if (const auto text = comma_separated(each.second); text && (with_lists || each.second.IsScalar())) {
+      if (!into.emplace(name, *text).second) errors_.add(line_of(each.first), name + " is set twice");
     } else {
       errors_.add(line_of(each.first), fmt::format("{} must be a single value", name));
     }

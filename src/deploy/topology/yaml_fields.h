@@ -54,12 +54,13 @@ class YamlFields {
   void read(std::string_view name, std::chrono::milliseconds& into);
   void read(std::string_view name, std::vector<std::string>& into);            // a list, or a single value
   void read(std::string_view name, std::map<std::string, std::string>& into);  // nested members get dotted names
+  // Settings of nodes: a value is stored as `as`, and a list with commas. The members of a mapping get dotted names.
+  void read_settings(std::string_view name, const std::string& as, std::map<std::string, std::string>& into);
   // Any type that can be parsed from text.
   template <class T>
   void parse(std::string_view name, T& into, const std::function<Result<T>(std::string_view)>& read_text) {
     std::string text;
-    if (!has(name)) return;
-    read(name, text);
+    if (!scalar(name, text)) return;
     auto value = read_text(text);
     value ? void(into = *std::move(value)) : wrong(name, value.error().message);
   }
@@ -80,7 +81,8 @@ class YamlFields {
  private:
   YAML::Node member(std::string_view name);  // undefined when there is none
   bool scalar(std::string_view name, std::string& text);
-  void flatten(const YAML::Node& mapping, const std::string& above, std::map<std::string, std::string>& into);
+  void flatten(const YAML::Node& mapping, const std::string& above, std::map<std::string, std::string>& into,
+               bool with_lists = false);
 
   YamlErrors& errors_;
   YAML::Node mapping_;

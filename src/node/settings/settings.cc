@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <set>
 
+#include <boost/json.hpp>
 #include <fmt/format.h>
 #include <yaml-cpp/yaml.h>
 
@@ -70,10 +71,19 @@ Result<> set_one(Settings& settings, std::string_view name, std::string_view tex
   return fail(Code::invalid_argument, fmt::format("{}: {}", origin, unknown_setting(name)));
 }
 
-// A list is converted to its members, joined by commas (peers, hosts).
+// A list is converted to its members, joined by commas (peers, hosts), and a mapping to a JSON object (credentials).
 Result<std::string> text_of(const YAML::Node& node) {
   if (node.IsNull()) return "";
   if (node.IsScalar()) return node.Scalar();
+  if (node.IsMap()) {
+    boost::json::object object;
+    for (const auto& each : node) {
+      if (!each.first.IsScalar() || !each.second.IsScalar())
+        return fail(Code::invalid_argument, "the members of a mapping must be plain text");
+      object[each.first.Scalar()] = each.second.Scalar();
+    }
+    return boost::json::serialize(object);
+  }
   std::vector<std::string> members;
   for (const YAML::Node& each : node) {
     if (!each.IsScalar()) return fail(Code::invalid_argument, "the members of a list must be plain text");
@@ -111,7 +121,7 @@ class SettingsFile {
       if (value.IsNull()) return {};
       return wrong(at, fmt::format("{} is a section, not a setting: write its settings below it", name));
     }
-    if (value.IsMap()) {
+    if (value.IsMap() && name != "backup.storage.credentials") {
       if (find_setting(name) == nullptr) return wrong(at, unknown_setting(name));
       return wrong(at, fmt::format("{} takes a value, not a mapping", name));
     }

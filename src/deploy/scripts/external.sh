@@ -1,0 +1,105 @@
+#!/bin/bash
+# The operator's own PostgreSQL and Redis, and the operator's files on the hosts of the nodes.
+# A check prints its finding. Status 0: passed, 1: failed, 3: a warning, 4: it is not possible here.
+
+# addresses: one "HOST PORT" on each line.
+reach() {
+  : "${addresses?}"
+  local host port reached=0 missing=()
+  while read -r host port; do
+    # shellcheck disable=SC2016  # expanded by the inner shell
+    if timeout 5 bash -c 'exec 3<>"/dev/tcp/$1/$2"' reach "$host" "$port" 2>/dev/null </dev/null; then
+      reached=$((reached + 1))
+    else
+      missing+=("$host:$port")
+    fi
+  done <<<"$addresses"
+  ((${#missing[@]} > 0)) || return 0
+  echo "cannot connect to ${missing[*]}: check the address, the firewall, and whether the server runs"
+  ((reached > 0)) && return 3
+  return 1
+}
+
+# Lets `program` log in. files: one "NAME CONTENT_IN_BASE64" on each line, among them config.yaml.
+log_in() (
+  : "${program?}" "${files?}"
+  local name content said status=0
+  [[ -x "$program" ]] || exit 4
+  umask 077
+  folder=$(mktemp -d)
+  trap 'rm -rf "$folder"' EXIT
+  cd "$folder"
+  printf '%s\n' "$files" | while read -r name content; do
+    printf %s "$content" | base64 -d >"$name"
+  done
+  said=$(env -i timeout 60 "$program" config connect config.yaml 2>&1) || status=$?
+  ((status != 124)) || said='the server does not answer in time'
+  printf '%s\n' "${said#config-center config connect: }" | sed '/^ok: /d; s/^warning: //'
+  ((status == 0)) || exit 1
+  [[ "$said" != *'warning: '* ]] || exit 3
+)
+
+# note: a file with the checksum of the settings that worked last. Unchanged settings are not tested again, so that an
+# outage of the server does not prevent a deployment.
+login_is_tested() {
+  : "${note?}" "${checksum?}"
+  [[ "$(cat "$note" 2>/dev/null)" != "$checksum" ]] || return 0
+  echo 'will be tested'; exit 1
+}
+
+test_login() {
+  : "${note?}" "${checksum?}"
+  local status
+  set +e
+  (set -e; log_in >&2)
+  status=$?
+  set -e
+  ((status == 0 || status == 3)) || exit 1
+  install -d -m 0700 "$(dirname "$note")"
+  echo "$checksum" >"$note"
+}
+
+# file: an absolute path that a setting names.
+check_node_file() {
+  : "${file?}"
+  if [[ ! -f "$file" ]]; then
+    echo 'does not exist: put it on this host, or give a path relative to the topology to have it copied'; exit 1
+  fi
+  case "$(realpath "$file")" in
+    /home/* | /root/* | /run/user/* | /tmp/* | /var/tmp/*)
+      echo 'is in a folder that systemd hides from the node: move it to /etc/config-center'; exit 1 ;;
+  esac
+  # Before the first deployment there is no such user. A deployment gives the files in its own folder to the node.
+  if id config-center >/dev/null 2>&1 && ! is_in_our_folder && ! node_can_read; then
+    echo 'cannot be read by the user config-center: grant the permission, or move it to /etc/config-center'; exit 1
+  fi
+}
+
+is_in_our_folder() { [[ ! -L "$file" && "$(realpath "$file")" == /etc/config-center/* ]]; }
+
+node_can_read() { runuser -u config-center -- test -r "$file" 2>/dev/null; }
+
+# note: a file with the checksum of `file` at the last deployment.
+node_file_is_current() {
+  : "${file?}" "${note?}"
+  check_node_file
+  node_can_read || { echo 'will be made readable for the node'; exit 1; }
+  [[ "$(cat "$note" 2>/dev/null)" != "$(sha256sum <"$file")" ]] || return 0
+  echo 'is new or has changed: the node will be restarted'; exit 1
+}
+
+# started: the description of the node's last start. The node is restarted if its first line is not the expected one.
+use_node_file() {
+  : "${file?}" "${note?}" "${started?}"
+  check_node_file >&2
+  if is_in_our_folder && ! node_can_read; then
+    chown -h config-center:config-center "$file"
+    runuser -u config-center -- chmod 0600 "$file" || true
+  fi
+  if ! node_can_read; then
+    echo 'cannot be read by the user config-center: check the permissions of its folders' >&2; exit 1
+  fi
+  [[ ! -s "$started" ]] || sed -i '1s/.*/outdated/' "$started"
+  install -d -m 0700 "$(dirname "$note")"
+  sha256sum <"$file" >"$note"
+}
