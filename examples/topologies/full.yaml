@@ -24,6 +24,7 @@ hosts:
   cache2: {address: 10.0.0.42}
   monitor1: {address: 10.0.0.51}
   # here: {local: true}     # this machine, without SSH
+  # far: {address: 10.1.0.5, sudo: false, ssh: {user: root, port: 2222, key: ~/.ssh/far, jump: lb1}}
 
 # packages: ./debs          # a folder of .deb files, from which alone hosts install that reach no archive of packages
 
@@ -45,6 +46,7 @@ components:
     # data_dir: /var/lib/config-center
     # settings:             # of all nodes: config-center config reference
     #   server.timeout: 30s
+    #   sso.client_secret_file: secrets/sso   # relative: beside this file, and copied to the nodes. Absolute: on their hosts
     # host_settings:
     #   app1: {log.level: debug}
 
@@ -52,6 +54,8 @@ components:
     primary: db1
     replicas: [db2, db3]
     # port: 5432
+    # database: config_center
+    # username: config_center
     # settings:             # of postgresql.conf
     #   shared_buffers: 1GB
 
@@ -60,6 +64,9 @@ components:
     replicas: [cache2]
     # An odd number, on hosts that fail independently: two hosts of Redis are not enough for a majority.
     sentinels: [cache1, cache2, monitor1]
+    # port: 6379
+    # sentinel_port: 26379
+    # primary_name: config-center
     # max_memory: 512mb
     # tls: true             # false: for programs that read the copy themselves and speak no TLS
 
@@ -69,24 +76,52 @@ components:
 
   alertmanager:
     host: monitor1
+    # port: 9093
 
   # Grafana is in no Debian release: give the package, or a repository.
   # grafana:
   #   host: monitor1
   #   package: ./grafana_12.0.0_amd64.deb
 
-  exporters: {}
+  exporters: {node_port: 9100, postgres_port: 9187, redis_port: 9121}
+
+# Your own PostgreSQL or Redis (also Valkey), instead of components.database or components.cache.
+# external:
+#   database:
+#     host: postgres.example.org        # or a list: the primary and its replicas, each with or without a port
+#     port: 5432
+#     database: config_center
+#     username: config_center           # needs CREATE on the database; no superuser
+#     password_file: secrets/postgres
+#     sslmode: verify-full
+#     root_certificate: postgres-ca.pem # default: the CA certificates of the hosts
+#   cache:
+#     host: redis.example.org           # or the Sentinels
+#     port: 6379
+#     username: config-center           # default: the default user
+#     password_file: secrets/redis
+#     key_prefix: "config-center:"
+#     sentinels: ["10.0.0.61:26379", "10.0.0.62:26379", "10.0.0.63:26379"]
+#     sentinel_primary: mymaster
+#     sentinel_password_file: secrets/sentinel
+#     tls: {enabled: true, ca_file: redis-ca.pem, certificate_file: redis-client.pem, key_file: secrets/redis-client.key}
 
 # What the hosts must have; `config-center check` measures it.
 requirements:
   hardware:
-    cpu: {cores: 2, threads: 2}
-    memory: {total: 2}                            # GB
+    cpu: {cores: 2, threads: 2, frequency: 0}     # GHz; 0: no requirement
+    memory: {total: 2, swap: 0}                   # GB
     disk: {total: 20, iops: 500, bandwidth: 50}   # GB, MB/s
     network: {bandwidth: 100, latency: 10}        # Mbps, ms
   software:
-    os: {name: debian, version: ">=12 <14"}
-    runtime: {libc: ">=2.36", kernel: ">=5.10"}
+    os:
+      name: debian
+      version: ">=12 <14"
+      # architecture: x86_64
+    runtime:
+      libc: ">=2.36"
+      kernel: ">=5.10"
+      # libstdc++: ">=12"
     dependencies:
       - {name: postgresql, version: ">=15 <18", type: database}
       - {name: redis-server, version: ">=7", type: cache}
@@ -98,7 +133,7 @@ monitoring:
     scrape_interval: 15s
     retention_period: 15d
     # targets:              # what else is asked for metrics
-    #   - {job: shop, targets: ["10.0.0.71:9000"], labels: {team: shop}}
+    #   - {job: shop, path: /metrics, targets: ["10.0.0.71:9000"], labels: {team: shop}}
   # alerts:
   #   rules:
   #     - name: ShopSlow
@@ -115,10 +150,20 @@ monitoring:
   #       config: {routing_key_file: /etc/prometheus/pagerduty_key}
   #   routes:               # who is told of what; of the rest, the first receiver
   #     - {receiver: on-call, matchers: ['severity="critical"'], repeat_interval: 1h}
+  #     - receiver: operators
+  #       matchers: ['team="shop"']
+  #       group_by: [alertname]
+  #       group_wait: 30s
+  #       group_interval: 5m
+  #       routes:
+  #         - {receiver: on-call, matchers: ['alertname="ShopSlow"']}
   # dashboards:
   #   refresh_interval: 30s
   #   templates:
   #     - name: Shop
+  #       description: Requests of the shop
+  #       jobs: shop
+  #       refresh: 1m
   #       panels:
   #         - {title: Requests, type: graph, query: "sum(rate(shop_requests_total[$__rate_interval]))", refresh: 1m}
 
@@ -135,14 +180,26 @@ security:
 backup:
   schedule: {cron: "0 3 * * *", enabled: true}    # five fields, or @daily; TZ=Europe/Berlin before them
   retention: {max_backups: 7, max_age: 30d}
-  # storage: {type: local, path: /backups}        # else backups in the node's data_dir
+  # archive: referenced     # included: backups also contain the history of the archive
+  # priority: idle
+  # verify: {restored_every: 7d}                  # a trial restore; default: never
+  # storage:                # default: a folder in the node's data_dir
+  #   type: s3              # local, s3, azure or gcs
+  #   path: backups/shop    # a bucket and a prefix; for local a folder, such as /backups
+  #   endpoint: https://s3.example.org
+  #   region: us-east-1
+  #   addressing: automatic
+  #   credentials_file: secrets/storage           # KEY_ID SECRET
+  #   credentials: {access_key_id: KEY_ID, secret_access_key: SECRET}   # instead of the file; not for a file in Git
+  #   ca_file: storage-ca.pem
+  #   timeout: 30s
 
 # For `config-center container write|dockerfile|compose|env`.
 container:
   base_image: debian:bookworm-slim
   ports:
-    - {container_port: 8848, host_port: 8848}
+    - {container_port: 8848, host_port: 8848, protocol: tcp}
   # volumes:                # into every node; data are in volumes of Docker's unless one is for app.data_dir
   #   - {host_path: /etc/ssl/certs, container_path: /etc/ssl/certs, read_only: true}
   environment: {LOG_LEVEL: info}
-  health_check: {command: /app/config-center health --ready, interval: 5s, timeout: 3s, retries: 3}
+  health_check: {command: [/app/config-center, health, --ready], interval: 5s, timeout: 3s, retries: 3}

@@ -1,5 +1,6 @@
 #include "node/settings/settings.h"
 
+#include <csignal>
 #include <cstdlib>
 
 #include <CLI/CLI.hpp>
@@ -52,6 +53,7 @@ Result<> check_settings(Session& session, const std::string& file) {
 Result<> connect_to_servers(Session& session, const std::string& file) {
   auto settings = node::load_settings(sources_of(file));
   if (!settings) return wrong_usage(std::move(settings).error());
+  std::signal(SIGPIPE, SIG_IGN);  // a server may close its connection
   TRY(const std::vector<node::ServerAccess> servers, node::check_server_access(*settings, SystemClock()));
   if (servers.empty())
     return wrong_usage(translated("the settings name no server: set database.host, cache.host or cache.sentinels"));

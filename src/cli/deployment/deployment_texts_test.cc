@@ -10,6 +10,7 @@
 
 #include "cli/language.h"
 #include "cli/translated.h"
+#include "deploy/hosts/external_servers.h"
 #include "deploy/hosts/host_check.h"
 #include "deploy/hosts/verify.h"
 #include "deploy/steps/deployment_order.h"
@@ -75,6 +76,17 @@ TEST_F(DeploymentTexts, OfAllStepsAreTranslated) {
       expect_translation("name", step.name);
       expect_translations_in(step.check);
     }
+  }
+}
+
+TEST_F(DeploymentTexts, OfExternalServersAreTranslated) {
+  topology.database.reset();
+  topology.app.settings = {{"database.host", "postgres"}, {"database.password_file", "/etc/password"}};
+  const deploy::Stage stage = deploy::external_stage(topology, {}, "config-center");
+  ASSERT_FALSE(stage.steps.empty());
+  for (const deploy::Step& step : stage.steps) {
+    expect_translation("name", step.name);
+    expect_translations_in(step.check);
   }
 }
 

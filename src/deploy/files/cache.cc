@@ -140,21 +140,27 @@ Stage cache_tls_stage(const Topology& topology, const Run& run) {
   return stage;
 }
 
-Stage cache_memory_stage(const Topology& topology, const Secrets& secrets, const Run& run) {
+Stage cache_limits_stage(const Topology& topology, const Secrets& secrets, const Run& run) {
   const Cache& cache = *topology.cache;
-  Stage stage{.name = "memory limit of the cache"};
+  Stage stage{.name = "limits of the cache"};
   if (cache.sentinels.empty()) return stage;
   const ShellVariables variables = redis_variables(topology, secrets, cache.port) +
                                    ShellVariables{{"unit", std::string(kCacheUnit)},
                                                   {"file", std::string(kServerFile)},
                                                   {"limit", std::to_string(bytes_of(cache.max_memory))},
-                                                  {"run", run.kept()}};
+                                                  {"replicas", requires_a_replica(cache.replicas.size()) ? "1" : "0"},
+{"run", run.kept()}};
   for (const std::string& host : hosts_of(cache)) {
     stage.steps.push_back({.host = host,
                            .name = "memory limit of Redis",
                            .check = host_script("cache", "check_memory_limit", variables),
                            .action = host_script("cache", "raise_memory_limit", variables),
                            .undo = host_script("cache", "restore_memory_limit", variables)});
+    stage.steps.push_back({.host = host,
+                           .name = "replicas that Redis requires",
+                           .check = host_script("cache", "check_required_replicas", variables),
+                           .action = host_script("cache", "change_required_replicas", variables),
+                           .undo = host_script("cache", "restore_required_replicas", variables)});
   }
   return stage;
 }

@@ -30,8 +30,8 @@ ShellVariables redis_variables(const Topology& topology, const Secrets& secrets,
 // the next stage starts it.
 Stage cache_tls_stage(const Topology& topology, const Run& run);
 
-// Raises the memory limit of running servers to that of the topology. Only with Sentinels: the file of the settings is
-// then created once. A higher limit that was set by hand stays.
-Stage cache_memory_stage(const Topology& topology, const Secrets& secrets, const Run& run);
+// Gives running servers the memory limit of the topology, and the number of replicas that writes require. Only with
+// Sentinels: the file of the settings is then created once. A higher memory limit that was set by hand stays.
+Stage cache_limits_stage(const Topology& topology, const Secrets& secrets, const Run& run);
 
 }  // namespace cc::deploy

@@ -43,13 +43,13 @@ TEST(CacheMemory, IsRaisedInRunningServersWithSentinels) {
   Topology topology = whole_topology();
   const auto check = [&](const std::string& memory) {
     topology.cache->max_memory = memory;
-    return cache_memory_stage(topology, test_secrets(), {}).steps.at(1).check;
+    return cache_limits_stage(topology, test_secrets(), {}).steps.at(0).check;
   };
   EXPECT_THAT(check("600mb"), HasSubstr(" -lt 629145600 ]"));
   EXPECT_THAT(check("2G"), HasSubstr(" -lt 2000000000 ]"));
   EXPECT_THAT(check("1048576"), HasSubstr(" -lt 1048576 ]"));
   topology.cache->sentinels.clear();
-  EXPECT_TRUE(cache_memory_stage(topology, test_secrets(), {}).steps.empty()) << "the file is written again";
+  EXPECT_TRUE(cache_limits_stage(topology, test_secrets(), {}).steps.empty()) << "the file is written again";
 }
 
 TEST(CacheFiles, FollowTheTopologyWithoutSentinels) {

@@ -115,6 +115,22 @@ TEST(NodeService, PrefersSecretsOfTheOperator) {
   EXPECT_FALSE(has_file(node_files_on(topology, "app2"), "/etc/config-center/secrets/security.jwt_secret"));
 }
 
+TEST(NodeService, CopiesLocalFilesForTheNodeAlone) {
+  const TempDirectory folder = TempDirectory::make().value();
+  Topology topology = whole_topology();
+  topology.app.settings = {{"sso.client_secret_file", "sso"}, {"sso.ca_file", "/etc/ssl/sso.pem"}};
+  EXPECT_THAT(read_local_files(topology.app, folder.path()).error().message, HasSubstr("sso.client_secret_file: "));
+  ASSERT_TRUE(write_file(folder.path() / "sso", "fromTheFile\n"));
+  Secrets secrets = test_secrets();
+  secrets.local_files = read_local_files(topology.app, folder.path()).value();
+  const RenderedFile copy =
+      file_at(app_files(topology, secrets, topology.host("app1")), "/etc/config-center/secrets/sso.client_secret");
+  EXPECT_EQ(copy.content, "fromTheFile\n");
+  EXPECT_TRUE(copy.secret && copy.mode == 0600 && copy.owner == "config-center");
+  EXPECT_THAT(settings_on(topology, "app1"), HasSubstr("  client_secret_file: " + copy.path + "\n"));
+  EXPECT_THAT(settings_on(topology, "app1"), HasSubstr("  ca_file: /etc/ssl/sso.pem\n"));
+}
+
 TEST(NodeService, ConfiguresNoDatabaseAndCacheIfThereAreNone) {
   Topology topology = whole_topology();
   topology.database.reset();

@@ -35,6 +35,13 @@ start_cache_as_before() {
   start_as_before
 }
 
+skip_if_not_reachable() {
+  : "${file?}" "${redis_ca?}"
+  skip_if_inactive
+  # Before a change to TLS, the server has only a port without it, and redis-cli would wait for ever.
+  grep -q "^${redis_ca:+tls-}port [1-9]" "$file" || exit 0
+}
+
 memory_limit() {
   redis_cli config get maxmemory 2>/dev/null | tail -1
 }
@@ -45,10 +52,8 @@ set_memory_limit() {
 }
 
 check_memory_limit() {
-  : "${file?}" "${limit?}" "${redis_ca?}"
-  skip_if_inactive
-  # Before a change to TLS, the server has only a port without it, and redis-cli would wait for ever.
-  grep -q "^${redis_ca:+tls-}port [1-9]" "$file" || return 0
+  : "${limit?}"
+  skip_if_not_reachable
   local now
   now=$(memory_limit)
   # 0: no limit. No number: the server does not answer, which its own step reports.
@@ -66,4 +71,35 @@ restore_memory_limit() {
   : "${run?}"
   [[ -s "$run/cache-memory" ]] || return 0
   set_memory_limit "$(cat "$run/cache-memory")"
+}
+
+required_replicas() {
+  redis_cli config get min-replicas-to-write 2>/dev/null | tail -1
+}
+
+# set_required_replicas NUMBER
+set_required_replicas() {
+  [[ "$(redis_cli config set min-replicas-to-write "$1")" == OK && "$(redis_cli config rewrite)" == OK ]]
+}
+
+# $replicas: the number that writes require.
+check_required_replicas() {
+  : "${replicas?}"
+  skip_if_not_reachable
+  local now
+  now=$(required_replicas)
+  if [[ "$now" =~ ^[0-9]+$ ]] && ((now != replicas)); then pending 'will be changed'; fi
+}
+
+change_required_replicas() {
+  : "${replicas?}" "${run?}"
+  install -d -m 0700 "$run"
+  required_replicas >"$run/cache-replicas"
+  set_required_replicas "$replicas" || die 'Redis refuses the new limit: see its log'
+}
+
+restore_required_replicas() {
+  : "${run?}"
+  [[ -s "$run/cache-replicas" ]] || return 0
+  set_required_replicas "$(cat "$run/cache-replicas")"
 }

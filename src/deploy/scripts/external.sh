@@ -1,6 +1,7 @@
 #!/bin/bash
 # The operator's own PostgreSQL and Redis, and the operator's files on the hosts of the nodes.
 # A check prints its finding. Status 0: passed, 1: failed, 3: a warning, 4: it is not possible here.
+source common.sh
 
 # addresses: one "HOST PORT" on each line.
 reach() {
@@ -43,8 +44,7 @@ log_in() (
 # outage of the server does not prevent a deployment.
 login_is_tested() {
   : "${note?}" "${checksum?}"
-  [[ "$(cat "$note" 2>/dev/null)" != "$checksum" ]] || return 0
-  echo 'will be tested'; exit 1
+  [[ "$(cat "$note" 2>/dev/null)" == "$checksum" ]] || pending 'will be tested'
 }
 
 test_login() {
@@ -62,16 +62,15 @@ test_login() {
 # file: an absolute path that a setting names.
 check_node_file() {
   : "${file?}"
-  if [[ ! -f "$file" ]]; then
-    echo 'does not exist: put it on this host, or give a path relative to the topology to have it copied'; exit 1
-  fi
+  [[ -f "$file" ]] ||
+    pending 'does not exist: put it on this host, or give a path relative to the topology to have it copied'
   case "$(realpath "$file")" in
     /home/* | /root/* | /run/user/* | /tmp/* | /var/tmp/*)
-      echo 'is in a folder that systemd hides from the node: move it to /etc/config-center'; exit 1 ;;
+      pending 'is in a folder that systemd hides from the node: move it to /etc/config-center' ;;
   esac
   # Before the first deployment there is no such user. A deployment gives the files in its own folder to the node.
   if id config-center >/dev/null 2>&1 && ! is_in_our_folder && ! node_can_read; then
-    echo 'cannot be read by the user config-center: grant the permission, or move it to /etc/config-center'; exit 1
+    pending 'cannot be read by the user config-center: grant the permission, or move it to /etc/config-center'
   fi
 }
 
@@ -83,9 +82,9 @@ node_can_read() { runuser -u config-center -- test -r "$file" 2>/dev/null; }
 node_file_is_current() {
   : "${file?}" "${note?}"
   check_node_file
-  node_can_read || { echo 'will be made readable for the node'; exit 1; }
-  [[ "$(cat "$note" 2>/dev/null)" != "$(sha256sum <"$file")" ]] || return 0
-  echo 'is new or has changed: the node will be restarted'; exit 1
+  node_can_read || pending 'will be made readable for the node'
+  [[ "$(cat "$note" 2>/dev/null)" == "$(sha256sum <"$file")" ]] ||
+    pending 'is new or has changed: the node will be restarted'
 }
 
 # started: the description of the node's last start. The node is restarted if its first line is not the expected one.
@@ -94,11 +93,9 @@ use_node_file() {
   check_node_file >&2
   if is_in_our_folder && ! node_can_read; then
     chown -h config-center:config-center "$file"
-    runuser -u config-center -- chmod 0600 "$file" || true
+    runuser -u config-center -- chmod 0600 "$file" || true # fails if the node cannot open a folder
   fi
-  if ! node_can_read; then
-    echo 'cannot be read by the user config-center: check the permissions of its folders' >&2; exit 1
-  fi
+  node_can_read || die 'cannot be read by the user config-center: check the permissions of its folders'
   [[ ! -s "$started" ]] || sed -i '1s/.*/outdated/' "$started"
   install -d -m 0700 "$(dirname "$note")"
   sha256sum <"$file" >"$note"

@@ -192,7 +192,7 @@ Stages stages_of(const DesiredState& desired) {
     }
     if (stage.name == "cache") stages.push_back(cache_tls_stage(topology, desired.run));
     const bool nodes = stage.name == "app", primary = stage.name == "database";
-    if (nodes && topology.cache) stages.push_back(cache_memory_stage(topology, desired.secrets, desired.run));
+    if (nodes && topology.cache) stages.push_back(cache_limits_stage(topology, desired.secrets, desired.run));
     if (nodes && desired.data) {
       append(stages, std::move(restore));  // all nodes are members of a new cluster, so none has to join
     } else if (nodes) {

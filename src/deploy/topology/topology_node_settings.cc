@@ -59,7 +59,7 @@ void read_external_cache(YamlFields& fields, GivenSettings& settings) {
   }
   read_as_settings(
       fields, "cache",
-      {"host", "port", "password_file", "key_prefix", "sentinels", "sentinel_primary", "sentinel_password_file"},
+      {"host", "port", "username", "password_file", "key_prefix", "sentinels", "sentinel_primary", "sentinel_password_file"},
       settings);
   if (fields.has("host") && fields.has("sentinels")) fields.wrong("host", "the Sentinels name the primary: omit it");
   fields.section("tls", [&](YamlFields& at) {

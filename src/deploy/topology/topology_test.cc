@@ -1,9 +1,14 @@
 #include "deploy/topology/topology.h"
 
+#include <set>
+
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <yaml-cpp/yaml.h>
 
+#include "base/text/text.h"
 #include "deploy/topology/topology_templates.h"
 
 namespace cc::deploy {
@@ -52,6 +57,109 @@ TEST(Topology, AcceptsEveryTemplate) {
   EXPECT_TRUE(full.requirements.software.os.version.contains("12.11"));
   EXPECT_EQ(full.requirements.software.dependencies.size(), 3u);
   EXPECT_EQ(full.host("db1").ssh.user, "deploy");
+}
+
+// A comment counts as a key if it begins with "key:" or with "- ".
+std::string with_commented_keys(std::string_view text) {
+  std::string all;
+  for (const std::string_view line : split(text, '\n')) {
+    const std::size_t mark = line.find_first_not_of(' ');
+    const bool comment = mark != std::string_view::npos && line.substr(mark).starts_with("# ");
+    const std::string_view rest = comment ? trim(line.substr(mark + 2)) : "", word = rest.substr(0, rest.find(' '));
+    const bool key = word == "-" || (word.ends_with(':') && lower(word.front()) == word.front());
+    all += key ? fmt::format("{}{}\n", line.substr(0, mark), line.substr(mark + 2)) : fmt::format("{}\n", line);
+  }
+  return all;
+}
+
+// The same place for all hosts, for all items of a list, and for nested routes.
+std::string general_place(std::string_view place) {
+  std::vector<std::string_view> parts;
+  for (const std::string_view part : split(place, '.')) {
+    const bool host = parts.size() == 1 && parts[0] == "hosts";
+    const bool nested = part == "routes" && !parts.empty() && parts.back() == part;
+    if (!parse_uint(part, "item") && !nested) parts.push_back(host ? "NAME" : part);
+  }
+  return fmt::format("{}", fmt::join(parts, "."));
+}
+
+constexpr std::string_view kUnknownKey = "zzzzzzzzzzzzzzzz";
+
+// Collects the keys, and adds an unknown one to each mapping. Its error lists all keys that are known there.
+void collect_keys(YAML::Node node, const std::string& above, std::set<std::string>& keys) {
+  if (node.IsSequence())
+    for (const YAML::Node item : node)
+      collect_keys(item, above, keys);
+  if (!node.IsMap()) return;
+  for (const auto& member : node) {
+    keys.insert(general_place(above + member.first.Scalar()));
+    collect_keys(member.second, above + member.first.Scalar() + ".", keys);
+  }
+  node[std::string(kUnknownKey)] = "1";
+}
+
+TEST(Topology, HasEveryKeyInTheFullTemplate) {
+  const YAML::Node root = YAML::Load(with_commented_keys(topology_template("full").value()));
+  std::set<std::string> shown, known;
+  collect_keys(root, "", shown);
+  const std::string errors = refusal(YAML::Dump(root));
+  constexpr std::string_view kBefore = "unknown key \"", kAfter = "\"; known: ";
+  for (const std::string_view line : split(errors, '\n')) {
+    if (!line.contains(kBefore)) continue;
+    ASSERT_THAT(std::string(line), HasSubstr(std::string(kUnknownKey))) << "the template has a wrong key";
+    const std::size_t begin = line.find(kBefore) + kBefore.size();
+    const std::string above(line.substr(begin, line.find(kUnknownKey) - begin));
+    if (above == "components.app.host_settings.") continue;  // the names of hosts
+    for (const std::string_view key : split(line.substr(line.find(kAfter) + kAfter.size()), ','))
+      known.insert(general_place(above + std::string(trim(key))));
+  }
+  ASSERT_TRUE(known.contains("requirements.hardware.cpu.frequency"));
+  for (const std::string& key : known)
+    EXPECT_TRUE(shown.contains(key)) << "examples/topologies/full.yaml lacks " << key;
+}
+
+TEST(Topology, PassesExternalServersToTheNodesWithTlsByDefault) {
+  const Topology topology = read_topology(std::string(kSmall) + R"(external:
+  database: {host: [pg1, "pg2:6432"], database: center, username: shop, password_file: secrets/pg}
+  cache: {sentinels: ["s1:26379", "s2:26379"], sentinel_primary: main}
+)",
+                                          "t")
+                                .value();
+  EXPECT_FALSE(topology.database || topology.cache);
+  EXPECT_TRUE(has_archive(topology) && has_external_database(topology));
+  EXPECT_TRUE(has_edge_copy(topology) && has_external_cache(topology));
+  const auto& settings = topology.app.settings;
+  EXPECT_EQ(settings.at("database.host"), "pg1,pg2:6432");
+  EXPECT_EQ(settings.at("database.sslmode"), "verify-full");
+  EXPECT_EQ(settings.at("database.root_certificate"), kSystemCaFile);
+  EXPECT_EQ(settings.at("cache.sentinels"), "s1:26379,s2:26379");
+  EXPECT_EQ(settings.at("cache.tls.enabled"), "true");
+}
+
+TEST(Topology, RejectsIncompleteOrAmbiguousExternalServers) {
+  EXPECT_THAT(with("external: {database: {host: pg}}\n"), HasSubstr("external.database.username is missing"));
+  EXPECT_THAT(with("external: {cache: {host: r, password: x}}\n"), HasSubstr("password_file"));
+  EXPECT_THAT(with("external: {cache: {host: r, sentinels: 's:1', sentinel_primary: m}}\n"), HasSubstr("omit it"));
+  EXPECT_THAT(with("  cache: {primary: a}\nexternal: {cache: {host: r}}\n"), HasSubstr("remove one of the two"));
+}
+
+TEST(Topology, RejectsTwoSourcesOfOneSecret) {
+  EXPECT_THAT(with("backup: {storage: {credentials: a b, credentials_file: c}}\n"), HasSubstr("are both set"));
+  EXPECT_THAT(refusal("name: x\nhosts: {a: {address: 1.1.1.1}}\ncomponents:\n  database: {primary: a}\n"
+                      "  app: {hosts: [a], settings: {database.password_file: pg}}\n"),
+              HasSubstr("is the file secrets/database"));
+}
+
+TEST(Topology, AcceptsCredentialsAsAMappingAndAHealthCheckAsAList) {
+  const Topology topology = read_topology(std::string(kSmall) + R"(
+backup: {storage: {type: s3, credentials: {access_key_id: a, secret_access_key: b}}}
+container: {health_check: {command: [CMD, /app/check, two words]}}
+)",
+                                          "t")
+                                .value();
+  EXPECT_EQ(topology.app.settings.at("backup.storage.credentials"), R"({"access_key_id":"a","secret_access_key":"b"})");
+  EXPECT_THAT(topology.container.health_check.command, ElementsAre("/app/check", "two words"));
+  EXPECT_THAT(with("container: {health_check: {command: []}}\n"), HasSubstr("must be one line"));
 }
 
 TEST(Topology, SupportsNestedSettingsAndSettingsOfHosts) {
