@@ -166,9 +166,8 @@ std::vector<Setting> make_table() {
       bounded("cache.port", "6379", "port of Redis", AT(cache.port), kAnyPort, kLastPort),
       secret("cache.password", "password of Redis; empty: none", AT(cache.password)),
       bounded("cache.pool_size", "8",
-              "maximum number of connections; a node opens up to three: for writing (leader only), for monitoring, and "
-              "for shared counters",
-              AT(cache.pool_size), 3u, 1000u),
+              "upper limit of the connections to the primary. A node needs only three (for writing, monitoring and shared counters) and pipelines its commands, so a higher limit has no effect",
+AT(cache.pool_size), 3u, 1000u),
       not_empty(plain("cache.key_prefix", "config-center:",
                       "prefix of all keys and of the channel; each cluster needs its own", AT(cache.key_prefix)),
                 "give a prefix of this group's own, or leave it out"),
