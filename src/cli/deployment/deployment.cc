@@ -76,19 +76,18 @@ Result<> unlock(Session& session, const DeploymentOptions& options) {
                        [&] { return translated("removed the lock of: {}\n", translated_report("report", who)); });
 }
 
-// Finds the backup from before the first deployment of another release after `target`. It contains the data that the
-// release of `target` has left. The backup of a failed attempt can be much older, or missing.
+// Finds the backup with the data that the release of `target` has left.
 Result<deploy::KeptBackup> backup_after(const Installation& installation, const deploy::Record& target) {
   TRY(const auto records, installation.records.all());
-  for (const deploy::Record& record : records) {
-    const bool is_later = record.number > target.number && !record.release.empty() && record.release != target.release;
-    if (!is_later || !deploy::left_nodes_running(record)) continue;
-    auto found = deploy::find_backup(installation.hosts(), record.number);
-    if (found || record.result != "begun") return found;  // an interrupted one may have ended before its backup
+  Result<deploy::KeptBackup> found =
+      fail(Code::not_found,
+           translated("no other release than {} was deployed after {}: there is no backup, and none is needed",
+                      target.release, target.number));
+  for (const std::uint64_t run : deploy::backups_for_rollback(records, target)) {
+    found = deploy::find_backup(installation.hosts(), run);
+    if (found) break;
   }
-  return fail(Code::not_found,
-              translated("no other release than {} was deployed after {}: there is no backup, and none is needed",
-                         target.release, target.number));
+  return found;
 }
 
 Result<std::string> what_is_lost(const Installation& installation, const deploy::KeptBackup& backup) {

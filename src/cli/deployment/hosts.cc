@@ -101,29 +101,20 @@ Result<> destroy(Session& session, const HostsOptions& options) {
 
 // Diagnostic information about a host. Contains only files without secrets.
 std::string diagnosis(const Installation& installation, const deploy::Host& host) {
-  std::string script =
-      "set +e; exec 2>&1\n"
-      "say() { echo; echo \"== $*\"; \"$@\"; }\n"
-      "say date; say uname -a; say uptime; say free -m; say df -h; say ip -br addr; say ss -ltn\n"
-      "say systemctl --failed --no-pager\n"
-      "say dpkg-query -W 'postgresql-[0-9]*' redis-server haproxy keepalived prometheus prometheus-alertmanager "
-      "grafana\n"
-      "say ls -l /opt/config-center /opt/config-center/releases\n";
-  for (const deploy::RenderedFile& file : deploy::files_of(installation.topology, installation.secrets, host)) {
-    if (!file.secret) script += fmt::format("say cat {}\n", deploy::shell_word(file.path));
-  }
-  for (const deploy::Service& service : deploy::services_of(installation.topology, installation.secrets)) {
-    if (service.host != host.name) continue;
+  const deploy::NodeService& app = installation.topology.app;
+  std::string files, units;
+  for (const deploy::RenderedFile& file : deploy::files_of(installation.topology, installation.secrets, host))
+    if (!file.secret) files += file.path + "\n";
+  for (const deploy::Service& service : deploy::services_of(installation.topology, installation.secrets))
+    if (service.host == host.name) units += service.unit + " ";
+  std::string script = deploy::host_script(
+      "diagnose", "diagnose_host",
+      {{"program_folder", std::string(deploy::kServiceFolder)}, {"files", files}, {"units", units}});
+  if (deploy::is_among(host.name, app.hosts))
     script +=
-        fmt::format("say systemctl status --no-pager -n 0 {0}\nsay journalctl -u {0} -n 2000 --no-pager -o short-iso\n",
-                    service.unit);
-    if (service.component == "app") {
-      script += std::string(deploy::kHttpGet) +
-                fmt::format("say http_get 127.0.0.1 {} /metrics\nsay http_get 127.0.0.1 {} /healthz\n",
-                            installation.topology.app.metrics_port, installation.topology.app.port);
-    }
-  }
-  return script + "exit 0\n";
+        deploy::host_script("diagnose", "diagnose_node",
+                            {{"port", std::to_string(app.port)}, {"metrics_port", std::to_string(app.metrics_port)}});
+  return script;
 }
 
 Result<> diagnose(Session& session, const HostsOptions& options) {

@@ -230,6 +230,7 @@ Result<> carry_out(Session& session, const Installation& installation, const Ope
 deploy::Stages stages_of(const Installation& installation, const deploy::Release& release, const deploy::Run& run,
                          const Deployment& deployment, const Path& work) {
   const auto last = installation.records.last_good();
+  const auto records = installation.records.all();  // if they cannot be read, carry_out() fails before any step
   const bool other_release = last && last->release != release.name;
   return deploy::stages_of({.topology = installation.topology,
                             .secrets = installation.secrets,
@@ -237,6 +238,7 @@ deploy::Stages stages_of(const Installation& installation, const deploy::Release
                             .run = run,
                             .overwrite = deployment.overwrite,
                             .backup = deployment.backup && (other_release || deployment.data),
+                            .needed_backups = records ? deploy::needed_backups(*records) : std::vector<std::uint64_t>(),
                             .data = deployment.data,
                             .work = work});
 }

@@ -10,6 +10,7 @@
 #include "deploy/files/listen_address.h"
 #include "deploy/files/rendered_files.h"
 #include "deploy/files/tls_files.h"
+#include "deploy/steps/shell_script.h"
 
 namespace cc::deploy {
 namespace {
@@ -140,25 +141,12 @@ LimitNOFILE={}
 }
 
 std::string check_script(const LoadBalancer& balancer) {
-  return fmt::format(
-      R"script(#!/bin/bash
-{header_comment}# keepalived asks this every second: does HAProxy answer? Whether it reaches nodes plays no part: when no node is
-# there, the other load balancer has none either, and "503" at once is a better answer than none.
-# The exporter of the host, where there is one, tells Prometheus whether the virtual address is here.
-if cd {folder} 2> /dev/null; then
-  umask 022  # keepalived's umask would prevent other users from reading
-  held=0
-  [[ -z "$(ip -o address show to {address})" ]] || held=1
-  echo 'config_center_virtual_address_held{{address="{address}"}}' "$held" > config-center.prom.new && mv config-center.prom.new config-center.prom
-fi
-exec 3<>/dev/tcp/127.0.0.1/{port} || exit 1
-printf 'GET {alive} HTTP/1.0\r\n\r\n' >&3
-IFS= read -r -t 1 answer <&3
-[[ "$answer" == "HTTP/"*" 200 "* ]]
-)script",
-      fmt::arg("header_comment", header_comment("This file has no settings.")), fmt::arg("folder", kExportedFiles),
-      fmt::arg("address", balancer.virtual_address.substr(0, balancer.virtual_address.find('/'))),
-      fmt::arg("port", balancer.stats_port), fmt::arg("alive", kAlivePath));
+  return "#!/bin/bash\n" + header_comment("This file has no settings.") +
+         host_script("haproxy_check", "check_haproxy",
+                     {{"exported", std::string(kExportedFiles)},
+                      {"address", balancer.virtual_address.substr(0, balancer.virtual_address.find('/'))},
+                      {"port", std::to_string(balancer.stats_port)},
+                      {"path", std::string(kAlivePath)}});
 }
 
 std::string keepalived_conf(const Topology& topology, const Secrets& secrets, const Host& host) {

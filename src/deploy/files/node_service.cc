@@ -382,11 +382,17 @@ std::string as_node() {
                      kServiceUser, kServiceSettings);
 }
 
+ShellVariables node_variables() {
+  return {{"binary", std::string(kBinary)},
+          {"node_unit", std::string(kServiceUnit)},
+          {"node_user", std::string(kServiceUser)},
+          {"node_settings", std::string(kServiceSettings)}};
+}
+
 std::string leader_check_script(const NodeService& app) {
-  return std::string(kHttpGet) + fmt::format(
-                                     "http_get 127.0.0.1 {} {} | grep -q '^config_center_raft_role"
-                                     "{{role=\"leader\"}} 1'\n",
-                                     app.metrics_port, metrics_path(app));
+  return host_script(
+      "node", "is_leader",
+      {{"metrics_port", std::to_string(app.metrics_port)}, {"metrics_path", std::string(metrics_path(app))}});
 }
 
 std::string members_of(const Topology& topology) {

@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+#include "deploy/steps/shell_script.h"
 #include "deploy/topology/topology.h"
 
 namespace cc::deploy {
@@ -18,6 +19,9 @@ inline constexpr std::string_view kBinary = "/opt/config-center/current/bin/conf
 // All current nodes, including those that joined later, in the format of raft.peers:
 // "1@10.0.0.21:7848,2@10.0.0.22:7848".
 std::string members_of(const Topology& topology);
+
+// The variables for `as_node` of scripts/node.sh, and $binary and $node_unit.
+ShellVariables node_variables();
 
 // A script for root that succeeds on the leader's host. The leader is restarted last, so that leadership moves only
 // once.

@@ -40,7 +40,8 @@ Result<> get_with(const std::vector<std::string>& program, const std::string& fr
       "sh", "-c", "umask 077; to=$1; shift; \"$@\" >\"$to.part\" && mv \"$to.part\" \"$to\"", "sh", to.string()};
   arguments.insert(arguments.end(), program.begin(), program.end());
   arguments.insert(arguments.end(), {"sh", "-s"});
-  TRY(const ProcessResult finished, run_process(arguments, as_root("cat " + shell_word(from)), until));
+  TRY(const ProcessResult finished,
+      run_process(arguments, as_root(host_script("steps", "print_file", {{"file", from}})), until));
   if (finished.good()) return {};
   return fail(Code::unavailable, fmt::format("cannot download {}: {}", from, trim(finished.errors)));
 }

@@ -23,88 +23,20 @@ using namespace std::chrono_literals;
 
 constexpr auto kNetworkTimeout = 2min;
 
-// Each connection is served by its own child process, so they do not wait for each other.
-constexpr std::string_view kListen = R"perl(
-use strict; use IO::Socket::IP; use IO::Select;
-$SIG{CHLD} = 'IGNORE';
-alarm 100;  # ends it in any case
-my $all = IO::Select->new;
-for my $port (@ARGV) {
-  my @how = (LocalPort => $port, Listen => 64, ReuseAddr => 1);
-  # Both families, or the one that there is.
-  my $socket = IO::Socket::IP->new(LocalHost => '::', V6Only => 0, @how) || IO::Socket::IP->new(LocalHost => '0.0.0.0', @how);
-  $all->add($socket) if $socket;
-}
-while ($all->count) {
-  for my $socket ($all->can_read) {
-    my $client = $socket->accept or next;
-    next if fork;
-    my ($bytes, $over, $buffer) = (0, 0, '');
-    $SIG{ALRM} = sub { $over = 1 };
-    alarm 1;
-    until ($over) {
-      my $count = sysread $client, $buffer, 1 << 20;
-      last unless $count;
-      $bytes += $count;
-    }
-    syswrite $client, "$bytes\n";
-    $SIG{ALRM} = 'DEFAULT';
-    alarm 3;
-    1 while sysread $client, $buffer, 1 << 20;  # else it could be reset before the answer is read
-    exit;
-  }
-}
-)perl";
-
-// A refused connection is retried, since the other host may not listen yet; a timeout is final.
-constexpr std::string_view kReach = R"perl(
-use strict; use Errno; use IO::Socket::IP;
-my %left = map { $_ => 1 } @ARGV;
-for my $round (1 .. 30) {
-  for my $way (sort keys %left) {
-    my ($name, $address, $port) = split / /, $way;
-    my $socket = IO::Socket::IP->new(PeerHost => $address, PeerPort => $port, Timeout => 1);
-    print "reached=$name $port\n" if $socket;
-    delete $left{$way} if $socket || $!{ETIMEDOUT};
-  }
-  last unless %left;
-  select undef, undef, undef, 0.3;
-}
-)perl";
-
-constexpr std::string_view kSend = R"perl(
-use strict; use IO::Socket::IP; use IO::Select;
-$SIG{PIPE} = 'IGNORE';
-alarm 5;
-my $socket = IO::Socket::IP->new(PeerHost => $ARGV[0], PeerPort => $ARGV[1], Timeout => 1) or exit;
-my $answer = IO::Select->new($socket);
-my $block = "\0" x (1 << 18);
-until ($answer->can_read(0)) { last unless syswrite $socket, $block; }
-my $line = <$socket>;
-print "bytes=$line";
-)perl";
-
-std::string perl(std::string_view program, std::string_view arguments) {
-  return fmt::format("perl - {}{}", arguments, here_document(program));
-}
-
-// Listens on the ports. Sends each client the number of bytes that it received in a second.
 std::string listen_script(const std::vector<Port>& ports, const std::string& process_file) {
-  return fmt::format("listen() {{ exec perl - {}{}}}\nlisten &\necho $! >{}\nwait || true\n", fmt::join(ports, " "),
-                     here_document(kListen), process_file);
+  return host_script("network", "listen_on_ports",
+                     {{"ports", fmt::to_string(fmt::join(ports, " "))}, {"process_file", process_file}});
 }
 
-// Prints "reached=NAME PORT" for each successful connection.
 std::string reach_script(const Topology& topology, const std::vector<RequiredConnection>& ways) {
-  std::string arguments;
+  std::string targets;
   for (const RequiredConnection& way : ways)
-    arguments += shell_word(fmt::format("{} {} {}", way.to, topology.host(way.to).address, way.port)) + " ";
-  return perl(kReach, arguments);
+    targets += fmt::format("{} {} {}\n", way.to, topology.host(way.to).address, way.port);
+  return host_script("network", "reach_ports", {{"targets", targets}});
 }
 
-// Prints "bytes=N", sent in one second.
 std::string bandwidth_script(const Host& to, Port port) {
-  return perl(kSend, fmt::format("{} {}", shell_word(to.address), port));
+  return host_script("network", "measure_bandwidth", {{"address", to.address}, {"port", std::to_string(port)}});
 }
 
 // The hosts that connect to a port. `place`: the component with that port, as in the topology.
@@ -172,7 +104,7 @@ class Measuring {
     for (const auto& pairs : rounds_of(names_))
       in_parallel(pairs, pairs.size(), [this](const auto& pair) { send(pair.first, pair.second); });
     in_parallel(names_, names_.size(), [this](const std::string& name) {
-      ask(name, fmt::format("kill $(cat {0} 2>/dev/null) 2>/dev/null || true\nrm -f {0}\n", process_file(name)));
+      ask(name, host_script("network", "stop_listening", {{"process_file", process_file(name)}}));
     });
     return std::move(network_);
   }

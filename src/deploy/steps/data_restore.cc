@@ -5,6 +5,7 @@
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
@@ -19,7 +20,6 @@ namespace json = boost::json;
 using namespace std::chrono_literals;
 
 constexpr auto kStateTimeout = 30min;  // for the largest states
-constexpr int kKeptBackups = 3;
 
 std::string backups_folder(const Topology& topology) {
   return topology.app.data_dir + "/before-deployments";
@@ -28,13 +28,13 @@ std::string backup_file(const Topology& topology, std::uint64_t run) {
   return fmt::format("{}/{}.ccbackup", backups_folder(topology), run);
 }
 
-// All users may write to the folder for uploads. The node uses the file from another folder that only it can read.
 std::string uploaded_file(const Topology& topology, std::uint64_t run) {
   return fmt::format("/var/tmp/config-center-{}-{}", topology.name, run);
 }
-std::string hand_over(const std::string& uploaded, const std::string& to) {
-  return fmt::format("install -m 0600 -o {} -g {} {} {}\nrm -f {}\n", kServiceUser, kServiceUser, uploaded, to,
-                     uploaded);
+
+// `file`: the backup on the host.
+ShellVariables backup_variables(const Topology& topology, const std::string& file) {
+  return node_variables() + ShellVariables{{"folder", backups_folder(topology)}, {"file", file}};
 }
 
 Result<ProcessResult> ask(const Hosts& hosts, const std::string& host, const std::string& script) {
@@ -80,30 +80,17 @@ Result<> fetch_new(const Hosts& hosts, const KeptBackup& backup, const Path& fil
 
 }  // namespace
 
-Stage backup_stage(const Topology& topology, const Run& run) {
+Stage backup_stage(const Topology& topology, const Run& run, const std::vector<std::uint64_t>& needed) {
   Stage stage{.name = "backup"};
-  const std::string file = backup_file(topology, run.number);
+  const ShellVariables variables = backup_variables(topology, backup_file(topology, run.number)) +
+                                   ShellVariables{{"needed", fmt::to_string(fmt::join(needed, " "))}};
   for (const std::string& host : topology.app.hosts) {
-    stage.steps.push_back(
-        {.host = host,
-         .name = "backup of the data",
-         // A stopped or new node has no data that the other nodes do not have.
-         .check = fmt::format("systemctl is-active --quiet {} || exit 0\n[ -e {} ] && exit 0\necho 'is made and "
-                              "verified'; exit 1\n",
-                              kServiceUnit, file),
-         // Only a backup of the state, because an upgrade does not change the archive.
-         .action = fmt::format("{as_node}export CONFIG_CENTER_BACKUP_ARCHIVE=referenced\n"
-                               "install -d -m 0700 -o {user} -g {user} {folder}\n"
-                               "ls -t {folder}/*.ccbackup 2>/dev/null | tail -n +{kept} | xargs -r rm -f\n"
-                               "trap 'rm -f {file}.new' EXIT; rm -f {file}.new\n"
-                               "as_node {binary} backup create {file}.new >/dev/null\n"
-                               "as_node {binary} backup verify {file}.new >/dev/null\n"
-                               "mv {file}.new {file}\n",
-                               fmt::arg("as_node", as_node()), fmt::arg("user", kServiceUser),
-                               fmt::arg("folder", backups_folder(topology)), fmt::arg("file", file),
-                               fmt::arg("kept", kKeptBackups), fmt::arg("binary", kBinary)),
-         .undo = "",
-         .timeout = kStateTimeout});
+    stage.steps.push_back({.host = host,
+                           .name = "backup of the data",
+                           .check = host_script("backups", "check_backup_before_run", variables),
+                           .action = host_script("backups", "back_up_before_run", variables),
+                           .undo = "",
+                           .timeout = kStateTimeout});
   }
   return stage;
 }
@@ -113,7 +100,7 @@ Result<KeptBackup> find_backup(const Hosts& hosts, std::uint64_t run) {
   std::string troubles;
   for (const std::string& host : hosts.topology.app.hosts) {
     const std::string script =
-        as_node() + fmt::format("as_node {} backup show {} -o json\n", kBinary, backup_file(hosts.topology, run));
+        host_script("backups", "show_backup", backup_variables(hosts.topology, backup_file(hosts.topology, run)));
     const auto told = ask(hosts, host, script);
     if (!told || !told->good()) {
       const std::string_view why = told ? trim(told->errors) : std::string_view(told.error().message);
@@ -134,12 +121,9 @@ Result<KeptBackup> upload_backup(const Hosts& hosts, const Path& file, std::uint
   const std::string uploaded = uploaded_file(hosts.topology, run);
   const std::string there = fmt::format("{}/given-{}.ccbackup", backups_folder(hosts.topology), run);
   TRYV(connection->put(file, uploaded, until));
+  const ShellVariables variables = backup_variables(hosts.topology, there) + ShellVariables{{"uploaded", uploaded}};
   TRY(const ProcessResult told,
-      connection->run(as_root(fmt::format("{}install -d -m 0700 -o {} -g {} {}\n{}"
-                                          "as_node {} backup verify {} -o json || {{ rm -f {}; exit 1; }}\n",
-                                          as_node(), kServiceUser, kServiceUser, backups_folder(hosts.topology),
-                                          hand_over(uploaded, there), kBinary, there, there)),
-                      until));
+      connection->run(as_root(host_script("backups", "receive_and_verify_backup", variables)), until));
   if (!told.good())
     return fail(Code::invalid_argument, fmt::format("{}, according to {}: {}", file.string(), host, trim(told.errors)));
   if (auto found = kept_backup(told.output, host, there)) return *std::move(found);
@@ -156,12 +140,8 @@ Result<FetchedBackup> create_and_fetch_backup(const Hosts& hosts, const Path& fo
   std::string troubles;
   for (const std::string& host : nodes) {
     const std::string there = fmt::format("{}/taken-{}.ccbackup", backups_folder(hosts.topology), random_id());
-    const std::string make = as_node() + fmt::format(
-                                             "install -d -m 0700 -o {0} -g {0} {1}\n"
-                                             "as_node {2} backup create {3} >/dev/null\n"
-                                             "as_node {2} backup verify {3} -o json || {{ rm -f {3}; exit 1; }}\n",
-                                             kServiceUser, backups_folder(hosts.topology), kBinary, there);
-    const auto told = ask(hosts, host, make);
+    const ShellVariables variables = backup_variables(hosts.topology, there);
+    const auto told = ask(hosts, host, host_script("backups", "create_backup", variables));
     if (!told || !told->good()) {
       troubles += fmt::format("\n  {}: {}", host, told ? trim(told->errors) : std::string_view(told.error().message));
       continue;
@@ -173,7 +153,7 @@ Result<FetchedBackup> create_and_fetch_backup(const Hosts& hosts, const Path& fo
     }
     const Path file = folder / (backup->name + ".ccbackup");
     const auto fetched = fetch_new(hosts, *backup, file);
-    const auto removed = ask(hosts, host, "rm -f " + there);
+    const auto removed = ask(hosts, host, host_script("backups", "delete_backup", variables));
     TRYV(fetched);
     TRYV(removed);
     return FetchedBackup{.backup = *std::move(backup), .file = file};
@@ -182,7 +162,7 @@ Result<FetchedBackup> create_and_fetch_backup(const Hosts& hosts, const Path& fo
 }
 
 Result<std::string> changed_since(const Hosts& hosts, const KeptBackup& backup) {
-  const std::string script = as_node() + fmt::format("as_node {} backup compare {}\n", kBinary, backup.file);
+  const std::string script = host_script("backups", "show_changes", backup_variables(hosts.topology, backup.file));
   TRY(const ProcessResult told, ask(hosts, backup.host, script));
   if (told.good()) return told.output;
   return fail(Code::unavailable, fmt::format("{}: {}", backup.host, trim(told.errors)));
@@ -195,73 +175,51 @@ RestoreStages stages_to_restore(const Topology& topology, const KeptBackup& back
   const std::string uploaded = uploaded_file(topology, run.number);
   const std::string there = fmt::format("{}/restore-{}.ccbackup", backups_folder(topology), run.number);
   const std::string since_there = fmt::format("{}/restore-{}.json", backups_folder(topology), run.number);
+  const std::string changes = run.kept() + "/since.json";
+  const ShellVariables variables =
+      backup_variables(topology, there) + ShellVariables{{"run", run.kept()},
+                                                         {"uploaded", uploaded},
+                                                         {"changes", changes},
+                                                         {"since", backup.from_other_installation ? "" : since_there},
+                                                         {"target_binary", target.folder() + "/bin/config-center"},
+                                                         {"members", members_of(topology)},
+                                                         {"data", topology.app.data_dir}};
+  const ShellVariables download{{"marker", run.kept() + "/fetched"}, {"message", "will be downloaded"}};
 
-  out.before.push_back(
-      {.name = "download the backup",
-       .steps = {{.host = backup.host,
-                  .name = "backup " + backup.name,
-                  .check = fmt::format("[ -e {}/fetched ] && exit 0\necho 'will be downloaded'; exit 1\n", run.kept()),
-                  .action = fmt::format("install -d -m 0700 {0}; touch {0}/fetched\n", run.kept()),
-                  .undo = "",
-                  .download = Download{.from = backup.file, .to = fetched},
-                  .timeout = kStateTimeout}}});
+  out.before.push_back({.name = "download the backup",
+                        .steps = {{.host = backup.host,
+                                   .name = "backup " + backup.name,
+                                   .check = host_script("common", "check_marker", download),
+                                   .action = host_script("common", "set_marker", download),
+                                   .undo = "",
+                                   .download = Download{.from = backup.file, .to = fetched},
+                                   .timeout = kStateTimeout}}});
   Stage put{.name = "upload the backup to all nodes"}, stop{.name = "stop"},
       compare{.name = "find the changes that will be lost"};
   Stage restore{.name = "restore the data"};
   for (const std::string& host : topology.app.hosts) {
     put.steps.push_back({.host = host,
                          .name = "backup " + backup.name,
-                         .check = fmt::format("[ -e {} ] && exit 0\necho 'will be uploaded'; exit 1\n", there),
-                         .action = fmt::format("install -d -m 0700 {}\ninstall -d -m 0700 -o {} -g {} {}\n", run.kept(),
-                                               kServiceUser, kServiceUser, backups_folder(topology)) +
-                                   hand_over(uploaded, there),
-                         .undo = fmt::format("rm -f {}\n", there),
+                         .check = host_script("backups", "check_received", variables),
+                         .action = host_script("backups", "receive_backup", variables),
+                         .undo = host_script("backups", "delete_backup", variables),
                          .upload = Upload{.from = fetched, .to = uploaded},
                          .timeout = kStateTimeout});
     stop.steps.push_back(
         stopped_step({.component = "app", .host = host, .unit = std::string(kServiceUnit), .ready = ""}));
-    // The release that wrote the state must also read it.
-    const std::string found = fmt::format("{}/since.json", run.kept());
     compare.steps.push_back({.host = host,
                              .name = "changes since the backup",
-                             .check = fmt::format("[ -e {} ] && exit 0\necho 'will be recorded'; exit 1\n", found),
-                             .action = fmt::format("{}as_node {} backup compare {} -o json >{}.new\nmv {}.new {}\n",
-                                                   as_node(), kBinary, there, found, found, found),
-                             .undo = fmt::format("rm -f {}\n", found),
-                             .download = Download{.from = found, .to = work / ("since-" + host + ".json")},
+                             .check = host_script("backups", "check_changes_recorded", variables),
+                             .action = host_script("backups", "record_changes", variables),
+                             .undo = host_script("backups", "delete_recorded_changes", variables),
+                             .download = Download{.from = changes, .to = work / ("since-" + host + ".json")},
                              .timeout = kStateTimeout});
     restore.steps.push_back(
         {.host = host,
          .name = "data of " + backup.name,
-         .check = fmt::format("[ -s {}/aside ] && exit 0\necho 'will be restored'; exit 1\n", run.kept()),
-         .action =
-             (backup.from_other_installation ? "" : hand_over(uploaded, since_there)) +
-             fmt::format("{as_node}"
-                         "told=$(as_node {release}/bin/config-center restore {backup} {since} --peers {members} "
-                         "--replace --yes -o json)\n"
-                         "printf '%s' \"$told\" | sed -n 's/.*\"aside\": *\"\\([^\"]*\\)\".*/\\1/p' >{run}/aside\n"
-                         "[ -s {run}/aside ] || {{ echo \"the location of the previous data is missing in the output: "
-                         "$told\" >&2; "
-                         "exit 1; }}\n"
-                         "rm -f {since_file} {backup}\n",
-                         fmt::arg("as_node", as_node()), fmt::arg("release", target.folder()),
-                         fmt::arg("since", backup.from_other_installation ? "" : "--since " + since_there),
-                         fmt::arg("since_file", since_there), fmt::arg("backup", there),
-                         fmt::arg("members", members_of(topology)), fmt::arg("run", run.kept())),
-         // Also when it was decided, and the data were not moved yet, or not all of them: see node/backup/restore.cc.
-         .undo = fmt::format("aside=$(cat {run}/aside 2>/dev/null || true)\n"
-                             "if [ -e {data}/restoring/ready ]; then aside={data}/$(cat {data}/restoring/ready); fi\n"
-                             "systemctl stop {unit}\n"
-                             "rm -rf {data}/restoring\n"
-                             "if [ -n \"$aside\" ] && [ -d \"$aside\" ]; then\n"
-                             "  if [ -e \"$aside/state.db\" ]; then rm -f {data}/state.db-wal {data}/state.db-shm; fi\n"
-                             "  for each in \"$aside\"/*; do\n"
-                             "    rm -rf \"{data}/$(basename \"$each\")\"; mv \"$each\" {data}/\n"
-                             "  done\n"
-                             "  rmdir \"$aside\"\n"
-                             "fi\nrm -f {run}/aside\n",
-                             fmt::arg("run", run.kept()), fmt::arg("unit", kServiceUnit),
-                             fmt::arg("data", topology.app.data_dir)),
+         .check = host_script("backups", "check_restored", variables),
+         .action = host_script("backups", "restore_data", variables),
+         .undo = host_script("backups", "undo_restore", variables),
          .upload = backup.from_other_installation ? std::nullopt : std::optional(Upload{.from = since, .to = uploaded}),
          .timeout = kStateTimeout});
   }

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "base/result.h"
 #include "base/system/file.h"
@@ -13,9 +14,9 @@
 
 namespace cc::deploy {
 
-// Creates an encrypted and verified backup of each running node's state on its own host, with the current release. Only
-// the newest backups are kept.
-Stage backup_stage(const Topology& topology, const Run& run);
+// Creates an encrypted and verified backup of each running node's state on its own host, with the current release.
+// Deletes older backups, except the two newest and those of the runs in `needed`.
+Stage backup_stage(const Topology& topology, const Run& run, const std::vector<std::uint64_t>& needed);
 
 // A backup on a node's host.
 struct KeptBackup {

@@ -25,16 +25,8 @@ std::string who() {
   return fmt::format("{}@{} (process {})", user != nullptr ? user : "unknown", host.data(), ::getpid());
 }
 
-std::string folder() {
-  return std::string(kKept) + "/lock";
-}
-
-// Prints the holder. A lock without one is of an operation that has just started, or that was killed at that moment.
-std::string show_holder() {
-  return fmt::format(
-      "holder=$(cat {}/holder 2>/dev/null) || true\n"
-      "echo \"${{holder:-an operation that has just started}}\"\n",
-      folder());
+ShellVariables lock_variables(const std::string& holder = "") {
+  return {{"kept", std::string(kKept)}, {"holder", holder}};
 }
 
 Result<std::string> run(Connection& connection, const std::string& script, const Deadline& until) {
@@ -53,15 +45,8 @@ const Host& host_of_lock(const Topology& topology, std::string_view lost) {
 
 Result<Lock> Lock::take(Connection& connection, const std::string& operation, const Clock& clock) {
   const std::string words = fmt::format("{}, {}, since {}", operation, who(), format_time(clock.wall()));
-  TRY(const std::string held, run(connection,
-                                  fmt::format("install -d -m 0700 {}\n"
-                                              "if trouble=$(mkdir {lock} 2>&1); then\n"
-                                              "  echo {words} >{lock}/holder || {{ rm -rf {lock}; exit 1; }}\n"
-                                              "elif [ -d {lock} ]; then\n{show_holder}"
-                                              "else echo \"$trouble\" >&2; exit 1; fi\n",
-                                              kKept, fmt::arg("lock", folder()), fmt::arg("words", shell_word(words)),
-                                              fmt::arg("show_holder", show_holder())),
-                                  {clock, clock.now() + kLockTimeout}));
+  TRY(const std::string held,
+      run(connection, host_script("lock", "take_lock", lock_variables(words)), {clock, clock.now() + kLockTimeout}));
   if (held.empty()) return Lock(connection, clock, words);
   return fail(Code::conflict, fmt::format("another operation is running: {}. Wait for it. If it no longer runs, remove "
                                           "its lock: config-center deployment unlock",
@@ -70,19 +55,17 @@ Result<Lock> Lock::take(Connection& connection, const std::string& operation, co
 
 Lock::~Lock() {
   if (connection_ == nullptr) return;
-  // Checks the holder first: another operation may have removed the lock and taken it again. On an unreachable host the
-  // lock stays, and the next operation prints how to remove it.
-  const std::string script = fmt::format("if [ \"$(cat {0}/holder 2>/dev/null)\" = {1} ]; then rm -rf {0}; fi\n",
-                                         folder(), shell_word(words_));
+  // On an unreachable host the lock stays, and the next operation prints how to remove it.
+  const std::string script = host_script("lock", "release_lock", lock_variables(words_));
   if (!run(*connection_, script, {*clock_, clock_->now() + kLockTimeout})) return;
 }
 
 Result<std::string> holder(Connection& connection, const Deadline& until) {
-  return run(connection, fmt::format("if [ -d {} ]; then\n{}fi\n", folder(), show_holder()), until);
+  return run(connection, host_script("lock", "show_holder", lock_variables()), until);
 }
 
 Result<> break_lock(Connection& connection, const Deadline& until) {
-  TRYV(run(connection, fmt::format("rm -rf {}\n", folder()), until));
+  TRYV(run(connection, host_script("lock", "remove_lock", lock_variables()), until));
   return {};
 }
 

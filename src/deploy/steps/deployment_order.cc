@@ -168,7 +168,7 @@ Stages stages_of(const DesiredState& desired) {
   const Topology& topology = desired.topology;
   Stages stages;
   Stages restore;  // run after the configuration and before the nodes start
-  if (desired.backup) stages.push_back(backup_stage(topology, desired.run));
+  if (desired.backup) stages.push_back(backup_stage(topology, desired.run, desired.needed_backups));
   if (desired.data) {
     RestoreStages parts = stages_to_restore(topology, *desired.data, desired.release, desired.run, desired.work);
     append(stages, std::move(parts.before));

@@ -18,8 +18,9 @@ struct DesiredState {
   const Secrets& secrets;
   Release release;
   Run run;
-  bool overwrite = false;  // also files with manual changes
-  bool backup = false;     // back up the nodes' data first
+  bool overwrite = false;                          // also files with manual changes
+  bool backup = false;                             // back up the nodes' data first
+  std::vector<std::uint64_t> needed_backups = {};  // the runs whose backups must not be deleted
   // Restore the nodes' data from this backup before they start. `work`: a temporary folder on the operator's machine
   // that must exist until the end.
   std::optional<KeptBackup> data = {};

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <ranges>
+#include <set>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -102,6 +103,30 @@ bool left_nodes_running(const Record& record) {
     if (each.step == service && was_executed) nodes[each.host] = each.state;
   }
   return std::ranges::any_of(nodes, [](const auto& node) { return node.second != Outcome::State::undone; });
+}
+
+std::vector<std::uint64_t> backups_for_rollback(const std::vector<Record>& records, const Record& target) {
+  std::vector<std::uint64_t> runs;
+  for (const Record& record : records) {
+    const bool is_later = record.number > target.number && !record.release.empty() && record.release != target.release;
+    if (!is_later || !left_nodes_running(record)) continue;
+    runs.push_back(record.number);
+    if (record.result != "begun") break;
+  }
+  return runs;
+}
+
+std::vector<std::uint64_t> needed_backups(const std::vector<Record>& records) {
+  constexpr std::size_t kReleases = 4;
+  std::set<std::string_view> releases;
+  std::set<std::uint64_t> runs;
+  for (const Record& record : std::views::reverse(records)) {
+    if (record.result != "good" || record.state.empty() || !releases.insert(record.release).second) continue;
+    if (releases.size() > kReleases) break;
+    for (const std::uint64_t run : backups_for_rollback(records, record))
+      runs.insert(run);
+  }
+  return {runs.begin(), runs.end()};
 }
 
 Path Records::folder_of(std::uint64_t number) const {

@@ -30,6 +30,14 @@ struct Record {
 // undone: then the data are still those of the release before.
 bool left_nodes_running(const Record& record);
 
+// The runs that may have the backup with the data that the release of `target` has left: the first later deployment of
+// another release that has changed the nodes. An interrupted one may have ended before its backup, so the next follows.
+// Empty if no other release was deployed. `records`: all, the newest last.
+std::vector<std::uint64_t> backups_for_rollback(const std::vector<Record>& records, const Record& target);
+
+// The runs with the backups for a rollback to the current release and to the three releases before it.
+std::vector<std::uint64_t> needed_backups(const std::vector<Record>& records);
+
 class Records {
  public:
   // `folder`: "deployments/<installation>" beside the topology.

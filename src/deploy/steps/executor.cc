@@ -40,17 +40,15 @@ Outcome outcome_of(const Planned& planned, State state, std::string message = {}
 // The checks of several steps as one script. After the output of each check, a line contains its exit status.
 std::string checks_script(const std::vector<Planned>& steps, const std::string& mark) {
   std::string script;
-  for (const Planned& each : steps) {
-    script += fmt::format("status=0\n(set +e\n{}\n) 2>&1 || status=$?\nprintf '\\n{} %s\\n' $status\n",
-                          each.step->check, mark);
-  }
+  for (const Planned& each : steps)
+    script += host_script("steps", "report_check", {{"step_check", each.step->check}, {"end_mark", mark}});
   return script;
 }
 
 // Ends the script on a host without systemd; "" if no check needs systemd.
 std::string needs_systemd(const std::vector<Planned>& steps) {
   const bool needs = std::ranges::any_of(steps, [](const Planned& each) { return each.step->needs_systemd; });
-  return needs ? fmt::format("[ -d /run/systemd/system ] || exit {}\n", kNoSystemd) : "";
+  return needs ? host_script("steps", "require_systemd", {{"status_without", std::to_string(kNoSystemd)}}) : "";
 }
 
 Result<std::vector<Outcome>> check(Connection& connection, const std::vector<Planned>& steps, const Clock& clock) {
@@ -222,10 +220,8 @@ class StageExecutor {
   Result<> act(Connection& connection, const Step& step) const {
     const Deadline until(hosts_.clock, hosts_.clock.now() + step.timeout);
     if (step.upload) TRYV(connection.put(step.upload->from, step.upload->to, until));
-    const std::string script = fmt::format(
-        "(\n{}\n)\nstatus=0\nsaid=$( (set +e\n{}\n) 2>&1 ) || status=$?\n"
-        "[ $status = 0 ] || {{ echo \"the step was executed, but its check still reports: $said\" >&2; exit 1; }}\n",
-        step.action, step.check);
+    const std::string script =
+        host_script("steps", "run_action", {{"step_action", step.action}, {"step_check", step.check}});
     TRYV(run_script(connection, script, until));
     if (step.download) TRYV(connection.get(step.download->from, step.download->to, until));
     return {};

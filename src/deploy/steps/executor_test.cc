@@ -81,7 +81,8 @@ TEST_F(ExecutorTest, PlanNamesAllUnreachableHosts) {
 TEST_F(ExecutorTest, ReportsAHostWithoutSystemdOnce) {
   std::error_code error;
   if (std::filesystem::exists("/run/systemd/system", error)) GTEST_SKIP() << "this machine has systemd";
-  const Step service{.host = "a", .name = "service x", .check = "systemctl is-active x", .action = "", .undo = ""};
+  const Step service{
+      .host = "a", .name = "service x", .check = "true", .action = "", .undo = "", .needs_systemd = true};
   const auto found = plan(hosts(), {{.name = "services", .steps = {service, service}}});
   ASSERT_FALSE(found);
   EXPECT_THAT(found.error().message, testing::StartsWith("a has no systemd"));

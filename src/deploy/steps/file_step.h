@@ -12,7 +12,7 @@ namespace cc::deploy {
 Step file_step(const std::string& host, const RenderedFile& file, const Secrets& secrets, const Run& run,
                bool overwrite);
 
-// Arguments for sed that mask the secrets in a diff, including old secrets that are not known any more.
+// A script for sed that masks the secrets in a diff, including old secrets that are not known any more.
 std::string masking(const RenderedFile& file, const Secrets& secrets);
 
 }  // namespace cc::deploy

@@ -4,6 +4,7 @@
 
 #include "base/system/host_port.h"
 #include "deploy/files/node_service.h"
+#include "deploy/steps/shell_script.h"
 
 namespace cc::deploy {
 namespace {
@@ -15,16 +16,8 @@ const std::string& contact_node(const NodeService& app) {
   return app.hosts.front();
 }
 
-// Shell functions: "cc ARGUMENTS" calls the node of this host as administrator; "member N" succeeds if the cluster
-// contains that node.
-std::string contact_script(const NodeService& app) {
-  return fmt::format(
-      "export HOME=$(mktemp -d); trap 'rm -rf \"$HOME\"' EXIT\n"
-      "cc() {{ {binary} \"$@\" --server http://127.0.0.1:{port}; }}\n"
-      ". /etc/config-center/secrets/administrator.env\n"
-      "printf %s \"$CONFIG_CENTER_ADMIN_PASSWORD\" | cc login --username admin --password-stdin >/dev/null\n"
-      "member() {{ cc cluster status -o json 2>/dev/null | grep -q '^ *\"node\": '$1',$'; }}\n",
-      fmt::arg("binary", kBinary), fmt::arg("port", app.port));
+ShellVariables member_variables(const NodeService& app, std::uint64_t node) {
+  return {{"binary", std::string(kBinary)}, {"port", std::to_string(app.port)}, {"node", std::to_string(node)}};
 }
 
 }  // namespace
@@ -34,15 +27,14 @@ Stage joining_stage(const Topology& topology) {
   Stage stage{.name = "joining"};
   for (const std::string& host : app.joined) {
     const std::uint64_t number = app.numbers.at(host);
-    const std::string who = fmt::format("{}@{}", number, host_and_port(topology.host(host).address, app.raft_port));
-    stage.steps.push_back(
-        {.host = contact_node(app),
-         .name = fmt::format("add node {} on {} to the cluster", number, host),
-         .check = contact_script(app) +
-                  fmt::format("member {} && exit 0\necho 'will be added to the cluster'; exit 1\n", number),
-         .action = contact_script(app) + fmt::format("cc cluster add {} --wait 0s >/dev/null\n", who),
-         .undo = contact_script(app) +
-                 fmt::format("if member {0}; then cc cluster remove {0} --yes >/dev/null; fi\n", number)});
+    const ShellVariables variables =
+        member_variables(app, number) +
+        ShellVariables{{"raft_address", host_and_port(topology.host(host).address, app.raft_port)}};
+    stage.steps.push_back({.host = contact_node(app),
+                           .name = fmt::format("add node {} on {} to the cluster", number, host),
+                           .check = host_script("membership", "check_added", variables),
+                           .action = host_script("membership", "add_node", variables),
+                           .undo = host_script("membership", "remove_node_if_added", variables)});
   }
   return stage;
 }
@@ -51,12 +43,11 @@ Stage leaving_stage(const Topology& topology) {
   const NodeService& app = topology.app;
   Stage stage{.name = "leaving"};
   for (const auto& [host, number] : app.left) {
-    stage.steps.push_back(
-        {.host = contact_node(app),
-         .name = fmt::format("remove node {} of {} from the cluster", number, host),
-         .check = contact_script(app) + fmt::format("member {} || exit 0\necho 'will be removed'; exit 1\n", number),
-         .action = contact_script(app) + fmt::format("cc cluster remove {} --yes >/dev/null\n", number),
-         .undo = ""});
+    stage.steps.push_back({.host = contact_node(app),
+                           .name = fmt::format("remove node {} of {} from the cluster", number, host),
+                           .check = host_script("membership", "check_removed", member_variables(app, number)),
+                           .action = host_script("membership", "remove_node", member_variables(app, number)),
+                           .undo = ""});
   }
   return stage;
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <ranges>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -18,15 +19,18 @@ std::string end_of(std::string_view text) {
   return end;
 }
 
-std::string with_sourced_files(std::string_view name) {
+// `included`: the files that the script already contains.
+std::string with_sourced_files(std::string_view name, std::set<std::string_view>& included) {
   const auto* const file =
       std::ranges::find_if(embedded::host_scripts, [&](const auto& each) { return each.first == name; });
   if (file == embedded::host_scripts.end()) return fmt::format("echo 'there is no script {}' >&2; exit 127\n", name);
+  if (!included.insert(file->first).second) return "";
   constexpr std::string_view kSource = "source ";
   std::string text;
-  for (const auto range : std::views::split(file->second, '\n')) {
+  for (const auto range : std::views::split(file->second, '\n') | std::views::drop(1)) {  // the line with #!
     const std::string_view line(range);
-    text += line.starts_with(kSource) ? with_sourced_files(line.substr(kSource.size())) : fmt::format("{}\n", line);
+    text += line.starts_with(kSource) ? with_sourced_files(line.substr(kSource.size()), included)
+                                      : fmt::format("{}\n", line);
   }
   return text;
 }
@@ -60,7 +64,8 @@ std::string yes_or_no(bool value) {
 }
 
 std::string host_script(std::string_view file, std::string_view function, const ShellVariables& variables) {
-  std::string script = with_sourced_files(fmt::format("{}.sh", file));
+  std::set<std::string_view> included;
+  std::string script = with_sourced_files(fmt::format("{}.sh", file), included);
   for (const auto& [name, value] : variables)
     script += fmt::format("{}={}\n", name, shell_word(value));
   // The script itself is the standard input of bash: a command that reads it would consume the rest.

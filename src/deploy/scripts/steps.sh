@@ -1,0 +1,38 @@
+#!/bin/bash
+# Runs the scripts of a step (steps/step.h). Each runs in a subshell, so it can end with `exit` and set any variable.
+# An action ends at the first command that fails; a check does not.
+
+require_systemd() {
+  : "${status_without?}"
+  [[ -d /run/systemd/system ]] || exit "$status_without"
+}
+
+run_check() {
+  : "${step_check?}"
+  (
+    set +e
+    eval "$step_check"
+  ) 2>&1
+}
+
+# Prints the output of the check, and then a line with $end_mark and its exit status.
+report_check() {
+  : "${end_mark?}"
+  local status=0
+  run_check || status=$?
+  printf '\n%s %s\n' "$end_mark" "$status"
+}
+
+run_action() {
+  : "${step_action?}"
+  (eval "$step_action")
+  local output
+  output=$(run_check) && return 0
+  echo "the step was executed, but its check still reports: $output" >&2
+  return 1
+}
+
+print_file() {
+  : "${file?}"
+  cat "$file"
+}
