@@ -4,7 +4,8 @@
 # `script/test sanitized` the others.
 add_test(NAME layers COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/script/check_layers.py)
 add_test(NAME docs COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/script/check_docs.py)
-set_tests_properties(layers docs PROPERTIES LABELS unit)
+add_test(NAME host_scripts COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/script/check_host_scripts.py)
+set_tests_properties(layers docs host_scripts PROPERTIES LABELS unit)
 add_subdirectory(bench)
 add_subdirectory(fuzz)
 

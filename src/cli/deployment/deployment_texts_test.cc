@@ -37,14 +37,14 @@ class DeploymentTexts : public testing::Test {
     EXPECT_NE(translated_report(context, text), text) << "po/zh_CN.po has no \"" << context << "\" for it";
   }
 
-  // What a script prints when something is to be done, or wrong: echo 'will be created'; exit 1
+  // What a script prints when something is to be done, or wrong: pending 'will be created'
   static void expect_translations_in(std::string_view script) {
-    constexpr std::string_view kBegin = "echo '", kEnd = "'; exit 1";
-    for (auto end = script.find(kEnd); end != std::string_view::npos; end = script.find(kEnd, end + 1)) {
-      const auto begin = script.rfind(kBegin, end);
-      if (begin == std::string_view::npos) continue;
-      const std::string_view text = script.substr(begin + kBegin.size(), end - begin - kBegin.size());
-      if (!text.contains('\'')) expect_translation("report", std::string(text));
+    for (const std::string_view before : {"pending '", "\nmessage='"}) {
+      for (auto at = script.find(before); at != std::string_view::npos; at = script.find(before, at + 1)) {
+        const std::string_view rest = script.substr(at + before.size());
+        // With a backslash, it is part of another script in a variable.
+        if (!rest.starts_with('\\')) expect_translation("report", std::string(rest.substr(0, rest.find('\''))));
+      }
     }
   }
 

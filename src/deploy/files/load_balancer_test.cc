@@ -63,7 +63,7 @@ TEST(LoadBalancer, ListensOnTheConfiguredPorts) {
   EXPECT_THAT(text, HasSubstr("    bind :8080\n"));
   EXPECT_THAT(text, HasSubstr("    bind :8443 ssl crt "));
   EXPECT_THAT(text, HasSubstr("    bind :9404 ssl crt "));
-  EXPECT_THAT(text_on(topology, "lb1", "/usr/libexec/config-center/check_haproxy"), HasSubstr("127.0.0.1/9404"));
+  EXPECT_THAT(text_on(topology, "lb1", "/usr/libexec/config-center/check_haproxy"), HasSubstr("\nport='9404'\n"));
 }
 
 TEST(LoadBalancer, ListensOnIpv4AndIpv6) {
@@ -99,8 +99,7 @@ TEST(LoadBalancer, ServesTheCertificateOfTheOperatorForItsName) {
 
 TEST(LoadBalancer, ReportsWhetherItHasTheVirtualAddress) {
   const std::string text = text_on(whole_topology(), "lb1", "/usr/libexec/config-center/check_haproxy");
-  EXPECT_THAT(text, HasSubstr("ip -o address show to 10.0.0.10)"));
-  EXPECT_THAT(text, HasSubstr("echo 'config_center_virtual_address_held{address=\"10.0.0.10\"}' \"$held\" > "));
+  EXPECT_THAT(text, HasSubstr("\naddress='10.0.0.10'\n"));
 }
 
 TEST(LoadBalancer, FirstOneTakesTheVirtualAddressAtTheStart) {

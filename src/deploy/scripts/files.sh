@@ -18,6 +18,11 @@ copy_other_checksums() {
   grep -v "  $file\$" "$kept/written" >"$kept/written.new" || (($? == 1))
 }
 
+checksum() {
+  : "${content?}"
+  printf %s "$content" | sha256sum | cut -d' ' -f1
+}
+
 reload_units() {
   if [[ "$file" == /etc/systemd/* ]]; then systemctl daemon-reload; fi
 }
@@ -31,9 +36,9 @@ check_created() {
 # Prints the differences. $masks: a script for sed that hides secrets. $status_if_changed_by_hand: the exit status if
 # the file differs both from the version that was written last and from the new one.
 check_file() {
-  : "${file?}" "${content?}" "${checksum?}" "${mode?}" "${owner?}" "${masks?}" "${kept?}" "${status_if_changed_by_hand?}"
+  : "${file?}" "${content?}" "${mode?}" "${owner?}" "${masks?}" "${kept?}" "${status_if_changed_by_hand?}"
   [[ -f "$file" ]] || pending 'is new'
-  [[ "$(sha256sum <"$file")" != "$checksum  -" || "$(stat -c '%a %U' "$file")" != "$mode $owner" ]] || return 0
+  [[ "$(sha256sum <"$file")" != "$(checksum)  -" || "$(stat -c '%a %U' "$file")" != "$mode $owner" ]] || return 0
   local status=1
   if written_checksum >/dev/null && ! written_checksum | sha256sum -c --status 2>/dev/null; then
     echo 'was changed by hand:'
@@ -58,7 +63,7 @@ keep_previous_file() {
 # $validator: a command that checks the file $new, or empty. $writer: the unit that writes the file when it stops, or
 # empty.
 write_file() {
-  : "${file?}" "${new?}" "${content?}" "${checksum?}" "${mode?}" "${owner?}" "${validator?}" "${writer?}" "${kept?}" "${run?}"
+  : "${file?}" "${new?}" "${content?}" "${mode?}" "${owner?}" "${validator?}" "${writer?}" "${kept?}" "${run?}"
   local output
   [[ -d "${file%/*}" ]] || install -d -m 0755 "${file%/*}"
   keep_previous_file
@@ -75,7 +80,7 @@ write_file() {
   [[ -z "$writer" ]] || systemctl stop "$writer" 2>/dev/null || true
   mv "$new" "$file"
   copy_other_checksums
-  echo "$checksum  $file" >>"$kept/written.new"
+  echo "$(checksum)  $file" >>"$kept/written.new"
   mv "$kept/written.new" "$kept/written"
   reload_units
 }

@@ -17,6 +17,11 @@ namespace {
 using testing::Contains;
 using testing::Not;
 
+// A script contains all functions of its file, so its text says nothing about what it does.
+MATCHER_P(Calls, function, "") {
+  return arg.contains(std::string("\n") + function + " </dev/null\n");
+}
+
 std::vector<std::string> names_of(const DesiredState& desired) {
   const Stages stages = stages_of(desired);
   std::vector<std::string> names(stages.size());
@@ -96,9 +101,28 @@ TEST(Stages, BeginWithABackup) {
   EXPECT_THAT(names_of(desired), Not(Contains("backup")));
   desired.backup = true;
   EXPECT_EQ(names_of(desired).front(), "backup");
-  EXPECT_THAT(backup_stage(topology, {}).steps.front().action,
-              testing::HasSubstr("export CONFIG_CENTER_BACKUP_ARCHIVE=referenced\n"))
-      << "an upgrade does not depend on the archive";
+}
+
+TEST(BackupBeforeAnUpgrade, DeletesOldOnesUnlessARollbackNeedsThem) {
+  const TempDirectory directory;
+  Topology topology = whole_topology();
+  topology.app.data_dir = directory.path().string();
+  const Path folder = directory.path() / "before-deployments";
+  ASSERT_TRUE(make_directories(folder));
+  const auto file_of = [&](int run) { return folder / (std::to_string(run) + ".ccbackup"); };
+  for (int run = 1; run <= 5; ++run) {
+    ASSERT_TRUE(write_file(file_of(run), ""));
+    std::filesystem::last_write_time(file_of(run),
+                                     std::filesystem::last_write_time(folder) - std::chrono::hours(10 - run));
+  }
+  // runuser -u USER -- PROGRAM backup create FILE
+  const std::string node = "install() { :; }\nrunuser() { echo \"$CONFIG_CENTER_BACKUP_ARCHIVE\" >\"$7\"; }\n";
+  const std::string action = backup_stage(topology, {.number = 6}, {2}).steps.front().action;
+  const ProcessResult finished = run_process({"bash", "-eu"}, node + action, Deadline()).value();
+  ASSERT_TRUE(finished.good()) << finished.errors;
+  for (int run = 1; run <= 5; ++run)
+    EXPECT_EQ(read_file(file_of(run)).has_value(), run != 1 && run != 3) << run;
+  EXPECT_EQ(read_file(file_of(6)).value(), "referenced\n") << "an upgrade does not depend on the archive";
 }
 
 TEST(Stages, StartRemovedServicesAgainIfALaterStepFails) {
@@ -110,7 +134,7 @@ TEST(Stages, StartRemovedServicesAgainIfALaterStepFails) {
     const auto stage = std::ranges::find(stages, name, &Stage::name);
     return stage == stages.end() ? "there is no such stage" : stage->steps.front().again;
   };
-  EXPECT_THAT(again("no longer"), testing::HasSubstr("systemctl enable --now"));
+  EXPECT_THAT(again("no longer"), Calls("start_removed_services"));
   EXPECT_EQ(again("nodes no longer"), "") << "they have left the cluster";
 }
 
@@ -122,12 +146,12 @@ TEST(Stages, StopAddedNodesAfterTheyHaveLeftTheClusterIfALaterStepFails) {
   const Stages stages =
       stages_of({.topology = topology, .secrets = secrets, .release = release_on_hosts("0.1.0-1"), .run = {}});
   const std::vector<Step>& joining = std::ranges::find(stages, "joining", &Stage::name)->steps;
-  EXPECT_THAT(joining.front().undo, testing::HasSubstr("cluster remove 2"));
+  EXPECT_THAT(joining.front().undo, testing::AllOf(Calls("remove_node_if_added"), testing::HasSubstr("\nnode='2'\n")));
   const std::vector<Step>& nodes = std::ranges::find(stages, "app", &Stage::name)->steps;
   ASSERT_EQ(nodes.size(), 3U);
-  EXPECT_THAT(nodes[0].undo, testing::HasSubstr("systemctl stop"));
+  EXPECT_THAT(nodes[0].undo, Calls("stop_if_it_was_inactive"));
   EXPECT_EQ(nodes[1].undo, "") << "one of three nodes has no majority, and could remove no node";
-  EXPECT_THAT(nodes[1].again, testing::HasSubstr("systemctl stop"));
+  EXPECT_THAT(nodes[1].again, Calls("stop_if_it_was_inactive"));
 }
 
 // A host whose data only the new release can read: `current` is the release that a node would run.

@@ -44,6 +44,27 @@ TEST_F(DeploymentRecordsTest, ShowThatAnOperationHasBegunOrEnded) {
   EXPECT_NE(records.latest(), begun);
 }
 
+// Deployments of these releases. "!" before a name: it has failed and was undone; "?": it was interrupted.
+std::vector<Record> deployments_of(const std::vector<std::string>& releases) {
+  std::vector<Record> records;
+  for (const std::string& each : releases) {
+    const std::string result = each.starts_with('!') ? "failed" : each.starts_with('?') ? "begun" : "good";
+    const std::string release = result == "good" ? each : each.substr(1);
+    records.push_back({.number = records.size() + 1, .release = release, .state = release, .result = result});
+  }
+  return records;
+}
+
+TEST(NeededBackups, AreNotDisplacedByFailedUpgradesOrRestores) {
+  EXPECT_THAT(needed_backups(deployments_of({"a", "b", "!c", "!c", "!c", "!c"})), testing::ElementsAre(2));
+  EXPECT_THAT(needed_backups(deployments_of({"a", "b", "b", "b", "b", "b"})), testing::ElementsAre(2));
+  EXPECT_THAT(needed_backups(deployments_of({"a", "!b", "?b", "b", "?c"})), testing::ElementsAre(3, 4, 5));
+}
+
+TEST(NeededBackups, AreThoseOfTheLastThreeUpgrades) {
+  EXPECT_THAT(needed_backups(deployments_of({"a", "b", "c", "d", "e"})), testing::ElementsAre(3, 4, 5));
+}
+
 TEST_F(DeploymentRecordsTest, RollBackToTheLastDifferentSuccessfulDeployment) {
   keep(1, "one");
   keep(2, "two", "failed");

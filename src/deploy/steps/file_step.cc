@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "deploy/steps/shell_script.h"
 #include "deploy/steps/systemd_services.h"
@@ -47,7 +46,6 @@ Step file_step(const std::string& host, const RenderedFile& file, const Secrets&
   const ShellVariables place{{"file", file.path}, {"kept", std::string(kKept)}, {"run", run.kept()}};
   const ShellVariables all =
       place + ShellVariables{{"content", content},
-                             {"checksum", sha256_hex(content)},
                              {"mode", fmt::format("{:o}", file.mode)},
                              {"owner", file.owner},
                              {"masks", masking(file, secrets)},

@@ -19,43 +19,69 @@ TEST(FileStep, HidesOldAndNewSecrets) {
   const Secrets secrets = test_secrets();
   const RenderedFile file{.path = "/etc/x", .content = "port 1\nrequirepass " + secrets.cache + "\n", .secret = true};
   // The whole value is masked, because an old secret is not known.
-  EXPECT_EQ(masking(file, secrets), R"( -e 's/^\(requirepass \).*/\1••••/')");
+  EXPECT_EQ(masking(file, secrets), R"(s/^\(requirepass \).*/\1••••/)");
   EXPECT_EQ(masking({.path = "/etc/x", .content = "x\n"}, secrets), "");
-  EXPECT_EQ(masking({.path = "/etc/x", .content = "own\n", .secret = true}, secrets), " -e 's/.*/••••/'")
+  EXPECT_EQ(masking({.path = "/etc/x", .content = "own\n", .secret = true}, secrets), "s/.*/••••/")
       << "of a secret that is not ours nothing at all";
-}
-
-TEST(FileStep, ValidatesAFileBeforeReplacingIt) {
-  const Step step =
-      file_step("a", {.path = "/etc/x", .content = "x", .validator = "prog -c {}"}, test_secrets(), {}, false);
-  const auto validated = step.action.find("prog -c /etc/x.config-center-new"), moved = step.action.find("mv $new $f");
-  ASSERT_NE(validated, std::string::npos);
-  EXPECT_LT(validated, moved);
-}
-
-TEST(FileStep, StopsAtAManualChangeUnlessItMayBeOverwritten) {
-  const RenderedFile file{.path = "/etc/x", .content = "x\n"};
-  EXPECT_THAT(file_step("a", file, test_secrets(), {}, false).check, HasSubstr("status=3"));
-  EXPECT_THAT(file_step("a", file, test_secrets(), {}, true).check, Not(HasSubstr("status=3")));
-}
-
-TEST(FileStep, CreatesAFileOnceThatItsProgramChangesItself) {
-  const Step step =
-      file_step("a", {.path = "/etc/redis/sentinel.conf", .content = "x\n", .once = true}, test_secrets(), {}, false);
-  EXPECT_THAT(step.check, Not(HasSubstr("diff")));
-  EXPECT_THAT(step.action, HasSubstr("systemctl stop redis-sentinel.service"));
 }
 
 // Runs the scripts of steps on this machine, with a temporary folder instead of kKept.
 class StepScripts : public testing::Test {
  protected:
-  bool succeeds(const std::string& script) const {
-    return run_process({"bash", "-eu"}, with_kept_folder(script, kept()), Deadline()).value().good();
+  // The owner of the files is the user of the test, who may not be root.
+  ProcessResult run(const std::string& script) const {
+    return run_process({"bash", "-eu"}, "chown() { :; }\n" + with_kept_folder(script, kept()), Deadline()).value();
   }
+  bool succeeds(const std::string& script) const { return run(script).good(); }
   Path kept() const { return directory.path() / "kept"; }
+  Step step_for(RenderedFile file, bool overwrite = false) const {
+    file.path = settings().string();
+    return file_step("a", file, test_secrets(), {}, overwrite);
+  }
+  Path settings() const { return directory.path() / "settings.conf"; }
 
   TempDirectory directory;
 };
+
+TEST_F(StepScripts, ValidateAFileBeforeReplacingIt) {
+  ASSERT_TRUE(write_file(settings(), "old\n"));
+  EXPECT_THAT(run(step_for({.content = "bad\n", .validator = "grep good {}"}).action).errors,
+              HasSubstr("its validation failed"));
+  EXPECT_EQ(read_file(settings()).value(), "old\n");
+  const Step step = step_for({.content = "it's good\n", .validator = "grep good {}"});
+  EXPECT_TRUE(succeeds(step.action));
+  EXPECT_EQ(read_file(settings()).value(), "it's good\n");
+  EXPECT_TRUE(succeeds(step.undo));
+  EXPECT_EQ(read_file(settings()).value(), "old\n");
+}
+
+TEST_F(StepScripts, StopAtAManualChangeUnlessItMayBeOverwritten) {
+  ASSERT_TRUE(succeeds(step_for({.content = "first\n"}).action));
+  EXPECT_EQ(run(step_for({.content = "second\n"}).check).status, 1);
+  ASSERT_TRUE(write_file(settings(), "by hand\n"));
+  EXPECT_EQ(run(step_for({.content = "second\n"}).check).status, kChangedByHand);
+  EXPECT_EQ(run(step_for({.content = "second\n"}, true).check).status, 1);
+}
+
+TEST_F(StepScripts, ShowNoSecretsInTheDifferences) {
+  const std::string secret = test_secrets().cache;
+  ASSERT_TRUE(write_file(settings(), "port 1\nrequirepass earlier\n"));
+  const std::string shown =
+      run(step_for({.content = "port 2\nrequirepass " + secret + "\n", .secret = true}).check).output;
+  EXPECT_THAT(shown, HasSubstr("+port 2\n requirepass ••••"));
+  EXPECT_THAT(shown, Not(testing::AnyOf(HasSubstr("earlier"), HasSubstr(secret))));
+}
+
+TEST_F(StepScripts, CreateAFileOnceThatItsProgramChangesItself) {
+  const Step step = step_for({.content = "x\n", .once = true});
+  EXPECT_FALSE(succeeds(step.check));
+  ASSERT_TRUE(succeeds(step.action));
+  ASSERT_TRUE(write_file(settings(), "changed by its program\n"));
+  EXPECT_TRUE(succeeds(step.check));
+  EXPECT_THAT(file_step("a", {.path = "/etc/redis/sentinel.conf", .once = true}, test_secrets(), {}, false).action,
+              HasSubstr("\nwriter='redis-sentinel.service'\n"))
+      << "is stopped first";
+}
 
 TEST_F(StepScripts, KeepAFileThatTheFailedStepHasNotChanged) {
   const Path file = directory.path() / "haproxy.cfg";

@@ -45,9 +45,8 @@ TEST(Cleaning, KeepsTheFilesThatDestroyRestores) {
   for (int run = 2; run <= 13; ++run)
     ASSERT_TRUE(make_directories(runs / std::to_string(run)));
   const std::string check = cleaning_stage(whole_topology()).steps.front().check;
-  const std::string list = check.substr(0, check.find("old=")) + "leftovers\n";
   const std::string found =
-      run_process({"bash", "-eu"}, with_kept_folder(list, directory.path()), Deadline()).value().output;
+      run_process({"bash", "-u"}, with_kept_folder(check, directory.path()), Deadline()).value().output;
   EXPECT_THAT(found, HasSubstr((runs / "3\n").string()));
   EXPECT_THAT(found, Not(HasSubstr((runs / "1\n").string())));
   EXPECT_THAT(found, Not(HasSubstr((runs / "4\n").string())));

@@ -15,67 +15,20 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Finds the packages that this host's components need. For a node, these include the packages of the libraries that its
-// binary loads, since no package depends on them. All files are searched at once, because each search reads the lists
-// of all packages. Also searches the old paths of files from the time before /bin and /lib became links.
-std::string find_roots(const Topology& topology, const Host& host) {
-  std::string roots = fmt::format("roots=\"{}\"\n", fmt::join(packages_of(topology, host), " "));
-  if (is_among(host.name, topology.app.hosts)) {
-    roots += fmt::format(
-        "libraries=$(ldd {} 2>/dev/null | sed -n 's|.* => \\(/[^ ]*\\) .*|\\1|p')\n"
-        "roots=\"$roots $(dpkg -S $libraries $(printf '/usr%s ' $libraries) 2>/dev/null | cut -d: -f1 | sort -u | tr "
-        "'\\n' ' ')\"\n",
-        kBinary);
-  }
-  return roots;
-}
-
-// Sets $pending to the names of the packages that APT would update, one on each line.
-std::string find_updates(const Topology& topology, const Host& host) {
-  const std::string only_security = topology.packages.empty() ? "| grep -i security " : "";
-  return find_roots(topology, host) +
-         fmt::format(
-             "export LC_ALL=C\n"
-             "ours=$(apt-cache depends --recurse --installed --no-suggests --no-recommends --no-conflicts --no-breaks "
-             "--no-replaces --no-enhances $roots 2>/dev/null | grep '^[a-z0-9]' | sort -u)\n"
-             "newer() {{ apt-get -s -q {arguments} -o Debug::NoLocking=1 upgrade 2>/dev/null | grep '^Inst ' "
-             "{security}; }}\n"
-             "pending=$(newer | cut -d' ' -f2 | sort -u | while read each; do echo \"$ours\" | grep -xF \"$each\" || "
-             "true; done)\n",
-             fmt::arg("arguments", apt_arguments(topology)), fmt::arg("security", only_security));
-}
-
-// Restarts a service that still uses the old libraries, since only some packages restart their services. Starts it if a
-// package has stopped it: all services ran before the update.
-std::string running_with_what_is_new(const Service& service) {
-  return fmt::format(
-      "process=$(systemctl show -P MainPID {0})\n"
-      "if grep -qE '\\.so[.0-9]* \\(deleted\\)' /proc/$process/maps 2>/dev/null; then systemctl restart {0}; fi\n"
-      "systemctl is-active --quiet {0} || systemctl start {0}\n",
-      service.unit);
-}
-
 Step update_step(const Topology& topology, const Secrets& secrets, const Host& host) {
-  const std::string find = find_updates(topology, host);
-  std::string again;
+  const ShellVariables variables =
+      apt_variables(topology) +
+      ShellVariables{{"packages", fmt::to_string(fmt::join(packages_of(topology, host), " "))},
+                     {"binary", std::string(is_among(host.name, topology.app.hosts) ? kBinary : "")}};
+  std::string action = host_script("updates", "install_updates", variables);
   for (const Service& service : services_of(topology, secrets)) {
     if (service.host == host.name)
-      again += running_with_what_is_new(service) + "(\n" + wait_until_ready(service) + ")\n";
+      action += host_script("updates", "run_with_updates", {{"unit", service.unit}}) + wait_until_ready(service);
   }
   return {.host = host.name,
           .name = "security updates",
-          .check = find +
-                   "[ -z \"$pending\" ] && exit 0\n"
-                   "newer | while read word name rest; do\n"
-                   "  echo \"$pending\" | grep -qxF \"$name\" && echo \"$name $rest\"\n"
-                   "done; exit 1\n",
-          .action = find +
-                    fmt::format("export DEBIAN_FRONTEND=noninteractive\n"
-                                "if ! said=$(apt-get install -y -q --only-upgrade --no-install-recommends {} -o "
-                                "Dpkg::Options::=--force-confold $pending 2>&1); then\n"
-                                "  echo \"$said\" | tail -5 >&2; exit 1\nfi\n",
-                                apt_arguments(topology)) +
-                    again,
+          .check = host_script("updates", "check_updates", variables),
+          .action = std::move(action),
           .undo = "",
           .timeout = 20min};
 }
@@ -84,12 +37,11 @@ Step update_step(const Topology& topology, const Secrets& secrets, const Host& h
 Stage gate(const Topology& topology, const Secrets& secrets, const std::string& host) {
   Stage stage{.name = "after " + host};
   for (const Probe& probe : health_gates(topology, secrets)) {
-    stage.steps.push_back(
-        {.host = probe.host,
-         .name = probe.name,
-         .check = fmt::format("(\n{}\n) >/dev/null 2>&1 && exit 0\necho 'will be checked'; exit 1\n", probe.script),
-         .action = fmt::format("(\n{}\n) 1>&2\n", probe.script),
-         .undo = ""});
+    stage.steps.push_back({.host = probe.host,
+                           .name = probe.name,
+                           .check = host_script("updates", "check_probe", {{"probe", probe.script}}),
+                           .action = host_script("updates", "run_probe", {{"probe", probe.script}}),
+                           .undo = ""});
   }
   return stage;
 }
@@ -118,9 +70,8 @@ Stage package_lists_stage(const Topology& topology) {
     }
     stage.steps.push_back({.host = host.name,
                            .name = "package lists",
-                           .check = "[ -n \"$(find /var/lib/apt/lists -maxdepth 0 -mtime -1)\" ] && exit 0\n"
-                                    "echo 'will be updated, because they are older than a day'; exit 1\n",
-                           .action = apt_update(topology) + "touch /var/lib/apt/lists\n",
+                           .check = host_script("updates", "check_package_lists"),
+                           .action = host_script("updates", "update_package_lists", apt_variables(topology)),
                            .undo = "",
                            .timeout = 10min});
   }

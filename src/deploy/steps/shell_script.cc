@@ -35,6 +35,11 @@ std::string with_sourced_files(std::string_view name, std::set<std::string_view>
   return text;
 }
 
+std::string functions_of(std::string_view file) {
+  std::set<std::string_view> included;
+  return with_sourced_files(fmt::format("{}.sh", file), included);
+}
+
 }  // namespace
 
 std::string shell_word(std::string_view text) {
@@ -64,26 +69,16 @@ std::string yes_or_no(bool value) {
 }
 
 std::string host_script(std::string_view file, std::string_view function, const ShellVariables& variables) {
-  std::set<std::string_view> included;
-  std::string script = with_sourced_files(fmt::format("{}.sh", file), included);
+  std::string script = functions_of(file);
   for (const auto& [name, value] : variables)
     script += fmt::format("{}={}\n", name, shell_word(value));
-  // The script itself is the standard input of bash: a command that reads it would consume the rest.
+  // A command that asks a question must not wait for an answer.
   return fmt::format("{}{} </dev/null\n", script, function);
 }
 
 std::string as_root(std::string_view script) {
-  const std::string start =
-      "root=; [ \"$(id -u)\" = 0 ] || root='sudo -n'\n"
-      "LC_ALL=C; PATH=\"$PATH:/usr/sbin:/sbin\"; export LC_ALL PATH\n";
-  if (!script.contains("postgresql/VERSION") && !script.contains("postgresql@VERSION"))
-    return start + "$root bash -eu" + here_document(script);
-  // The oldest cluster has the data: an upgrade of Debian adds an empty one.
-  return start +
-         "version=$(ls -dv /etc/postgresql/[0-9]*/main 2>/dev/null | head -n 1 | cut -d/ -f4)\n"
-         "run() { sed -E \"s#(postgresql[/@])VERSION#\\1${version:-VERSION}#g\" | $root bash -eu; }\n"
-         "run" +
-         here_document(script);
+  const bool has_version = script.contains("postgresql/VERSION") || script.contains("postgresql@VERSION");
+  return functions_of("root") + (has_version ? "run_as_root_with_version" : "run_as_root") + here_document(script);
 }
 
 }  // namespace cc::deploy

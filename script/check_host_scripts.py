@@ -1,0 +1,81 @@
+#!/usr/bin/env python3
+"""Compares the calls of host_script() in C++ with src/deploy/scripts: each file and function exists, each variable that
+a function needs is set, and nothing is unused. Also finds shell in C++ strings, which shellcheck would not read."""
+
+import pathlib
+import re
+import sys
+
+ROOT = pathlib.Path(__file__).resolve().parent.parent
+SCRIPTS = ROOT / "src/deploy/scripts"
+FUNCTION = re.compile(r"^(\w+)\(\) [{(](.*?)(?=^\w+\(\) [{(]|\Z)", re.M | re.S)
+CALL = re.compile(r'host_script\(\s*"(\w+)",\s*"(\w+)"')
+VARIABLE = re.compile(r'(?:\{|emplace_back\()"([a-z_0-9]+)",')
+# A C++ function that returns variables, with its body.
+PROVIDER = re.compile(r"^ShellVariables (\w+)\(.*?^\}", re.M | re.S)
+SHELL = re.compile(r'"[^"]*(\bexit [0-9$]|>/dev/null|>&2|\$\(|\b(fi|done|esac)\\n|\brm -r?f )')
+
+
+def without_comments(text, mark):
+    return re.sub(rf"^\s*{mark}.*$", "", text, flags=re.M)
+
+
+def functions_of(file, problems):
+    """The bodies of the functions by their names, also of the files that it sources."""
+    text = without_comments(file.read_text(), "#")
+    functions = {}
+    for name in re.findall(r"^source (.*)$", text, re.M):
+        functions |= functions_of(SCRIPTS / name, problems)
+    for name, body in FUNCTION.findall(text):
+        if name in functions:
+            problems.add(f"{file.relative_to(ROOT)}: {name} replaces another function")
+        functions[name] = body
+    return functions
+
+
+def needs_of(name, functions, callers=()):
+    """The variables that the function and those that it calls need, and do not set themselves."""
+    body = functions[name]
+    needs = set(re.findall(r"\$\{(\w+):?\?", body))
+    for other in set(re.findall(r"\w+", body)) & set(functions) - {name, *callers}:
+        needs |= needs_of(other, functions, (name, *callers))
+    own = re.findall(r"\b([a-z_]+)=", body) + " ".join(re.findall(r"\blocal ([\w -]+)", body)).split()
+    return needs - set(own)
+
+
+def main():
+    problems = set()
+    scripts = {file.stem: functions_of(file, problems) for file in SCRIPTS.glob("*.sh")}
+    sources = {
+        file.relative_to(ROOT): without_comments(file.read_text(), "//")
+        for file in (ROOT / "src").rglob("*")
+        if file.suffix in (".cc", ".h") and not file.stem.endswith("_test")
+    }
+    providers = {}
+    for text in sources.values():
+        for found in PROVIDER.finditer(text):
+            providers.setdefault(found[1], set()).update(VARIABLE.findall(found[0]))
+    for path, text in sources.items():
+        given = set(VARIABLE.findall(text)).union(*(names for each, names in providers.items() if f"{each}(" in text))
+        for file, function in CALL.findall(text):
+            if function not in scripts.get(file, {}):
+                problems.add(f"{path}: there is no function {function} in {file}.sh")
+                continue
+            for name in needs_of(function, scripts[file]) - given:
+                problems.add(f"{path}: {function} of {file}.sh needs the variable {name}")
+        # The files for containers do not run on hosts.
+        if str(path).startswith(("src/deploy/", "src/cli/deployment/", "src/drill/")) and "container" not in str(path):
+            for number, line in enumerate((ROOT / path).read_text().splitlines(), 1):
+                if SHELL.search(line.split("// ")[0]) and not path.name.startswith(("shell_script", "connection")):
+                    problems.add(f"{path}:{number}: shell belongs in src/deploy/scripts")
+    in_cpp = set(re.findall(r'"(\w+)"', "".join(sources.values())))
+    in_shell = {word for each in scripts.values() for body in each.values() for word in re.findall(r"\w+", body)}
+    for name in {name for each in scripts.values() for name in each} - in_cpp - in_shell:
+        problems.add(f"src/deploy/scripts: the function {name} is not used")
+    for problem in sorted(problems):
+        print(problem)
+    return 1 if problems else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,50 @@
+#!/bin/bash
+# Removes an installation from this host, after its services have stopped.
+source common.sh
+
+check_installation_removed() {
+  : "${kept?}"
+  [[ ! -e "$kept/written" ]] || pending 'will be removed'
+}
+
+remove_program() {
+  : "${node_unit?}" "${program_folder?}"
+  systemctl disable --quiet "$node_unit" 2>/dev/null || true
+  rm -rf "$program_folder" /etc/config-center/secrets
+}
+
+remove_folder() {
+  rm -rf "${folder:?}"
+}
+
+empty_folder() {
+  [[ ! -d "${folder:?}" ]] || find "$folder/" -mindepth 1 -delete
+}
+
+# Restores the oldest saved version of each file, which is the one from before the first deployment.
+restore_original_files() {
+  : "${kept?}"
+  local runs file number original
+  runs=$(find "$kept/runs" -mindepth 1 -maxdepth 1 -printf '%f\n' 2>/dev/null | sort -n)
+  while read -r _ file; do
+    original=
+    for number in $runs; do
+      original=$kept/runs/$number$file
+      if [[ -e "$original.written" || -e "$original" ]]; then break; fi
+    done
+    if [[ -e "$original" ]]; then cp -p "$original" "$file"; else rm -f "$file"; fi
+  done <"$kept/written"
+  systemctl daemon-reload
+}
+
+# Creates the default cluster again, as the Debian package does. $settings: /etc/postgresql/ and the version.
+reset_database() {
+  : "${settings?}"
+  pg_dropcluster --stop "${settings##*/}" main
+  pg_createcluster "${settings##*/}" main >/dev/null
+}
+
+# The lock is still held, so it is not deleted here.
+forget_deployments() {
+  find "${kept:?}" -mindepth 1 -maxdepth 1 ! -name lock -exec rm -rf {} +
+}
