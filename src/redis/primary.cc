@@ -31,7 +31,7 @@ Result<std::vector<std::string>> replicas_of(Redis& redis) {
 
 Result<PrimaryConnection> connect_to(const HostAndPort& address, const Servers& servers,
                                      const ExchangeTimeout& timeout) {
-  TRY(Redis redis, Redis::connect(address, servers.password, timeout, servers.tls));
+  TRY(Redis redis, Redis::connect(address, servers.password, timeout, servers.tls, servers.username));
   TRY(auto replicas, replicas_of(redis));
   return PrimaryConnection{.redis = std::move(redis), .replicas = std::move(replicas)};
 }

@@ -18,6 +18,7 @@ struct Servers {
   std::string sentinel_primary;  // its name in the Sentinels
   std::string password, sentinel_password;
   Tls tls = {};  // for all connections
+  std::string username = {};  // for Redis, not for the Sentinels; empty: the default user
 };
 
 struct PrimaryConnection {

@@ -183,11 +183,15 @@ Redis& Redis::operator=(Redis&&) noexcept = default;
 Redis::~Redis() = default;
 
 Result<Redis> Redis::connect(const HostAndPort& address, std::string_view password, ExchangeTimeout timeout,
-                             const Tls& tls) {
+                             const Tls& tls, std::string_view username) {
   auto impl = std::make_unique<Impl>(Impl{.address = address, .timeout = std::move(timeout), .tls = tls});
   TRYV(impl->open(impl->deadline()));
   Redis redis(std::move(impl));
-  if (!password.empty()) TRYV(redis.ask({"AUTH", password}));
+  if (!username.empty()) {
+    TRYV(redis.ask({"AUTH", username, password}));
+  } else if (!password.empty()) {
+    TRYV(redis.ask({"AUTH", password}));
+  }
   return redis;
 }
 

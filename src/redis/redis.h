@@ -42,9 +42,9 @@ struct ExchangeTimeout {
 // ones mean that another server should be used.
 class Redis {
  public:
-  // Connects, and authenticates if there is a password.
+  // Connects, and authenticates if there is a password. An empty `username` is the default user.
   static Result<Redis> connect(const HostAndPort& address, std::string_view password, ExchangeTimeout timeout,
-                               const Tls& tls = {});
+                               const Tls& tls = {}, std::string_view username = {});
   Redis(Redis&&) noexcept;
   Redis& operator=(Redis&&) noexcept;
   ~Redis();

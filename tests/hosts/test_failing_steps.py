@@ -151,11 +151,11 @@ def test_port_in_use(shop):
 
 
 def test_invalid_settings(shop):
-    shop.replace("[app1, app2, app3]}", "[app1, app2, app3], settings: {server.timeout: soon}}")
+    shop.replace("[app1, app2, app3]}", "[app1, app2, app3], settings: {backup.storage.type: s3}}")
     told = deploy(shop, expect=1)
-    assert "config.yaml" in told and "server.timeout" in told
+    assert "config.yaml" in told and "backup.storage" in told, "only the node knows that the bucket is missing"
     assert_as_before(shop)
-    shop.replace("server.timeout: soon", "server.timeout: 20s")
+    shop.replace("backup.storage.type: s3", "server.timeout: 20s")
     assert_goes_on(shop)
 
 

@@ -48,7 +48,7 @@ struct Settings {
     std::chrono::milliseconds max_lifetime;
   } database;
   struct {
-    std::string host, password, key_prefix, sentinels, sentinel_primary, sentinel_password;
+    std::string host, username, password, key_prefix, sentinels, sentinel_primary, sentinel_password;
     bool tls_enabled;
     std::string tls_ca_file, tls_certificate_file, tls_key_file;
     std::uint16_t port;

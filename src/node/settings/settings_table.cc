@@ -164,6 +164,7 @@ std::vector<Setting> make_table() {
             "host of the Redis primary; not needed with cache.sentinels. Without both there is no edge copy",
             AT(cache.host)),
       bounded("cache.port", "6379", "port of Redis", AT(cache.port), kAnyPort, kLastPort),
+      plain("cache.username", "", "ACL user of Redis; empty: the default user", AT(cache.username)),
       secret("cache.password", "password of Redis; empty: none", AT(cache.password)),
       bounded("cache.pool_size", "8",
               "upper limit of the connections to the primary. A node needs only three (for writing, monitoring and shared counters) and pipelines its commands, so a higher limit has no effect",
