@@ -7,8 +7,9 @@ namespace cc::backup {
 namespace {
 
 TEST(Credentials, CanBeAMapping) {
-  EXPECT_EQ(credentials_as_text("s3", R"({"access_key_id": "a", "secret_access_key": "b", "session_token": "c"})").value(),
-            "a b c");
+  EXPECT_EQ(
+      credentials_as_text("s3", R"({"access_key_id": "a", "secret_access_key": "b", "session_token": "c"})").value(),
+      "a b c");
   EXPECT_EQ(credentials_as_text("gcs", R"({"access_key_id": "a", "secret_access_key": "b"})").value(), "a b ");
   EXPECT_EQ(credentials_as_text("azure", R"({"account_name": "a", "account_key": "b"})").value(),
             "AccountName=a;AccountKey=b");

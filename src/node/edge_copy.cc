@@ -34,7 +34,7 @@ Result<std::optional<redis::Servers>> redis_of(const Settings& settings) {
                                  .ca_file = cache.tls_ca_file,
                                  .certificate_file = cache.tls_certificate_file,
                                  .key_file = cache.tls_key_file},
-.username = cache.username};
+                         .username = cache.username};
   if (!by_sentinels) return servers;
   for (const std::string_view each : split(cache.sentinels, ',')) {
     TRY(auto sentinel, parse_host_and_port(trim(each)));

@@ -45,9 +45,9 @@ Result<CheckedAccess> check_access(const Servers& servers, std::string_view key_
   // Some managed services do not permit INFO, which the nodes do not need.
   const auto info = primary.redis.ask({"INFO"});
   if (info && info->text.contains("cluster_enabled:1")) {
-    return fail(
-        Code::invalid_argument,
-        fmt::format("Redis at {} runs in cluster mode, which is not supported: use a server without it", checked.primary));
+    return fail(Code::invalid_argument,
+                fmt::format("Redis at {} runs in cluster mode, which is not supported: use a server without it",
+                            checked.primary));
   }
   if (info && info->text.contains("maxmemory_policy:allkeys")) {
     checked.warning = fmt::format(

@@ -17,7 +17,7 @@ struct Servers {
   std::vector<HostAndPort> sentinels;
   std::string sentinel_primary;  // its name in the Sentinels
   std::string password, sentinel_password;
-  Tls tls = {};  // for all connections
+  Tls tls = {};               // for all connections
   std::string username = {};  // for Redis, not for the Sentinels; empty: the default user
 };
 

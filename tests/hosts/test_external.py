@@ -116,4 +116,6 @@ def test_uses_the_servers_of_the_operator_and_never_changes_them(bed, packages, 
 
     assert "still has the archive" in shop("destroy", "--name", "shop")
     assert sql("SELECT count(*) > 0 FROM pg_tables WHERE schemaname = 'config_center'") == "t"
-    assert bed.run("own", "REDISCLI_AUTH=of-the-operator redis-cli -s /run/redis/redis.sock exists shop:position") == "1\n"
+    assert (
+        bed.run("own", "REDISCLI_AUTH=of-the-operator redis-cli -s /run/redis/redis.sock exists shop:position") == "1\n"
+    )

@@ -65,7 +65,8 @@ Result<> check_hosts(Session& session, const CheckEnvironmentOptions& options) {
 
 }  // namespace
 
-std::vector<deploy::CheckResult> check_all(const deploy::Topology& topology, const deploy::LocalFiles& local, bool fix) {
+std::vector<deploy::CheckResult> check_all(const deploy::Topology& topology, const deploy::LocalFiles& local,
+                                           bool fix) {
   const std::vector<Result<deploy::Facts>> facts = ask_all(topology, fix);
   std::map<std::string, deploy::Facts> found;
   for (std::size_t i = 0; i < facts.size(); ++i)

@@ -13,8 +13,10 @@ Result<deploy::Topology> topology_with_setting(std::string_view name, std::strin
   TRY(const TempDirectory folder, TempDirectory::make());
   const Path file = folder.path() / "topology.yaml";
   TRYV(write_file(
-      file, fmt::format("name: a\nhosts: {{a: {{local: true}}}}\ncomponents:\n  app:\n    hosts: a\n    settings:\n      {}: {}\n",
-                        name, value)));
+      file,
+      fmt::format(
+          "name: a\nhosts: {{a: {{local: true}}}}\ncomponents:\n  app:\n    hosts: a\n    settings:\n      {}: {}\n",
+          name, value)));
   return read_topology_file(file.string());
 }
 

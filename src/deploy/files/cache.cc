@@ -149,7 +149,7 @@ Stage cache_limits_stage(const Topology& topology, const Secrets& secrets, const
                                                   {"file", std::string(kServerFile)},
                                                   {"limit", std::to_string(bytes_of(cache.max_memory))},
                                                   {"replicas", requires_a_replica(cache.replicas.size()) ? "1" : "0"},
-{"run", run.kept()}};
+                                                  {"run", run.kept()}};
   for (const std::string& host : hosts_of(cache)) {
     stage.steps.push_back({.host = host,
                            .name = "memory limit of Redis",

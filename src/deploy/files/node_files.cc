@@ -12,10 +12,17 @@ namespace {
 
 constexpr std::string_view kFileSuffix = "_file";
 
-constexpr std::array<std::string_view, 11> kSecretSettings = {
-    "backup.storage.credentials",       "cache.password",   "cache.sentinel_password", "database.password",
-    "monitoring.alert_webhooks", "notifications.mail.password",      "raft.secret",      "security.encryption_key", "security.jwt_secret",
-    "security.previous_encryption_key", "sso.client_secret"};
+constexpr std::array<std::string_view, 11> kSecretSettings = {"backup.storage.credentials",
+                                                              "cache.password",
+                                                              "cache.sentinel_password",
+                                                              "database.password",
+                                                              "monitoring.alert_webhooks",
+                                                              "notifications.mail.password",
+                                                              "raft.secret",
+                                                              "security.encryption_key",
+                                                              "security.jwt_secret",
+                                                              "security.previous_encryption_key",
+                                                              "sso.client_secret"};
 
 bool names_a_file(std::string_view name, std::string_view value) {
   if (value.empty()) return false;

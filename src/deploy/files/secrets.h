@@ -24,7 +24,7 @@ struct Secrets {
   std::string admin;               // initial password of the administrator
   std::string monitoring;          // Prometheus and Alertmanager
   Certificates certificates = {};  // from keep_certificates(), which needs the topology
-  LocalFiles local_files = {};  // the operator's own, from read_local_files()
+  LocalFiles local_files = {};     // the operator's own, from read_local_files()
 };
 
 std::vector<std::string> all_of(const Secrets& secrets);

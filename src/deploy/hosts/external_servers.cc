@@ -105,8 +105,8 @@ bool is_same_from_here(const ExternalServer& server) {
          std::ranges::all_of(files_on_host(server.settings), is_readable);
 }
 
-CheckResult login_from_here(const Hosts& hosts, const Host& host, const ExternalServer& server,
-                            const LocalFiles& local, const Path& program) {
+CheckResult login_from_here(const Hosts& hosts, const Host& host, const ExternalServer& server, const LocalFiles& local,
+                            const Path& program) {
   const CheckResult later{.host = host.name,
                           .check = login_name(server),
                           .verdict = Verdict::not_tested,

@@ -14,8 +14,8 @@
 namespace cc::deploy {
 
 // For `check`: whether the node on `host` has its files, reaches the servers, and may log in and write there. The login
-// needs our program. If the host does not have it yet, `own_program` tests it from this machine, where that is possible.
-// Empty for a host without a node.
+// needs our program. If the host does not have it yet, `own_program` tests it from this machine, where that is
+// possible. Empty for a host without a node.
 std::vector<CheckResult> check_external(const Hosts& hosts, const Host& host, const LocalFiles& local,
                                         const Path& own_program);
 

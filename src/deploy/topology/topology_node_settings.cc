@@ -57,10 +57,10 @@ void read_external_cache(YamlFields& fields, GivenSettings& settings) {
   } else {
     fields.require("host", "redis.example.org");
   }
-  read_as_settings(
-      fields, "cache",
-      {"host", "port", "username", "password_file", "key_prefix", "sentinels", "sentinel_primary", "sentinel_password_file"},
-      settings);
+  read_as_settings(fields, "cache",
+                   {"host", "port", "username", "password_file", "key_prefix", "sentinels", "sentinel_primary",
+                    "sentinel_password_file"},
+                   settings);
   if (fields.has("host") && fields.has("sentinels")) fields.wrong("host", "the Sentinels name the primary: omit it");
   fields.section("tls", [&](YamlFields& at) {
     read_as_settings(at, "cache.tls", {"enabled", "ca_file", "certificate_file", "key_file"}, settings);
@@ -82,8 +82,8 @@ void read_backup(YamlFields& fields, NodeService& app) {
   if (archive != app.settings.end() && archive->second != "referenced" && archive->second != "included")
     fields.wrong("archive", "use referenced or included");
   const auto read_section = [&](std::string_view section, std::initializer_list<std::string_view> keys) {
-    fields.section(section,
-                   [&](YamlFields& at) { read_as_settings(at, fmt::format("backup.{}", section), keys, app.settings); });
+    fields.section(
+        section, [&](YamlFields& at) { read_as_settings(at, fmt::format("backup.{}", section), keys, app.settings); });
   };
   read_section("schedule", {"cron", "enabled"});
   read_section("retention", {"max_backups", "max_age"});

@@ -192,8 +192,8 @@ void YamlFields::read_settings(std::string_view name, const std::string& as, std
   text ? void(into[as] = *text) : wrong(name, "the items of the list must be single values");
 }
 
-void YamlFields::flatten(const YAML::Node& mapping, const std::string& above,
-                         std::map<std::string, std::string>& into, bool with_lists) {
+void YamlFields::flatten(const YAML::Node& mapping, const std::string& above, std::map<std::string, std::string>& into,
+                         bool with_lists) {
   for (const auto& each : mapping) {
     const std::string name = above.empty() ? each.first.Scalar() : above + "." + each.first.Scalar();
     if (each.second.IsMap()) {

@@ -167,8 +167,9 @@ std::vector<Setting> make_table() {
       plain("cache.username", "", "ACL user of Redis; empty: the default user", AT(cache.username)),
       secret("cache.password", "password of Redis; empty: none", AT(cache.password)),
       bounded("cache.pool_size", "8",
-              "upper limit of the connections to the primary. A node needs only three (for writing, monitoring and shared counters) and pipelines its commands, so a higher limit has no effect",
-AT(cache.pool_size), 3u, 1000u),
+              "upper limit of the connections to the primary. A node needs only three (for writing, monitoring and "
+              "shared counters) and pipelines its commands, so a higher limit has no effect",
+              AT(cache.pool_size), 3u, 1000u),
       not_empty(plain("cache.key_prefix", "config-center:",
                       "prefix of all keys and of the channel; each cluster needs its own", AT(cache.key_prefix)),
                 "give a prefix of this group's own, or leave it out"),
