@@ -118,6 +118,7 @@ service::Call call_without_caller(const service::Context& context, const http::R
 
 Result<service::Call> call_of(service::Context& context, const http::Request& request, std::string_view authorization) {
   auto call = known_call(context, request, authorization);
+  if (call && request.is_deferred()) return call;  // it was counted before it was deferred
   const auto admitted = call ? call->session->admit(context.clock)
                              : context.sessions.admit_unauthenticated(request.remote_address, context.clock.now());
   if (!admitted) return fail(admitted.error());
@@ -180,9 +181,9 @@ void record_client(service::Context& context, const http::Request& request, cons
 }
 
 ReleasePtr try_fast_read(service::Context& context, const http::Request& request, std::string_view key,
-                         std::string_view authorization, std::string_view protocol) {
+                         std::string_view authorization, std::string_view protocol, std::size_t largest) {
   ReleasePtr release = context.view.find(key);
-  if (!release || release->deleted) return nullptr;
+  if (!release || release->deleted || release->content.size() > largest) return nullptr;
   const Wall now = context.clock.wall();
   const auto session = open_session(context, request, authorization, now);
   if (!session) return nullptr;

@@ -16,7 +16,7 @@ class RoutePrefix {
   static RoutePrefix path(std::string pattern) { return {std::move(pattern), {}}; }
   static RoutePrefix root(std::string environment) { return {{}, std::move(environment)}; }
 
-  // The first capture of a request is its environment.
+  // The first capture of a request is its environment. The cost of the handler must be bounded.
   void add(http::Router& router, std::string_view path, http::Handler handler) const {
     if (!environment_.empty()) {
       handler = [environment = environment_, handler = std::move(handler)](http::Request& request) {
@@ -26,8 +26,8 @@ class RoutePrefix {
     }
     // If the configured address ends with '/', the path begins with two slashes; the original servers of these
     // protocols accept this.
-    router.add(http::Method::get, pattern_ + "/" + std::string(path), handler);
-    router.add(http::Method::get, pattern_ + std::string(path), std::move(handler));
+    router.add(http::Method::get, pattern_ + "/" + std::string(path), handler, http::Cost::bounded);
+    router.add(http::Method::get, pattern_ + std::string(path), std::move(handler), http::Cost::bounded);
   }
 
  private:

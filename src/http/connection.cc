@@ -20,21 +20,22 @@ constexpr unsigned kMostAnswers = 32;
 }  // namespace
 
 Connection::Connection(ConnectionManager& all, Socket socket, std::string remote_address, bool reserved)
-    : all_(all),
+    : home_(all),
+      all_(&all),
       transport_(std::move(socket), all.options().tls.get()),
       remote_address_(std::move(remote_address)),
       reserved_(reserved),
       trusted_(all.trusts_proxy(remote_address_)) {}
 
 void Connection::begin(Phase phase) {
-  begin(phase, all_.now());
+  begin(phase, all_->now());
 }
 
 // Reads the clock instead of using the time of the last sweep, which may be long ago when the thread was blocked.
 void Connection::begin(Phase phase, Mono now) {
   phase_ = phase;
   expired_ = false;
-  const Limits& limits = all_.limits();
+  const Limits& limits = all_->limits();
   switch (phase) {
     case Phase::handshake:
     case Phase::header:
@@ -116,6 +117,13 @@ bool Connection::has_long_waited() {
   return phase_ == Phase::handling && std::exchange(waited_, true);
 }
 
+void Connection::move_to(ConnectionManager& manager, asio::io_context& context) {
+  all_ = &manager;
+  transport_.move_to(context);
+  if (!transport_.socket().is_open()) aborted_ = true;
+  begin(Phase::handling, {});
+}
+
 Task<> Connection::run() {
   if ((trusted_ || transport_.encrypted()) && !co_await receive_proxy_header()) co_return;
   if (transport_.encrypted() && !co_await run_handshake()) co_return;
@@ -125,11 +133,18 @@ Task<> Connection::run() {
     if (!unfinished_) co_await linger();
     co_return;
   }
+  co_await resume();
+}
 
-  Mono now = all_.now();
-  while (open_) {
-    begin(Phase::idle, now);
-    Received received = first_look();
+Task<> Connection::resume() {
+  Mono now = all_->now();
+  while ((open_ || request_) && !aborted_) {
+    Received received = Received::request;
+    if (!request_) {
+      moved_ = false;
+      begin(Phase::idle, now);
+      received = first_look();
+    }
     while (received == Received::more) {
       if (!reserve_header_memory()) {
         received = refuse({503, std::string(kNoRoomForRequest)});
@@ -140,30 +155,44 @@ Task<> Connection::run() {
     }
     if (received == Received::closed) co_return;
 
+    const bool had_moved = moved_;
     if (received == Received::refused) {
       answer_refusal();
     } else if (const Handler* handler = route()) {
       try {
-        answer(co_await (*handler)(*request_));
+        Response response = co_await (*handler)(*request_);
+        if (!had_moved && request_->is_deferred()) {
+          moved_ = true;
+          co_return;
+        }
+        if (compresses_slowly(response)) {
+          co_await all_->compress_in_background(response, accepted_.best());
+        } else if (all_->options().compress) {
+          all_->encodings().apply(response, accepted_.best());
+        }
+        answer(std::move(response));
       } catch (const std::exception& e) {
         answer_fault(e.what());
       }
+    } else if (moved_ != had_moved) {
+      co_return;
     }
     if (unfinished_) co_await finish_answer();
     if (aborted_) co_return;
     now = conclude();
+    if (is_in_background()) co_return;
     // Otherwise a client that pipelines cheap requests could monopolise the thread.
     if (++answered_ >= kMostAnswers) {
       answered_ = 0;
       co_await asio::post(transport_.socket().get_executor(), asio::use_awaitable);
     }
   }
-  co_await linger();
+  if (!aborted_) co_await linger();
 }
 
 // Runs before anything else, also before TLS. Reads exactly the header from the socket.
 Task<bool> Connection::receive_proxy_header() {
-  if (all_.stopping()) co_return false;
+  if (all_->stopping()) co_return false;
   begin(transport_.encrypted() ? Phase::handshake : Phase::idle);
   want_ = Transport::Status::want_read;
   for (ProxyHeaderReader reader;;) {
@@ -174,7 +203,7 @@ Task<bool> Connection::receive_proxy_header() {
     if (!header) continue;
     if (header->kind != ProxyHeader::Kind::none && !trusted_) {
       // Without TLS the client also gets an error: refuse_beginning().
-      all_.log_untrusted_proxy(remote_address_);
+      all_->log_untrusted_proxy(remote_address_);
       co_return false;
     }
     if (header->kind == ProxyHeader::Kind::malformed) {
@@ -188,7 +217,7 @@ Task<bool> Connection::receive_proxy_header() {
       pending_ = reader.taken();
     } else if (!header->client.empty()) {
       remote_address_ = header->client;
-      trusted_ = all_.trusts_proxy(remote_address_);
+      trusted_ = all_->trusts_proxy(remote_address_);
     }
     co_return true;
   }
@@ -208,8 +237,8 @@ Task<bool> Connection::run_handshake() {
 
 // Reports the request to metrics and the log, and frees it. Returns the current time.
 Mono Connection::conclude() {
-  const Mono now = all_.now();
-  if (const OnAnswered& on_answered = all_.options().on_answered)
+  const Mono now = all_->now();
+  if (const OnAnswered& on_answered = all_->options().on_answered)
     on_answered(request_->route, request_->method, status_,
                 request_->waits() ? std::nullopt : std::optional<std::chrono::nanoseconds>(now - began_));
   if (kLog.enabled(LogLevel::debug)) {

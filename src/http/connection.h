@@ -1,6 +1,6 @@
 // One HTTP connection: receives requests and sends responses.
 //
-// run() is the only coroutine of a connection. Parsing and writing are ordinary functions: they do what is possible
+// A connection has one coroutine at a time. Parsing and writing are ordinary functions: they do what is possible
 // without waiting, and return what to wait for. While a handler waits, the connection has neither read buffer nor
 // parser. Memory for slow clients counts against http::ResourceUsage.
 #pragma once
@@ -28,7 +28,17 @@ class Connection {
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 
+  // Serves the connection until it ends, or until a request has to go to the background thread.
   Task<> run();
+  // Continues after move_to(). On the background thread it ends after one response.
+  Task<> resume();
+
+  // For moving between threads, while no coroutine of the connection runs.
+  ConnectionManager& home() const { return home_; }  // the manager that has accepted it
+  bool has_unanswered_request() const { return moved_ && request_ && !aborted_; }
+  void move_to(ConnectionManager& manager, asio::io_context& context);
+  bool is_aborted() const { return aborted_; }
+  void give_up() { aborted_ = true; }
 
   asio::cancellation_signal& signal() { return signal_; }
   bool reserved() const { return reserved_; }
@@ -90,7 +100,9 @@ class Connection {
   bool reserve_header_memory();
   void release_buffer();
 
-  const Handler* route();  // null: already answered with an error
+  const Handler* route();  // null: already answered with an error, or it goes to the background thread
+  bool is_in_background() const { return all_ != &home_; }
+  bool compresses_slowly(const Response& response) const;
   void answer(Response response);
   void answer_fault(std::string_view reason);
   void answer_refusal();
@@ -103,7 +115,8 @@ class Connection {
   Mono conclude();
   Task<> linger();
 
-  ConnectionManager& all_;
+  ConnectionManager& home_;
+  ConnectionManager* all_;  // of the thread on which the connection is now
   Transport transport_;
   asio::cancellation_signal signal_;
   std::string remote_address_;  // from the socket or the PROXY header; a request may name another one
@@ -131,6 +144,7 @@ class Connection {
   bool expired_ = false;
   bool aborted_ = false;
   bool waited_ = false;    // see has_long_waited()
+  bool moved_ = false;     // the current request goes to the background thread, or has been there
   bool admitted_ = false;  // the client may send a large body
 };
 

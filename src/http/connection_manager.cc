@@ -6,6 +6,7 @@
 #include <atomic>
 #include <exception>
 #include <iterator>
+#include <new>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -86,8 +87,53 @@ void ConnectionManager::add(Socket socket, std::string remote_address) {
   }
   const auto connection =
       connections_.emplace(connections_.end(), *this, std::move(socket), std::move(remote_address), reserved);
-  // The list owns the coroutine; stop() cancels it and waits.
-  asio::co_spawn(context_, connection->run(), Ended{*this, connection});
+  serve(connection, connection->run());
+}
+
+// The list owns the coroutine; stop() cancels it and waits.
+void ConnectionManager::serve(std::list<Connection>::iterator connection, Task<> task) {
+  asio::co_spawn(context_, std::move(task), Ended{*this, connection});
+}
+
+// A connection is removed only by the manager that accepted it, whose stop() therefore waits for it.
+void ConnectionManager::ended(std::list<Connection>::iterator connection) {
+  if (&connection->home() != this) return send(connection, connection->home());
+  if (!connection->has_unanswered_request()) return remove(connection);
+  ++in_background_;
+  send(connection, *background_);
+}
+
+// Moves the node of the list, so the connection keeps its address.
+void ConnectionManager::send(std::list<Connection>::iterator connection, ConnectionManager& to) {
+  std::list<Connection> one;
+  one.splice(one.end(), connections_, connection);
+  if (is_empty()) ended_.cancel();
+  connection->move_to(to, to.context_);
+  asio::post(to.context_, [&to, one = std::move(one)]() mutable { to.receive(std::move(one)); });
+}
+
+void ConnectionManager::receive(std::list<Connection> one) {
+  const auto connection = one.begin();
+  connections_.splice(connections_.end(), one);
+  if (&connection->home() != this) {
+    // After stop() nothing would enforce time limits here. The request returns, and is handled at home.
+    if (stopping_) return send(connection, connection->home());
+  } else {
+    --in_background_;
+    if (aborted_ || connection->is_aborted()) return remove(connection);
+  }
+  serve(connection, connection->resume());
+}
+
+Task<> ConnectionManager::compress_in_background(Response& response, Coding coding) {
+  auto content = co_await offload(background_->context_, [&]() -> EncodingCache::Content {
+    try {
+      return background_->encodings_.compress(response, coding);
+    } catch (const std::bad_alloc&) {
+      return nullptr;
+    }
+  });
+  encodings_.apply(response, coding, std::move(content));
 }
 
 // Closes connections that are idle or nearly so, from the address with most of them; false when there are none. Closes
@@ -113,8 +159,11 @@ bool ConnectionManager::is_probe(std::string_view path) const {
 }
 
 void ConnectionManager::Ended::operator()(const std::exception_ptr& exception) const {
-  if (exception) report(exception);
-  all.remove(connection);
+  if (exception) {
+    report(exception);
+    connection->give_up();
+  }
+  all.ended(connection);
 }
 
 void ConnectionManager::remove(std::list<Connection>::iterator connection) {
@@ -124,7 +173,7 @@ void ConnectionManager::remove(std::list<Connection>::iterator connection) {
     usage_.connections.fetch_sub(1, std::memory_order_relaxed);
   }
   connections_.erase(connection);
-  if (connections_.empty()) ended_.cancel();
+  if (is_empty()) ended_.cancel();
 }
 
 std::string ConnectionManager::next_request_id() {
@@ -181,7 +230,7 @@ void ConnectionManager::abort_disconnected_clients() {
 }
 
 Task<> ConnectionManager::until_empty(Mono deadline) {
-  for (Mono now = clock_.now(); !connections_.empty() && now < deadline; now = clock_.now()) {
+  for (Mono now = clock_.now(); !is_empty() && now < deadline; now = clock_.now()) {
     ended_.expires_after(deadline - now);
     boost::system::error_code ignored;
     co_await ended_.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
@@ -193,6 +242,7 @@ Task<> ConnectionManager::stop(Mono deadline) {
   for (auto at = connections_.begin(); at != connections_.end();)
     (at++)->close_when_idle();
   co_await until_empty(deadline);
+  aborted_ = true;
   for (auto at = connections_.begin(); at != connections_.end();)
     (at++)->abort();
   co_await until_empty(Mono::max());

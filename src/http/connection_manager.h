@@ -38,6 +38,7 @@ class ConnectionManager {
   Task<> run_sweeps();  // runs until it is cancelled
   void use(const Router& router) { router_ = &router; }
   // See Server.
+  void use_background(ConnectionManager& background) { background_ = &background; }
   void close_after_answers() { last_answers_ = true; }
   Task<> stop(Mono deadline);
   std::size_t size() const { return connections_.size(); }
@@ -59,6 +60,8 @@ class ConnectionManager {
   std::array<char, kReadSize>& read_buffer() { return read_buffer_; }
   std::string& head_buffer() { return head_buffer_; }
   EncodingCache& encodings() { return encodings_; }
+  bool has_background() const { return background_ != nullptr && !stopping_; }
+  Task<> compress_in_background(Response& response, Coding coding);  // requires: has_background()
 
  private:
   // Completion handler of a connection's coroutine. It needs less memory than a lambda with bind_cancellation_slot().
@@ -71,7 +74,12 @@ class ConnectionManager {
     std::list<Connection>::iterator connection;
   };
 
+  void serve(std::list<Connection>::iterator connection, Task<> task);
+  void ended(std::list<Connection>::iterator connection);
+  void send(std::list<Connection>::iterator connection, ConnectionManager& to);
+  void receive(std::list<Connection> one);
   void remove(std::list<Connection>::iterator connection);
+  bool is_empty() const { return connections_.empty() && in_background_ == 0; }
   Task<> until_empty(Mono deadline);
   void tick();
   void abort_disconnected_clients();
@@ -84,10 +92,12 @@ class ConnectionManager {
   const Clock& clock_;
   const std::chrono::milliseconds period_;
   std::list<Connection> connections_;
-  asio::steady_timer ended_;  // cancelled when a connection ends while stop() waits
+  ConnectionManager* background_ = nullptr;
+  std::size_t in_background_ = 0;  // connections of this manager that are there, or on their way
+  asio::steady_timer ended_;       // cancelled when a connection ends while stop() waits
   std::string id_prefix_;
   std::uint64_t id_count_ = 0;
-  bool last_answers_ = false, stopping_ = false;
+  bool last_answers_ = false, stopping_ = false, aborted_ = false;
   std::optional<Mono> untrusted_proxy_logged_;
   EncodingCache encodings_;
   std::string date_, head_buffer_;

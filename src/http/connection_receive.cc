@@ -17,7 +17,7 @@ namespace cc::http {
 namespace {
 
 constexpr std::size_t kUsualHeader = 4096;  // bytes; larger headers count against the memory budget
-constexpr int kMaxReads = 32;
+constexpr int kMaxReads = 4;                // then other connections get their turn
 constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
 
 }  // namespace
@@ -26,7 +26,7 @@ constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
 // immediately.
 Connection::Received Connection::first_look() {
   const bool pending = pending_at_ < pending_.size();
-  if (all_.stopping()) {
+  if (all_->stopping()) {
     // Complete requests are still answered.
     const Received received = pending ? receive() : Received::closed;
     return received == Received::more ? Received::closed : received;
@@ -46,7 +46,7 @@ Connection::Received Connection::receive() {
     if (received != Received::more) return received;
   }
   for (int reads = 0; reads < kMaxReads; ++reads) {
-    auto& buffer = all_.read_buffer();
+    auto& buffer = all_->read_buffer();
     const auto progress = transport_.read(buffer.data(), buffer.size());
     if (progress.status == Transport::Status::closed) return Received::closed;
     if (progress.status != Transport::Status::done) {
@@ -89,7 +89,7 @@ void Connection::release_buffer() {
 // Counts the memory of an incomplete header.
 bool Connection::reserve_header_memory() {
   if (pending_.capacity() <= kUsualHeader) return true;
-  MemoryBudget& budget = all_.usage().bodies;
+  MemoryBudget& budget = all_->usage().bodies;
   return pending_share_.grow(budget, pending_.capacity(), budget.most);
 }
 
@@ -103,31 +103,31 @@ Connection::Received Connection::parse(std::string_view input, std::size_t& used
     scan_ = {};
   }
   const std::string_view rest = input.substr(used);
-  auto header = scan_.find_end(rest, all_.limits());
+  auto header = scan_.find_end(rest, all_->limits());
   if (!header) return refuse_beginning(rest, std::move(header).error());
   if (*header == 0) {
     if (phase_ == Phase::idle) begin(Phase::header);
     return Received::more;
   }
   request_ = std::make_unique<Request>();
-  request_->usage = &all_.usage();
-  RequestParser parser(*request_, all_.limits());
+  request_->usage = &all_->usage();
+  RequestParser parser(*request_, all_->limits());
   const bool parsed = parser.parse_header(rest.substr(0, *header));
   used += *header;
   http11_ = parser.http11();
   accepted_ = parser.accepted();
   if (!parsed) return refuse_beginning(rest, *parser.refusal());
-  if (request_->request_id.empty()) request_->request_id = all_.next_request_id();
+  if (request_->request_id.empty()) request_->request_id = all_->next_request_id();
   request_->remote_address = remote_address_;
   request_->transport = &transport_;
   if (trusted_) {
-    auto client = client_behind(remote_address_, *request_, all_.options().trusts_proxy);
+    auto client = client_behind(remote_address_, *request_, all_->options().trusts_proxy);
     if (!client) return refuse(std::move(client).error());
     request_->remote_address = *std::move(client);
   }
   if (reserved_) {
     request_->keep_alive = false;
-    if (!all_.is_probe(request_->path()))
+    if (!all_->is_probe(request_->path()))
       return refuse({503, "the server has reached its connection limit; try again later"});
   }
   if (parser.done()) return Received::request;
@@ -146,8 +146,8 @@ bool Connection::reserve_body_memory() {
   const std::size_t header = request_->header_bytes();
   const bool large = std::max(size, parser_->announced()) > Server::kSmallBody;
   if (large && !admitted_) {
-    if (const auto& admit = all_.options().admit) {
-      all_.router().match(*request_);  // the error names the route
+    if (const auto& admit = all_->options().admit) {
+      all_->router().match(*request_);  // the error names the route
       if (const auto admitted = admit(*request_); !admitted) {
         refuse({status_of(admitted.error().code), admitted.error().message});
         return false;
@@ -156,7 +156,7 @@ bool Connection::reserve_body_memory() {
     admitted_ = true;
   }
   // A part of the budget is reserved for small bodies, so that a few slow uploads do not block other publishes.
-  MemoryBudget& budget = all_.usage().bodies;
+  MemoryBudget& budget = all_->usage().bodies;
   if (request_->body_share.grow(budget, size + (header > kUsualHeader ? header : 0),
                                 large ? budget.most_for_large() : budget.most))
     return true;
@@ -166,7 +166,7 @@ bool Connection::reserve_body_memory() {
 
 // The client sent "Expect: 100-continue". If no handler takes the request, it gets the error without sending the body.
 Connection::Received Connection::ask_for_body() {
-  if (all_.router().match(*request_).handler == nullptr) {
+  if (all_->router().match(*request_).handler == nullptr) {
     request_->keep_alive = false;
     return finish_request();
   }
@@ -195,7 +195,7 @@ Connection::Received Connection::refuse(RequestError refusal) {
 // An invalid request may be the PROXY header of a proxy that is not trusted.
 Connection::Received Connection::refuse_beginning(std::string_view line, RequestError refusal) {
   if (!trusted_ && is_proxy_header(line)) {
-    all_.log_untrusted_proxy(remote_address_);
+    all_->log_untrusted_proxy(remote_address_);
     refusal = {400,
                fmt::format("{} sent a PROXY protocol header, but is not in server.trusted_proxies", remote_address_)};
   }
@@ -214,10 +214,10 @@ Connection::Received Connection::interrupted() {
 Task<> Connection::linger() {
   transport_.shut_down();
   begin(Phase::lingering);
-  while (!all_.stopping()) {
+  while (!all_->stopping()) {
     ssize_t got = 1;
     for (int reads = 0; got > 0 && reads < kMaxReads; ++reads) {
-      auto& buffer = all_.read_buffer();
+      auto& buffer = all_->read_buffer();
       got = ::recv(descriptor(), buffer.data(), buffer.size(), MSG_DONTWAIT);
     }
     if (got == 0 || (got < 0 && errno != EAGAIN && errno != EINTR)) co_return;

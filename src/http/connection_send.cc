@@ -14,7 +14,8 @@
 namespace cc::http {
 namespace {
 
-constexpr std::size_t kMuchToSend = 1u << 20;  // bytes with a time limit of their own
+constexpr std::size_t kMuchToSend = 1u << 20;       // bytes with a time limit of their own
+constexpr std::size_t kMostAtOneWrite = 64u << 10;  // bytes of a body; then other connections get their turn
 constexpr std::size_t kSmallAnswer = 64u << 10;
 constexpr std::string_view kNoRoomForAnswer =
     "the node has reached its memory limit for responses, because clients receive slowly; try again in a moment";
@@ -32,7 +33,7 @@ class ChunkWriter final : public StreamWriter {
   explicit ChunkWriter(Connection& connection) : connection_(connection), allowance_(connection.allowance()) {}
 
   Task<Result<>> write(std::string piece) override {
-    if (connection_.all_.stopping()) co_return fail(Code::unavailable, "the server is stopping");
+    if (connection_.all_->stopping()) co_return fail(Code::unavailable, "the server is stopping");
     if (broken_) co_return fail(Code::unavailable, "the client has disconnected");
     if (piece.empty()) co_return Result<>{};
     if (connection_.http11_) {
@@ -55,11 +56,17 @@ class ChunkWriter final : public StreamWriter {
 };
 
 const Handler* Connection::route() {
-  began_ = all_.now();
+  if (!moved_) began_ = all_->now();
   release_buffer();
   begin(Phase::handling, began_);
-  const Router::Match match = all_.router().match(*request_);
-  if (match.handler != nullptr) return match.handler;
+  const Router::Match match = all_->router().match(*request_);
+  if (match.handler != nullptr) {
+    if (moved_ || !all_->has_background()) return match.handler;
+    moved_ = match.cost == Cost::unbounded || request_->target.size() + request_->body.size() > Server::kSmallRequest;
+    if (moved_) return nullptr;
+    request_->deferral_ = Request::Deferral::possible;
+    return match.handler;
+  }
 
   const std::string& id = request_->request_id;
   if (match.status == 405 && request_->method == Method::options) {
@@ -75,6 +82,10 @@ const Handler* Connection::route() {
   return nullptr;
 }
 
+bool Connection::compresses_slowly(const Response& response) const {
+  return all_->has_background() && all_->options().compress && all_->encodings().takes_long(response, accepted_.best());
+}
+
 void Connection::answer_fault(std::string_view reason) {
   if (aborted_) return;
   kLog.error("exception in a handler",
@@ -85,9 +96,9 @@ void Connection::answer_fault(std::string_view reason) {
 
 void Connection::answer_refusal() {
   if (!request_) request_ = std::make_unique<Request>();
-  if (request_->request_id.empty()) request_->request_id = all_.next_request_id();
+  if (request_->request_id.empty()) request_->request_id = all_->next_request_id();
   request_->keep_alive = false;
-  began_ = all_.now();
+  began_ = all_->now();
   answer(error_response(refusal_->status, refusal_->message, request_->request_id));
 }
 
@@ -97,7 +108,7 @@ bool Connection::reserve_response_memory(const Response& response) {
   if (response.stream() || (share.bytes() == 0 && response.bytes().size() <= kSmallAnswer)) return true;
   const std::uint64_t own = response.own_bytes();
   share.shrink(own);
-  MemoryBudget& budget = all_.usage().answers;
+  MemoryBudget& budget = all_->usage().answers;
   return share.grow(budget, own, budget.most_for_large());
 }
 
@@ -105,27 +116,26 @@ bool Connection::reserve_response_memory(const Response& response) {
 // cache has dropped it.
 bool Connection::has_response_memory() {
   if (phase_ != Phase::sending || !unfinished_) return true;
-  MemoryBudget& budget = all_.usage().answers;
+  MemoryBudget& budget = all_->usage().answers;
   return request_->answer_share.grow(budget, unfinished_->response.own_bytes(), budget.most);
 }
 
 // Writes as much as the socket accepts; the rest is kept in unfinished_.
 void Connection::answer(Response response) {
   if (aborted_) return;
-  if (all_.options().compress) all_.encodings().apply(response, accepted_.best());
   if (!reserve_response_memory(response)) {
     request_->answer_share.release();
     response = error_response(503, std::string(kNoRoomForAnswer), request_->request_id);
   }
   const bool streams = response.stream() && request_->method != Method::head && !has_no_body(response.status);
-  open_ = request_->keep_alive && !all_.last_answers() && (http11_ || !response.stream());
+  open_ = request_->keep_alive && !all_->last_answers() && (http11_ || !response.stream());
   status_ = static_cast<unsigned short>(response.status);
 
-  std::string& head = all_.head_buffer();
+  std::string& head = all_->head_buffer();
   head.clear();
   append_head(head, response,
               {.request_id = request_->request_id,
-               .date = all_.date(),
+               .date = all_->date(),
                .persistence = !open_    ? Persistence::close
                               : http11_ ? Persistence::implied
                                         : Persistence::keep_alive,
@@ -133,7 +143,7 @@ void Connection::answer(Response response) {
                .until_close = response.stream() && !http11_});
   const bool with_body = request_->method != Method::head && !has_no_body(response.status) && !streams;
   const std::string_view body = with_body ? response.bytes() : std::string_view{};
-  const auto progress = transport_.write(head, body);
+  const auto progress = transport_.write(head, body.substr(0, kMostAtOneWrite));
   if (progress.status == Transport::Status::closed) {
     aborted_ = true;
   } else if (streams || progress.bytes < head.size() + body.size()) {
@@ -174,37 +184,37 @@ Task<> Connection::send_stream(const Response& response) {
 }
 
 Connection::Allowance Connection::allowance() const {
-  return {.left = all_.limits().write_time};
+  return {.left = all_->limits().write_time};
 }
 
 Task<Result<>> Connection::write_all(std::string head, std::string_view body, Allowance& allowance) {
-  Mono began = all_.now();
+  Mono began = all_->now();
   begin(Phase::sending, began);
   deadline_ = began + allowance.left;
   const std::uint64_t reserved = request_->answer_share.bytes();
   std::string_view first = head;
   for (;;) {
-    const auto progress = transport_.write(first, body);
+    const auto progress = transport_.write(first, body.substr(0, kMostAtOneWrite));
     const std::size_t of_first = std::min(progress.bytes, first.size());
     first.remove_prefix(of_first);
     body.remove_prefix(progress.bytes - of_first);
     allowance.moved += progress.bytes;
     if (allowance.moved >= kMuchToSend) {
       allowance = this->allowance();
-      began = all_.now();
+      began = all_->now();
       deadline_ = began + allowance.left;
     }
-    if (progress.status == Transport::Status::done) {
-      allowance.left -= all_.now() - began;
+    if (progress.status == Transport::Status::done && body.empty()) {
+      allowance.left -= all_->now() - began;
       request_->answer_share.shrink(reserved);
       co_return Result<>{};
     }
     if (progress.status == Transport::Status::closed) co_return fail(Code::unavailable, "the client has disconnected");
-    MemoryBudget& budget = all_.usage().answers;
+    MemoryBudget& budget = all_->usage().answers;
     const std::uint64_t held = head.capacity() + (body.empty() ? 0 : unfinished_->response.own_bytes());
     if (!request_->answer_share.grow(budget, held, budget.most))
       co_return fail(Code::unavailable, std::string(kNoRoomForAnswer));
-    want_ = progress.status;
+    want_ = progress.status == Transport::Status::done ? Transport::Status::want_write : progress.status;
     co_await wait();
     if (error_) {
       co_return expired_ ? fail(Code::timeout, "the client receives too slowly")

@@ -15,6 +15,7 @@ constexpr std::size_t kMaxCaptures = 8;
 struct Endpoint {
   std::array<Handler, kMethods> handlers;
   std::array<std::string, kMethods> patterns;
+  std::array<Cost, kMethods> costs{};
 
   bool empty() const {
     for (const Handler& handler : handlers) {
@@ -91,7 +92,7 @@ Router::~Router() = default;
 Router::Router(Router&&) noexcept = default;
 Router& Router::operator=(Router&&) noexcept = default;
 
-void Router::add(Method method, std::string pattern, Handler handler) {
+void Router::add(Method method, std::string pattern, Handler handler, Cost cost) {
   assert(pattern.starts_with('/') && handler);
   Node* node = &impl_->root;
   std::unique_ptr<Endpoint>* endpoint = nullptr;
@@ -125,6 +126,7 @@ void Router::add(Method method, std::string pattern, Handler handler) {
   impl_->routes.push_back({method, pattern});
   (*endpoint)->handlers[index] = std::move(handler);
   (*endpoint)->patterns[index] = std::move(pattern);
+  (*endpoint)->costs[index] = cost;
 }
 
 Router::Match Router::match(Request& request) const {
@@ -171,6 +173,7 @@ Router::Match Router::match(Request& request) const {
   if (!request.query_is_utf8()) return refuse("the query, percent-decoded, is not UTF-8");
   request.route = match.pattern;
   match.handler = &endpoint->handlers[index];
+  match.cost = endpoint->costs[index];
   return match;
 }
 

@@ -29,6 +29,11 @@ Result<std::unique_ptr<Server>> Server::listen(asio::io_context& context, Option
   return std::unique_ptr<Server>(new Server(std::move(impl)));
 }
 
+std::unique_ptr<Server> Server::for_background(asio::io_context& context, Options options, const Router& router,
+                                               ResourceUsage& usage, const Clock& clock) {
+  return std::unique_ptr<Server>(new Server(std::make_unique<Impl>(context, std::move(options), router, usage, clock)));
+}
+
 std::uint16_t Server::port() const {
   return impl_->listener.port();
 }
@@ -37,11 +42,17 @@ void Server::use(const Router& router) {
   impl_->connections.use(router);
 }
 
+void Server::use_background(Server& background) {
+  impl_->connections.use_background(background.impl_->connections);
+}
+
 void Server::start() {
   ConnectionManager& connections = impl_->connections;
-  impl_->tasks.spawn("accept", impl_->listener.accept([&connections](Socket socket, std::string address) {
-    connections.add(std::move(socket), std::move(address));
-  }));
+  if (port() != 0) {
+    impl_->tasks.spawn("accept", impl_->listener.accept([&connections](Socket socket, std::string address) {
+      connections.add(std::move(socket), std::move(address));
+    }));
+  }
   impl_->tasks.spawn("sweep", impl_->connections.run_sweeps());
 }
 

@@ -2,6 +2,11 @@
 //
 // Each I/O thread has its own Server with a listening socket (SO_REUSEPORT) and connections; no locks. Supports
 // keep-alive, pipelining, chunked bodies, Expect: 100-continue, HEAD, gzip and zstd, TLS.
+//
+// A request that may need much time must not delay the other connections of the thread. So a server can have a
+// background server on another thread, with the same routes. The connection moves there for one request, and returns
+// after the response. This happens if the route is not Cost::bounded, if the request is larger than kSmallRequest, or
+// if the handler calls Request::defer(). The background thread also compresses large responses.
 #pragma once
 
 #include <chrono>
@@ -59,6 +64,7 @@ using OnAnswered = std::function<void(std::string_view route, Method method, uns
 class Server {
  public:
   static constexpr std::uint64_t kSmallBody = 16u << 10;
+  static constexpr std::size_t kSmallRequest = 1u << 10;  // bytes of target and body
 
   struct Options {
     std::string host = "127.0.0.1";
@@ -80,11 +86,16 @@ class Server {
   // server.
   static Result<std::unique_ptr<Server>> listen(asio::io_context& context, Options options, const Router& router,
                                                 ResourceUsage& usage, const Clock& clock);
+  // A server without a socket: see use_background().
+  static std::unique_ptr<Server> for_background(asio::io_context& context, Options options, const Router& router,
+                                                ResourceUsage& usage, const Clock& clock);
   ~Server();  // requires: stopped, or the io_context no longer runs
 
   std::uint16_t port() const;
   // Replaces the router, which must outlive the server, as must the previous one. On the I/O thread, or before it runs.
   void use(const Router& router);
+  // Before the threads run. Several servers can share one. Its thread must run until this server has stopped.
+  void use_background(Server& background);
   void start();  // starts accepting; on the I/O thread, or before it runs
 
   // On the I/O thread. From now on each connection is closed after its next response, with Connection: close. Before a

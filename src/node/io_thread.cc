@@ -121,7 +121,8 @@ Result<> IoThread::admit(const http::Request& request) {
   return api::admit_large_body(context_, request, authorization.view());
 }
 
-Result<std::unique_ptr<http::Server>> IoThread::listen_api(std::uint16_t port, std::string_view port_setting) {
+Result<std::unique_ptr<http::Server>> IoThread::create_api_server(std::uint16_t port, std::string_view port_setting,
+                                                                  bool listens) {
   const Settings& settings = shared_.settings;
   TRY(auto trusts_proxy, trusted_proxies_of(settings));
   http::Server::Options options{.host = settings.server.host,
@@ -142,24 +143,39 @@ Result<std::unique_ptr<http::Server>> IoThread::listen_api(std::uint16_t port, s
                                     },
                                 .probes = {"/livez", "/readyz", "/healthz"},
                                 .trusts_proxy = std::move(trusts_proxy)};
+  if (!listens)
+    return http::Server::for_background(io_, std::move(options), waiting_router_, shared_.usage, shared_.clock);
   return http::Server::listen(io_, std::move(options), waiting_router_, shared_.usage, shared_.clock);
 }
 
-Result<std::uint16_t> IoThread::listen(std::uint16_t port) {
-  TRY(server_, listen_api(port, "server.port"));
+Result<> IoThread::create_api_servers(std::optional<std::uint16_t> port) {
+  const bool listens = port.has_value();
+  TRY(server_, create_api_server(port.value_or(0), "server.port", listens));
   const auto& protocols = shared_.settings.protocols;
   if (protocols.apollo_port != 0) {
     OwnPort& own = own_ports_.emplace_back();
     api::apollo::add_routes(own.router, context_, shared_.tls != nullptr,
                             api::RoutePrefix::root(protocols.apollo_environment));
-    TRY(own.server, listen_api(protocols.apollo_port, "protocols.apollo_port"));
+    TRY(own.server, create_api_server(protocols.apollo_port, "protocols.apollo_port", listens));
   }
   if (protocols.spring_port != 0) {
     OwnPort& own = own_ports_.emplace_back();
     api::spring::add_routes(own.router, context_, api::RoutePrefix::root(protocols.spring_environment));
-    TRY(own.server, listen_api(protocols.spring_port, "protocols.spring_port"));
+    TRY(own.server, create_api_server(protocols.spring_port, "protocols.spring_port", listens));
   }
+  return {};
+}
+
+Result<std::uint16_t> IoThread::listen(std::uint16_t port, IoThread& background) {
+  TRYV(create_api_servers(port));
+  const std::vector<http::Server*> own = api_servers(), theirs = background.api_servers();
+  for (std::size_t i = 0; i < own.size(); ++i)
+    own[i]->use_background(*theirs[i]);
   return server_->port();
+}
+
+Result<> IoThread::serve_in_background() {
+  return create_api_servers(std::nullopt);
 }
 
 Result<std::uint16_t> IoThread::listen_nacos(std::uint16_t port, std::string_view port_setting) {

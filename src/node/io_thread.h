@@ -1,5 +1,8 @@
 // One I/O thread with its io_context, view, services, routes and listening socket. Threads share only immutable
 // releases. Until it receives a message with a cluster id, it answers that the node is not ready.
+//
+// A background thread is the same without sockets. It handles the expensive requests of other I/O threads: see
+// http/server.h.
 #pragma once
 
 #include <list>
@@ -60,7 +63,9 @@ class IoThread {
 
   // Opens the listening sockets of the API and of the protocols with a separate port. Port 0 takes a free one. Call
   // it before run().
-  Result<std::uint16_t> listen(std::uint16_t port);
+  Result<std::uint16_t> listen(std::uint16_t port, IoThread& background);
+  // Instead of listen(): makes this a background thread.
+  Result<> serve_in_background();
   // Opens the listening socket for the gRPC clients of Nacos. Port 0 takes a free one. Call it before run().
   Result<std::uint16_t> listen_nacos(std::uint16_t port, std::string_view port_setting);
   // Opens the listening socket for metrics with `router`. Call it before run(), on one of the I/O threads.
@@ -104,7 +109,9 @@ class IoThread {
     std::unique_ptr<http::Server> server;
   };
 
-  Result<std::unique_ptr<http::Server>> listen_api(std::uint16_t port, std::string_view port_setting);
+  Result<> create_api_servers(std::optional<std::uint16_t> port);  // nullopt: without sockets
+  Result<std::unique_ptr<http::Server>> create_api_server(std::uint16_t port, std::string_view port_setting,
+                                                          bool listens);
   std::vector<http::Server*> api_servers() const;
   void handle_message(const Message& message, Mono committed);
   Result<> admit(const http::Request& request);

@@ -7,6 +7,7 @@
 #include <latch>
 #include <mutex>
 #include <ranges>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -60,6 +61,9 @@ std::uint64_t transfer_memory(const Settings& settings) {
 std::uint32_t known_version() {
   return std::getenv("CC_TEST_NEXT_RELEASE") != nullptr ? state::kTestVersion : state::kNewestVersion;
 }
+
+// Expensive requests can occupy only a quarter of the cores.
+constexpr unsigned kThreadsForOneBackground = 4;
 
 constexpr std::size_t kKnownLogins = 10'000;  // logins from before the start that are remembered
 
@@ -158,6 +162,7 @@ struct Node::Impl {
   http::ResourceUsage usage, metrics_usage;
   http::Router metrics_router;
   std::optional<Shared> shared;
+  // The background threads come first: they get each message before a thread can send them a request that expects it.
   std::vector<std::unique_ptr<IoThread>> threads;
   std::unique_ptr<SharedLimits> shared_limits;  // null without Redis
   std::optional<Maintenance> maintenance;       // nothing if scheduled maintenance is disabled
@@ -263,9 +268,12 @@ Result<> Node::Impl::listen() {
                         .backups = *backup_list,
                         .sso = sso.get(),
                         .notifications = notifications->options()});
+  const unsigned in_background = std::max(settings.server.workers / kThreadsForOneBackground, 1u);
+  for (unsigned i = 0; i < in_background; ++i)
+    TRYV(threads.emplace_back(std::make_unique<IoThread>(*shared))->serve_in_background());
   for (unsigned i = 0; i < settings.server.workers; ++i) {
     auto& thread = threads.emplace_back(std::make_unique<IoThread>(*shared));
-    TRY(port, thread->listen(i == 0 ? settings.server.port : port));
+    TRY(port, thread->listen(i == 0 ? settings.server.port : port, *threads[i % in_background]));
   }
   if (settings.protocols.nacos) TRYV(listen_nacos());
   if (settings.monitoring.enabled) {
@@ -283,7 +291,7 @@ Result<> Node::Impl::listen_nacos() {
   const std::uint16_t chosen = settings.protocols.nacos_grpc_port;
   unsigned wanted = chosen;
   if (chosen == 0 && settings.server.port != 0) wanted = settings.server.port + kAbove;
-  for (const auto& thread : threads) {
+  for (const auto& thread : std::span(threads).last(settings.server.workers)) {
     Result<std::uint16_t> took =
         wanted > kLastPort
             ? fail(Code::unavailable,

@@ -345,6 +345,20 @@ View::Changes View::changes(std::span<const Interest> interests, std::size_t lim
   return changes;
 }
 
+bool View::finds_changes_quickly(std::span<const Interest> interests) const {
+  constexpr std::size_t kFew = 128;
+  if (std::ranges::none_of(interests, &Interest::prefix)) return interests.size() < kFew;
+  const Revision oldest = std::ranges::min_element(interests, {}, &Interest::after)->after;
+  if (oldest >= revision_) return true;
+  auto newer = impl_->by_revision.lower_bound({oldest + 1, nullptr});
+  InterestScan matching(impl_->by_key, interests, kSeesMain);
+  Found ignored;
+  for (std::size_t steps = 0; steps < kFew; ++steps, ++newer) {
+    if (newer == impl_->by_revision.end() || !matching.step({}, ignored)) return true;
+  }
+  return false;
+}
+
 void View::wait(Waiter& waiter, std::span<const Interest> interests, std::function<void()> wake,
                 const InstanceIdentity& who) {
   waiter.view_ = this;

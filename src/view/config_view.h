@@ -101,6 +101,8 @@ class View {
   // proportional to the result, or to the releases that match the interests, whichever is smaller. 0: no limit.
   Changes changes(std::span<const Interest> interests, std::size_t limit = 0, const Filter& filter = {},
                   const InstanceIdentity& who = kSeesMain) const;
+  // Whether changes() has to check only a few releases: few match the interests, or few are newer than them.
+  bool finds_changes_quickly(std::span<const Interest> interests) const;
 
   // Wakes the waiter after changes of the releases that `who` gets. `who` must exist until the end of the wait.
   // requires: changes(interests) returns nothing now, and the waiter is not waiting.

@@ -3,6 +3,7 @@
 import http.client
 import json
 import multiprocessing
+import os
 import socket
 import statistics
 import time
@@ -37,6 +38,8 @@ def expensive_requests():
         "Consul, 128 get-tree of all": transaction("get-tree", "", 128),
         "Consul, get-tree of its own": transaction("get-tree", FOLDER, 1),
         "Consul, 128 get of a large config": transaction("get", FOLDER + "application.yaml", 128),
+        "Consul, a large value": ("GET", f"/v1/kv/{FOLDER}large.yaml", None),
+        "Consul, blocking query far behind": ("GET", f"/v1/kv/{FOLDER}0.txt?recurse&index=1", None),
         "Consul, all keys": ("GET", "/v1/kv/?keys", None),
         "Consul, all values": ("GET", "/v1/kv/?recurse", None),
         "Spring, repeated names": ("GET", "/spring/dev/costly,costly,costly/eu,eu,eu", None),
@@ -54,6 +57,7 @@ def expensive_requests():
             urllib.parse.urlencode({"Listening-Configs": listened}),
         ),
         "watch of a repeated prefix": ("POST", "/v1/watch", json.dumps({"items": watched})),
+        "watch of its own prefix": ("POST", "/v1/watch", json.dumps({"items": watched[:1]})),
         "compare": ("GET", "/v1/compare?left=dev&right=prod", None),
         "export": ("GET", "/v1/export/dev", None),
         "search": ("GET", "/v1/configs?q=nowhere", None),
@@ -67,9 +71,11 @@ def expensive_requests():
 
 
 def send_repeatedly(port, key, request, begun, answered):
+    # It stands for another machine, so it must not take the processor from the node or from the reader.
+    os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))
     method, target, body = request
     connection = http.client.HTTPConnection("127.0.0.1", port)
-    headers = {"Authorization": f"Bearer {key}"}
+    headers = {"Authorization": f"Bearer {key}", "Accept-Encoding": "gzip"}
     if body and body[0] in "[{":
         headers["Content-Type"] = "application/json"
     begun.wait()

@@ -235,6 +235,14 @@ Task<http::Response> catch_up_and_answer(service::Context& context, http::Reques
   co_return co_await answer_or_wait(context, request, std::move(call), blocking);
 }
 
+bool is_slow_read(const service::Context& context, const service::Call& call, const http::Request& request,
+                  Blocking blocking) {
+  const Show show = show_of(request);
+  if (!show.many()) return !show.raw && service::is_slow_to_encode(context.view, *call.caller, key_of(request));
+  return service::is_slow_to_list(context.view, *call.caller, key_of(request)) ||
+         (blocking.index != 0 && !context.view.finds_changes_quickly(interests_of(request, blocking.index)));
+}
+
 }  // namespace
 
 Task<http::Response> read(service::Context& context, http::Request& request) {
@@ -242,7 +250,8 @@ Task<http::Response> read(service::Context& context, http::Request& request) {
   const std::string_view path = request.path();
   if (context.group->alone() && path.size() == request.target.size() && path.starts_with(kStart) &&
       !path.contains('%')) {
-    if (ReleasePtr release = try_fast_read(context, request, path.substr(kStart.size()), authorization, "consul"))
+    if (ReleasePtr release = try_fast_read(context, request, path.substr(kStart.size()), authorization, "consul",
+                                           service::kLargestQuickToEncode))
       return ready(value_answer(context, {}, std::move(release)));
   }
   auto call = call_of(context, request, authorization);
@@ -251,6 +260,7 @@ Task<http::Response> read(service::Context& context, http::Request& request) {
   if (!blocking) return ready(error_answer(blocking.error()));
   const auto wanted = consistency_of(request);
   if (!wanted) return ready(error_answer(wanted.error()));
+  if (is_slow_read(context, *call, request, *blocking) && request.defer()) return ready({});
   // A waiting client sends the index that it has seen, and no client can have a newer one than a single node.
   const bool is_newest = blocking->index != 0 || context.group->alone();
   if (*wanted == Consistency::consistent || (*wanted == Consistency::usual && !is_newest))

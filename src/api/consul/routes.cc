@@ -88,8 +88,9 @@ Task<http::Response> refuse_sessions(http::Request&) {
 void add_routes(http::Router& router, service::Context& context) {
   using http::Method;
   for (const char* keys : {"/v1/kv", "/v1/kv/", "/v1/kv/{key...}"}) {
-    router.add(Method::get, keys, [&context](http::Request& request) { return read(context, request); });
-    router.add(Method::put, keys, by_caller(context, put));
+    router.add(
+        Method::get, keys, [&context](http::Request& request) { return read(context, request); }, http::Cost::bounded);
+    router.add(Method::put, keys, by_caller(context, put), http::Cost::bounded);
     router.add(Method::delete_, keys, by_caller(context, remove));
     for (const Method method : {Method::head, Method::post})
       router.add(method, keys, refuse_method);

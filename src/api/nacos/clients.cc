@@ -16,6 +16,7 @@
 #include "base/crypto/crypto.h"
 #include "service/authorization.h"
 #include "service/cluster/audit_writer.h"
+#include "service/configs/readable_configs.h"
 
 namespace cc::api::nacos {
 namespace {
@@ -26,6 +27,7 @@ constexpr std::string_view kUnary = "/Request/request";
 constexpr std::size_t kLongestClientName = 100;
 // A client sends up to 3000 configs in one message.
 constexpr JsonLimits kMessageLimits{.bytes = 10u << 20, .values = 100'000};
+constexpr std::size_t kListensAtOnce = 16;  // then other clients get their turn
 
 // Responses to requests for service discovery.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kDiscovery{
@@ -204,9 +206,13 @@ Task<std::string> Client::act(const Action& action, const Payload& payload) {
   std::string request_id;
   // NOLINTNEXTLINE(cppcoreguidelines-avoid-capturing-lambda-coroutines): `run` exists until its task has ended
   const auto run = [&]() -> Task<Result<std::string>> {
-    CO_TRY(const json::value parsed, parse_json(payload.json, kMessageLimits));
-    if (!parsed.is_object()) co_return fail(Code::invalid_argument, "the request is not a JSON object");
-    const json::object& request = parsed.get_object();
+    const auto parse = [&] { return parse_json(payload.json, kMessageLimits); };
+    const bool is_large = payload.json.size() > grpc::Server::kSmallMessage;
+    Result<json::value> parsed = is_large ? json::value() : parse();
+    if (is_large) parsed = co_await offload(all_.context_.workers.for_responses(), parse);
+    if (!parsed) co_return fail(std::move(parsed).error());
+    if (!parsed->is_object()) co_return fail(Code::invalid_argument, "the request is not a JSON object");
+    const json::object& request = parsed->get_object();
     request_id = text(request, "requestId");
     CO_TRY(service::Call call, call_of(payload));
     // Callers without any read permission are rejected immediately.
@@ -230,7 +236,12 @@ Task<Result<std::string>> Client::query(const service::Call& call, const json::o
   if (subscriber_ && is_certain()) subscriber_->fetched(address);
   if (!release) co_return fail(release.error());
   record_client(call, key);
-  co_return config_reply(text(request, "requestId"), release->get());
+  const auto reply = [&] { return config_reply(text(request, "requestId"), release->get()); };
+  if (!*release || (*release)->content.size() <= service::kLargestQuickToEncode) co_return reply();
+  std::string built;
+  CO_TRYV(
+      co_await service::run_response_work(all_.context_, call, (*release)->content.size(), [&] { built = reply(); }));
+  co_return built;
 }
 
 Task<Result<std::string>> Client::publish(const service::Call& call, const json::object& request) {
@@ -256,7 +267,9 @@ Task<Result<std::string>> Client::listen(const service::Call& call, const json::
   Result<> refused;
   bool any = false;
   if (contexts != nullptr && contexts->is_array()) {
+    std::size_t handled = 0;
     for (const json::value& value : contexts->get_array()) {
+      if (++handled % kListensAtOnce == 0) co_await asio::post(all_.context_.io, asio::use_awaitable);
       if (!value.is_object() || !subscriber_) continue;
       const json::object& one = value.get_object();
       const Address address = address_in(one);

@@ -9,6 +9,7 @@
 #include "api/nacos/responses.h"
 #include "api/nacos/routes.h"
 #include "service/cluster/read_consistency.h"
+#include "service/configs/readable_configs.h"
 
 namespace cc::api::nacos {
 namespace {
@@ -31,6 +32,9 @@ Task<Result<http::Response>> get(service::Context& context, const NameMapping& n
   CO_TRY(service::Call call, call_of(context, request, authorization));
   CO_TRY(const ConfigKey key, names.key_of(parameters.address()));
   CO_TRYV(refuse_tag(parameters.get("tag")));
+  if (version != Version::v1 && service::is_slow_to_encode(context.view, *call.caller, key.to_string()) &&
+      request.defer())
+    co_return http::Response();
   if (!context.group->alone()) {
     CO_TRY(call, co_await catch_up(context, std::move(call), request, authorization));
   }
@@ -101,11 +105,11 @@ void add_config_routes(http::Router& router, service::Context& context, const Na
   using http::Method;
   for (const auto& [path, version] :
        {std::pair("/nacos/v1/cs/configs", Version::v1), std::pair("/nacos/v2/cs/config", Version::v2)}) {
-    router.add(Method::get, path, by(get, version));
-    router.add(Method::post, path, by(post, version));
+    router.add(Method::get, path, by(get, version), http::Cost::bounded);
+    router.add(Method::post, path, by(post, version), http::Cost::bounded);
     router.add(Method::delete_, path, by(delete_, version));
   }
-  router.add(Method::get, "/nacos/v3/client/cs/config", by(get, Version::v3));
+  router.add(Method::get, "/nacos/v3/client/cs/config", by(get, Version::v3), http::Cost::bounded);
 }
 
 void add_routes(http::Router& router, service::Context& context, const NameMappingPtr& names) {

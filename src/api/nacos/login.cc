@@ -62,7 +62,9 @@ Task<http::Response> log_in(service::Context& context, http::Request& request) {
 
 void add_login_routes(http::Router& router, service::Context& context) {
   for (const char* path : {"/nacos/v1/auth/login", "/nacos/v1/auth/users/login", "/nacos/v3/auth/user/login"}) {
-    router.add(http::Method::post, path, [&context](http::Request& request) { return log_in(context, request); });
+    router.add(
+        http::Method::post, path, [&context](http::Request& request) { return log_in(context, request); },
+        http::Cost::bounded);
   }
 }
 

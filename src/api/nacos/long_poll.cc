@@ -123,8 +123,9 @@ Task<http::Response> listen(service::Context& context, const NameMapping& names,
 }  // namespace
 
 void add_listener_route(http::Router& router, service::Context& context, const NameMappingPtr& names) {
-  router.add(http::Method::post, "/nacos/v1/cs/configs/listener",
-             [&context, names](http::Request& request) { return listen(context, *names, request); });
+  router.add(
+      http::Method::post, "/nacos/v1/cs/configs/listener",
+      [&context, names](http::Request& request) { return listen(context, *names, request); }, http::Cost::bounded);
 }
 
 }  // namespace cc::api::nacos

@@ -12,6 +12,7 @@
 namespace cc::http {
 namespace {
 
+constexpr std::size_t kLargestQuick = 16u << 10;
 constexpr std::size_t kSmallest = 1024;
 constexpr std::size_t kLargest = 1u << 20;          // compressing more would block the I/O thread for too long
 constexpr std::size_t kMostRemembered = 16u << 20;  // bytes
@@ -71,6 +72,19 @@ std::string zstd(std::string_view bytes) {
   return out;
 }
 
+bool may_be_compressed(const Response& response) {
+  const std::size_t size = response.bytes().size();
+  return size >= kSmallest && size <= kLargest && !response.stream() && compresses(response.header("Content-Type")) &&
+         response.header("Content-Encoding").empty() && !response.header("Cache-Control").contains("no-transform");
+}
+
+void set_content(Response& response, Coding coding, EncodingCache::Content content) {
+  response.header("Vary", "Accept-Encoding");
+  if (!content) return;
+  const std::string_view view = *content;
+  response.header("Content-Encoding", coding == Coding::gzip ? "gzip" : "zstd").shared_body(std::move(content), view);
+}
+
 }  // namespace
 
 void AcceptedEncodings::add(std::string_view field_value) {
@@ -128,42 +142,49 @@ std::string decode_gzip(std::string_view bytes) {
 }
 
 void EncodingCache::apply(Response& response, Coding coding) {
-  const std::string_view bytes = response.bytes();
-  if (bytes.size() < kSmallest || bytes.size() > kLargest || response.stream()) return;
-  if (!compresses(response.header("Content-Type")) || !response.header("Content-Encoding").empty() ||
-      response.header("Cache-Control").contains("no-transform"))
-    return;
-  response.header("Vary", "Accept-Encoding");
-  if (coding == Coding::identity) return;
-
-  const Key key{bytes.data(), bytes.size(), coding};
-  std::shared_ptr<const std::string> content;
-  const auto known = response.keep() ? known_.find(key) : known_.end();
-  if (known != known_.end() && known->second.of.lock() == response.keep()) {
-    content = known->second.content;
-  } else {
-    std::string encoded = encode(bytes, coding);
-    if (!encoded.empty() && encoded.size() < bytes.size()) {
-      encoded.shrink_to_fit();
-      content = std::make_shared<const std::string>(std::move(encoded));
-    }
-    if (response.keep()) remember(key, {response.keep(), content});
-  }
-  if (!content) return;
-  const std::string_view view = *content;
-  response.header("Content-Encoding", coding == Coding::gzip ? "gzip" : "zstd").shared_body(std::move(content), view);
+  if (!may_be_compressed(response)) return;
+  set_content(response, coding, coding == Coding::identity ? nullptr : compress(response, coding));
 }
 
-void EncodingCache::remember(const Key& key, Encoded encoded) {
-  const std::size_t more = encoded.content ? encoded.content->size() : 0;
+bool EncodingCache::takes_long(const Response& response, Coding coding) const {
+  return coding != Coding::identity && response.bytes().size() > kLargestQuick && may_be_compressed(response) &&
+         find(response, coding) == nullptr;
+}
+
+EncodingCache::Content EncodingCache::compress(const Response& response, Coding coding) {
+  if (const Content* known = find(response, coding)) return *known;
+  Content content;
+  if (std::string encoded = encode(response.bytes(), coding);
+      !encoded.empty() && encoded.size() < response.bytes().size()) {
+    encoded.shrink_to_fit();
+    content = std::make_shared<const std::string>(std::move(encoded));
+  }
+  remember(response, coding, content);
+  return content;
+}
+
+void EncodingCache::apply(Response& response, Coding coding, Content content) {
+  remember(response, coding, content);
+  set_content(response, coding, std::move(content));
+}
+
+const EncodingCache::Content* EncodingCache::find(const Response& response, Coding coding) const {
+  if (!response.keep()) return nullptr;
+  const auto known = known_.find({response.bytes().data(), response.bytes().size(), coding});
+  return known != known_.end() && known->second.of.lock() == response.keep() ? &known->second.content : nullptr;
+}
+
+void EncodingCache::remember(const Response& response, Coding coding, Content content) {
+  if (!response.keep()) return;
+  const std::size_t more = content ? content->size() : 0;
   static const std::size_t most_remembered = cache_size(kMostRemembered);
   if (size_ + more > most_remembered || known_.size() >= kMostEntries) {
     known_.clear();
     size_ = 0;
   }
-  Encoded& place = known_[key];
+  Encoded& place = known_[{response.bytes().data(), response.bytes().size(), coding}];
   if (place.content) size_ -= place.content->size();
-  place = std::move(encoded);
+  place = {response.keep(), std::move(content)};
   size_ += more;
 }
 

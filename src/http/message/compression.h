@@ -33,8 +33,15 @@ class AcceptedEncodings {
 // several times as long as responding. Not thread-safe.
 class EncodingCache {
  public:
+  using Content = std::shared_ptr<const std::string>;  // null: compression saves nothing
+
   // Adds Vary, and compresses the body if useful: its type is compressible, it has 1 KiB to 1 MiB, and becomes smaller.
   void apply(Response& response, Coding coding);
+  // Whether apply() would have to compress a body that takes more than about 0.1 ms.
+  bool takes_long(const Response& response, Coding coding) const;
+  // The two parts of apply(), so that the cache of another thread can do the first. requires: takes_long().
+  Content compress(const Response& response, Coding coding);
+  void apply(Response& response, Coding coding, Content content);
   std::size_t remembered() const { return known_.size(); }
 
  private:
@@ -50,10 +57,11 @@ class EncodingCache {
     }
   };
   struct Encoded {
-    std::weak_ptr<const void> of;                // owner of the original; expired: the address may have been reused
-    std::shared_ptr<const std::string> content;  // null: compression saves nothing
+    std::weak_ptr<const void> of;  // owner of the original; expired: the address may have been reused
+    Content content;
   };
-  void remember(const Key& key, Encoded encoded);
+  const Content* find(const Response& response, Coding coding) const;
+  void remember(const Response& response, Coding coding, Content content);
 
   std::unordered_map<Key, Encoded, Hash> known_;
   std::size_t size_ = 0;  // total size of all contents in bytes

@@ -242,6 +242,12 @@ void Request::begin_to_wait(std::initializer_list<std::string_view> kept) {
   headers_.swap(rest.headers_);
 }
 
+bool Request::defer() {
+  if (deferral_ != Deferral::possible) return false;
+  deferral_ = Deferral::deferred;
+  return true;
+}
+
 void Request::release() {
   std::string().swap(headers_);
   std::string().swap(body);

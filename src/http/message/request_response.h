@@ -60,6 +60,11 @@ class Request {
   // reservation. unavailable when the node's budget is used up.
   Result<> reserve_answer(std::uint64_t bytes);
 
+  // For a handler that finds that this request needs much time. If it returns true, the handler must return at once,
+  // without any effect: its response is discarded, and the request is handled again on a background thread (server.h).
+  bool defer();
+  bool is_deferred() const { return deferral_ == Deferral::deferred; }  // true also during the second handling
+
   // Headers are stored in one string, so that a waiting request needs little memory.
   void add_header(std::string_view name, std::string_view value);
   void reserve_headers(std::size_t bytes);
@@ -71,8 +76,12 @@ class Request {
   std::size_t header_bytes() const;  // size in memory
 
  private:
+  friend class Connection;
+  enum class Deferral : unsigned char { impossible, possible, deferred };
+
   std::string headers_;  // name '\0' value '\0' ...
   bool waits_ = false;
+  Deferral deferral_ = Deferral::impossible;
 };
 
 class Response;

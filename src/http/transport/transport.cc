@@ -2,6 +2,7 @@
 
 #include <sys/socket.h>
 #include <sys/uio.h>
+#include <unistd.h>
 
 #include <array>
 #include <cerrno>
@@ -152,6 +153,16 @@ void Transport::shut_down() noexcept {
     SSL_shutdown(ssl_.get());
   }
   ::shutdown(socket_.native_handle(), SHUT_WR);
+}
+
+void Transport::move_to(asio::io_context& context) noexcept {
+  boost::system::error_code error;
+  const auto protocol = socket_.local_endpoint(error).protocol();
+  const int descriptor = socket_.release(error);
+  socket_ = Socket(context);
+  if (error) return;
+  socket_.assign(protocol, descriptor, error);
+  if (error) ::close(descriptor);
 }
 
 void Transport::close() noexcept {

@@ -38,6 +38,9 @@ class Transport {
   bool has_more() const;
   void shut_down() noexcept;  // closes the sending side
   void close() noexcept;
+  // Makes the socket one of `context`. Call it on the thread of the present context, while nothing waits. The socket is
+  // closed if this fails.
+  void move_to(asio::io_context& context) noexcept;
 
   bool encrypted() const { return ssl_ != nullptr; }
   // After the handshake: the client used plain HTTP on a TLS port without permission.

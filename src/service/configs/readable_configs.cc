@@ -66,4 +66,19 @@ std::vector<view::PackedPtr> list_readable(const view::View& view, const identit
   return found;
 }
 
+bool is_slow_to_list(const view::View& view, const identity::Caller& caller, std::string_view prefix) {
+  constexpr std::size_t kMany = 128;
+  std::size_t found = 0;
+  return std::ranges::any_of(readable_prefixes(view, caller, prefix), [&](const std::string& readable) {
+    found += view.list(readable, "", kMany, view::Tombstones::include).size();
+    return found >= kMany;
+  });
+}
+
+bool is_slow_to_encode(const view::View& view, const identity::Caller& caller, std::string_view key) {
+  if (!may_read_all_below(caller, key)) return false;
+  const view::PackedRelease* const release = view.look_up(key);
+  return release != nullptr && release->content_size() > kLargestQuickToEncode;
+}
+
 }  // namespace cc::service

@@ -193,9 +193,9 @@ void add_node_routes(http::Router& router, service::Context& context) {
   router.add(http::Method::put, "/v1/cluster/members/{node}", authenticated(context, change_member));
   router.add(http::Method::delete_, "/v1/cluster/members/{node}", authenticated(context, remove_member));
   router.add(http::Method::post, "/v1/cluster/transfer", authenticated(context, transfer));
-  router.add(http::Method::get, "/livez", without_authentication(context, live));
-  router.add(http::Method::get, "/readyz", without_authentication(context, ready_for));
-  router.add(http::Method::get, "/healthz", without_authentication(context, healthy));
+  router.add(http::Method::get, "/livez", without_authentication(context, live), http::Cost::bounded);
+  router.add(http::Method::get, "/readyz", without_authentication(context, ready_for), http::Cost::bounded);
+  router.add(http::Method::get, "/healthz", without_authentication(context, healthy), http::Cost::bounded);
   router.add(http::Method::get, "/openapi.json", without_authentication(context, openapi));
 }
 

@@ -259,28 +259,30 @@ Task<Result<http::Response>> list_configs(service::Context& context, service::Ca
 }  // namespace
 
 void add_config_routes(http::Router& router, service::Context& context) {
-  router.add(http::Method::get, std::string(kPattern),
-             [&context, by_version = authenticated(context, read_version), by_gray = authenticated(context, read_gray),
-              as_asked = authenticated(context, read_as_asked)](http::Request& request) -> Task<http::Response> {
-               const bool events = wants_events(request);
-               if (!events && !request.target.contains('?')) return ready(read_now(context, request));
-               if (const auto known = only_query_of_read(request, {"version", "after", "wait", "gray"}); !known) {
-                 return ready(http::Response::error(known.error(), request.request_id));
-               }
-               if (request.query("gray")) return by_gray(request);
-               if (request.query("version")) {
-                 if (!events && !request.query("after") && !request.query("wait")) return by_version(request);
-                 return ready(http::Response::error(
-                     {.code = Code::invalid_argument, .message = "version excludes after, wait and events"},
-                     request.request_id));
-               }
-               if (events || request.query("after") || request.query("wait")) {
-                 return wait_or_stream(context, request, waiting_in_query(context, request), poll_answer);
-               }
-               return as_asked(request);
-             });
-  router.add(http::Method::put, std::string(kPattern), authenticated(context, put_config));
-  router.add(http::Method::delete_, std::string(kPattern), authenticated(context, delete_config));
+  router.add(
+      http::Method::get, std::string(kPattern),
+      [&context, by_version = authenticated(context, read_version), by_gray = authenticated(context, read_gray),
+       as_asked = authenticated(context, read_as_asked)](http::Request& request) -> Task<http::Response> {
+        const bool events = wants_events(request);
+        if (!events && !request.target.contains('?')) return ready(read_now(context, request));
+        if (const auto known = only_query_of_read(request, {"version", "after", "wait", "gray"}); !known) {
+          return ready(http::Response::error(known.error(), request.request_id));
+        }
+        if (request.query("gray")) return by_gray(request);
+        if (request.query("version")) {
+          if (!events && !request.query("after") && !request.query("wait")) return by_version(request);
+          return ready(http::Response::error(
+              {.code = Code::invalid_argument, .message = "version excludes after, wait and events"},
+              request.request_id));
+        }
+        if (events || request.query("after") || request.query("wait")) {
+          return wait_or_stream(context, request, waiting_in_query(context, request), poll_answer);
+        }
+        return as_asked(request);
+      },
+      http::Cost::bounded);
+  router.add(http::Method::put, std::string(kPattern), authenticated(context, put_config), http::Cost::bounded);
+  router.add(http::Method::delete_, std::string(kPattern), authenticated(context, delete_config), http::Cost::bounded);
   router.add(http::Method::get, "/v1/configs", authenticated(context, list_configs));
 }
 

@@ -54,7 +54,8 @@ Task<Result<http::Response>> read_merged(service::Context& context, service::Cal
 }  // namespace
 
 void add_merged_routes(http::Router& router, service::Context& context) {
-  router.add(http::Method::get, "/v1/merged/{env}/{app}/{cluster}", authenticated(context, read_merged));
+  router.add(http::Method::get, "/v1/merged/{env}/{app}/{cluster}", authenticated(context, read_merged),
+             http::Cost::bounded);
 }
 
 }  // namespace cc::api::native

@@ -89,9 +89,14 @@ http::Response changes_answer(const service::Context&, const http::Request&, ser
 }  // namespace
 
 void add_watch_routes(http::Router& router, service::Context& context) {
-  router.add(http::Method::post, "/v1/watch", [&context](http::Request& request) {
-    return wait_or_stream(context, request, waiting_in_body(context, request), changes_answer);
-  });
+  router.add(
+      http::Method::post, "/v1/watch",
+      [&context](http::Request& request) {
+        auto waiting = waiting_in_body(context, request);
+        if (waiting && !context.view.finds_changes_quickly(waiting->interests) && request.defer()) return ready({});
+        return wait_or_stream(context, request, std::move(waiting), changes_answer);
+      },
+      http::Cost::bounded);
 }
 
 }  // namespace cc::api::native

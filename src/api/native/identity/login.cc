@@ -65,7 +65,7 @@ Task<Result<http::Response>> who_am_i(service::Context& context, service::Call c
 }  // namespace
 
 void add_login_routes(http::Router& router, service::Context& context) {
-  router.add(http::Method::post, "/v1/login", without_authentication(context, log_in));
+  router.add(http::Method::post, "/v1/login", without_authentication(context, log_in), http::Cost::bounded);
   router.add(http::Method::post, "/v1/login/proof", without_authentication(context, prove));
   router.add(http::Method::post, "/v1/logout", authenticated(context, log_out));
   router.add(http::Method::get, "/v1/whoami", authenticated(context, who_am_i));
