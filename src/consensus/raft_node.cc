@@ -57,7 +57,9 @@ Result<> RaftNode::form(const Members& members) {
 Result<> RaftNode::load(Index applied) {
   TRY(auto loaded, storage_.load());
   SnapshotReference reference;
-  if (options_.fetch_state && applied == 0)  // as if the snapshot had no file
+  // The snapshot may have the same fault as the state. As one without a file, it is neither restored nor offered to
+  // others.
+  if (options_.fetch_state && applied == 0)
     loaded.reference = SnapshotReference{.applied = {.index = 1}, .in_place = true}.encode();
   if (!loaded.reference.empty()) {
     TRY(reference, SnapshotReference::decode(loaded.reference));

@@ -149,7 +149,8 @@ class NodeRunner {
   void serve();  // until the node has stopped
   std::optional<std::string> take_wrong_state();
   Result<> set_state_aside(const std::string& why);
-  Result<> start_without_state(const std::string& why);
+  Result<> start_without_state();
+  Error give_up(Error error, const std::string& why);
   void await_signal();
   void leave();
   void serving(Revision revision);
@@ -181,11 +182,11 @@ Result<> NodeRunner::run(DataFolder folder) {
   for (;;) {
     if (started) serve();
     const std::optional<std::string> why = take_wrong_state();
-    if (!why) return started ? outcome_ : started;
+    if (!why) return started ? outcome_ : fail(give_up(started.error(), "the state is damaged"));
     TRYV(set_state_aside(*why));
     if (leaving_ || !outcome_) return outcome_;
-    TRYV(start_without_state(*why));
-    started = {};
+    started = start_without_state();
+    if (!started) return fail(give_up(started.error(), *why));
   }
 }
 
@@ -217,6 +218,8 @@ Result<> NodeRunner::start(DataFolder folder, bool fetch_state) {
 }
 
 void NodeRunner::serve() {
+  if (const auto done = confirm_state_replaced(settings_.data_dir); !done)
+    kLog.warn("cannot record that the state was replaced", {{"reason", done.error()}});
   warn_about_certificates();
   if (node_->cluster_id().empty()) log_missing_nodes();
   io_.run();
@@ -239,16 +242,32 @@ Result<> NodeRunner::set_state_aside(const std::string& why) {
 
 // The state of another node is preferred: this node's snapshot may have the same fault, and the node would serve old
 // data while it applies its log. The only voter cannot fetch one.
-Result<> NodeRunner::start_without_state(const std::string& why) {
+Result<> NodeRunner::start_without_state() {
   Result<> started;
   for (const bool fetch_state : {true, false}) {
     TRY(DataFolder folder, DataFolder::open(settings_.data_dir));
     started = start(std::move(folder), fetch_state);
-    if (started || started.error().code != Code::corruption) return started;
+    if (started || started.error().code != Code::corruption) break;
   }
-  return fail(Code::corruption,
-              fmt::format("{}. The state was moved to {}, and cannot be rebuilt: {}", why,
-                          (settings_.data_dir / kDamagedStateFolder).string(), started.error().message));
+  return started;
+}
+
+// Returns the error with which the node ends after a failed start. `why`: what is wrong with a state that was set
+// aside.
+Error NodeRunner::give_up(Error error, const std::string& why) {
+  if (error.code != Code::corruption) return error;  // the next start can succeed
+  const auto folder = DataFolder::open(settings_.data_dir);
+  const Result<bool> is_back = folder ? put_damaged_state_back(*folder) : fail(folder.error());
+  if (!is_back) {
+    kLog.error("cannot put the damaged state back", {{"reason", is_back.error()}});
+  } else if (*is_back) {
+    kLog.error("cannot rebuild the state", {{"reason", error}});
+    error.message = fmt::format(
+        "{}. This node cannot rebuild its state, and has left it in {}: check the disk and start again, or restore a "
+        "backup",
+        why, settings_.data_dir.string());
+  }
+  return error;
 }
 
 void NodeRunner::await_signal() {

@@ -10,6 +10,7 @@ import uuid
 import pytest
 
 from client import Client, config, releases
+from command import Command
 from conftest import log_in
 from machine import fill, mounted_disk
 from node import SANITIZER, SLOWNESS, StartFailed, wait_until
@@ -176,15 +177,45 @@ def test_rebuilds_a_damaged_state(node, where):
 
 def test_keeps_a_damaged_state_that_it_cannot_rebuild(make_node):
     node = make_node(raft_snapshot_entries=16, raft_copied_state=0)
-    publish_some(log_in(node), 50)
+    admin = log_in(node)
+    made = publish_some(admin, 50)
     node.stop()
     flip_bit(node.data / "state.db", 5000)
     damaged = (node.data / "state.db").read_bytes()
-    reason = refused(node)
-    assert "damaged-state" in reason and "restore a backup" in reason
-    assert "restore a backup" in refused(node)
+    for _ in range(2):
+        reason = refused(node)
+        assert "cannot rebuild" in reason and "restore a backup" in reason
     # SQLite counts each opening for writing in the first page.
-    assert (node.data / "damaged-state/state.db").read_bytes()[4096:] == damaged[4096:]
+    assert (node.data / "state.db").read_bytes()[4096:] == damaged[4096:]
+    flip_bit(node.data / "state.db", 5000)  # the fault has passed
+    node.start()
+    assert_there(node, admin.token, made)
+    assert node.metrics()["config_center_state_replaced_timestamp_seconds"] == 0
+
+
+def test_restore_reads_a_state_that_was_set_aside(node, tmp_path):
+    admin, cli = log_in(node), Command(tmp_path / "home")
+    key = admin.post("/v1/keys", {"application": "shop"}, expect=201).json()
+    backup = tmp_path / "one.ccbackup"
+    cli("backup", "create", backup, "--data-dir", node.data, "--unsealed")
+    restore = ("restore", backup, "--data-dir", node.data, "--replace", "--yes")
+    node.stop()
+    cli(*restore)
+    node.start()
+    admin = log_in(node)
+    admin.delete(f"/v1/keys/{key['id']}", expect=200)
+    seen = admin.publish("dev/shop/default/a", b"lost")
+    node.stop()
+    (node.data / "damaged-state").mkdir()
+    for file in node.data.glob("state.db*"):
+        file.rename(node.data / "damaged-state" / file.name)
+
+    told = cli(*restore).stderr
+    assert "read from damaged-state" in told and "warning" in told
+    node.start()
+    assert Client(node, key["key"]).get("/v1/whoami").status == 401
+    again = log_in(node).publish("dev/shop/default/a", b"new")
+    assert again["revision"] > seen["revision"] and again["version"] > seen["version"]
 
 
 def test_rejects_a_state_of_a_newer_version(node):

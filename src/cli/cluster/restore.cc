@@ -121,10 +121,22 @@ std::string what_it_does(const node::Restore& how, const backup::Manifest& manif
 
 std::string effect_on_access(const node::Settings& settings, const node::Restore& how,
                              const backup::Manifest& manifest) {
-  if (!node::knows_later_access(settings, how, manifest)) {
-    return unknown_access_warning() + translated(
-                                          "If any node still has its data, run `config-center backup compare -o json` "
-                                          "there, and restore all nodes with --since.\n");
+  using Access = node::KnownToRestore::Access;
+  const node::KnownToRestore known = node::known_to_restore(settings, how, manifest);
+  if (known.access != Access::all) {
+    std::string text;
+    if (known.access == Access::until_damage) {
+      text = translated(
+          "Access that had ended when the node set its state aside stays ended: it is read from damaged-state. The "
+          "following applies to later changes.\n");
+    }
+    text += unknown_access_warning();
+    if (!known.numbers)
+      text +=
+          translated("If this backup was restored before, revisions and versions of that time can be used again.\n");
+    return text + translated(
+                      "If any node still has its data, run `config-center backup compare -o json` "
+                      "there, and restore all nodes with --since.\n");
   }
   if (how.seen == Seen::nothing_newer) return {};
   if (how.seen == Seen::since) return kept_access_note();

@@ -20,6 +20,7 @@
 #include "base/text/text.h"
 #include "consensus/log.h"
 #include "node/backup/scheduled_backups.h"
+#include "node/damaged_state.h"
 #include "node/logger.h"
 #include "node/settings/peers.h"
 #include "sealing/keyring.h"
@@ -28,8 +29,8 @@
 namespace cc::node {
 namespace {
 
-constexpr std::array<std::string_view, 6> kData = {"state.db",          "state.db-wal",      "state.db-shm",
-                                                   "state.db.incoming", "state.db.restored", "raft"};
+constexpr std::array<std::string_view, 7> kData = {
+    "state.db", "state.db-wal", "state.db-shm", "state.db.incoming", "state.db.restored", "raft", kDamagedStateFolder};
 
 bool is_there(const Path& path) {
   std::error_code error;
@@ -124,13 +125,29 @@ Result<> open_later_access(const std::vector<std::string>& keys, const Path& res
   return {};
 }
 
-// Compares the data folder with the backup. Empty if it has no state, or a damaged or older one, or that of another
-// cluster.
-std::optional<state::ChangesSince> compare_replaced_data(const Settings& settings, const backup::Manifest& manifest,
-                                                         Wall now) {
-  const auto file = state_of(settings);
-  if (!file) return std::nullopt;
-  auto since = state::changed_since(*file, manifest.contents.position, now);
+// The newest state of a cluster in the data folder whose position can be read.
+struct ReplacedState {
+  Path file;
+  state::Position position;
+  bool set_aside = false;  // as damaged: the node may have had newer data afterwards
+};
+std::optional<ReplacedState> find_replaced_state(const Settings& settings) {
+  if (!check_folder_format(settings.data_dir)) return std::nullopt;
+  for (const bool set_aside : {false, true}) {
+    const Path file = (set_aside ? settings.data_dir / kDamagedStateFolder : settings.data_dir) / "state.db";
+    if (!is_there(file)) continue;
+    const auto position = state::position_in(file);
+    if (position && !position->cluster_id.empty())
+      return ReplacedState{.file = file, .position = *position, .set_aside = set_aside};
+  }
+  return std::nullopt;
+}
+
+// Empty if there is no state, if the pages that are needed are damaged, or if it is older or of another cluster.
+std::optional<state::ChangesSince> compare_replaced_data(const std::optional<ReplacedState>& replaced,
+                                                         const backup::Manifest& manifest, Wall now) {
+  if (!replaced) return std::nullopt;
+  auto since = state::changed_since(replaced->file, manifest.contents.position, now);
   if (!since) return std::nullopt;
   return *std::move(since);
 }
@@ -167,7 +184,7 @@ Result<Restored> build(const Settings& settings, const Restore& how, const Path&
   TRY(const auto keys, current_and_previous_keys(settings));
   const Path state = folder / "state.db";
   Restored out;
-  const auto before = state::summarize_state(settings.data_dir / "state.db");  // may be absent or damaged
+  const auto before = find_replaced_state(settings);
   TRY(out.manifest, backup::extract(how.backup, key, state, progress, how.with_archive ? dump_in(folder) : Path()));
   state::RestoreOptions options{.seen = how.seen,
                                 .since = how.since,
@@ -175,7 +192,7 @@ Result<Restored> build(const Settings& settings, const Restore& how, const Path&
                                 .made = out.manifest.time,
                                 .replaced = before ? before->position : state::Position()};
   if (how.seen == Seen::unknown && is_restored_as_single_node(settings)) {
-    if (auto since = compare_replaced_data(settings, out.manifest, clock.wall())) {
+    if (auto since = compare_replaced_data(before, out.manifest, clock.wall())) {
       options.seen = Seen::at_least;  // the last changes of a killed node may be only in its log
       options.since = *std::move(since);
     }
@@ -257,12 +274,17 @@ Result<state::ChangesSince> changed_since_backup(const Settings& settings, const
   return since;
 }
 
-bool knows_later_access(const Settings& settings, const Restore& how, const backup::Manifest& manifest) {
+KnownToRestore known_to_restore(const Settings& settings, const Restore& how, const backup::Manifest& manifest) {
   using Seen = state::RestoreOptions::Seen;
-  if (how.seen == Seen::since) return true;
+  using Access = KnownToRestore::Access;
+  if (how.seen == Seen::since) return {.access = Access::all, .numbers = true};
+  const auto replaced = find_replaced_state(settings);
+  KnownToRestore known{.access = Access::none, .numbers = replaced && !replaced->set_aside};
   // With nothing_newer, data that are newer than the backup are refused.
-  return (how.seen == Seen::nothing_newer || is_restored_as_single_node(settings)) &&
-         compare_replaced_data(settings, manifest, Wall{}).has_value();
+  if ((how.seen == Seen::nothing_newer || is_restored_as_single_node(settings)) &&
+      compare_replaced_data(replaced, manifest, Wall{}))
+    known.access = replaced->set_aside ? Access::until_damage : Access::all;
+  return known;
 }
 
 Result<Restored> restore_data(const Settings& settings, const Restore& how, const Clock& clock,

@@ -62,10 +62,16 @@ struct Restored {
   Path aside;                // where the previous data are; empty if there were none
   std::optional<RestoredHistory> history;
 };
-// Whether restore_data() will know which access has ended since the backup, and the newer encryption keys: from the
-// given comparison, or from the data of a single node. The data of a node of a cluster are not used, because another
-// node may have more changes, and all nodes must get the same state.
-bool knows_later_access(const Settings& settings, const Restore& how, const backup::Manifest& manifest);
+// What restore_data() will know of the time after the backup.
+struct KnownToRestore {
+  // Which access has ended, and the newer encryption keys: from the given comparison, or from the data of a single
+  // node. The data of a node of a cluster are not used, because another node may have more changes, and all nodes must
+  // get the same state. until_damage: from a state that the node has set aside.
+  enum class Access { all, until_damage, none };
+  Access access = Access::none;
+  bool numbers = false;  // the revisions and versions that an earlier restore of the same backup has used
+};
+KnownToRestore known_to_restore(const Settings& settings, const Restore& how, const backup::Manifest& manifest);
 
 // All initial members of the group (raft.peers, or a single node) must restore the same backup with the same options
 // before the first of them is started. Nothing in the folder changes before the last step; after a crash it contains

@@ -46,6 +46,10 @@ Result<StateSummary> summarize_state(const Path& file) {
   });
 }
 
+Result<Position> position_in(const Path& file) {
+  return guarded(file, [&]() -> Result<Position> { return read_position(*open_reader(file)); });
+}
+
 Result<std::string> keyring_in(const Path& file) {
   return guarded(file, [&]() -> Result<std::string> {
     Database database(file, Database::Access::write);

@@ -22,6 +22,8 @@ struct StateSummary {
 
 // corruption if the file is not a state, or this version cannot read it.
 Result<StateSummary> summarize_state(const Path& file);
+// Reads only a few pages, so it usually works with a damaged file.
+Result<Position> position_in(const Path& file);
 
 // Verifies the structure of the file, and the content of each release against its checksum. Migrates the file to the
 // schema of this version. corruption names the damage; unavailable once `stop` is requested.
