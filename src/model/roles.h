@@ -87,7 +87,7 @@ struct AccessKey {
   Wall created{};
   Revision revision = 0;
   Role role = Role::viewer;
-  bool paused = false;  // not valid at the moment: it is for a pipeline, and the user who created it is disabled
+  bool paused = false;  // not valid at the moment: it is for a pipeline, and its creator may not create it now
 };
 
 }  // namespace cc

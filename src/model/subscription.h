@@ -56,7 +56,7 @@ struct Subscription {
     bool operator==(const Failure&) const = default;
   } failure;
 
-  bool paused = false;  // the user who set its address is disabled or deleted; changes are skipped
+  bool paused = false;  // the user who set its address may no longer manage it; changes are skipped
 };
 
 // A message that was delivered, has failed, or is sent again.

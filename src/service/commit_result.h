@@ -17,7 +17,7 @@ struct CommitResult {
   Revision revision = 0;  // of the commit; the newest revision if nothing has changed
   bool created = false;
   bool repeated = false;                // the result of an earlier request with the same idempotency key
-  std::vector<Dependent> dependents{};  // if the change has ended a user or an access key
+  std::vector<Dependent> dependents{};  // if the change has ended a user, a grant or an access key
 };
 
 }  // namespace cc::service

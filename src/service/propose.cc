@@ -47,8 +47,9 @@ Result<log::Outcome> outcome_of(Result<std::string> answer, std::string_view ide
 }
 
 // The outcome of a dry run that was accepted.
-log::Outcome outcome_of_dry_run(const Context& context, const log::Command& command) {
+log::Outcome outcome_of_dry_run(const Context& context, const log::Command& command, const log::Outcome& checked) {
   log::Outcome outcome;
+  *outcome.mutable_dependents() = checked.dependents();
   outcome.set_revision(context.view.revision());
   const auto add = [&](const log::Key& key) {
     outcome.add_would_publish(
@@ -86,9 +87,11 @@ Task<Result<log::Outcome>> propose(Context& context, const Call& call, log::Comm
 
   std::string bytes = command.SerializeAsString();
   if (call.dry_run) {
-    CO_TRYV(co_await query_state(context, call, Work::query,
-                                 [&](const state::Queries& queries) { return queries.check_command(bytes); }));
-    co_return outcome_of_dry_run(context, command);
+    CO_TRY(const std::string checked,
+           co_await query_state(context, call, Work::query,
+                                [&](const state::Queries& queries) { return queries.check_command(bytes); }));
+    CO_TRY(const log::Outcome partial, outcome_of(checked, key));
+    co_return outcome_of_dry_run(context, command, partial);
   }
   command.Clear();
   co_return outcome_of(co_await await_log(context, call.deadline,

@@ -90,9 +90,22 @@ def test_removing_a_user_lists_what_depends_on_it(cli, command, make_user, key, 
     receiver = {"application": app, "events": ["schema"], "address": "https://hooks.example.com/a"}
     leaving.put(f"/v1/notifications/subscriptions/{app}", receiver, expect=201)
 
+    paused = ["access_key", writer["id"], f"*/{app}", "paused"]
+    for planned in (("revoke", leaving.name, "admin"), ("disable", leaving.name)):
+        assert paused in [line.split() for line in cli("user", *planned, "--dry-run").stdout.splitlines()]
+    assert len(cli.json("user", "delete", leaving.name, "--dry-run")["dependents"]) == 4
+    assert cli.json("key", "revoke", writer["id"], "--dry-run")["dependents"][0]["kind"] == "sessions"
+    pipeline("get", key)
+    assert paused in [
+        line.split() for line in cli("user", "revoke", leaving.name, "admin", "--yes").stdout.splitlines()
+    ]
+    pipeline("get", key, expect=1)
+    cli("user", "grant", leaving.name, "admin")
+    pipeline("get", key)
+
     listed = [line.split() for line in cli("user", "disable", leaving.name, "--yes").stdout.splitlines()]
     assert ["access_key", reader["id"], f"*/{app}", "kept"] in listed
-    assert ["access_key", writer["id"], f"*/{app}", "paused"] in listed
+    assert paused in listed
     assert ["subscription", app, f"*/{app}", "paused"] in listed
     pipeline("get", key, expect=1)
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string_view>
+#include <utility>
 
 #include <boost/json.hpp>
 
@@ -38,6 +39,14 @@ std::string dependents_text(const boost::json::value& answer) {
     text += translated(
         "Check the receiver of each paused subscription, then run: config-center notify set NAME --resume\n");
   return text;
+}
+
+Result<> print_checked_with_dependents(Session& session, http::ClientRequest request, std::string_view what) {
+  request.target += "?dry_run=true";
+  TRY(const boost::json::value answer, session.call_json(std::move(request)));
+  if (!answer.is_object() || !answer.get_object().contains("dependents")) return session.print_dry_run(what);
+  return session.print({{"dry_run", true}, {"would", what}, {"dependents", answer.at("dependents")}},
+                       [&] { return translated("would {}; nothing was changed\n", what) + dependents_text(answer); });
 }
 
 }  // namespace cc::cli

@@ -98,7 +98,7 @@ Result<> create_key(Session& session, const KeyOptions& options) {
 Result<> revoke(Session& session, const KeyOptions& options) {
   const std::string what = translated("revoke the access key {}", options.id);
   http::ClientRequest request{.method = "DELETE", .target = "/v1/keys/" + percent_encode(options.id)};
-  if (session.dry_run) return session.print_checked(std::move(request), what);
+  if (session.dry_run) return print_checked_with_dependents(session, std::move(request), what);
   TRYV(session.confirm(what));
   TRY(const json::value outcome, session.call_json(std::move(request)));
   return session.print(

@@ -86,7 +86,7 @@ Result<> change(Session& session, const UserOptions& options, const json::value&
                 const std::string& done) {
   TRYV(session.get_json(path_of_user(options.name)));
   http::ClientRequest request = json_request("PUT", path_of_user(options.name), change);
-  if (session.dry_run) return session.print_checked(std::move(request), what);
+  if (session.dry_run) return print_checked_with_dependents(session, std::move(request), what);
   if (member_text(change, "disabled") == "true") TRYV(session.confirm(what));
   TRY(const json::value user, session.call_json(std::move(request)));
   return session.print(user, [&] { return done + dependents_text(user); });
@@ -146,7 +146,7 @@ Result<> reset_user_password(Session& session, const UserOptions& options, const
 Result<> remove_user(Session& session, const UserOptions& options) {
   const std::string what = translated("delete the user \"{}\"", options.name);
   http::ClientRequest request{.method = "DELETE", .target = path_of_user(options.name)};
-  if (session.dry_run) return session.print_checked(std::move(request), what);
+  if (session.dry_run) return print_checked_with_dependents(session, std::move(request), what);
   TRYV(session.confirm(what));
   TRY(const json::value outcome, session.call_json(std::move(request)));
   return session.print(outcome,
@@ -162,12 +162,13 @@ Result<> change_grants(Session& session, const UserOptions& options, std::string
   const std::string what = takes ? translated("revoke {} from {}", options.role, options.name)
                                  : translated("grant {} to {}", options.role, options.name);
   http::ClientRequest request = json_request(method, path_of_user(options.name) + "/grants", grant);
-  if (session.dry_run) return session.print_checked(std::move(request), what);
+  if (session.dry_run) return print_checked_with_dependents(session, std::move(request), what);
   if (takes) TRYV(session.confirm(what));
   TRY(const json::value user, session.call_json(std::move(request)));
   return session.print(user, [&] {
     const std::string grants = grants_text(user);
-    return translated("{} is now: {}\n", options.name, grants.empty() ? translated("none") : grants);
+    return translated("{} is now: {}\n", options.name, grants.empty() ? translated("none") : grants) +
+           dependents_text(user);
   });
 }
 

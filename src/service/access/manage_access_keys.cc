@@ -120,8 +120,10 @@ Task<Result<RevokedKey>> revoke_key(Context& context, const Call& call, std::str
   log::Command command;
   command.mutable_revoke_access_key()->set_id(id);
   CO_TRY(const CommitResult done, co_await propose_done(context, call, std::move(command)));
-  revoked.revoked = true;
-  revoked.paused = false;
+  if (!call.dry_run) {
+    revoked.revoked = true;
+    revoked.paused = false;
+  }
   co_return RevokedKey{.key = std::move(revoked), .repeated = done.repeated, .dependents = done.dependents};
 }
 

@@ -112,8 +112,8 @@ void refuse(ApplyContext& context, Error error) {
 }
 
 // The result of an earlier request.
-Result<> result_of(const log::Outcome& outcome) {
-  if (outcome.code() == 0) return {};
+Result<std::string> result_of(const log::Outcome& outcome) {
+  if (outcome.code() == 0) return outcome.SerializeAsString();
   return fail({.code = static_cast<Code>(outcome.code() - 1),
                .message = outcome.message(),
                .details = outcome.details(),
@@ -159,7 +159,7 @@ Result<std::string> apply_command(Database& database, ApplyCursor& cursor, const
   return outcome;
 }
 
-Result<> check_command(Database& database, std::string_view bytes) {
+Result<std::string> check_command(Database& database, std::string_view bytes) {
   constexpr int kPrimaryCode = 0xff;
   log::Command command;
   if (!command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
@@ -173,12 +173,12 @@ Result<> check_command(Database& database, std::string_view bytes) {
     if (earlier) return result_of(*earlier);
   }
   try {
-    return dispatch(context);
+    TRYV(dispatch(context));
   } catch (const SQLite::Exception& exception) {
     // Handlers check everything before their first write, which this connection refuses.
-    if ((exception.getErrorCode() & kPrimaryCode) == SQLITE_READONLY) return {};
-    throw;
+    if ((exception.getErrorCode() & kPrimaryCode) != SQLITE_READONLY) throw;
   }
+  return context.outcome.SerializeAsString();
 }
 
 }  // namespace cc::state

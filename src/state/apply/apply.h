@@ -16,7 +16,8 @@ Result<std::string> apply_command(Database& database, ApplyCursor& cursor, const
                                   std::string_view command);
 
 // Returns the refusal that applying the command now would cause, also because of its idempotency key: the key of
-// another request, or of an earlier one that was refused. Changes nothing. requires: the connection is read-only
-Result<> check_command(Database& database, std::string_view command);
+// another request, or of an earlier one that was refused. Otherwise the encoded log::Outcome, of which only
+// `dependents` is complete. Changes nothing. requires: the connection is read-only
+Result<std::string> check_command(Database& database, std::string_view command);
 
 }  // namespace cc::state

@@ -141,7 +141,10 @@ Result<> apply(ApplyContext& context, const log::PutUser& what) {
     context.audit_unchanged();
     return {};
   }
-  if (disabled && !before->disabled) TRYV(require_other_administrator(context, what.name()));
+  if (disabled && !before->disabled) {
+    TRYV(require_other_administrator(context, what.name()));
+    list_dependents_of_user(context, what.name(), UserEnd::disabled);
+  }
   context.db.run("UPDATE user SET display_name = ?, disabled = ?, revision = ? WHERE name = ?", display_name, disabled,
                  context.revision(), what.name());
   if (new_password)
@@ -153,7 +156,7 @@ Result<> apply(ApplyContext& context, const log::PutUser& what) {
   context.audit_change(describe(before->display_name, before->disabled, false),
                        describe(display_name, disabled, new_password));
   if (disabled && !before->disabled) end_dependents_of_user(context, what.name(), UserEnd::disabled);
-  if (!disabled && before->disabled) resume_dependents_of_user(context, what.name());
+  if (!disabled && before->disabled) touch_owned_subscriptions(context, what.name());
   return {};
 }
 
@@ -161,6 +164,7 @@ Result<> apply(ApplyContext& context, const log::DeleteUser& what) {
   context.set_action("user.delete", what.name());
   TRY(const StoredUser before, require_user(context, what.name()));
   TRYV(require_other_administrator(context, what.name()));
+  list_dependents_of_user(context, what.name(), UserEnd::deleted);
   context.db.run("DELETE FROM user WHERE name = ?", what.name());
   context.db.run("DELETE FROM role_grant WHERE user = ?", what.name());
   context.db.run("DELETE FROM revoked_token WHERE user = ?", what.name());
@@ -210,6 +214,7 @@ Result<> apply(ApplyContext& context, const log::ChangeGrant& what) {
                   fmt::format("user {} is not {} {}", what.user(), what.role(), grant.scope.to_string()));
     }
     if (role == Role::admin && grant.scope == Scope{}) TRYV(require_other_administrator(context, what.user()));
+    list_dependents_of_grant(context, what.user(), grant);
     context.db.run(
         "DELETE FROM role_grant WHERE user = ? AND role = ? AND environment = ? AND application = ? AND department = ?",
         what.user(), what.role(), grant.scope.environment, grant.scope.application, grant.scope.department);
@@ -224,6 +229,7 @@ Result<> apply(ApplyContext& context, const log::ChangeGrant& what) {
     context.outcome.set_created(true);
   }
   context.db.run("UPDATE user SET revision = ? WHERE name = ?", context.revision(), what.user());
+  if (allows(role, Permission::manage_applications)) touch_owned_subscriptions(context, what.user());
   context.cursor.changes.identity = true;
   context.audit_change(what.revoke() ? describe(grant) : "", what.revoke() ? "" : describe(grant));
   return {};
@@ -263,6 +269,7 @@ Result<> apply(ApplyContext& context, const log::RevokeAccessKey& what) {
       return {};
     }
   }
+  list_dependents_of_key(context, what.id());
   context.db.run("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.revision(), what.id());
   context.cursor.changes.identity = true;
   context.audit_change(R"({"revoked":false})", R"({"revoked":true})");

@@ -15,7 +15,7 @@ constexpr std::uint64_t kKeptDeliveries = 300;  // for each subscription and sta
 std::optional<Subscription> find_subscription(Database& db, const std::string& name) {
   Rows rows = db.query("SELECT " CC_SUBSCRIPTION_COLUMNS " FROM subscription WHERE name = ? AND until = 0", name);
   if (!rows.next()) return std::nullopt;
-  return read_subscription(rows);
+  return read_subscription(db, rows);
 }
 
 Result<Subscription> require_subscription(ApplyContext& context, const std::string& name) {
@@ -138,7 +138,8 @@ Result<> apply(ApplyContext& context, const log::PutSubscription& what) {
         "?, address = ?, secret = ?, revision = ? WHERE name = ?",
         what.environment(), what.application(), what.events(), what.form(), what.language(), what.shows_values(),
         Blob{what.address()}, Blob{what.secret()}, context.revision(), what.name());
-    if (before->paused || before->address != what.address())
+    // The new scope can be beyond the permissions of the owner.
+    if (before->paused || before->address != what.address() || find_subscription(context.db, what.name())->paused)
       context.db.run("UPDATE subscription SET owner = ? WHERE name = ?", context.command.actor(), what.name());
     return {};
   }

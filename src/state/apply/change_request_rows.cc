@@ -162,19 +162,22 @@ void release_user_name(ApplyContext& context, const std::string& user) {
   }
 }
 
-std::vector<StoredChangeRequest> cancel_publishes_scheduled_by(ApplyContext& context, const std::string& actor,
-                                                               const std::string& why) {
-  std::vector<StoredChangeRequest> cancelled;
-  for (StoredChangeRequest& request : find_open_requests(context.db)) {
-    if (request.due == 0 || request.body.scheduled_by() != actor) continue;
+std::vector<StoredChangeRequest> find_scheduled_by(Database& database, const std::string& actor) {
+  std::vector<StoredChangeRequest> scheduled = find_open_requests(database);
+  std::erase_if(scheduled, [&](const StoredChangeRequest& request) {
+    return request.due == 0 || request.body.scheduled_by() != actor;
+  });
+  return scheduled;
+}
+
+void cancel_publishes_scheduled_by(ApplyContext& context, const std::string& actor, const std::string& why) {
+  for (StoredChangeRequest& request : find_scheduled_by(context.db, actor)) {
     request.due = 0;
     add_event(context, request, "unschedule", why);
     context.audit_change("change_request.unschedule", request.target(), "",
                          event_details(request, {{"title", request.body.title()}, {"why", why}}));
     write_without_contents(context.db, request);
-    cancelled.push_back(std::move(request));
   }
-  return cancelled;
 }
 
 std::vector<StoredChangeRequest> find_approved_by(Database& database, const std::string& user) {

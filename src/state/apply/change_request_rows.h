@@ -51,9 +51,10 @@ void note_promoted(ApplyContext& context, const std::vector<GrayRelease>& promot
 // Replaces the name of a deleted user in drafts, contents, access keys, subscriptions, gray steps and scheduled
 // publishes, so that a later user with the same name does not get them. Removes the user's approvals.
 void release_user_name(ApplyContext& context, const std::string& user);
-// Returns the change requests whose publish was cancelled. `why`: for their events and audit records.
-std::vector<StoredChangeRequest> cancel_publishes_scheduled_by(ApplyContext& context, const std::string& actor,
-                                                               const std::string& why);
+// The open change requests whose publish the actor has scheduled, without contents.
+std::vector<StoredChangeRequest> find_scheduled_by(Database& database, const std::string& actor);
+// `why`: for their events and audit records.
+void cancel_publishes_scheduled_by(ApplyContext& context, const std::string& actor, const std::string& why);
 // The open change requests with an approval of the user, without contents.
 std::vector<StoredChangeRequest> find_approved_by(Database& database, const std::string& user);
 // A deleted user of single sign-on gets a new user at the next login, and must still not approve their own changes.

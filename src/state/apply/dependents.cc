@@ -1,15 +1,26 @@
 #include "state/apply/dependents.h"
 
+#include <algorithm>
+#include <functional>
 #include <string_view>
 #include <vector>
 
 #include <fmt/format.h>
 
 #include "state/apply/change_request_rows.h"
+#include "state/queries/read_grants.h"
 #include "state/queries/read_subscriptions.h"
 
 namespace cc::state {
 namespace {
+
+// What a command takes from a user or key.
+struct PermissionLoss {
+  std::function<bool(Permission, std::string_view environment, std::string_view application)> includes =
+      [](Permission, std::string_view, std::string_view) { return true; };
+  // The effects that depend on the command.
+  std::string_view pipeline_keys = "paused", schedules = "ended", approvals = "paused";
+};
 
 void list_dependent(ApplyContext& context, std::string_view kind, const std::string& name, const std::string& scope,
                     std::string_view effect) {
@@ -25,79 +36,137 @@ std::string dependent_scope(std::string_view environment, std::string_view appli
   return fmt::format("{}/{}", environment.empty() ? kAny : environment, application.empty() ? kAny : application);
 }
 
-// What the leader would do later in the name of a user or key. `how`: "deleted", "disabled" or "revoked".
-void end_automatic_changes(ApplyContext& context, const std::string& actor, std::string_view how) {
-  const std::string why = fmt::format("{}, who scheduled it, was {}", actor, how);
-  for (const StoredChangeRequest& request : cancel_publishes_scheduled_by(context, actor, why))
-    list_dependent(context, "scheduled_publish", std::to_string(request.number), request.environment, "ended");
+bool loses_request(const PermissionLoss& loss, const StoredChangeRequest& request) {
+  return std::ranges::any_of(request.body.items(), [&](const log::ChangeItem& item) {
+    const log::Key& key = item.key();
+    return loss.includes(Permission::publish, key.environment(), key.application());
+  });
+}
+
+// What the leader would do later in the name of a user or key.
+void list_automatic_changes(ApplyContext& context, const std::string& actor, const PermissionLoss& loss) {
+  for (const StoredChangeRequest& request : find_scheduled_by(context.db, actor)) {
+    if (loses_request(loss, request))
+      list_dependent(context, "scheduled_publish", std::to_string(request.number), request.environment, loss.schedules);
+  }
   // The leader checks the permissions of this actor before each step.
   Rows rows = context.db.query(
       "SELECT name, key FROM gray_release WHERE steps_by = ? AND steps <> '' ORDER BY key, name", actor);
-  while (rows.next())
-    list_dependent(context, "gray_steps", rows.text(0), rows.text(1), "paused");
-}
-
-void end_created_keys(ApplyContext& context, const std::string& user, UserEnd end) {
-  std::vector<std::string> of_pipelines;
-  for (Rows rows = context.db.query(
-           "SELECT id, environment, application, role FROM access_key WHERE created_by = ? AND revoked = 0 AND "
-           "(expires IS NULL OR expires > ?) ORDER BY id",
-           user, context.command.time_ms());
-       rows.next();) {
-    std::string_view effect = "kept";
-    if (rows.view(3) != "viewer") {
-      effect = end == UserEnd::deleted ? "ended" : "paused";
-      of_pipelines.push_back(rows.text(0));
-    }
-    list_dependent(context, "access_key", rows.text(0), dependent_scope(rows.view(1), rows.view(2)), effect);
-  }
-  for (const std::string& id : of_pipelines) {
-    if (end == UserEnd::deleted) {
-      context.db.run("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.revision(), id);
-      context.audit_change("key.revoke", id, R"({"revoked":false})", R"({"revoked":true})");
-    }
-    end_automatic_changes(context, "key:" + id, end == UserEnd::deleted ? "revoked" : "disabled");
+  while (rows.next()) {
+    const KeyParts place = parts_of(rows.view(1));
+    if (loss.includes(Permission::publish, place.environment, place.application))
+      list_dependent(context, "gray_steps", rows.text(0), rows.text(1), "paused");
   }
 }
 
-// The leader reads a subscription again when its revision has changed.
-void touch_owned_subscriptions(ApplyContext& context, const std::string& user) {
-  context.db.run("UPDATE subscription SET revision = ? WHERE owner = ?", context.revision(), user);
+struct CreatedAccessKey {
+  std::string id, environment, application;
+  bool for_pipeline = false;
+};
+
+std::vector<CreatedAccessKey> find_keys_created_by(ApplyContext& context, const std::string& user) {
+  std::vector<CreatedAccessKey> keys;
+  Rows rows = context.db.query(
+      "SELECT id, environment, application, role <> 'viewer' FROM access_key WHERE created_by = ? AND revoked = 0 AND "
+      "(expires IS NULL OR expires > ?) ORDER BY id",
+      user, context.command.time_ms());
+  while (rows.next()) {
+    keys.push_back(
+        {.id = rows.text(0), .environment = rows.text(1), .application = rows.text(2), .for_pipeline = rows.flag(3)});
+  }
+  return keys;
 }
 
-void pause_owned_subscriptions(ApplyContext& context, const std::string& user) {
-  touch_owned_subscriptions(context, user);
+void list_created_keys(ApplyContext& context, const std::string& user, const PermissionLoss& loss) {
+  std::vector<CreatedAccessKey> keys = find_keys_created_by(context, user);
+  std::erase_if(keys, [&](const CreatedAccessKey& key) {
+    return !loss.includes(Permission::manage_keys, key.environment, key.application);
+  });
+  for (const CreatedAccessKey& key : keys) {
+    list_dependent(context, "access_key", key.id, dependent_scope(key.environment, key.application),
+                   key.for_pipeline ? loss.pipeline_keys : "kept");
+  }
+  for (const CreatedAccessKey& key : keys) {
+    if (key.for_pipeline) list_automatic_changes(context, "key:" + key.id, {.schedules = loss.schedules});
+  }
+}
+
+void list_owned_subscriptions(ApplyContext& context, const std::string& user, const PermissionLoss& loss) {
   Rows rows = context.db.query("SELECT name, environment, application, " CC_SUBSCRIPTION_NEEDS_OWNER
                                " FROM subscription WHERE owner = ? AND until = 0 ORDER BY name",
                                user);
   while (rows.next()) {
+    if (!loss.includes(Permission::manage_applications, rows.view(1), rows.view(2))) continue;
     list_dependent(context, "subscription", rows.text(0), dependent_scope(rows.view(1), rows.view(2)),
                    rows.flag(3) ? "paused" : "kept");
   }
 }
 
+void list_dependents(ApplyContext& context, const std::string& user, const PermissionLoss& loss) {
+  list_created_keys(context, user, loss);
+  list_owned_subscriptions(context, user, loss);
+  list_automatic_changes(context, user, loss);
+  for (const StoredChangeRequest& request : find_approved_by(context.db, user)) {
+    // The approval of a hidden content also needs the permission to see it.
+    const auto loses_sight = [&](const log::ChangeItem& item) {
+      return item.hidden() && loss.includes(Permission::reveal, item.key().environment(), item.key().application());
+    };
+    if (loses_request(loss, request) || std::ranges::any_of(request.body.items(), loses_sight))
+      list_dependent(context, "approval", std::to_string(request.number), request.environment, loss.approvals);
+  }
+}
+
+// `how`: "deleted", "disabled" or "revoked".
+void cancel_schedules_of(ApplyContext& context, const std::string& actor, std::string_view how) {
+  cancel_publishes_scheduled_by(context, actor, fmt::format("{}, who scheduled it, was {}", actor, how));
+}
+
 }  // namespace
+
+void list_dependents_of_user(ApplyContext& context, const std::string& user, UserEnd end) {
+  const std::string_view effect = end == UserEnd::deleted ? "ended" : "paused";
+  list_dependent(context, "sessions", user, "", "ended");
+  list_dependents(context, user, {.pipeline_keys = effect, .approvals = effect});
+}
+
+void list_dependents_of_key(ApplyContext& context, const std::string& id) {
+  list_dependent(context, "sessions", id, "", "ended");
+  list_automatic_changes(context, "key:" + id, {});
+}
+
+void list_dependents_of_grant(ApplyContext& context, const std::string& user, const Grant& revoked) {
+  const std::vector<Grant> before = grants_of(context.db, user);
+  std::vector<Grant> after = before;
+  std::erase(after, revoked);
+  const auto is_lost = [&](Permission permission, std::string_view environment, std::string_view application) {
+    return is_granted(context.db, before, permission, environment, application) &&
+           !is_granted(context.db, after, permission, environment, application);
+  };
+  // Nothing is cancelled, because a role is often revoked just before another one is granted.
+  list_dependents(context, user, {.includes = is_lost, .schedules = "paused"});
+}
 
 void end_dependents_of_user(ApplyContext& context, const std::string& user, UserEnd end) {
   const bool is_deleted = end == UserEnd::deleted;
-  list_dependent(context, "sessions", user, "", "ended");
-  end_created_keys(context, user, end);
-  pause_owned_subscriptions(context, user);
-  end_automatic_changes(context, user, is_deleted ? "deleted" : "disabled");
-  for (const StoredChangeRequest& request : find_approved_by(context.db, user)) {
-    list_dependent(context, "approval", std::to_string(request.number), request.environment,
-                   is_deleted ? "ended" : "paused");
+  for (const CreatedAccessKey& key : find_keys_created_by(context, user)) {
+    if (!key.for_pipeline) continue;
+    if (is_deleted) {
+      context.db.run("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.revision(), key.id);
+      context.audit_change("key.revoke", key.id, R"({"revoked":false})", R"({"revoked":true})");
+    }
+    cancel_schedules_of(context, "key:" + key.id, is_deleted ? "revoked" : "disabled");
   }
+  touch_owned_subscriptions(context, user);
+  cancel_schedules_of(context, user, is_deleted ? "deleted" : "disabled");
   if (is_deleted) release_user_name(context, user);
 }
 
 void end_dependents_of_key(ApplyContext& context, const std::string& id) {
-  list_dependent(context, "sessions", id, "", "ended");
-  end_automatic_changes(context, "key:" + id, "revoked");
+  cancel_schedules_of(context, "key:" + id, "revoked");
 }
 
-void resume_dependents_of_user(ApplyContext& context, const std::string& user) {
-  touch_owned_subscriptions(context, user);
+void touch_owned_subscriptions(ApplyContext& context, const std::string& user) {
+  context.db.run("UPDATE subscription SET revision = ? WHERE owner = ?", context.revision(), user);
 }
 
 }  // namespace cc::state

@@ -10,10 +10,13 @@ namespace {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-// The user li has two access keys and two subscriptions, and has approved and scheduled a change request of zhang.
+// The administrator li has two access keys and two subscriptions, and has approved and scheduled a change request of
+// zhang.
 class Dependents : public ChangeRequests {
  protected:
   Dependents() {
+    done(commands.grant("zhang", "admin"));
+    done(commands.grant("li", "admin"));
     done(create_key("ck_app", ""));
     done(create_key("ck_ci", "publisher"));
     done(subscribe("li", "chat", "slack"));
@@ -51,7 +54,13 @@ class Dependents : public ChangeRequests {
     return command;
   }
   std::vector<std::string> dependents_after(const log::Command& command) {
-    const log::Outcome outcome = done(command);
+    log::Outcome checked;
+    EXPECT_TRUE(checked.ParseFromString(queries.check_command(command.SerializeAsString()).value()));
+    std::vector<std::string> lines = lines_of(done(command));
+    EXPECT_EQ(lines_of(checked), lines) << "a dry run lists the same";
+    return lines;
+  }
+  static std::vector<std::string> lines_of(const log::Outcome& outcome) {
     std::vector<std::string> lines;
     for (const log::Dependent& one : outcome.dependents())
       lines.push_back(one.kind() + " " + one.name() + " (" + one.scope() + ") " + one.effect());
@@ -94,6 +103,50 @@ TEST_F(Dependents, EndWithADeletedUserUnlessApplicationsNeedThem) {
   EXPECT_TRUE(chat().paused) << "a new user with the same name does not resume it";
   done(subscribe("zhang", "chat", "slack", chat().revision));
   EXPECT_FALSE(chat().paused);
+}
+
+TEST_F(Dependents, PauseWhileTheirUserLacksTheRole) {
+  done(commands.grant("li", "admin", "prod"));
+  const Revision before = chat().revision;
+  EXPECT_THAT(dependents_after(commands.grant("li", "admin", "", true)),
+              ElementsAre("access_key ck_app (*/shop) kept", "access_key ck_ci (*/shop) paused",
+                          "subscription chat (*/*) paused", "subscription refresh (*/*) kept"));
+  EXPECT_FALSE(application_key().paused);
+  EXPECT_TRUE(pipeline_key().paused);
+  EXPECT_TRUE(chat().paused);
+  EXPECT_GT(chat().revision, before) << "the leader must read it again";
+  EXPECT_THAT(dependents_after(commands.grant("li", "admin", "prod", true)), IsEmpty()) << "li is still a publisher";
+  EXPECT_THAT(dependents_after(commands.grant("li", "publisher", "", true)),
+              ElementsAre("scheduled_publish 1 (prod) paused", "approval 1 (prod) paused"));
+
+  done(commands.grant("li", "admin"));
+  EXPECT_FALSE(pipeline_key().paused);
+  EXPECT_FALSE(chat().paused);
+  EXPECT_TRUE(request().due);
+}
+
+TEST_F(Dependents, PauseWhenTheirApplicationLeavesTheDepartment) {
+  const auto move_to = [&](const std::string& department) {
+    log::Command command = commands.make();
+    command.mutable_put_application()->set_name("shop");
+    command.mutable_put_application()->set_department(department);
+    done(command);
+  };
+  move_to("sales");
+  log::Command grant = commands.grant("li", "admin");
+  grant.mutable_change_grant()->mutable_scope()->set_department("sales");
+  done(grant);
+  log::Command narrowed = subscribe("li", "chat", "slack", chat().revision);
+  narrowed.mutable_put_subscription()->set_application("shop");
+  done(narrowed);
+  done(commands.grant("li", "admin", "", true));
+  EXPECT_FALSE(pipeline_key().paused);
+  EXPECT_FALSE(chat().paused);
+  const Revision before = chat().revision;
+  move_to("finance");
+  EXPECT_TRUE(pipeline_key().paused);
+  EXPECT_TRUE(chat().paused);
+  EXPECT_GT(chat().revision, before);
 }
 
 TEST_F(Dependents, IncludeASubscriptionWhoseAddressTheUserHasChanged) {

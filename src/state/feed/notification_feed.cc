@@ -41,7 +41,7 @@ Result<std::vector<Subscription>> NotificationFeed::subscriptions(const Deadline
     std::vector<Subscription> found;
     Rows rows = db.query("SELECT " CC_SUBSCRIPTION_COLUMNS " FROM subscription ORDER BY name");
     while (rows.next())
-      found.push_back(read_subscription(rows));
+      found.push_back(read_subscription(db, rows));
     return found;
   });
 }

@@ -33,7 +33,7 @@ Queries Queries::until(Deadline deadline) const {
   return {impl_, std::move(deadline)};
 }
 
-Result<> Queries::check_command(std::string_view command) const {
+Result<std::string> Queries::check_command(std::string_view command) const {
   return query([&](Database& db) { return state::check_command(db, command); });
 }
 

@@ -169,8 +169,9 @@ class Queries {
   Result<Page<Delivery>> deliveries(const std::string& subscription, std::optional<Delivery::State> state,
                                     const PageRequest& page) const;
 
-  // The error that the encoded log::Command would get if it were applied now. Changes nothing.
-  Result<> check_command(std::string_view command) const;
+  // The error that the encoded log::Command would get if it were applied now. Otherwise the encoded log::Outcome, of
+  // which only `dependents` is complete. Changes nothing.
+  Result<std::string> check_command(std::string_view command) const;
 
   // Totals that are cheap to calculate. From the last commit, so that they also work on a node that cannot write.
   struct Counts {

@@ -19,7 +19,7 @@ Result<std::vector<Subscription>> Queries::subscriptions() const {
     std::vector<Subscription> found;
     Rows rows = db.query("SELECT " CC_SUBSCRIPTION_COLUMNS " FROM subscription WHERE until = 0 ORDER BY name");
     while (rows.next())
-      found.push_back(read_subscription(rows));
+      found.push_back(read_subscription(db, rows));
     return found;
   });
 }

@@ -3,22 +3,27 @@
 
 #include "model/subscription.h"
 #include "state/queries/read_environments.h"
+#include "state/queries/read_grants.h"
 #include "state/sqlite/database.h"
 
 namespace cc::state {
 
-// Without its owner, a subscription sends nothing. Refreshes continue: they have no details, and applications need
-// them.
+// Without its owner, or the owner's permission, a subscription sends nothing. Refreshes continue: they have no details,
+// and applications need them.
 #define CC_SUBSCRIPTION_NEEDS_OWNER "form NOT LIKE 'spring-%'"
-#define CC_SUBSCRIPTION_IS_PAUSED \
-  "(" CC_SUBSCRIPTION_NEEDS_OWNER \
-  " AND (owner LIKE 'deleted/%' OR owner IN (SELECT u.name FROM user u WHERE u.disabled)))"
+#define CC_SUBSCRIPTION_HAS_NO_OWNER "(owner LIKE 'deleted/%' OR owner IN (SELECT u.name FROM user u WHERE u.disabled))"
 #define CC_SUBSCRIPTION_COLUMNS                                                                                  \
   "name, environment, application, events, form, language, shows_values, address, secret, created_by, created, " \
-  "revision, made, position, until, attempts, failing_since, failure, " CC_SUBSCRIPTION_IS_PAUSED
+  "revision, made, position, until, attempts, failing_since, failure, owner, " CC_SUBSCRIPTION_NEEDS_OWNER       \
+  ", " CC_SUBSCRIPTION_HAS_NO_OWNER
 #define CC_DELIVERY_COLUMNS "first, last, changes, action, target, state, time, attempts, status, took, answer"
 
-inline Subscription read_subscription(const Rows& rows) {
+inline Subscription read_subscription(Database& database, const Rows& rows) {
+  // The grants for a scope are deleted with it, but its subscriptions still report the deletion.
+  const auto has_lost_permission = [&] {
+    return rows.number(14) == 0 &&
+           lacks_permission(database, rows.text(18), Permission::manage_applications, rows.view(1), rows.view(2));
+  };
   return {.name = rows.text(0),
           .environment = rows.text(1),
           .application = rows.text(2),
@@ -35,7 +40,7 @@ inline Subscription read_subscription(const Rows& rows) {
           .position = rows.number(13),
           .until = rows.number(14),
           .failure = {.attempts = rows.number(15), .since = rows.time(16), .reason = rows.text(17)},
-          .paused = rows.flag(18)};
+          .paused = rows.flag(19) && (rows.flag(20) || has_lost_permission())};
 }
 
 inline Delivery read_delivery(const Rows& rows) {

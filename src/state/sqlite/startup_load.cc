@@ -9,6 +9,7 @@
 #include "state/apply/gray_rows.h"
 #include "state/apply/release_rows.h"
 #include "state/queries/read_environments.h"
+#include "state/queries/read_grants.h"
 #include "state/sqlite/reader_pool.h"
 
 namespace cc::state {
@@ -48,7 +49,7 @@ std::vector<AccessKey> load_keys(Database& database) {
   Rows rows = database.query(
       "SELECT id, secret_hash, description, application, environment, addresses, expires, revoked, created_by, "
       "created, "
-      "revision, sealed, role, created_by IN (SELECT name FROM user WHERE disabled) FROM access_key ORDER BY id");
+      "revision, sealed, role FROM access_key ORDER BY id");
   while (rows.next()) {
     AccessKey& key = keys.emplace_back();
     key.id = rows.text(0);
@@ -67,7 +68,8 @@ std::vector<AccessKey> load_keys(Database& database) {
     key.revision = rows.number(10);
     key.sealed = rows.text(11);
     key.role = parse_role(rows.view(12)).value_or(Role::viewer);
-    key.paused = key.role != Role::viewer && !key.revoked && rows.flag(13);
+    key.paused = key.role != Role::viewer && !key.revoked &&
+                 lacks_permission(database, key.created_by, Permission::manage_keys, key.environment, key.application);
   }
   return keys;
 }

@@ -47,7 +47,6 @@ Task<Result<http::Response>> create_key(service::Context& context, service::Call
 Task<Result<http::Response>> revoke_key(service::Context& context, service::Call call, http::Request& request) {
   CO_TRYV(only_dry_run(request, call));
   CO_TRY(const service::RevokedKey revoked, co_await service::revoke_key(context, call, request.captures[0]));
-  if (call.dry_run) co_return http::Response(204);
   json::object body = key_json(revoked.key);
   put_dependents(body, revoked.dependents);
   http::Response response = json_response(200, body);

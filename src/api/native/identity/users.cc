@@ -16,7 +16,7 @@ json::object described(const service::Context& context, const User& user) {
   return user_json(user, context.lockout.status_of(user.name), context.clock.wall());
 }
 
-// Responds with the user after a change.
+// Responds with the user after a change. After a dry run the user is unchanged.
 Result<http::Response> user_answer(service::Context& context, unsigned status, const std::string& name,
                                    const service::CommitResult& done) {
   const User* user = context.directory->find_user(name);
@@ -49,14 +49,13 @@ Task<Result<http::Response>> put_user(service::Context& context, service::Call c
   CO_TRY(change.password, optional_string(body, "password"));
   CO_TRY(change.disabled, optional_bool(body, "disabled"));
   CO_TRY(const service::CommitResult done, co_await service::put_user(context, call, std::move(change)));
-  if (call.dry_run) co_return http::Response(204);
+  if (call.dry_run && done.dependents.empty()) co_return http::Response(204);
   co_return user_answer(context, done.created ? 201 : 200, request.captures[0], done);
 }
 
 Task<Result<http::Response>> delete_user(service::Context& context, service::Call call, http::Request& request) {
   CO_TRYV(only_dry_run(request, call));
   CO_TRY(const service::CommitResult done, co_await service::delete_user(context, call, request.captures[0]));
-  if (call.dry_run) co_return http::Response(204);
   json::object body{{"name", request.captures[0]}, {"revision", done.revision}};
   put_dependents(body, done.dependents);
   http::Response response = json_response(200, body);
@@ -95,7 +94,7 @@ Task<Result<http::Response>> change_grant(service::Context& context, service::Ca
   const bool revoke = request.method == http::Method::delete_;
   CO_TRY(const service::CommitResult done,
          co_await service::change_grant(context, call, request.captures[0], std::move(grant), revoke));
-  if (call.dry_run) co_return http::Response(204);
+  if (call.dry_run && done.dependents.empty()) co_return http::Response(204);
   co_return user_answer(context, 200, request.captures[0], done);
 }
 
