@@ -1,9 +1,20 @@
 #include "service/admin_helpers.h"
 
+#include <memory>
+#include <utility>
+
+#include "base/crypto/crypto.h"
 #include "proto/command.pb.h"
 #include "service/propose.h"
 
 namespace cc::service {
+
+Call system_call(const Context& context) {
+  return {.caller = std::make_shared<const identity::Caller>(
+              identity::Caller{.kind = identity::Caller::Kind::system, .name = "system"}),
+          .request_id = random_id(),
+          .deadline = context.clock.now() + context.timeout};
+}
 
 Task<Result<CommitResult>> propose_done(Context& context, const Call& call, log::Command command) {
   CO_TRY(const log::Outcome outcome, co_await propose(context, call, std::move(command)));

@@ -12,6 +12,9 @@
 
 namespace cc::service {
 
+// A new call with all permissions, for what the leader does by itself.
+Call system_call(const Context& context);
+
 Task<Result<CommitResult>> propose_done(Context& context, const Call& call, log::Command command);
 
 // One page of the `items` for which `shown` is true. requires: `items` are sorted by `name_of`, and these names are

@@ -227,6 +227,17 @@ def test_new_user_does_not_inherit_from_a_deleted_one_of_the_same_name(node, adm
     publish(successor, request)
 
 
+def test_empty_clusters_need_approvals_if_clients_can_choose_between_clusters(admin, guarded, app):
+    """A Spring client with the labels "eu-1,eu" reads the first cluster that exists."""
+    clusters, reason = f"/v1/clusters/{ENVIRONMENT}/{app}", {"X-Config-Emergency": "a new site"}
+    admin.put(f"{clusters}/eu", {}, expect=201)
+    assert "labels" in admin.put(f"{clusters}/eu-1", {}, expect=403).error[1]
+    admin.put(f"{clusters}/eu-1", {}, headers=reason, expect=201)
+    admin.put(f"{clusters}/eu-1", {"description": "changes no read"}, expect=200)
+    admin.delete(f"{clusters}/eu-1", expect=403)
+    admin.delete(f"{clusters}/eu-1", headers=reason, expect=200)
+
+
 def test_approved_request_can_start_a_gray_release(admin, make_user, guarded):
     li = make_user("publisher")
     request = open_request(li, guarded)

@@ -13,6 +13,7 @@ from client import Client, config, log_in
 from command import Command
 from node import Node, free_port, wait_until
 from receivers import Endpoint
+from terminal import on_terminal
 from test_backup import back_up
 from test_watch import InBackground, wait_for_watchers
 
@@ -102,7 +103,11 @@ class Instance:
         [pair] = self.get(f"/v1/kv/dev/{self.app}/", recurse="").json()
         return base64.b64decode(pair["Value"])
 
-    WAYS = (native, merged, apollo, apollo_file, nacos, spring, spring_file, consul, consul_folder)
+    def consul_transaction(self):
+        done = self.http.put("/v1/txn", [{"KV": {"Verb": "get", "Key": self.key}}], headers=self.headers, expect=200)
+        return base64.b64decode(done.json()["Results"][0]["KV"]["Value"])
+
+    WAYS = (native, merged, apollo, apollo_file, nacos, spring, spring_file, consul, consul_folder, consul_transaction)
 
 
 def keys(found):
@@ -450,6 +455,12 @@ def test_automatic_promotion_waits_for_an_instance(admin, instance, key):
     wait_until(lambda: the_only(admin, key) is None, "it is promoted")
 
 
+def test_read_in_a_consul_transaction_allows_the_promotion(admin, instance, key):
+    start(admin, key, steps={"percents": [], "every": "1s", "then_promote": True})
+    assert instance.consul_transaction() == GRAY
+    wait_until(lambda: the_only(admin, key) is None, "it is promoted")
+
+
 def test_automatic_steps_need_the_permissions_of_their_author(admin, instance, key, make_user, guard):
     guard.status = 503  # no step is taken before the user is deleted
     steps = {"percents": [100], "every": "1s", "webhook": guard.url}
@@ -520,13 +531,15 @@ def test_automatic_steps_cannot_resume_where_changes_need_approvals(admin, insta
 
 class Prometheus(http.server.BaseHTTPRequestHandler):
     series = []
+    warnings = []
     logins = []
 
     def do_GET(self):
         self.logins.append(self.headers["Authorization"])
         query = urllib.parse.parse_qs(urllib.parse.urlparse(self.path).query)["query"][0]
         found = self.series if query == "rate(errors[1m]) > 5" else []
-        body = json.dumps({"status": "success", "data": {"resultType": "vector", "result": found}}).encode()
+        data = {"resultType": "vector", "result": found}
+        body = json.dumps({"status": "success", "data": data, "warnings": self.warnings}).encode()
         self.send_response(200)
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
@@ -539,6 +552,7 @@ class Prometheus(http.server.BaseHTTPRequestHandler):
 def test_prometheus_can_decide_the_steps(admin, instance, key):
     server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Prometheus)
     threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True).start()
+    Prometheus.warnings = ["a remote store did not respond"]
     try:
         start(
             admin,
@@ -551,6 +565,9 @@ def test_prometheus_can_decide_the_steps(admin, instance, key):
                 "query": "rate(errors[1m]) > 5",
             },
         )
+        wait_until(lambda: "has warnings" in the_only(admin, key).get("problem", ""), "it waits")
+        assert the_only(admin, key)["percent"] == 10, "an empty result with warnings is no evidence"
+        Prometheus.warnings = []
         wait_until(lambda: the_only(admin, key)["percent"] >= 50, "it goes on")
         Prometheus.series = [{"metric": {}, "value": [0, "7"]}]
         held = wait_until(lambda: (now := the_only(admin, key))["held"] and now, "it is held")
@@ -616,6 +633,42 @@ def test_changes_name_the_gray_releases_that_keep_them_from_instances(cli, admin
     told = cli("rollback", key, 1, "--abandon-gray").stderr
     assert "abandoned the gray release canary" in told and warning not in told
     assert instance.native() == MAIN
+
+
+def test_rollback_asks_whether_to_abandon_gray_releases(cli, admin, instance, key):
+    admin.publish(key, b"color=bad\n")
+    start(admin, key)
+    for answer, content in (("\n", GRAY), ("y\n", MAIN)):
+        status, shown = on_terminal(cli, "rollback", key, "1", prompt="Abandon it? [y/N]", answer=answer)
+        assert (status, instance.native()) == (0, content), shown
+
+
+def test_writes_of_other_protocols_name_the_gray_releases(node, admin, instance, key):
+    client, login = Client(node, checked=False), {"Authorization": f"Bearer {admin.token}"}
+    form = {**login, "Content-Type": "application/x-www-form-urlencoded"}
+    by_nacos = f"dataId=application.properties&group={instance.app}&content=a%3D1".encode()
+    in_transaction = [{"KV": {"Verb": "set", "Key": key, "Value": base64.b64encode(b"a=3").decode()}}]
+
+    def named():
+        responses = (
+            client.post("/nacos/v1/cs/configs", by_nacos, headers=form, expect=200),
+            client.put(f"/v1/kv/{key}", b"a=2", headers=login, expect=200),
+            client.put("/v1/txn", in_transaction, headers=login, expect=200),
+        )
+        return {each.headers.get("X-Config-Gray-Releases") for each in responses}
+
+    assert named() == {None}
+    start(admin, key)
+    assert named() == {f"{key}?gray=canary"}
+
+
+def test_change_request_warns_if_its_gray_release_selects_no_instance(cli, admin, instance, key):
+    instance.native()
+    request = {"title": "gray", "configs": [{"key": key, "content": GRAY.decode()}]}
+    number = admin.post("/v1/change-requests", request, expect=201).json()["number"]
+    publish = ("change", "publish", number, "--gray", "canary", "--yes")
+    assert "selects none" in cli(*publish, "--label", "canray").stderr
+    assert "selects none" not in cli(*publish, "--address", instance.address).stderr
 
 
 def test_works_on_the_command_line(cli, admin, instance, key, tmp_path):

@@ -12,6 +12,7 @@
 #include "api/consul/request.h"
 #include "api/consul/responses.h"
 #include "api/consul/transaction.h"
+#include "api/gray_releases_header.h"
 #include "base/crypto/crypto.h"
 #include "service/authorization.h"
 #include "service/cluster/read_consistency.h"
@@ -24,16 +25,20 @@ namespace {
 
 constexpr int kMostAttempts = 10;
 
-// Whether the change was made; false when the config differed from the expected one.
-Task<Result<bool>> write_one(service::Context& context, const service::Call& call, service::Write write) {
+// Responds whether the change was made; false when the config differed from the expected one.
+Task<Result<http::Response>> write_one(service::Context& context, const service::Call& call, service::Write write) {
   const bool is_conditional = write.expected.has_value();
   service::Transaction transaction;
   transaction.writes.push_back(std::move(write));
   const auto change = co_await service::write_configs(context, call, std::move(transaction));
-  if (change) co_return true;
+  if (change) {
+    http::Response response = done_answer(true);
+    name_gray_releases(response, *change);
+    co_return response;
+  }
   Error error = change.error();
   if (error.code == Code::conflict) {
-    if (is_conditional) co_return false;
+    if (is_conditional) co_return done_answer(false);
     error.code = Code::unavailable;  // a schema, or whether the config is secret, was changed at the same time
   }
   co_return fail(std::move(error));
@@ -146,8 +151,7 @@ Task<Result<http::Response>> put(service::Context& context, service::Call call, 
   write.flags = flags.value_or(0);
   write.may_be_empty = request.query("empty") == "true";
   if (index) write.expected = service::Expected(*index);
-  CO_TRY(const bool written, co_await write_one(context, call, std::move(write)));
-  co_return done_answer(written);
+  co_return co_await write_one(context, call, std::move(write));
 }
 
 Task<Result<http::Response>> remove(service::Context& context, service::Call call, http::Request& request) {
@@ -169,8 +173,7 @@ Task<Result<http::Response>> remove(service::Context& context, service::Call cal
   }
   service::Write write{.key = *std::move(parsed), .remove = true};
   if (index) write.expected = service::Expected(*index);
-  CO_TRY(const bool removed, co_await write_one(context, call, std::move(write)));
-  co_return done_answer(removed);
+  co_return co_await write_one(context, call, std::move(write));
 }
 
 Task<Result<http::Response>> transact(service::Context& context, service::Call call, http::Request& request) {
@@ -180,6 +183,7 @@ Task<Result<http::Response>> transact(service::Context& context, service::Call c
   if (done.change) complete(context, *done.change, done.plan.results);
   http::Response response =
       done.change ? http::Response::json(200, "") : read_answer(context, 200, context.view.revision());
+  if (done.change) name_gray_releases(response, *done.change);
   const auto build = [&] { response.body(results_json(std::exchange(done.plan.results, {}))); };
   const std::uint64_t bytes = done.plan.bytes + done.plan.results.size() * service::kResponseBytesPerItem;
   if (done.change && bytes >= service::kLargeResponse) {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "api/authentication.h"
+#include "api/gray_releases_header.h"
 #include "api/nacos/configs.h"
 #include "api/nacos/request.h"
 #include "api/nacos/responses.h"
@@ -58,7 +59,11 @@ Task<Result<http::Response>> post(service::Context& context, const NameMapping& 
                                            .tag = parameters.get("tag"),
                                            .beta_addresses = std::string(request.header("betaIps")),
                                            .encrypted_data_key = parameters.get("encryptedDataKey")});
-  if (published) co_return done_answer(version);
+  if (published) {
+    http::Response response = done_answer(version);
+    name_gray_releases(response, *published);
+    co_return response;
+  }
   if (version == Version::v1 && published.error().code == Code::conflict && !expected.empty())
     co_return http::Response::text(500, "false");
   co_return fail(published.error());

@@ -98,8 +98,8 @@ std::optional<std::string> md5_for(const service::Context& context, const identi
   return service::with_values_for(caller, release)->md5;
 }
 
-Task<Result<>> publish(service::Context& context, const service::Call& call, const ConfigKey& key,
-                       Publication publication) {
+Task<Result<service::Change>> publish(service::Context& context, const service::Call& call, const ConfigKey& key,
+                                      Publication publication) {
   CO_TRYV(check_served(publication));
   CO_TRY(const auto expected, co_await expected_of(context, call, key, publication.expected));
   CO_TRY(const Format format, co_await find_format(context, call, key, publication));
@@ -112,8 +112,7 @@ Task<Result<>> publish(service::Context& context, const service::Call& call, con
   auto published = co_await service::publish(context, call, release);
   if (!published && published.error().code == Code::not_found && co_await create_environment(context, call, key))
     published = co_await service::publish(context, call, std::move(release));
-  if (!published) co_return fail(std::move(published).error());
-  co_return Result<>{};
+  co_return published;
 }
 
 Task<Result<>> remove(service::Context& context, const service::Call& call, const ConfigKey& key) {

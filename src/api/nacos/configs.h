@@ -8,6 +8,7 @@
 #include "base/async/task.h"
 #include "base/result.h"
 #include "model/types.h"
+#include "service/configs/configs.h"
 #include "service/context.h"
 
 namespace cc::api::nacos {
@@ -32,8 +33,8 @@ struct Publication {
 };
 // Returns conflict when the published content is not `expected`; if the config does not exist, `expected` is ignored,
 // as in Nacos. A missing environment is created if the caller has the permission.
-Task<Result<>> publish(service::Context& context, const service::Call& call, const ConfigKey& key,
-                       Publication publication);
+Task<Result<service::Change>> publish(service::Context& context, const service::Call& call, const ConfigKey& key,
+                                      Publication publication);
 // Not an error when the config does not exist.
 Task<Result<>> remove(service::Context& context, const service::Call& call, const ConfigKey& key);
 

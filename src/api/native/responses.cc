@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "api/gray_releases_header.h"
 #include "api/native/handler.h"
 #include "api/untrusted_content.h"
 #include "base/text/text.h"
@@ -41,18 +42,9 @@ std::string_view lines_of(Format format) {
   return kLines[static_cast<std::size_t>(format)];
 }
 
-// Has no body, so a header names the gray releases: "KEY?gray=NAME, …", as many as proxies accept.
 http::Response dry_run_answer(const service::Change& change) {
-  constexpr std::size_t kLongestHeader = 3000;
-  std::string all;
-  for (const service::Published& config : change.would_be_hidden) {
-    for (const std::string& name : config.gray_releases) {
-      const std::string one = fmt::format("{}?gray={}", percent_encode(config.key, true), name);
-      if (all.empty() || all.size() + one.size() <= kLongestHeader) all += all.empty() ? one : ", " + one;
-    }
-  }
   http::Response response(204);
-  if (!all.empty()) response.header("X-Config-Gray-Releases", all);
+  name_gray_releases(response, change);
   return response;
 }
 

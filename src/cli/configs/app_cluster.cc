@@ -117,6 +117,7 @@ void add_app_cluster(CLI::App& app, Session& session) {
 
   command = named("add", "Add a cluster");
   command->add_option("--description", options->description, "Description of the cluster")->type_name("TEXT");
+  add_emergency(*command, session);
   add_dry_run(*command, session);
   command->footer(examples({"config-center app cluster add dev shop beijing --description \"the site in Beijing\""}));
   on_run(*command, session, [&session, options] { return add_cluster(session, *options); });
@@ -131,6 +132,7 @@ void add_app_cluster(CLI::App& app, Session& session) {
 
   command = named("delete", "Delete a cluster without configs");
   add_yes(*command, session);
+  add_emergency(*command, session);
   add_dry_run(*command, session);
   command->footer(examples({"config-center app cluster delete dev shop beijing --yes"}));
   on_run(*command, session, [&session, options] { return remove_cluster(session, *options); });

@@ -329,7 +329,8 @@ Result<> start_gray(Session& session, const ChangeOptions& options, json::object
   body["gray"] = std::move(gray);
   TRY(const json::value request,
       session.call_json(request_of("POST", with_query(target, {{"comment", options.text}}), body, seen)));
-  session.notice = translated("to publish it for all instances: config-center change publish {}", options.number);
+  warn_if_no_instance(session, request, options.gray);
+  session.add_notice(translated("to publish it for all instances: config-center change publish {}", options.number));
   return session.print(
       request, [&] { return translated("started the gray release {} of {}\n", options.gray, summary_of(request)); });
 }

@@ -43,8 +43,8 @@ Result<std::optional<NewPlace>> new_place(Session& session, const ConfigKey& key
   const json::array& all = clusters.at("items").as_array();
   const auto is_it = [&](const json::value& each) { return member_text(each, "cluster") == key.cluster; };
   if (all.empty() || std::ranges::any_of(all, is_it)) return std::nullopt;
-  return NewPlace{translated("this makes the cluster \"{}\" of {}", key.cluster, key.application),
-                  translated("make the cluster \"{}\" of {}", key.cluster, key.application),
+  return NewPlace{translated("the cluster \"{}\" of {} is new", key.cluster, key.application),
+                  translated("use the new cluster \"{}\" of {}", key.cluster, key.application),
                   near_in(all, "cluster", key.cluster)};
 }
 

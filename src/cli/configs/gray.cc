@@ -145,8 +145,7 @@ Result<> change_gray(Session& session, const GrayOptions& options, bool starts) 
   if (session.dry_run) return check_gray_change(session, options, key, std::move(request), content, starts);
   TRY(const boost::json::value outcome, session.call_json(std::move(request)));
   print_warnings(session, outcome);
-  if (member_text(outcome, "selects_no_instance") == "true")
-    session.add_notice(translated("warning: {} selects none of the instances that this server knows", options.name));
+  warn_if_no_instance(session, outcome, options.name);
   note_other_configs(session, outcome);
   return session.print(outcome, [&] { return gray_text(outcome, starts); });
 }

@@ -13,6 +13,7 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
+#include "cli/yaml.h"
 #include "model/quote.h"
 
 namespace cc::cli {
@@ -126,6 +127,11 @@ Result<boost::json::object> json_of(const GrayRollout& rollout, bool starts) {
     body["addresses"] = texts(rollout.addresses);
   }
   return body;
+}
+
+void warn_if_no_instance(Session& session, const boost::json::value& answer, const std::string& name) {
+  if (member_text(answer, "selects_no_instance") == "true")
+    session.add_notice(translated("warning: {} selects none of the instances that this server knows", name));
 }
 
 }  // namespace cc::cli

@@ -37,7 +37,10 @@ Result<> check_text(const Limits& limits, std::string_view text, std::string_vie
 
 Format format_of(const Context& context, const ConfigKey& key) {
   const view::PackedRelease* const published = context.view.look_up(key.to_string());
-  return published != nullptr && !published->deleted() ? published->format() : format_of_name(key.name);
+  if (published != nullptr && !published->deleted()) return published->format();
+  const Format named = format_of_name(key.name);
+  if (published == nullptr || named != Format::text) return named;
+  return content_policy(context, key, false).published_format.value_or(named);
 }
 
 Result<> check_new_key(const Context& context, const ConfigKey& key) {

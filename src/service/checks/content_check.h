@@ -19,7 +19,8 @@ Result<> check_size(const Limits& limits, std::string_view content, std::string_
 // invalid_argument when a comment or a description is too long or not UTF-8; `what` names it.
 Result<> check_text(const Limits& limits, std::string_view text, std::string_view what);
 
-// The default format of a config: that of the published release, otherwise by its name.
+// The default format of a config: that of the published release, otherwise by its name. A deleted config whose name has
+// no format keeps its last one while a schema applies.
 Format format_of(const Context& context, const ConfigKey& key);
 
 // Names of new configs must be in Unicode form NFC.

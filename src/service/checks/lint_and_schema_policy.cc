@@ -202,7 +202,9 @@ ContentPolicy content_policy(const Context& context, const ConfigKey& key, bool 
   }
   if (!policy.refused.empty() || !policy.schemas.empty()) {
     const view::PackedRelease* const published = context.view.look_up(key.to_string());
-    if (published != nullptr && !published->deleted()) policy.published_format = published->format();
+    // A deletion does not end the schemas.
+    if (published != nullptr && (!published->deleted() || !policy.schemas.empty()))
+      policy.published_format = published->format();
   }
   return policy;
 }

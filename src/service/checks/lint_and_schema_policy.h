@@ -23,7 +23,7 @@ struct ContentPolicy {
   std::vector<std::string> refused;  // codes of warnings that the environment refuses, or "all"
   std::vector<const state::Schema*> schemas{};          // schemas that the config must satisfy
   std::shared_ptr<const state::Schemas> all_schemas{};  // the owner of `schemas`; null: there are none
-  std::optional<Format> published_format{};             // absent: not published, or no rules apply
+  std::optional<Format> published_format{};             // absent: none yet, or no rules apply
   Revision newest_schema() const { return all_schemas ? all_schemas->newest : 0; }
 };
 ContentPolicy content_policy(const Context& context, const ConfigKey& key, bool secret);

@@ -1,16 +1,16 @@
 #include "service/configs/gray.h"
 
 #include <algorithm>
-#include <memory>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "base/crypto/crypto.h"
 #include "model/formats/format.h"
 #include "sealing/sealed_values_in_text.h"
+#include "service/admin_helpers.h"
 #include "service/authorization.h"
 #include "service/checks/content_check.h"
+#include "service/cluster/instances.h"
 #include "service/cluster/read_consistency.h"
 #include "service/configs/command_conversion.h"
 #include "service/configs/gray_guard.h"
@@ -126,18 +126,17 @@ Task<Result<log::Command>> command_of(Context& context, const Call& call, const 
 
 // The log refuses new steps where changes need approvals. Existing steps must not be resumed either: the log would
 // refuse each attempt of the leader.
-Task<Result<>> check_resumed_steps(Context& context, const Call& call, const GrayChange& change) {
+Task<Result<>> check_resumed_steps(Context& context, const Call& call, const GrayChange& change,
+                                   const GrayRelease& gray) {
   if (call.emergency.empty() || change.held.value_or(true) || change.steps) co_return Result<>{};
+  if (gray.steps.shares.empty() && !gray.steps.promote) co_return Result<>{};
   co_return co_await query_state(context, call, Work::query, [&](const state::Queries& queries) -> Result<> {
-    TRY(const auto all, queries.gray_releases(change.key.to_string(), false, {}));
-    const auto gray = std::ranges::find(all, change.name, &GrayRelease::name);
-    if (gray == all.end() || (gray->steps.shares.empty() && !gray->steps.promote)) return {};
     log::Command next;
     next.set_time_ms(context.clock.wall().time_since_epoch().count());
     log::StepGrayRelease& step = *next.mutable_step_gray_release();
     put(change.key, *step.mutable_key());
     step.set_name(change.name);
-    step.set_revision(gray->revision);
+    step.set_revision(gray.revision);
     const auto allowed = queries.check_command(next.SerializeAsString());
     if (allowed || !allowed.error().details.contains(R"("rule":"approvals")")) return {};
     return fail(Code::conflict, fmt::format("changes in {} need approvals, so the steps of {} cannot continue: remove "
@@ -247,16 +246,17 @@ Task<Result<ChangedGray>> put_gray_release(Context& context, const Call& call, G
   CO_TRYV(check_text(context.limits, change.comment.value_or(""), "comment"));
   if (change.content) CO_TRYV(check_size(context.limits, *change.content, key.name));
   if (change.rule) CO_TRYV(check_rule(*change.rule));
-  CO_TRY(const GrayRelease before, co_await stored_gray_release(context, call, key, change.name));
-  CO_TRYV(prepare_steps(context, before.steps, change));
-  CO_TRYV(co_await check_resumed_steps(context, call, change));
   ChangedGray changed;
   Result<log::Outcome> outcome;
   ProposalRetry retry;
+  const std::optional<GraySteps> given_steps = change.steps;
   do {
+    CO_TRY(const GrayRelease gray, co_await stored_gray_release(context, call, key, change.name));
+    change.steps = given_steps;  // an earlier attempt has encrypted their guard
+    CO_TRYV(prepare_steps(context, gray.steps, change));
+    CO_TRYV(co_await check_resumed_steps(context, call, change, gray));
     CO_TRY(log::Command command, co_await command_of(context, call, change, changed.warnings));
     log::PutGrayRelease& what = *command.mutable_put_gray_release();
-    CO_TRY(const GrayRelease gray, co_await stored_gray_release(context, call, key, change.name));
     CO_TRY(std::vector<ConfigKey> keys, authorise_others(context, call, "gray.change", gray));
     for (const ConfigKey& other : keys)
       put(other, *what.add_others());
@@ -276,6 +276,19 @@ Task<Result<ChangedGray>> put_gray_release(Context& context, const Call& call, G
   if (changed.release.name.empty()) co_return no_gray_release(key, change.name);  // it was ended meanwhile
   show_sums(context, *call.caller, changed.release);
   co_return changed;
+}
+
+bool selects_no_instance(const Context& context, const std::vector<std::string>& keys, std::string_view name) {
+  if (context.instances == nullptr) return false;
+  bool knows_any = false;
+  for (const std::string& key : keys) {
+    for (const Instance& each : context.instances->list(key, false, context.clock.wall())) {
+      const ReleasePtr given = context.view.find(key, each.who);
+      if (given && given->gray_name == name) return false;
+      knows_any = true;
+    }
+  }
+  return knows_any;
 }
 
 Task<Result<Change>> promote_gray_release(Context& context, const Call& call, const ConfigKey& key, std::string name,
@@ -302,10 +315,7 @@ Task<Result<Change>> abandon_gray_release(Context& context, const Call& call, co
 }
 
 Task<Result<Revision>> check_gray_step(Context& context, std::string key, std::string name) {
-  const Call call{.caller = std::make_shared<const identity::Caller>(
-                      identity::Caller{.kind = identity::Caller::Kind::system, .name = "system"}),
-                  .request_id = random_id(),
-                  .deadline = context.clock.now() + context.timeout};
+  const Call call = system_call(context);
   // A new leader may not have applied yet that a user was deleted at the previous one.
   CO_TRYV(co_await await_consistency(context, call.session, call.deadline, {.strong = true}));
   std::vector<ConfigKey> keys{ConfigKey::of(parts_of(key))};

@@ -72,4 +72,7 @@ Task<Result<std::vector<GrayRelease>>> list_gray_releases(Context& context, cons
 Result<ReleasePtr> read_gray_release(Context& context, const Call& call, const ConfigKey& key, std::string_view name,
                                      Values values);
 
+// Whether this node knows instances of these configs, and the gray release with this name selects none of them.
+bool selects_no_instance(const Context& context, const std::vector<std::string>& keys, std::string_view name);
+
 }  // namespace cc::service

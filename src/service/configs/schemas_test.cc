@@ -82,6 +82,12 @@ TEST_F(Schemas, ApplyInTheFormatOfTheName) {
   EXPECT_FALSE(publish_as("dev/shop/default/plain", Format::text, nested)) << "applications read it as YAML";
   EXPECT_FALSE(publish_as("dev/shop/default/plain", Format::text, "server:\n  port: 81\n"))
       << "the next version would not be checked";
+  const ConfigKey plain = key("dev/shop/default/plain");
+  ASSERT_TRUE(node.run(delete_config(node.context(), node.admin(), plain, "", std::nullopt)));
+  EXPECT_FALSE(publish_as("dev/shop/default/plain", Format::text, nested)) << "a deletion does not end the schema";
+  const auto again =
+      node.run(service::publish(node.context(), node.admin(), {.key = plain, .content = "server:\n  port: 80\n"}));
+  EXPECT_EQ(again.value().published.at(0).format, "yaml") << "some protocols cannot give a format";
   const auto unreadable = publish_as("dev/shop/default/b.yaml", Format::text, nested + "a: 1\na: 2\n");
   ASSERT_FALSE(unreadable);
   EXPECT_THAT(unreadable.error().message, HasSubstr("must be valid yaml"));

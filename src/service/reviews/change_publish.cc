@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
-#include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "service/admin_helpers.h"
 #include "service/authorization.h"
 #include "service/checks/content_check.h"
 #include "service/cluster/read_consistency.h"
@@ -114,20 +114,6 @@ Task<Result<log::Outcome>> propose_publishing(Context& context, const Call& call
   co_return outcome;
 }
 
-Call call_of(const Context& context, identity::CallerPtr caller) {
-  return {.caller = std::move(caller),
-          .address = {},
-          .request_id = random_id(),
-          .deadline = context.clock.now() + context.timeout,
-          .session = nullptr,
-          .idempotency_key = {}};
-}
-
-Call system_call(const Context& context) {
-  return call_of(context, std::make_shared<const identity::Caller>(
-                              identity::Caller{.kind = identity::Caller::Kind::system, .name = "system"}));
-}
-
 // Publishes with the permissions of the user who scheduled it. If another leader has tried this already, the result is
 // the same.
 Task<Result<>> publish_as_scheduled(Context& context, const ChangeRequest& request, Wall due) {
@@ -141,7 +127,8 @@ Task<Result<>> publish_as_scheduled(Context& context, const ChangeRequest& reque
     co_return fail(Code::permission_denied,
                    fmt::format("{}, who scheduled it, cannot log in any more", request.scheduled_by));
   }
-  Call call = call_of(context, std::move(caller));
+  Call call = system_call(context);
+  call.caller = std::move(caller);
   CO_TRYV(authorise_publishing(context, call, request));  // the recorded failure names the missing permission
   call.idempotency_key = fmt::format("change-request-{}-{}", request.number, due.time_since_epoch().count());
   CO_TRYV(co_await publish_change_request(context, call,

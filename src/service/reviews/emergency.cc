@@ -48,20 +48,29 @@ std::vector<const log::Key*> changed_keys(const log::Command& command) {
   }
 }
 
+// The environments and applications in which the command changes what instances read.
+std::set<std::pair<std::string, std::string>> changed_places(const log::Command& command) {
+  std::set<std::pair<std::string, std::string>> places;
+  const auto add = [&](const auto& place) { places.emplace(place.environment(), place.application()); };
+  for (const log::Key* key : changed_keys(command))
+    add(*key);
+  if (command.has_put_cluster()) add(command.put_cluster());
+  if (command.has_delete_cluster()) add(command.delete_cluster());
+  return places;
+}
+
 }  // namespace
 
 Result<> put_emergency(Context& context, const Call& call, log::Command& command) {
-  const std::vector<const log::Key*> keys = changed_keys(command);
+  const auto places = changed_places(command);
   // A change request that is closed, or has other contents than the user has seen, has no configs here. The log refuses
   // it, or recognises a repeated request, which includes the reason.
-  if (keys.empty() && !command.has_publish_change_request()) return {};
+  if (places.empty() && !command.has_publish_change_request()) return {};
   if (trim(call.emergency).empty()) return fail(Code::invalid_argument, "the reason of the emergency is missing");
   TRYV(check_text(context.limits, call.emergency, "reason of the emergency"));
-  std::set<std::pair<std::string, std::string>> places;
-  for (const log::Key* key : keys) {
-    if (!places.emplace(key->environment(), key->application()).second) continue;
-    TRYV(authorise(context, call, Permission::emergency, "config.emergency",
-                   key->environment() + "/" + key->application(), key->environment(), key->application()));
+  for (const auto& [environment, application] : places) {
+    TRYV(authorise(context, call, Permission::emergency, "config.emergency", environment + "/" + application,
+                   environment, application));
   }
   command.set_emergency(call.emergency);
   return {};

@@ -3,6 +3,7 @@
 
 #include "base/text/text.h"
 #include "state/apply/apply_context.h"
+#include "state/apply/change_rules.h"
 #include "state/apply/freezes.h"
 #include "state/apply/json_text.h"
 
@@ -166,6 +167,28 @@ std::string describe_withdrawn(int grants, int keys) {
   return withdrawn.empty() ? "" : json_text(withdrawn);
 }
 
+// A Spring client with several labels reads the first one that is a cluster, even an empty one. So if the application
+// has other clusters than this one and the default, its creation or deletion can change what instances read.
+Result<> check_cluster_change_allowed(ApplyContext& context, const std::string& environment,
+                                      const std::string& application, const std::string& name) {
+  const bool has_alternative =
+      name != "default" &&
+      context.db
+          .query("SELECT 1 FROM cluster WHERE environment = ? AND application = ? AND name NOT IN ('default', ?)",
+                 environment, application, name)
+          .next();
+  if (!has_alternative) return {};
+  Result<> allowed = check_change_allowed(context, environment);
+  if (!allowed && allowed.error().details.contains(R"("rule":"approvals")")) {
+    allowed.error().message = fmt::format(
+        "changes in {} need approvals, and an empty cluster can change what Spring clients with several labels read. "
+        "To create it, publish a config in it with a change request; otherwise give a reason (config-center: "
+        "--emergency TEXT)",
+        environment);
+  }
+  return allowed;
+}
+
 }  // namespace
 
 Result<> require_environment(ApplyContext& context, const std::string& name) {
@@ -272,7 +295,10 @@ Result<> apply(ApplyContext& context, const log::PutApplication& what) {
       "readers = excluded.readers",
       what.name(), after.department, after.owner, after.description, context.revision(), context.command.time_ms(),
       after.readers);
-  context.cursor.changes.identity = true;  // permissions can depend on its department
+  context.cursor.changes.identity = true;                  // permissions can depend on its department
+  if (before && before->department != after.department) {  // can pause or resume them
+    context.db.run("UPDATE subscription SET revision = ? WHERE application = ?", context.revision(), what.name());
+  }
   context.audit_change(before ? describe(*before) : "", describe(after));
   return {};
 }
@@ -316,6 +342,7 @@ Result<> apply(ApplyContext& context, const log::PutCluster& what) {
     context.audit_unchanged();
     return {};
   }
+  if (!before) TRYV(check_cluster_change_allowed(context, what.environment(), what.application(), what.name()));
   ensure_application(context, what.application());
   context.db.run(
       "INSERT INTO cluster VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT (environment, application, name) DO UPDATE SET "
@@ -331,6 +358,7 @@ Result<> apply(ApplyContext& context, const log::DeleteCluster& what) {
   const auto before = cluster_description(context.db, what.environment(), what.application(), what.name());
   if (!before) return fail(Code::not_found, fmt::format("no cluster {}", place));
   TRYV(require_empty(count_below(context.db, place + "/"), "cluster", place));
+  TRYV(check_cluster_change_allowed(context, what.environment(), what.application(), what.name()));
   context.db.run("DELETE FROM cluster WHERE environment = ? AND application = ? AND name = ?", what.environment(),
                  what.application(), what.name());
   context.audit_change(describe(*before), "");

@@ -1,7 +1,9 @@
 #include "service/reviews/change_requests.h"
 
 #include <set>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -55,15 +57,22 @@ Result<service::GrayChange> rollout_in(const json::value& value) {
 
 // --- responses ---
 
-// Responds with the change request after a change.
+// Responds with the change request after a change. `started_gray`: the gray release that this change has started.
 Task<Result<http::Response>> changed_answer(service::Context& context, service::Call call, unsigned status,
-                                            service::ChangeRequestDone done) {
+                                            service::ChangeRequestDone done, std::string started_gray = {}) {
   auto now = co_await service::read_change_request(context, call, done.number, false);
   if (!now) {
     now.error().message += fmt::format("; change request {} was changed", done.number);
     co_return fail(std::move(now).error());
   }
-  http::Response response = json_response(status, change_request_json(*now));
+  json::object body = change_request_json(*now);
+  if (!started_gray.empty()) {
+    std::vector<std::string> keys;
+    for (const auto& config : now->request.configs)
+      keys.push_back(config.key.to_string());
+    if (service::selects_no_instance(context, keys, started_gray)) body["selects_no_instance"] = true;
+  }
+  http::Response response = json_response(status, body);
   mark_repeated(response, done.repeated);
   co_return response;
 }
@@ -152,10 +161,9 @@ Task<Result<http::Response>> publish_request(service::Context& context, service:
   service::ChangeRequestToPublish wanted{
       .number = number, .comment = request.query("comment").value_or(""), .revision = revision};
   if (const json::value* const rollout = body.if_contains("gray")) {
-    CO_TRY(service::GrayChange gray, rollout_in(*rollout));
-    CO_TRY(const auto done,
-           co_await service::start_gray_change_request(context, call, std::move(wanted), std::move(gray)));
-    co_return co_await changed_answer(context, std::move(call), 202, done);
+    CO_TRY(const service::GrayChange gray, rollout_in(*rollout));
+    CO_TRY(const auto done, co_await service::start_gray_change_request(context, call, std::move(wanted), gray));
+    co_return co_await changed_answer(context, std::move(call), 202, done, gray.name);
   }
   CO_TRY(const service::Change change, co_await service::publish_change_request(context, call, std::move(wanted)));
   co_return committed_answer(change);

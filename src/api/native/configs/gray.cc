@@ -55,16 +55,6 @@ Counts count_instances(const service::Context& context, const std::vector<GrayRe
   return counts;
 }
 
-// Whether this node knows instances of the config, and the gray release selects none of them.
-bool selects_no_instance(const service::Context& context, const GrayRelease& release) {
-  if (context.instances == nullptr) return false;
-  const auto known = context.instances->list(release.key, false, context.clock.wall());
-  return !known.empty() && std::ranges::none_of(known, [&](const service::Instance& each) {
-    const ReleasePtr given = context.view.find(release.key, each.who);
-    return given && given->gray_name == release.name;
-  });
-}
-
 json::object gray_json(const GrayRelease& release, const Counts& counts) {
   const auto instances = counts.find({release.key, release.name});
   json::object out{{"key", release.key},
@@ -120,7 +110,7 @@ Task<Result<http::Response>> put_gray(service::Context& context, service::Call c
   if (call.dry_run) co_return http::Response(204);
   json::object out = gray_json(changed.release, count_instances(context, {changed.release}));
   add_warnings(out, changed.warnings);
-  if (selects_no_instance(context, changed.release)) out["selects_no_instance"] = true;
+  if (service::selects_no_instance(context, {changed.release.key}, name)) out["selects_no_instance"] = true;
   http::Response response = json_response(changed.created ? 201 : 200, out);
   mark_repeated(response, changed.repeated);
   co_return response;
