@@ -56,7 +56,7 @@ std::vector<ExternalServer> external_servers_of(const Topology& topology, const 
   return servers;
 }
 
-std::string reach_script(const ExternalServer& server) {
+std::string connection_script(const ExternalServer& server) {
   std::string lines;
   for (const HostAndPort& address : server.addresses)
     lines += fmt::format("{}{} {}", lines.empty() ? "" : "\n", address.host, address.port);
@@ -116,7 +116,7 @@ CheckResult login_from_here(const Hosts& hosts, const Host& host, const External
   const auto run = [&](const std::string& script) {
     return here->run("bash -eu" + here_document(script), {hosts.clock, hosts.clock.now() + kExternalTimeout});
   };
-  if (const auto reached = run(reach_script(server)); !reached || !reached->good()) return later;
+  if (const auto reached = run(connection_script(server)); !reached || !reached->good()) return later;
   CheckResult result = result_of_script(host, login_name(server), run(login_script(server, local, program.string())));
   // These rules depend on the address of the client.
   if (result.message.contains("no pg_hba.conf entry") || result.message.contains("pg_hba.conf rejects")) return later;
@@ -138,7 +138,7 @@ std::vector<CheckResult> check_external(const Hosts& hosts, const Host& host, co
   for (const auto& [setting, file] : files_on_host(given_settings(hosts.topology.app, host.name)))
     results.push_back(check("file " + file, host_script("external", "check_node_file", {{"file", file}})));
   for (const ExternalServer& server : external_servers_of(hosts.topology, host.name)) {
-    results.push_back(check(fmt::format("connection to {}", server.name), reach_script(server)));
+    results.push_back(check(fmt::format("connection to {}", server.name), connection_script(server)));
     if (results.back().verdict == Verdict::fail) continue;
     CheckResult login = check(login_name(server), login_script(server, local, kBinary));
     if (login.verdict == Verdict::not_tested) login = login_from_here(hosts, host, server, local, own_program);
