@@ -146,6 +146,16 @@ std::string connection_to_rewind(const Topology& topology, const Host& replica) 
   return connection_as(topology, replica, kRewindRole) + " dbname=postgres";
 }
 
+std::string connection_to_database(const Topology& topology, const Host& reader) {
+  return fmt::format("{} dbname={}", connection_as(topology, reader, topology.database->username),
+                     topology.database->database);
+}
+
+std::string access_to_database(const Database& database, const Host& reader) {
+  return fmt::format(R"({} "{}" "{}" {} scram-sha-256)", speaks_tls(database) ? "hostssl" : "host", database.database,
+                     database.username, only(reader));
+}
+
 std::string quoted_setting(std::string_view value) {
   std::string text = "'";
   for (const char c : value) {
@@ -165,10 +175,13 @@ std::vector<std::string> hosts_of(const Database& database) {
   return hosts;
 }
 
-std::string psql_function(const Database& database, std::string_view name) {
-  return fmt::format(
-      "cd /\npsql() {{ runuser -u postgres -- /usr/bin/psql -XAtq -p {} -d {} -v ON_ERROR_STOP=1 -c \"$1\"; }}\n",
-      database.port, shell_word(name));
+ShellVariables database_variables(const Database& database) {
+  return {{"kept", std::string(kKept)},
+          {"database_port", fmt::to_string(database.port)},
+          {"database_unit", std::string(kDatabaseUnit)},
+          {"database_data", std::string(kDatabaseData)},
+          {"database_programs", "/usr/lib/postgresql/VERSION/bin"},
+          {"database_settings", "/etc/postgresql/VERSION/main/postgresql.conf"}};
 }
 
 std::string replication_slot(std::string_view host_name) {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "deploy/files/secrets.h"
+#include "deploy/steps/shell_script.h"
 #include "deploy/steps/step.h"
 #include "deploy/topology/topology.h"
 
@@ -14,7 +15,6 @@ namespace cc::deploy {
 // Each release of Debian has its own version of PostgreSQL. as_root() replaces VERSION by that of the host.
 inline constexpr std::string_view kDatabaseUnit = "postgresql@VERSION-main.service";
 inline constexpr std::string_view kDatabaseData = "/var/lib/postgresql/VERSION/main";
-inline constexpr std::string_view kStandbySignal = "/var/lib/postgresql/VERSION/main/standby.signal";  // on replicas
 inline constexpr std::string_view kDatabaseSettings = "/etc/postgresql/VERSION/main/conf.d/config-center.conf";
 inline constexpr std::string_view kDatabaseAccess = "/etc/postgresql/VERSION/main/pg_hba.conf";
 inline constexpr std::string_view kDatabasePasswords = "/var/lib/postgresql/config-center.pgpass";
@@ -42,8 +42,13 @@ std::string connection_to_primary(const Topology& topology, const Host& replica)
 // The same connection string for pg_rewind.
 std::string connection_to_rewind(const Topology& topology, const Host& replica);
 
-// A shell function: `psql "SELECT 1"` queries a database on the host as the system user postgres.
-std::string psql_function(const Database& database, std::string_view name = "postgres");
+// The connection string with which another host reads the database on the primary as the nodes' user, and the line of
+// pg_hba.conf that allows it.
+std::string connection_to_database(const Topology& topology, const Host& reader);
+std::string access_to_database(const Database& database, const Host& reader);
+
+// The variables that scripts/postgresql.sh needs, and $kept.
+ShellVariables database_variables(const Database& database);
 
 // Creates the roles, the database, and a replication slot for each replica, on the running primary.
 Step roles_step(const Topology& topology, const Secrets& secrets);

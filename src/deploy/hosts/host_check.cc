@@ -6,7 +6,6 @@
 #include <fmt/ranges.h>
 
 #include "deploy/files/cache.h"
-#include "deploy/files/node_service.h"
 #include "deploy/steps/shell_script.h"
 #include "deploy/topology/ports.h"
 
@@ -122,11 +121,8 @@ class HostCheck {
   }
 
   void dependencies() {
-    const auto& required = topology_.requirements.software.dependencies;
-    for (const auto& dependency : required)
+    for (const auto& dependency : topology_.requirements.software.dependencies)
       package(dependency.name, dependency.version);
-    const bool named = std::ranges::find(required, kDumpPackage, &Requirements::Dependency::name) != required.end();
-    if (!named && backs_up_archive(topology_.app, host_.name)) package(std::string(kDumpPackage), {});
   }
 
   void rights() {
@@ -235,13 +231,9 @@ std::string repair_script(const Topology& topology, const Host& host, const Fact
     if (found != facts.kernel_settings.end() && found->second < each.least)
       settings += fmt::format("# {}\n{} = {}\n", each.why, each.name, each.least);
   }
-  if (!settings.empty()) {
-    constexpr std::string_view kFile = "/etc/sysctl.d/60-config-center.conf";
-    script += fmt::format("cat >{0}{1}sysctl -q -p {0} || true\n", kFile,
-                          here_document("# Written by config-center check --fix.\n" + settings));
-  }
+  if (!settings.empty()) script += host_script("repair", "set_kernel_settings", {{"settings", settings}});
   if (facts.clock_offset && std::chrono::abs(*facts.clock_offset) >= kClockWarns)
-    script += "systemctl is-active --quiet chrony ntp || systemctl enable --now --quiet systemd-timesyncd\n";
+    script += host_script("repair", "synchronise_clock");
   return script;
 }
 

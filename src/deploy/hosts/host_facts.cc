@@ -4,75 +4,16 @@
 #include <charconv>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/text/text.h"
-#include "deploy/files/node_service.h"
+#include "deploy/steps/install.h"
+#include "deploy/steps/shell_script.h"
 
 namespace cc::deploy {
 namespace {
 
 using std::chrono::milliseconds;
-
-// Each result is a line "name=value". Unknown values have no line.
-constexpr std::string_view kAsk = R"sh(
-export LC_ALL=C PATH="$PATH:/usr/sbin:/sbin"
-cores=$(lscpu -p=CORE,SOCKET 2>/dev/null | grep -v '^#' | sort -u | wc -l)
-[ "$cores" -gt 0 ] && echo "cores=$cores"
-echo "threads=$(getconf _NPROCESSORS_ONLN)"
-mhz=$(lscpu 2>/dev/null | sed -n 's/^CPU max MHz: *//p')
-[ -n "$mhz" ] || mhz=$(sed -n 's/^cpu MHz[^0-9]*//p' /proc/cpuinfo | sort -n | tail -1)
-[ -n "$mhz" ] && echo "mhz=$mhz"
-sed -n 's/^MemTotal: *\([0-9]*\) kB/memory_kb=\1/p; s/^SwapTotal: *\([0-9]*\) kB/swap_kb=\1/p' /proc/meminfo
-(. /etc/os-release && echo "os=$ID" && echo "version=$VERSION_ID")
-echo "architecture=$(uname -m)"
-echo "kernel=$(uname -r)"
-libc=$(getconf GNU_LIBC_VERSION 2>/dev/null) && echo "libc=${libc#glibc }"
-[ -d /run/systemd/system ] && echo "systemd=yes"
-[ "$(id -u)" = 0 ] && echo "root=yes"
-[ "$(id -u)" != 0 ] && sudo -n true 2>/dev/null && echo "root=yes"
-[ -d /var/lib/config-center-deployment ] && echo "installed=yes"
-package() {
-  found=$(dpkg-query -W -f='${db:Status-Abbrev} ${Version}' "$1" 2>/dev/null)
-  case "$found" in ii*) echo "package=$1 ${found#* }"; return;; esac
-  offered=$(apt-cache policy "$1" 2>/dev/null | sed -n 's/^ *Candidate: *//p')
-  [ -n "$offered" ] && [ "$offered" != "(none)" ] && echo "installable=$1 $offered"
-}
-stdcxx=$(dpkg-query -W -f='${Version}' libstdc++6 2>/dev/null) && echo "libstdcxx=$stdcxx"
-echo "open_files=$(sh -c 'ulimit -Hn')"
-for each in net.core.somaxconn vm.overcommit_memory fs.file-max; do
-  value=$(cat /proc/sys/$(echo $each | tr . /) 2>/dev/null) && echo "setting=$each $value"
-done
-for each in /etc /opt /var/lib; do
-  case ",$(findmnt -no OPTIONS -T $each 2>/dev/null)," in *,ro,*) echo "read_only=$each" ;; esac
-done
-ss -Hltn 2>/dev/null | awk '{sub(/.*:/, "", $4); print "port=" $4}'
-)sh";
-
-constexpr std::string_view kMeasure = R"sh(
-iops= bandwidth=
-there="$data"; while [ ! -d "$there" ]; do there=$(dirname "$there"); done
-df -Pk "$there" | awk 'NR==2 {print "disk_kb=" $4}'
-[ -w "$there" ] || there=/var/tmp
-file=$(mktemp -p "$there" .config-center-check.XXXXXX) && {
-  trap 'rm -f "$file"' EXIT
-  begun=$(date +%s%N)
-  dd if=/dev/zero of="$file" bs=4k count=500 oflag=direct,dsync conv=notrunc 2>/dev/null &&
-    iops=$(awk -v t="$(( $(date +%s%N) - begun ))" 'BEGIN {print 500 * 1e9 / t}')
-  begun=$(date +%s%N)
-  dd if=/dev/zero of="$file" bs=1M count=64 oflag=direct conv=notrunc,fdatasync 2>/dev/null &&
-    bandwidth=$(awk -v t="$(( $(date +%s%N) - begun ))" 'BEGIN {print 67.108864 * 1e9 / t}')
-  # Of the terse form (version 3): the 48th is KiB/s written, the 49th is writes in a second.
-  measured() { fio --name=check --filename="$file" --size=64M --direct=1 --output-format=terse --terse-version=3 "$@" 2>/dev/null; }
-  if command -v fio >/dev/null; then
-    found=$(measured --rw=randwrite --bs=4k --sync=dsync --time_based --runtime=2 | cut -d';' -f49)
-    [ -n "$found" ] && iops=$found
-    found=$(measured --rw=write --bs=1M --end_fsync=1 | cut -d';' -f48)
-    [ -n "$found" ] && bandwidth=$(awk -v k="$found" 'BEGIN {print k * 1.024 / 1000}')
-  fi
-  [ -n "$iops" ] && echo "iops=$iops"
-  [ -n "$bandwidth" ] && echo "bandwidth=$bandwidth"
-}
-)sh";
 
 std::optional<double> number_of(std::string_view text) {
   double number = 0;
@@ -113,6 +54,10 @@ void read_line(Facts& facts, std::string_view name, std::string_view value) {
   if (name == "os") facts.os = value;
   if (name == "version") facts.version = value;
   if (name == "architecture") facts.architecture = value;
+  if (name == "package_architecture") facts.package_architecture = value;
+  if (name == "postgresql_cluster") facts.postgresql_clusters.insert(major_version(value));
+  if (name == "redis_runs") facts.redis_runs = true;
+  if (name == "package_lists") facts.has_package_lists = true;
   if (name == "kernel") facts.kernel = value;
   if (name == "libc") facts.libc = value;
   if (name == "libstdcxx") facts.libstdcxx = value;
@@ -140,25 +85,16 @@ void read_line(Facts& facts, std::string_view name, std::string_view value) {
   }
 }
 
-}  // namespace
-
-std::string facts_script(const Topology& topology, const Host& host) {
-  std::string script(kAsk);
-  for (const auto& dependency : topology.requirements.software.dependencies)
-    script += fmt::format("package '{}'\n", dependency.name);
-  if (backs_up_archive(topology.app, host.name)) script += fmt::format("package '{}'\n", kDumpPackage);
-  script += fmt::format("data='{}'\n{}", topology.app.data_dir, kMeasure);
-  // The average of five pings, with a timeout of one second each.
-  for (const Host& other : topology.hosts) {
-    if (other.name == host.name) continue;
-    script += fmt::format("getent ahosts '{0}' >/dev/null || echo 'unresolved={0}'\n", other.address);
-    script += fmt::format(
-        "ping -c 5 -i 0.2 -W 1 -q '{0}' 2>/dev/null | sed -n 's|^rtt[^=]*= [0-9.]*/\\([0-9.]*\\)/.*|latency={0} "
-        "\\1|p'\n",
-        other.address);
-  }
-  return script + "echo done=yes\n";
+// Not as root: one of the facts is whether that is possible.
+Result<Facts> describe(Connection& connection, std::string_view function, const std::vector<std::string>& packages,
+                       const ShellVariables& more, const Deadline& until) {
+  const std::string script =
+      host_script("facts", function, more + ShellVariables{{"packages", fmt::format("{}", fmt::join(packages, " "))}});
+  TRY(const ProcessResult finished, connection.run("bash" + here_document(script), until));
+  return read_facts(finished.output);
 }
+
+}  // namespace
 
 Result<Facts> read_facts(std::string_view lines) {
   Facts facts;
@@ -175,10 +111,20 @@ Result<Facts> read_facts(std::string_view lines) {
   return facts;
 }
 
+Result<Facts> ask_system(Connection& connection, const Topology& topology, const Host& host, const Deadline& until) {
+  return describe(connection, "describe_system", packages_of(topology, host), {}, until);
+}
+
 Result<Facts> ask_facts(Connection& connection, const Topology& topology, const Host& host, const Clock& clock,
                         const Deadline& until) {
-  TRY(const ProcessResult finished, connection.run(facts_script(topology, host), until));
-  TRY(Facts facts, read_facts(finished.output));
+  std::vector<std::string> packages = packages_of(topology, host);
+  for (const auto& dependency : topology.requirements.software.dependencies)
+    packages.push_back(dependency.name);
+  std::string others;
+  for (const Host& other : topology.hosts)
+    if (other.name != host.name) others += " " + other.address;
+  const ShellVariables variables{{"kept", std::string(kKept)}, {"data", topology.app.data_dir}, {"others", others}};
+  TRY(Facts facts, describe(connection, "describe_host", packages, variables, until));
   const Wall before = clock.wall();
   TRY(const ProcessResult told, connection.run("date +%s%3N\n", until));
   const Wall after = clock.wall();

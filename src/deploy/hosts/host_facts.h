@@ -23,6 +23,10 @@ struct Facts {
   std::optional<double> iops;                // synchronous writes of 4 KiB
   std::optional<double> bandwidth;           // MB/s, without the page cache
   std::string os, version, architecture, kernel, libc, libstdcxx;
+  std::string package_architecture;             // "amd64"
+  std::set<unsigned long> postgresql_clusters;  // the versions that have a cluster "main"
+  bool redis_runs = false;
+  bool has_package_lists = false;                        // otherwise nothing is known to be installable
   std::optional<std::uint64_t> open_files;               // limit for a process
   std::map<std::string, std::uint64_t> kernel_settings;  // "net.core.somaxconn"
   std::set<std::string> read_only;                       // folders that must be writable but are not
@@ -37,12 +41,14 @@ struct Facts {
   std::optional<std::chrono::milliseconds> clock_offset;  // relative to this machine's clock
 };
 
-// The script that collects the facts. It changes nothing, except for a temporary file on the disk of the data folder.
-std::string facts_script(const Topology& topology, const Host& host);
-// Parses the script's output. invalid_argument if it has another format.
+// Parses the output of scripts/facts.sh. invalid_argument if it has another format.
 Result<Facts> read_facts(std::string_view lines);
 
-// Runs the script on a host. Blocks for some seconds.
+// Collects only the facts that check_system() needs, which is fast.
+Result<Facts> ask_system(Connection& connection, const Topology& topology, const Host& host, const Deadline& until);
+
+// Collects all facts. Blocks for some seconds. Changes nothing, except for a temporary file on the disk of the data
+// folder.
 Result<Facts> ask_facts(Connection& connection, const Topology& topology, const Host& host, const Clock& clock,
                         const Deadline& until);
 

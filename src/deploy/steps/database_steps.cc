@@ -7,11 +7,6 @@
 namespace cc::deploy {
 namespace {
 
-// Contains the roles and slots that were created.
-std::string made_file() {
-  return std::string(kKept) + "/database";
-}
-
 std::string identifier(std::string_view name) {
   return fmt::format("\"{}\"", name);
 }
@@ -62,72 +57,26 @@ std::string statements(const Topology& topology, const Secrets& secrets) {
 
 Step roles_step(const Topology& topology, const Secrets& secrets) {
   const std::string sql = statements(topology, secrets);
-  const std::string made = made_file(), sum = sha256_hex(sql);
-  return {
-      .host = topology.database->primary,
-      .name = "roles and database of PostgreSQL",
-      .check = fmt::format("[ \"$(cat {} 2>/dev/null)\" = {} ] && exit 0\necho 'will be created'; exit 1\n", made, sum),
-      // No replica exists yet that could confirm a commit.
-      .action =
-          fmt::format("[ ! -f {standby} ] || {{ echo 'this host is a replica; to make it the primary: config-center "
-                      "failover database --to {primary}' >&2; exit 1; }}\n"
-                      "cd /; PGOPTIONS='-c synchronous_commit=local' runuser -u postgres -- psql -X -q -p {port} -v "
-                      "ON_ERROR_STOP=1 >/dev/null{sql}"
-                      "install -d -m 0700 {kept}; echo {sum} >{made}\n",
-                      fmt::arg("standby", kStandbySignal), fmt::arg("primary", topology.database->primary),
-                      fmt::arg("port", topology.database->port), fmt::arg("sql", here_document(sql)),
-                      fmt::arg("kept", kKept), fmt::arg("sum", sum), fmt::arg("made", made)),
-      .undo = ""};
+  const ShellVariables variables = database_variables(*topology.database) +
+                                   ShellVariables{{"checksum", sha256_hex(sql)}, {"host", topology.database->primary}};
+  return {.host = topology.database->primary,
+          .name = "roles and database of PostgreSQL",
+          .check = host_script("database", "check_roles", variables),
+          .action = host_script("database", "create_roles", variables + ShellVariables{{"statements", sql}}),
+          .undo = ""};
 }
 
 Step copy_step(const Topology& topology, const Host& replica) {
-  return {
-      .host = replica.name,
-      .name = "copy of the primary's data",
-      .check = fmt::format("[ -f {} ] && exit 0\necho 'will be created'; exit 1\n", kStandbySignal),
-      .action = fmt::format(
-          "data={data}; cd /\n"
-          // The slots are deleted with the data. If this host becomes the primary again, they are created again.
-          "rm -f {made}\n"
-          "as_postgres() {{ runuser -u postgres -- \"$@\"; }}\n"
-          // Data with the same system identifier belong to an old primary or a replica. pg_rewind removes the changes
-          // that the new primary does not have, if possible.
-          "here=$(/usr/lib/postgresql/VERSION/bin/pg_controldata $data 2>/dev/null | sed -n 's/^Database system "
-          "identifier: *//p')\n"
-          "there=$(as_postgres psql -wXAtq -d {replication} -c IDENTIFY_SYSTEM | cut -d'|' -f1)\n"
-          "if [ -n \"$here\" ] && [ \"$here\" = \"$there\" ]; then\n"
-          "  systemctl stop {unit}\n"
-          "  if as_postgres /usr/lib/postgresql/VERSION/bin/pg_rewind -D $data --source-server={rewind} "
-          "--config-file=/etc/postgresql/VERSION/main/postgresql.conf >/dev/null; then\n"
-          // After a planned failover there is nothing to rewind, and the slots of the old primary are still there.
-          "    rm -rf $data/pg_replslot/*\n"
-          "    as_postgres touch $data/standby.signal; exit 0\n"
-          "  fi\n"
-          "else\n"
-          // PostgreSQL's own databases have lower numbers.
-          "  for each in $data/base/*; do\n"
-          "    case ${{each##*/}} in ''|*[!0-9]*) continue ;; esac\n"
-          "    if [ ${{each##*/}} -ge 16384 ]; then\n"
-          "      echo \"$data contains another database, which a copy of the primary would replace: move it away "
-          "first\" "
-          ">&2; exit 1\n"
-          "    fi\n"
-          "  done\n"
-          "fi\n"
-          "systemctl stop {unit}\n"
-          "rm -rf $data.new; cd /\n"
-          "runuser -u postgres -- pg_basebackup -d {connection} -D $data.new -X stream -S {slot} -c fast\n"
-          "as_postgres touch $data.new/standby.signal\n"
-          "chmod 0700 $data.new\n"
-          "rm -rf $data; mv $data.new $data\n",
-          fmt::arg("data", kDatabaseData), fmt::arg("unit", kDatabaseUnit),
-          fmt::arg("connection", shell_word(connection_to_primary(topology, replica))), fmt::arg("made", made_file()),
-          fmt::arg("replication",
-                   shell_word(connection_to_primary(topology, replica) + " dbname=replication replication=true")),
-          fmt::arg("rewind", shell_word(connection_to_rewind(topology, replica))),
-          fmt::arg("slot", replication_slot(replica.name))),
-      .undo = "",
-      .timeout = std::chrono::hours(6)};
+  const ShellVariables variables =
+      database_variables(*topology.database) + ShellVariables{{"replication", connection_to_primary(topology, replica)},
+                                                              {"rewinding", connection_to_rewind(topology, replica)},
+                                                              {"slot", replication_slot(replica.name)}};
+  return {.host = replica.name,
+          .name = "copy of the primary's data",
+          .check = host_script("database", "check_copy", variables),
+          .action = host_script("database", "copy_primary", variables),
+          .undo = "",
+          .timeout = std::chrono::hours(6)};
 }
 
 }  // namespace cc::deploy

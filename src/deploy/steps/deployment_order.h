@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <string_view>
 
 #include "base/system/file.h"
 #include "deploy/files/secrets.h"
@@ -26,6 +27,10 @@ struct DesiredState {
   std::optional<KeptBackup> data = {};
   Path work = {};
 };
+
+// Names of stages: that which stops services that no longer belong to their hosts, and that after which the primary of
+// PostgreSQL can be used.
+inline constexpr std::string_view kRemovedServicesStage = "no longer", kDatabaseRolesStage = "database roles";
 
 // Installs packages and files, and starts the services in the order of their dependencies.
 Stages stages_of(const DesiredState& desired);

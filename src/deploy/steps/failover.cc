@@ -18,39 +18,63 @@ using namespace std::chrono_literals;
 constexpr std::string_view kPromotion = "promote to primary of PostgreSQL";
 
 Step fence(const Topology& after, const std::string& old_primary) {
-  const Database& database = *after.database;
+  const ShellVariables variables =
+      database_variables(*after.database) + ShellVariables{{"successor", after.database->primary}};
   return {.host = old_primary,
           .name = "stop the old primary of PostgreSQL",
-          .check = fmt::format(
-              "[ -f {} ] && exit 0\nsystemctl is-active --quiet {} || exit 0\necho 'will be stopped'; exit 1\n",
-              kStandbySignal, kDatabaseUnit),
-          // On a clean stop, PostgreSQL sends all remaining data to the replicas.
-          .action = psql_function(database) +
-                    fmt::format("[ \"$(psql \"SELECT count(*) FROM pg_stat_replication WHERE application_name = '{0}' "
-                                "AND state = 'streaming'\")\" = 1 ] || {{ echo '{0} is not connected to the primary, "
-                                "so data would be lost: fix the replication first' >&2; exit 1; }}\n"
-                                "psql CHECKPOINT\n"
-                                "systemctl stop {1}\n",
-                                database.primary, kDatabaseUnit),
+          .check = host_script("database", "check_fenced", variables),
+          .action = host_script("database", "fence", variables),
           .undo = ""};
 }
 
 Step promote(const Topology& after) {
-  const Database& database = *after.database;
-  return {.host = database.primary,
+  const ShellVariables variables = database_variables(*after.database);
+  return {.host = after.database->primary,
           .name = std::string(kPromotion),
-          .check = fmt::format("[ -f {} ] || exit 0\necho 'will be promoted'; exit 1\n", kStandbySignal),
-          // The second CHECKPOINT is for pg_rewind, which reads the new timeline from it.
-          .action = psql_function(database) +
-                    "for i in $(seq 1 100); do\n"
-                    "  [ \"$(psql 'SELECT pg_last_wal_receive_lsn() = pg_last_wal_replay_lsn()')\" = t ] && break\n"
-                    "  sleep 0.2\n"
-                    "done\n"
-                    "[ \"$(psql 'SELECT pg_promote(true, 60)')\" = t ] || { echo 'the promotion timed out after a "
-                    "minute' >&2; exit "
-                    "1; }\n"
-                    "psql CHECKPOINT\n",
+          .check = host_script("database", "check_promoted", variables),
+          .action = host_script("database", "promote", variables),
           .undo = ""};
+}
+
+Stage no_replicas_stage(const Database& database) {
+  Stage stage{.name = "new hosts of the database"};
+  for (const std::string& host : hosts_of(database)) {
+    stage.steps.push_back({.host = host,
+                           .name = "PostgreSQL is no replica",
+                           .check = host_script("database_move", "check_no_replica", database_variables(database)),
+                           .action = host_script("database_move", "refuse_replica", database_variables(database)),
+                           .undo = ""});
+  }
+  return stage;
+}
+
+Step read_only_step(const Topology& before, const Host& successor) {
+  const ShellVariables variables = database_variables(*before.database) +
+                                   ShellVariables{{"access_file", std::string(kDatabaseAccess)},
+                                                  {"access", access_to_database(*before.database, successor)}};
+  return {.host = before.database->primary,
+          .name = "make the old primary of PostgreSQL read-only",
+          .check = host_script("database_move", "check_read_only", variables),
+          .action = host_script("database_move", "make_read_only", variables),
+          .undo = host_script("database_move", "make_writable", variables)};
+}
+
+Step dump_step(const DesiredState& after, const Topology& before, const Host& successor) {
+  const Database& database = *after.topology.database;
+  const ShellVariables variables =
+      database_variables(database) + ShellVariables{{"name", database.database},
+                                                    {"owner", database.username},
+                                                    {"password", after.secrets.database},
+                                                    {"source", connection_to_database(before, successor)},
+                                                    {"marker", after.run.kept() + "/database-moved"},
+                                                    {"message", "will be created"}};
+  return {.host = successor.name,
+          .name = "copy of the primary's data",
+          .check = host_script("common", "check_marker", variables),
+          .action =
+              host_script("database_move", "copy_database", variables) + host_script("common", "set_marker", variables),
+          .undo = "",
+          .timeout = 6h};
 }
 
 }  // namespace
@@ -59,9 +83,7 @@ Result<std::string> most_advanced_replica(const Hosts& hosts, const Database& da
   std::string best, troubles;
   std::uint64_t most = 0;
   for (const std::string& replica : database.replicas) {
-    const std::string script = psql_function(database) +
-                               "psql \"SELECT pg_wal_lsn_diff(COALESCE(pg_last_wal_receive_lsn(), "
-                               "pg_last_wal_replay_lsn()), '0/0')::bigint\"\n";
+    const std::string script = host_script("database", "received_position", database_variables(database));
     const auto told =
         hosts.connect(hosts.topology.host(replica))->run(as_root(script), {hosts.clock, hosts.clock.now() + 30s});
     const auto at = told && told->good() ? parse_uint(trim(told->output), "position") : parse_uint("", "position");
@@ -87,6 +109,26 @@ Stages database_failover(const DesiredState& after, const std::string& old_prima
   return stages;
 }
 
+Stages database_move(const DesiredState& after, const Topology& before) {
+  const Host& successor = after.topology.host(after.topology.database->primary);
+  Stages stages{no_replicas_stage(*after.topology.database)};
+  for (Stage& stage : stages_of(after)) {
+    if (stage.name == kRemovedServicesStage) continue;
+    std::erase_if(stage.steps, [&](const Step& step) { return step.host != successor.name; });
+    stages.push_back(std::move(stage));
+    if (stages.back().name == kDatabaseRolesStage) break;
+  }
+  stages.push_back({.name = "fence", .steps = {read_only_step(before, successor)}});
+  stages.push_back({.name = "move", .steps = {dump_step(after, before, successor)}});
+  return stages;
+}
+
+Stages after_database_move(const DesiredState& after) {
+  Stages stages = stages_of(after);
+  std::ranges::stable_partition(stages, [](const Stage& stage) { return stage.name != kRemovedServicesStage; });
+  return stages;
+}
+
 std::string promoted_by_failed_failover(const std::vector<Record>& records) {
   for (const Record& record : std::views::reverse(records)) {
     const bool is_completed = !record.state.empty() || record.operation == "destroy";
@@ -100,27 +142,15 @@ std::string promoted_by_failed_failover(const std::vector<Record>& records) {
 }
 
 Stages cache_failover(const Topology& topology, const Secrets& secrets, const Run& run) {
-  const Cache& cache = *topology.cache;
-  const std::string done = run.kept() + "/cache-failover";
+  const Host& host = topology.host(topology.cache->sentinels.front());
+  const ShellVariables variables =
+      cache_role_variables(topology, secrets, host) +
+      ShellVariables{{"marker", run.kept() + "/cache-failover"}, {"message", "will be selected by the Sentinels"}};
   Step step{
-      .host = cache.sentinels.front(),
+      .host = host.name,
       .name = "promote another Redis to primary",
-      .check = fmt::format("[ -e {} ] && exit 0\necho 'will be selected by the Sentinels'; exit 1\n", done),
-      .action = fmt::format(
-          "ask() {{ {} sentinel \"$@\"; }}\n"
-          "primary() {{ ask get-master-addr-by-name {name} | head -1; }}\n"
-          "before=$(primary)\n"
-          "said=$(ask failover {name}); [ \"$said\" = OK ] || {{ echo \"the Sentinels refused the failover: $said\" "
-          ">&2; exit 1; }}\n"
-          "for i in $(seq 1 150); do\n"
-          "  now=$(primary)\n"
-          "  if [ -n \"$now\" ] && [ \"$now\" != \"$before\" ]; then install -d -m 0700 {run}; touch {done}; exit 0; "
-          "fi\n"
-          "  sleep 0.2\n"
-          "done\n"
-          "echo \"the primary is still $before after 30 seconds\" >&2; exit 1\n",
-          redis_command(topology, secrets, cache.sentinel_port), fmt::arg("name", cache.primary_name),
-          fmt::arg("run", run.kept()), fmt::arg("done", done)),
+      .check = host_script("common", "check_marker", variables),
+      .action = host_script("cache_roles", "fail_over", variables) + host_script("common", "set_marker", variables),
       .undo = ""};
   return {{.name = "failover", .steps = {std::move(step)}}};
 }

@@ -23,6 +23,14 @@ Stages database_failover(const DesiredState& after, const std::string& old_prima
 // primary. Empty if there is none. `records`: of the installation, the newest last.
 std::string promoted_by_failed_failover(const std::vector<Record>& records);
 
+// Moves the database to hosts that cannot be replicas, because they have another major version, in two operations.
+// The first makes the old primary read-only, and copies its data to the new one. No node knows that yet, so it can be
+// undone. The second must not be undone: it is a deployment that stops the old servers last, so that nodes can always
+// read.
+Stages database_move(const DesiredState& after, const Topology& before);
+Stages after_database_move(const DesiredState& after);
+
+// Refuses while a replica has an older major version than another server.
 Stages cache_failover(const Topology& topology, const Secrets& secrets, const Run& run);
 
 }  // namespace cc::deploy

@@ -4,10 +4,12 @@
 #include <set>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/text/text.h"
 #include "deploy/files/database.h"
 #include "deploy/files/node_files.h"
+#include "deploy/topology/debian_releases.h"
 #include "deploy/topology/ports.h"
 
 namespace cc::deploy {
@@ -38,6 +40,7 @@ class Check {
     members();
     counts();
     words();
+    software();
     secrets();
     virtual_address();
     tls();
@@ -154,6 +157,31 @@ class Check {
       }
       if (cache->replicas.empty())
         wrong("components.cache.sentinels", "there is no replica that the Sentinels could promote");
+    }
+  }
+
+  // No host that can be deployed to would meet these requirements.
+  void software() {
+    const auto& required = topology_.requirements.software;
+    if (!required.os.name.empty() && required.os.name != "debian")
+      return wrong("requirements.software.os.name",
+                   fmt::format("\"{}\" cannot be deployed to: use debian", required.os.name));
+    std::vector<DebianRelease> releases(kDebianReleases.begin(), kDebianReleases.end());
+    std::erase_if(releases, [&](const DebianRelease& each) { return !required.os.version.contains(each.version); });
+    if (releases.empty()) return wrong("requirements.software.os.version", "only Debian 12 and 13 can be deployed to");
+    for (const auto& dependency : required.dependencies) {
+      const bool is_postgresql = dependency.name == "postgresql";
+      if (!is_postgresql && dependency.name != "redis-server") continue;
+      std::vector<std::string> offered;
+      std::erase_if(releases, [&](const DebianRelease& each) {
+        const std::string_view version = is_postgresql ? each.postgresql : each.redis;
+        offered.push_back(fmt::format("{} (Debian {})", version, each.version));
+        return !dependency.version.allows_one_of(version);
+      });
+      if (!releases.empty()) continue;
+      return wrong("requirements.software.dependencies",
+                   fmt::format("{} \"{}\" cannot be deployed; the allowed systems have {}", dependency.name,
+                               dependency.version.to_string(), fmt::join(offered, ", ")));
     }
   }
 

@@ -41,6 +41,7 @@ Member member_of(const std::string& text, const YAML::Node& node) {
 }
 
 std::string with_host(std::string text, const YAML::Node& list, const std::string& host) {
+  if (list.size() == 0) return text.insert(static_cast<std::size_t>(list.Mark().pos) + 1, host);  // "[]"
   const Member last = member_of(text, list[list.size() - 1]);
   if (list.Style() == YAML::EmitterStyle::Flow) return text.insert(last.end, ", " + host);
   const auto line = text.rfind('\n', last.begin) + 1;  // 0 if there is no newline before it
@@ -50,6 +51,11 @@ std::string with_host(std::string text, const YAML::Node& list, const std::strin
 
 std::string without_host(std::string text, const YAML::Node& list, std::size_t which) {
   const Member member = member_of(text, list[which]);
+  if (list.size() == 1) {
+    const auto begin = static_cast<std::size_t>(list.Mark().pos);
+    if (list.Style() != YAML::EmitterStyle::Flow) return text.replace(begin, member.end - begin, "  []");
+    return text.replace(begin, text.find(']', member.end) - begin, "[");
+  }
   if (list.Style() != YAML::EmitterStyle::Flow) {
     const auto line = text.rfind('\n', member.begin) + 1;
     return text.erase(line, std::min(text.find('\n', member.end), text.size() - 1) + 1 - line);
@@ -92,12 +98,29 @@ Result<std::string> with_primary(std::string_view text, const Topology& topology
                   database.primary));
 }
 
+Result<std::string> with_database_on(std::string_view text, const Topology& topology,
+                                     const std::vector<std::string>& hosts) {
+  const Database& database = *topology.database;
+  auto changed = without_hosts(text, "database.replicas", database.replicas);
+  if (changed) changed = with_hosts(*changed, "database.replicas", {hosts.begin() + 1, hosts.end()});
+  try {
+    if (changed && replace_scalar(*changed, YAML::Load(*changed)["components"]["database"]["primary"], database.primary,
+                                  hosts.front()))
+      return changed;
+  } catch (const YAML::Exception& exception) {
+    return fail(Code::invalid_argument, fmt::format("cannot parse the topology: {}", exception.what()));
+  }
+  return fail(Code::invalid_argument,
+              "components.database cannot be changed automatically: it needs a plain primary and a list of replicas, "
+              "which may be []");
+}
+
 Result<std::string> with_hosts(std::string_view text, std::string_view list, const std::vector<std::string>& hosts) {
   std::string changed(text);
   try {
     for (const std::string& host : hosts) {
       const YAML::Node node = find_list(changed, list);
-      if (!node.IsSequence() || node.size() == 0) return by_hand(list);
+      if (!node.IsSequence()) return by_hand(list);
       for (const YAML::Node& member : node) {
         if (member.Scalar() == host)
           return fail(Code::invalid_argument, fmt::format("components.{} already contains {}", list, host));
@@ -115,7 +138,7 @@ Result<std::string> without_hosts(std::string_view text, std::string_view list, 
   try {
     for (const std::string& host : hosts) {
       const YAML::Node node = find_list(changed, list);
-      if (!node.IsSequence() || node.size() < 2) return by_hand(list);
+      if (!node.IsSequence()) return by_hand(list);
       std::size_t which = 0;
       while (which < node.size() && node[which].Scalar() != host)
         ++which;

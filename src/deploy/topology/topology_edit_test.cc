@@ -61,6 +61,24 @@ TEST(TopologyEdit, AddsAndRemovesHostsInBothKindsOfLists) {
   EXPECT_EQ(without_hosts(longer, "database.replicas", {"c"}).value(), block);
 }
 
+TEST(TopologyEdit, RemovesTheLastHostOfAListAndAddsTheFirst) {
+  for (const char* replicas : {" [b]", " [ b, ]", "\n      - b  # slow", "\n    - b"}) {
+    const std::string text = topology_with(std::string("  database:\n    primary: a\n    replicas:") + replicas + "\n");
+    const std::string none = without_hosts(text, "database.replicas", {"b"}).value();
+    EXPECT_THAT(of(none).database->replicas, testing::IsEmpty()) << none;
+    EXPECT_THAT(of(with_hosts(none, "database.replicas", {"c", "b"}).value()).database->replicas,
+                testing::ElementsAre("c", "b"));
+  }
+}
+
+TEST(TopologyEdit, MovesTheDatabaseToOtherHosts) {
+  const std::string text = topology_with("  database: {primary: a, replicas: [b]}  # archive\n");
+  EXPECT_EQ(with_database_on(text, of(text), {"c"}).value(),
+            topology_with("  database: {primary: c, replicas: []}  # archive\n"));
+  EXPECT_EQ(with_database_on(text, of(text), {"b", "c"}).value(),
+            topology_with("  database: {primary: b, replicas: [c]}  # archive\n"));
+}
+
 TEST(TopologyEdit, ReportsHostsThatExistAlreadyOrAreMissing) {
   const std::string text = topology_with("");
   EXPECT_THAT(with_hosts(text, "app.hosts", {"a"}).error().message, HasSubstr("already contains a"));

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/text/text.h"
 
@@ -59,7 +60,7 @@ Result<VersionRange> VersionRange::parse(std::string_view text) {
       condition.remove_prefix(sign.size());
       break;
     }
-    if (!is_version(condition)) {
+    if (!is_version(condition) || numbers_of(condition).empty()) {
       return fail(Code::invalid_argument,
                   fmt::format("\"{}\" is not a version condition, such as >=15, <18 or 12", whole));
     }
@@ -87,6 +88,23 @@ bool VersionRange::contains(std::string_view version) const {
     }
     std::unreachable();
   });
+}
+
+bool VersionRange::allows_one_of(std::string_view series) const {
+  // If one is allowed, then also the first of the series, or one at a bound.
+  const auto prefix = numbers_of(series);
+  return contains(series) || std::ranges::any_of(conditions_, [&](const Condition& condition) {
+           auto next = condition.version;
+           ++next.back();
+           const auto is_allowed = [&](const auto& version) {
+             return cut(version, prefix.size()) == prefix && contains(fmt::format("{}", fmt::join(version, ".")));
+           };
+           return is_allowed(condition.version) || is_allowed(next);
+         });
+}
+
+unsigned long major_version(std::string_view version) {
+  return cut(numbers_of(version), 1).front();
 }
 
 }  // namespace cc::deploy

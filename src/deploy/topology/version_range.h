@@ -19,6 +19,8 @@ class VersionRange {
   // Accepts versions of packages: "15.20-0+deb12u1", "7:7.0.15-1", "6.18.44-fc". Compares number by number. Ignores an
   // epoch ("7:"), and everything from the first character that is neither digit nor dot.
   bool contains(std::string_view version) const;
+  // Whether it contains a version that begins with these numbers: ">=15.4" allows "15".
+  bool allows_one_of(std::string_view series) const;
   bool any() const { return conditions_.empty(); }
   const std::string& to_string() const { return text_; }
 
@@ -31,5 +33,8 @@ class VersionRange {
   std::string text_;
   std::vector<Condition> conditions_;
 };
+
+// The first number of the version of a package: 7 of "5:7.0.15-1". 0 if it has none.
+unsigned long major_version(std::string_view version);
 
 }  // namespace cc::deploy
