@@ -151,8 +151,9 @@ def test_unreachable_installation_is_not_changed(unreachable, tmp_path):
     assert "no earlier deployment" in unreachable("deployment", "restore", package, expect=1).stderr
     assert "no node could make a backup:\n  a:" in unreachable("deployment", "backup", expect=1).stderr
     assert "already contains a" in unreachable("scale", "out", "--host", "a", expect=2).stderr
-    assert "cannot be changed automatically" in unreachable("scale", "in", "--host", "b", expect=2).stderr
+    assert "does not contain b" in unreachable("scale", "in", "--host", "b", expect=2).stderr
     assert "no replica" in unreachable("failover", "database", expect=2).stderr
+    assert "deploys no database" in unreachable("failover", "database", "--move-to", "a", expect=2).stderr
     assert "no Sentinels" in unreachable("failover", "cache", expect=2).stderr
     unreachable("diagnose", "--output-file", tmp_path / "diagnosis.tar.gz")
     told = subprocess.run(

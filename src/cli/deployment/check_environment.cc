@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <iterator>
 #include <map>
+#include <mutex>
 
 #include <CLI/CLI.hpp>
 
@@ -15,6 +16,7 @@
 #include "deploy/hosts/host_check.h"
 #include "deploy/hosts/in_parallel.h"
 #include "deploy/hosts/network_check.h"
+#include "deploy/hosts/system_check.h"
 #include "deploy/steps/shell_script.h"
 
 namespace cc::cli {
@@ -26,7 +28,7 @@ constexpr auto kRepairTimeout = 2min;  // for one host
 constexpr std::size_t kAtOnce = 16;
 
 struct CheckEnvironmentOptions {
-  std::string file = "topology.yaml";
+  std::string file = "topology.yaml", package;
   bool all = false, fix = false;
 };
 
@@ -59,14 +61,36 @@ std::vector<Result<deploy::Facts>> ask_all(const deploy::Topology& topology, boo
 Result<> check_hosts(Session& session, const CheckEnvironmentOptions& options) {
   TRY(const deploy::Topology topology, read_topology_file(options.file));
   TRY(const deploy::LocalFiles local, local_files_of(Path(options.file).parent_path(), topology));
-  const std::vector<deploy::CheckResult> findings = check_all(topology, local, options.fix);
+  deploy::Release release;
+  if (!options.package.empty()) {
+    const SystemClock clock;
+    TRY(release, deploy::read_release(options.package, {clock, clock.now() + kRepairTimeout}));
+  }
+  const std::vector<deploy::CheckResult> findings = check_all(topology, local, release, options.fix);
   return print_findings(session, findings, options.all);
 }
 
 }  // namespace
 
+Result<> must_suit_the_systems(Session& session, const deploy::Topology& topology, const deploy::Release& release) {
+  std::mutex mutex;
+  std::map<std::string, deploy::Facts> found;
+  deploy::in_parallel(topology.hosts, kAtOnce, [&](const deploy::Host& host) {
+    const SystemClock clock;
+    auto facts =
+        deploy::ask_system(*deploy::connect(topology, host), topology, host, {clock, clock.now() + kRepairTimeout});
+    const std::lock_guard lock(mutex);
+    if (facts) found.emplace(host.name, *std::move(facts));
+  });
+  std::vector<deploy::CheckResult> findings;
+  for (const deploy::Host& host : topology.hosts)
+    std::ranges::move(deploy::check_system(topology, host, found, release), std::back_inserter(findings));
+  if (std::ranges::count(findings, deploy::Verdict::fail, &deploy::CheckResult::verdict) == 0) return {};
+  return print_findings(session, findings, false);
+}
+
 std::vector<deploy::CheckResult> check_all(const deploy::Topology& topology, const deploy::LocalFiles& local,
-                                           bool fix) {
+                                           const deploy::Release& release, bool fix) {
   const std::vector<Result<deploy::Facts>> facts = ask_all(topology, fix);
   std::map<std::string, deploy::Facts> found;
   for (std::size_t i = 0; i < facts.size(); ++i)
@@ -92,6 +116,7 @@ std::vector<deploy::CheckResult> check_all(const deploy::Topology& topology, con
                      .message = facts[i].error().message});
       continue;
     }
+    std::ranges::move(deploy::check_system(topology, host, found, release), std::back_inserter(all));
     std::ranges::move(deploy::check_host(topology, host, *facts[i]), std::back_inserter(all));
     std::ranges::move(deploy::check_network(topology, host, network), std::back_inserter(all));
     std::ranges::move(deploy::check_external(hosts, host, local, own_program), std::back_inserter(all));
@@ -103,10 +128,14 @@ void add_check_environment(CLI::App& root, Session& session) {
   auto options = std::make_shared<CheckEnvironmentOptions>();
   CLI::App* command = add_command(root, "check", "Check the hosts of a topology against its requirements");
   add_topology_option(*command, options->file);
+  command->add_option("--package", options->package, "Also check that the hosts can run this package")
+      ->check(CLI::ExistingFile)
+      ->type_name("FILE");
   command->add_flag("--all", options->all, "Also show passed checks");
   command->add_flag("--fix", options->fix, "Fix what is safe to fix (kernel settings, the clock), and check again");
   command->footer(examples({"config-center check", "config-center check -t prod.yaml --all",
-                            "config-center check --fix", "config-center check -t prod.yaml -o json"}));
+                            "config-center check --fix", "config-center check --package config-center_1.0.0_amd64.deb",
+                            "config-center check -t prod.yaml -o json"}));
   on_run(*command, session, [&session, options] { return check_hosts(session, *options); });
 }
 

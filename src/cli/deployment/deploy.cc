@@ -58,6 +58,7 @@ Result<std::string> build_package() {
 Result<> plan(Session& session, const DeployOptions& options) {
   TRY(const Installation installation, open_installation(options.file));
   TRY(const deploy::Release release, release_of(installation, options.deployment.package));
+  TRYV(must_suit_the_systems(session, installation.topology, release));
   const deploy::Stages stages =
       stages_of(installation, release, {.number = installation.records.next_number()}, options.deployment, {});
   TRY(const std::vector<deploy::Outcome> outcomes, plan_of(installation, stages));

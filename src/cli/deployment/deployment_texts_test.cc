@@ -69,7 +69,8 @@ TEST_F(DeploymentTexts, OfAllStepsAreTranslated) {
        {deploy::stages_of(desired), deploy::stages_to_start(desired, services), deploy::stages_to_stop(services),
         deploy::stages_to_restart(desired, services), deploy::stages_to_reload(desired, services),
         deploy::updates_stages(topology, secrets, {"lb1", "db1", "app1"}),
-        deploy::database_failover(desired, "db2", false), deploy::cache_failover(topology, secrets, run)})
+        deploy::database_failover(desired, "db2", false), deploy::database_move(desired, topology),
+        deploy::cache_failover(topology, secrets, run)})
     std::ranges::copy(more, std::back_inserter(stages));
   for (const deploy::Stage& stage : stages) {
     for (const deploy::Step& step : stage.steps) {

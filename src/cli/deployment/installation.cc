@@ -2,6 +2,7 @@
 
 #include <cstdlib>
 #include <map>
+#include <ranges>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -13,6 +14,7 @@
 #include "cli/signals.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
+#include "deploy/files/database.h"
 #include "deploy/hosts/external_servers.h"
 #include "deploy/steps/failover.h"
 
@@ -244,12 +246,38 @@ deploy::Stages stages_of(const Installation& installation, const deploy::Release
                             .work = work});
 }
 
+// The nodes would use an empty database, and lack the history that only the archive has.
+Result<> must_keep_the_archive(const Installation& installation) {
+  const auto& database = installation.topology.database;
+  if (!database) return {};
+  TRY(const std::vector<deploy::Record> records, installation.records.all());
+  for (const deploy::Record& record : std::views::reverse(records)) {
+    if (record.result != "good") continue;
+    if (record.operation == "destroy") break;
+    if (record.state.empty() && record.operation != kMoveOfDatabase) continue;
+    const Path file = installation.records.topology_of(record.number);
+    const auto before = deploy::read_topology(read_file(file).value_or(""), file.string());
+    if (!before || !before->database || is_among(database->primary, deploy::hosts_of(*before->database))) break;
+    return fail(
+        Code::conflict,
+        translated("{0} does not have the archive, which is on {1}. Leave {1} as the primary in the topology, and run: "
+                   "config-center failover database --move-to {0}. To start with an empty archive, use --no-check",
+                   database->primary, before->database->primary));
+  }
+  return {};
+}
+
 Result<> deploy_installation(Session& session, const Installation& installation, const Deployment& deployment) {
   TRY(const deploy::Release release, release_of(installation, deployment.package, deployment.release));
   TRYV(keep_package(installation, release));
-  // Only before the first deployment, because the measurements would slow down a running installation.
-  if (deployment.check && !installation.records.last_good())
-    TRYV(print_findings(session, check_all(installation.topology, installation.secrets.local_files, false), false));
+  if (deployment.check && installation.records.last_good()) {
+    TRYV(must_keep_the_archive(installation));
+    TRYV(must_suit_the_systems(session, installation.topology, release));
+  } else if (deployment.check) {
+    // Only before the first deployment, because the measurements would slow down a running installation.
+    TRYV(print_findings(session, check_all(installation.topology, installation.secrets.local_files, release, false),
+                        false));
+  }
   const deploy::Run run{.number = installation.records.next_number()};
   TRY(const TempDirectory work, TempDirectory::make());
   const deploy::Stages stages = stages_of(installation, release, run, deployment, work.path());

@@ -59,6 +59,9 @@ struct Operation {
 Result<> carry_out(Session& session, const Installation& installation, const Operation& operation,
                    const deploy::Run& run, const deploy::Stages& stages);
 
+// The operation after which the database is on other hosts, before the nodes use it.
+inline constexpr std::string_view kMoveOfDatabase = "move database";
+
 // Deploys a release and verifies the installation.
 struct Deployment {
   std::string name = "deploy";
@@ -75,8 +78,13 @@ deploy::Stages stages_of(const Installation& installation, const deploy::Release
 Result<> deploy_installation(Session& session, const Installation& installation, const Deployment& deployment);
 
 // Checks all hosts in parallel. Returns the results in the order of the hosts. With `fix`, first fixes problems that
-// are safe to fix.
-std::vector<deploy::CheckResult> check_all(const deploy::Topology& topology, const deploy::LocalFiles& local, bool fix);
+// are safe to fix. `release`: empty if no package is to be checked.
+std::vector<deploy::CheckResult> check_all(const deploy::Topology& topology, const deploy::LocalFiles& local,
+                                           const deploy::Release& release, bool fix);
+
+// Prints the findings and returns conflict if the release cannot be deployed to the systems of the hosts. It is fast,
+// and does not disturb a running installation. Hosts that cannot be reached are left to the steps.
+Result<> must_suit_the_systems(Session& session, const deploy::Topology& topology, const deploy::Release& release);
 
 // The changes that the stages would make on each host. Changes nothing.
 Result<std::vector<deploy::Outcome>> plan_of(const Installation& installation, const deploy::Stages& stages);

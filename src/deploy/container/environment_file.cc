@@ -1,11 +1,13 @@
 #include <algorithm>
 #include <cctype>
+#include <ranges>
 
 #include <fmt/format.h>
 
 #include "base/text/text.h"
 #include "deploy/container/container.h"
 #include "deploy/container/container_services.h"
+#include "deploy/topology/debian_releases.h"
 
 namespace cc::deploy {
 namespace {
@@ -26,6 +28,17 @@ std::uint64_t megabytes_for_cache(std::string_view max_memory) {
   return std::max(kLeast, kilobytes * 2 / 1024);
 }
 
+// That of the newest release of Debian that the requirements allow. Unlike hosts, images have no version of their own.
+std::string_view postgresql_of(const Topology& topology) {
+  const auto& dependencies = topology.requirements.software.dependencies;
+  const auto required = std::ranges::find(dependencies, "postgresql", &Requirements::Dependency::name);
+  for (const DebianRelease& release : std::views::reverse(kDebianReleases)) {
+    if (required == dependencies.end() || required->version.allows_one_of(release.postgresql))
+      return release.postgresql;
+  }
+  return kDebianReleases.back().postgresql;
+}
+
 std::string secrets_folder(std::string folder) {
   const bool has_place = folder.starts_with('/') || folder.starts_with("./") || folder.starts_with("../");
   return has_place ? folder : "./" + folder;
@@ -40,7 +53,7 @@ std::string environment_file(const Topology& topology, std::string_view version)
   out += fmt::format("CONFIG_CENTER_IMAGE=config-center:{}\n", version);
   std::string versions;
   if (topology.load_balancer) versions += "HAPROXY_VERSION=2.6\n";
-  if (topology.database) versions += "POSTGRESQL_VERSION=15\n";
+  if (topology.database) versions += fmt::format("POSTGRESQL_VERSION={}\n", postgresql_of(topology));
   if (topology.cache) versions += "REDIS_VERSION=7.2\n";
   if (topology.prometheus) versions += "PROMETHEUS_VERSION=v2.53.4\n";
   if (topology.alertmanager) versions += "ALERTMANAGER_VERSION=v0.28.1\n";

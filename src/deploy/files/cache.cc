@@ -140,6 +140,58 @@ Stage cache_tls_stage(const Topology& topology, const Run& run) {
   return stage;
 }
 
+ShellVariables cache_role_variables(const Topology& topology, const Secrets& secrets, const Host& host) {
+  const Cache& cache = *topology.cache;
+  const auto addresses_of = [&](const std::vector<std::string>& names) {
+    std::string addresses;
+    for (const std::string& name : names)
+      addresses += " " + topology.host(name).address;
+    return addresses;
+  };
+  return redis_variables(topology, secrets, cache.port) +
+         ShellVariables{{"kept", std::string(kKept)},
+                        {"own_address", host.address},
+                        {"servers", addresses_of(hosts_of(cache))},
+                        {"sentinels", addresses_of(cache.sentinels)},
+                        {"sentinel_port", std::to_string(cache.sentinel_port)},
+                        {"primary_name", cache.primary_name}};
+}
+
+Stage cache_first_roles_stage(const Topology& topology, const Secrets& secrets) {
+  Stage stage{.name = "roles in the cache"};
+  if (topology.cache->sentinels.empty()) return stage;
+  const auto add = [&](const std::string& host, std::string_view unit, std::string_view file) {
+    const ShellVariables variables = cache_role_variables(topology, secrets, topology.host(host)) +
+                                     ShellVariables{{"unit", std::string(unit)}, {"file", std::string(file)}};
+    stage.steps.push_back({.host = host,
+                           .name = fmt::format("current primary in {}", file),
+                           .check = host_script("cache_roles", "check_first_role", variables),
+                           .action = host_script("cache_roles", "set_first_role", variables),
+                           .undo = ""});
+  };
+  for (const std::string& host : hosts_of(*topology.cache))
+    add(host, kCacheUnit, kServerFile);
+  for (const std::string& host : topology.cache->sentinels)
+    add(host, kSentinelUnit, kSentinelFile);
+  return stage;
+}
+
+Stage cache_priority_stage(const Topology& topology, const Secrets& secrets) {
+  Stage stage{.name = "priorities in the cache"};
+  if (topology.cache->sentinels.empty()) return stage;
+  for (const std::string& host : hosts_of(*topology.cache)) {
+    const ShellVariables variables =
+        cache_role_variables(topology, secrets, topology.host(host)) +
+        ShellVariables{{"unit", std::string(kCacheUnit)}, {"file", std::string(kServerFile)}};
+    stage.steps.push_back({.host = host,
+                           .name = "priority of Redis for a promotion",
+                           .check = host_script("cache_roles", "check_priority", variables),
+                           .action = host_script("cache_roles", "set_priority", variables),
+                           .undo = ""});
+  }
+  return stage;
+}
+
 Stage cache_limits_stage(const Topology& topology, const Secrets& secrets, const Run& run) {
   const Cache& cache = *topology.cache;
   Stage stage{.name = "limits of the cache"};

@@ -30,6 +30,15 @@ ShellVariables redis_variables(const Topology& topology, const Secrets& secrets,
 // the next stage starts it.
 Stage cache_tls_stage(const Topology& topology, const Run& run);
 
+// The variables that scripts/cache_roles.sh needs on this host.
+ShellVariables cache_role_variables(const Topology& topology, const Secrets& secrets, const Host& host);
+
+// Gives new servers and Sentinels the primary that the other Sentinels have chosen, before their first start.
+Stage cache_first_roles_stage(const Topology& topology, const Secrets& secrets);
+
+// Keeps the Sentinels from promoting a server whose major version is older than that of another.
+Stage cache_priority_stage(const Topology& topology, const Secrets& secrets);
+
 // Gives running servers the memory limit of the topology, and the number of replicas that writes require. Only with
 // Sentinels: the file of the settings is then created once. A higher memory limit that was set by hand stays.
 Stage cache_limits_stage(const Topology& topology, const Secrets& secrets, const Run& run);

@@ -34,7 +34,7 @@ Stage configure_stage(const DesiredState& desired) {
 
 // Stops services that no longer belong to their hosts: either the nodes or all others.
 Stage removed_services_stage(const DesiredState& desired, bool nodes) {
-  Stage stage{.name = nodes ? "nodes no longer" : "no longer"};
+  Stage stage{.name = nodes ? "nodes no longer" : std::string(kRemovedServicesStage)};
   const std::vector<Service> services = services_of(desired.topology, desired.secrets);
   for (const Host& host : desired.topology.hosts) {
     std::string own;
@@ -190,16 +190,20 @@ Stages stages_of(const DesiredState& desired) {
         copies.steps.push_back(copy_step(topology, topology.host(replica)));
       stages.push_back(std::move(copies));
     }
-    if (stage.name == "cache") stages.push_back(cache_tls_stage(topology, desired.run));
+    if (stage.name == "cache")
+      append(stages, {cache_first_roles_stage(topology, desired.secrets), cache_tls_stage(topology, desired.run)});
     const bool nodes = stage.name == "app", primary = stage.name == "database";
-    if (nodes && topology.cache) stages.push_back(cache_limits_stage(topology, desired.secrets, desired.run));
+    if (nodes && topology.cache)
+      append(stages, {cache_limits_stage(topology, desired.secrets, desired.run),
+                      cache_priority_stage(topology, desired.secrets)});
     if (nodes && desired.data) {
       append(stages, std::move(restore));  // all nodes are members of a new cluster, so none has to join
     } else if (nodes) {
       stages.push_back(joining_stage(topology));
     }
     stages.push_back(std::move(stage));
-    if (primary) stages.push_back({.name = "database roles", .steps = {roles_step(topology, desired.secrets)}});
+    if (primary)
+      stages.push_back({.name = std::string(kDatabaseRolesStage), .steps = {roles_step(topology, desired.secrets)}});
     if (!nodes) continue;
     // A new installation has no clients to interrupt, and its nodes start together. Later, nodes are restarted one
     // after the other, each when the previous one is ready, without downtime.
