@@ -18,13 +18,15 @@ def shop(bed, packages, tmp_path):
     return it
 
 
-def test_node_that_joined_later_is_rolled_back_with_the_others(shop, packages):
+def test_all_nodes_are_rolled_back_also_after_scaling_and_failed_upgrades(shop, packages):
     path = "/v1/configs/dev/shop/default/a.txt"
     shop.request("PUT", path, b"before")
     shop("scale", "out", "--host", "app4,app5")
     shop("scale", "in", "--host", "app1,app5", "--yes")
     shop("deploy", "--package", packages.other)
     shop.request("PUT", path, b"after")
+    for _ in range(3):
+        assert "all steps were undone" in shop("deploy", "--package", packages.broken, expect=1)
     assert path.removeprefix("/v1/configs/") in shop("deployment", "rollback", "--restore-data", "--yes")
     assert shop.request("GET", path)[1] == b"before"
     assert shop.to_do() == [] and shop.json("verify")["passed"]
