@@ -95,7 +95,7 @@ requirements:
 # Beside what comes with the product: its rules, and its dashboards.
 monitoring:
   metrics:
-    scrape_interval: 15s
+    scrape_interval: 15s    # 1s to 1m
     retention_period: 15d
     # targets:              # what else is asked for metrics
     #   - {job: shop, targets: ["10.0.0.71:9000"], labels: {team: shop}}
@@ -114,7 +114,8 @@ monitoring:
   #       type: pagerduty
   #       config: {routing_key_file: /etc/prometheus/pagerduty_key}
   #   routes:               # who is told of what; of the rest, the first receiver
-  #     - {receiver: on-call, matchers: ['severity="critical"'], repeat_interval: 1h}
+  #     - {receiver: on-call, matchers: ['severity="critical"'], repeat_interval: 1h, continue: true}
+  #     - {receiver: operators}     # with continue, an alert also goes to the next route that matches
   # dashboards:
   #   refresh_interval: 30s
   #   templates:

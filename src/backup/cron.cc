@@ -132,22 +132,46 @@ Result<Cron> Cron::parse(std::string_view text) {
   return cron;
 }
 
+bool Cron::matches(std::chrono::sys_days day) const {
+  const std::chrono::year_month_day date(day);
+  if (!months_.test(static_cast<unsigned>(date.month()))) return false;
+  const bool of_month = days_.test(static_cast<unsigned>(date.day()));
+  const bool of_week = weekdays_.test(std::chrono::weekday(day).c_encoding());
+  return any_day_ || any_weekday_ ? of_month && of_week : of_month || of_week;
+}
+
+std::chrono::minutes Cron::longest_interval() const {
+  using std::chrono::minutes;
+  minutes longest{0};
+  std::optional<minutes> first, last;  // of a day
+  for (std::size_t minute = 0; minute < std::size_t{24} * 60; ++minute) {
+    if (!hours_.test(minute / 60) || !minutes_.test(minute % 60)) continue;
+    const minutes time(minute);
+    longest = std::max(longest, time - last.value_or(time));
+    first = first.value_or(time);
+    last = time;
+  }
+  if (!first || !last) return longest;
+  // Dates and weekdays repeat every 28 years. Twice that contains each interval.
+  constexpr int kDays = 2 * 28 * 366;
+  std::optional<std::chrono::days> before;
+  for (std::chrono::days day{0}; day.count() < kDays; ++day) {
+    if (!matches(std::chrono::sys_days(day))) continue;
+    if (before) longest = std::max<minutes>(longest, day - *before + *first - *last);
+    before = day;
+  }
+  return before ? longest : minutes(0);
+}
+
 Result<Wall> Cron::next(Wall after) const {
   absl::TimeZone zone = absl::LocalTimeZone();
   if (!zone_.empty()) absl::LoadTimeZone(zone_, &zone);
   const absl::Time since = absl::FromUnixMillis(after.time_since_epoch().count());
-  const auto is_day = [&](absl::CivilDay day) {
-    if (!months_.test(static_cast<std::size_t>(day.month()))) return false;
-    const bool of_month = days_.test(static_cast<std::size_t>(day.day()));
-    // In absl, a week begins on Monday.
-    const bool of_week = weekdays_.test((static_cast<std::size_t>(absl::GetWeekday(day)) + 1) % weekdays_.size());
-    return any_day_ || any_weekday_ ? of_month && of_week : of_month || of_week;
-  };
   const absl::CivilDay first(zone.At(since).cs);
   constexpr int kDays = 40 * 366;
   for (int i = 0; i < kDays; ++i) {
     const absl::CivilDay day = first + i;
-    if (!is_day(day)) continue;
+    if (!matches(std::chrono::sys_days(std::chrono::days(day - absl::CivilDay(1970, 1, 1))))) continue;
     std::optional<absl::Time> earliest;
     const auto consider = [&](absl::Time at) {
       if (at > since && (!earliest || at < *earliest)) earliest = at;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <bitset>
+#include <chrono>
 #include <string>
 #include <string_view>
 
@@ -24,7 +25,12 @@ class Cron {
   // there is no such time within the next forty years ("0 0 31 2 *").
   Result<Wall> next(Wall after) const;
 
+  // The longest time between two matching times, without the effects of daylight saving time. Zero if there is none.
+  std::chrono::minutes longest_interval() const;
+
  private:
+  bool matches(std::chrono::sys_days day) const;
+
   std::bitset<60> minutes_;
   std::bitset<24> hours_;
   std::bitset<32> days_;

@@ -33,6 +33,17 @@ std::string in_berlin(std::string_view cron) {
   return "TZ=Europe/Berlin " + std::string(cron);
 }
 
+TEST(Cron, KnowsItsLongestInterval) {
+  const auto minutes = [](std::string_view cron) { return Cron::parse(cron).value().longest_interval().count(); };
+  EXPECT_EQ(minutes("* * * * *"), 1);
+  EXPECT_EQ(minutes("TZ=Europe/Berlin 0 3 * * *"), 24 * 60);
+  EXPECT_EQ(minutes("0 1,22 * * *"), 21 * 60);
+  EXPECT_EQ(minutes("*/30 8-18 * * mon-fri"), 61 * 60 + 30);
+  EXPECT_EQ(minutes("@weekly"), 7 * 24 * 60);
+  EXPECT_EQ(minutes("@monthly"), 31 * 24 * 60);
+  EXPECT_EQ(minutes("0 0,1 31 2 *"), 0);
+}
+
 TEST(Cron, ParsesNumbersNamesRangesStepsListsAndShortcuts) {
   for (const char* fine :
        {"0 3 * * *", "*/15 * * * *", "0 0 1,15 * *", "30 2 * jan-MAR mon-fri", "0-30/10 8-18 * * 1-5", "59 23 31 12 7",

@@ -67,6 +67,7 @@ void add_playground(CLI::App& root, Session& session);
 void add_container(CLI::App& root, Session& session);
 void add_monitoring(CLI::App& root, Session& session);
 void add_monitoring_check(CLI::App& group, Session& session);
+void add_monitoring_query(CLI::App& group, Session& session);
 void add_monitoring_routes(CLI::App& group, Session& session);
 void add_monitoring_test_alert(CLI::App& group, Session& session);
 void add_topology(CLI::App& root, Session& session);

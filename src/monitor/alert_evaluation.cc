@@ -100,8 +100,7 @@ Notification Alerts::evaluate(const AlertRule& rule, Known& known, const std::ve
   Notification notification{.rule = rule.name};
   bool changed = false;
   std::set<LabelMap> holds;
-  for (const Series& series : page) {
-    if (!rule.condition.holds(series)) continue;
+  for (const Series& series : rule.condition.evaluate(page)) {
     holds.insert(series.labels);
     State& state = known.alerts.try_emplace(series.labels, State{.alert = {.began = time}, .since = now}).first->second;
     Alert& alert = state.alert;

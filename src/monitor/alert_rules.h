@@ -11,46 +11,19 @@
 //       labels: {severity: critical}
 //       annotations: {summary: "Node {{ $labels.instance }} has no leader"}
 //
-// An expression is METRIC COMPARISON NUMBER, or METRIC{label="value", other!="value"} COMPARISON NUMBER, with == != <
-//<= > >=. Each series for which the expression is true is an alert. In annotations, {{ $labels.NAME }} and {{ $value }}
-// are replaced.
+// The list of rules alone is also valid. Each series for which the expression (condition.h) is true is an alert. In
+// annotations, {{ $labels.NAME }} and {{ $value }} are replaced.
 #pragma once
 
 #include <chrono>
-#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/result.h"
+#include "monitor/condition.h"
 
 namespace cc::monitor {
-
-using LabelMap = std::map<std::string, std::string>;
-
-// One series of a metrics page.
-struct Series {
-  std::string name;
-  LabelMap labels;
-  double value = 0;
-};
-std::vector<Series> parse_page(std::string_view page);
-
-struct Condition {
-  struct Matcher {
-    std::string label, value;
-    bool equal = true;
-  };
-  enum class Comparison { equal, not_equal, less, at_most, greater, at_least };
-  std::string metric;
-  std::vector<Matcher> matchers;
-  Comparison comparison = Comparison::equal;
-  double number = 0;
-
-  bool holds(const Series& series) const;
-};
-// Returns invalid_argument if the syntax is wrong, or if no node exports the metric with these labels.
-Result<Condition> parse_condition(std::string_view text);
 
 struct AlertRule {
   std::string name;

@@ -1,5 +1,7 @@
 #include "monitor/dashboard.h"
 
+#include <algorithm>
+
 #include <boost/json.hpp>
 
 namespace cc::monitor {
@@ -90,6 +92,14 @@ json::object thresholds_of(const Panel& panel) {
   return {{"mode", "absolute"}, {"steps", std::move(steps)}};
 }
 
+// Otherwise a gauge without data has the color of its lowest values, which can be green.
+json::array unknown_is_gray() {
+  const json::object options{{"match", "null+nan"}, {"result", json::object{{"text", "Unknown"}, {"color", "gray"}}}};
+  json::array mappings;
+  mappings.push_back(json::object{{"type", "special"}, {"options", options}});
+  return mappings;
+}
+
 json::object fields_of(const Panel& panel) {
   json::object defaults{{"unit", panel.unit}, {"thresholds", thresholds_of(panel)}};
   switch (panel.type) {
@@ -103,6 +113,7 @@ json::object fields_of(const Panel& panel) {
       defaults["min"] = 0;
       if (panel.max) defaults["max"] = *panel.max;
       defaults["color"] = {{"mode", "thresholds"}};
+      defaults["mappings"] = unknown_is_gray();
       break;
     case PanelType::table:
     case PanelType::heatmap:
@@ -144,7 +155,6 @@ json::object panel_json(const Panel& panel, int id, int x, int y) {
                    {"targets", targets_of(panel)},
                    {"fieldConfig", fields_of(panel)},
                    {"options", options_of(panel)}};
-  if (!panel.refresh.empty()) out["interval"] = panel.refresh;
   if (panel.type == PanelType::table) {
     // One row for each series, without labels that are the same for all.
     const json::object without{{"Time", true}, {"__name__", true}, {"job", true}};
@@ -179,12 +189,10 @@ json::object choice(std::string_view name, std::string_view label, const std::st
       {"label", label},
       {"datasource", data_source()},
       {"query", {{"query", query}, {"refId", name}}},
-      {"definition", query},
       {"refresh", 2},  // also when the time range changes
       {"sort", 1},
       {"multi", true},
       {"includeAll", true},
-      {"allValue", ".+"},
       {"current", json::object{{"selected", true}, {"text", json::array{"All"}}, {"value", json::array{"$__all"}}}}};
 }
 
@@ -193,8 +201,21 @@ json::array variables_json(const Dashboard& dashboard) {
       {"type", "datasource"},   {"name", "datasource"},
       {"label", "Data source"}, {"query", "prometheus"},
       {"refresh", 1},           {"current", {{"selected", true}, {"text", "Prometheus"}, {"value", "prometheus"}}}};
-  return {source, choice("job", "Job", "label_values(" + dashboard.jobs + ", job)"),
-          choice("instance", "Instance", "label_values(" + dashboard.jobs + R"({job=~"$job"}, instance))")};
+  // "All" jobs are only those with the dashboard's metric: other programs also have process_cpu_seconds_total.
+  const json::object job = choice("job", "Job", "label_values(" + dashboard.jobs + ", job)");
+  json::object instance =
+      choice("instance", "Instance", "label_values(" + dashboard.jobs + R"({job=~"$job"}, instance))");
+  instance["allValue"] = ".+";
+  return {source, job, instance};
+}
+
+// Grafana refreshes only whole dashboards. With the shortest interval, no panel is older than its template allows.
+std::string refresh_of(const Dashboard& dashboard) {
+  std::chrono::milliseconds shortest = dashboard.refresh;
+  for (const Panel& panel : dashboard.panels)
+    shortest = std::min(shortest, panel.refresh.value_or(shortest));
+  const auto seconds = std::chrono::ceil<std::chrono::seconds>(shortest).count();
+  return seconds % 60 == 0 ? std::to_string(seconds / 60) + "m" : std::to_string(seconds) + "s";
 }
 
 }  // namespace
@@ -209,7 +230,7 @@ std::string render_dashboard(const Dashboard& dashboard, std::string_view uid) {
                          {"editable", false},
                          {"graphTooltip", 1},  // the cursor is shown in all panels
                          {"timezone", "browser"},
-                         {"refresh", dashboard.refresh},
+                         {"refresh", refresh_of(dashboard)},
                          {"time", {{"from", "now-1h"}, {"to", "now"}}},
                          {"templating", {{"list", variables_json(dashboard)}}},
                          {"annotations", {{"list", json::array()}}},

@@ -11,7 +11,7 @@
 //       query: config_center_raft_peer_lag{$on}
 //       unit: short                     # a unit of Grafana
 //       legend: "node {{peer}}"
-//       refresh: 1m                     # minimum distance of two points
+//       refresh: 1m                     # the dashboard is refreshed at least this often
 //       max: 1                          # maximum of a gauge
 //       warning: 0.8                    # from here on yellow
 //       critical: 0.9                   # from here on red
@@ -23,6 +23,7 @@
 // fits the displayed time.
 #pragma once
 
+#include <chrono>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -43,7 +44,7 @@ struct Panel {
   PanelType type = PanelType::graph;
   std::vector<Query> queries;
   std::string unit = "short";
-  std::string refresh;  // "": as often as the width of the panel allows
+  std::optional<std::chrono::milliseconds> refresh;
   std::optional<double> max, warning, critical;
   int width = 0;  // 0: default for the type
 };
@@ -51,7 +52,7 @@ struct Panel {
 struct Dashboard {
   std::string name, description;
   std::string jobs = "up";
-  std::string refresh = "30s";
+  std::chrono::milliseconds refresh{30'000};
   std::vector<Panel> panels;
 };
 

@@ -35,6 +35,15 @@ Result<std::vector<Query>> queries_of(const YAML::Node& panel) {
   return queries;
 }
 
+Result<std::optional<std::chrono::milliseconds>> refresh_in(const YAML::Node& node) {
+  std::string text;
+  TRYV(read(node, "refresh", text));
+  if (text.empty()) return std::nullopt;
+  const auto interval = parse_duration(text);
+  if (!interval || interval->count() <= 0) return error_at(node["refresh"], "refresh must be a duration, such as 30s");
+  return *interval;
+}
+
 Result<Panel> panel_of(const YAML::Node& node) {
   TRYV(check_keys(node, {"title", "description", "type", "query", "queries", "unit", "legend", "refresh", "max",
                          "warning", "critical", "width"}));
@@ -51,9 +60,7 @@ Result<Panel> panel_of(const YAML::Node& node) {
   panel.type = known->second;
   TRY(panel.queries, queries_of(node));
   TRYV(read(node, "unit", panel.unit));
-  TRYV(read(node, "refresh", panel.refresh));
-  if (!panel.refresh.empty() && !parse_duration(panel.refresh))
-    return error_at(node["refresh"], "refresh must be a duration, such as 30s");
+  TRY(panel.refresh, refresh_in(node));
   TRYV(read(node, "max", panel.max));
   TRYV(read(node, "warning", panel.warning));
   TRYV(read(node, "critical", panel.critical));
@@ -70,8 +77,8 @@ Result<Dashboard> dashboard_of(const YAML::Node& root) {
   TRYV(read_needed(root, "name", dashboard.name));
   TRYV(read(root, "description", dashboard.description));
   TRYV(read(root, "jobs", dashboard.jobs));
-  TRYV(read(root, "refresh", dashboard.refresh));
-  if (!parse_duration(dashboard.refresh)) return error_at(root["refresh"], "refresh must be a duration, such as 30s");
+  TRY(const auto refresh, refresh_in(root));
+  dashboard.refresh = refresh.value_or(dashboard.refresh);
   if (!root["panels"] || !root["panels"].IsSequence() || root["panels"].size() == 0)
     return error_at(root, "panels is missing or not a list");
   for (const YAML::Node& each : root["panels"]) {

@@ -51,9 +51,18 @@ TEST(Dashboard, HasTheStructureOfGrafana) {
   const json::array& variables = dashboard.at("templating").at("list").as_array();
   ASSERT_EQ(variables.size(), 3u);
   EXPECT_EQ(variables[0].at("current").at("value"), "prometheus");
-  EXPECT_EQ(variables[1].at("definition"), "label_values(config_center_info, job)");
-  EXPECT_EQ(variables[2].at("definition"), "label_values(config_center_info{job=~\"$job\"}, instance)");
+  EXPECT_EQ(variables[1].at("query").at("query"), "label_values(config_center_info, job)");
+  EXPECT_EQ(variables[2].at("query").at("query"), "label_values(config_center_info{job=~\"$job\"}, instance)");
   EXPECT_EQ(variables[2].at("current").at("value"), json::array{"$__all"});
+}
+
+TEST(Dashboard, IsRefreshedAsOftenAsItsFastestPanel) {
+  const auto refresh = [](const std::string& of_panel) {
+    return rendered("name: a\nrefresh: 2m\npanels: [{title: x, type: graph, query: y, refresh: " + of_panel + "}]")
+        .at("refresh");
+  };
+  EXPECT_EQ(refresh("10s"), "10s");
+  EXPECT_EQ(refresh("1h"), "2m");
 }
 
 TEST(Dashboard, InsertsMatchersAtTheirPlaceholder) {
@@ -64,7 +73,6 @@ TEST(Dashboard, InsertsMatchersAtTheirPlaceholder) {
 
 TEST(Dashboard, SupportsEachTypeOfPanel) {
   EXPECT_EQ(panel(0).at("type"), "timeseries");
-  EXPECT_EQ(panel(0).at("interval"), "1m");
   EXPECT_EQ(panel(0).at("targets").at(0).at("legendFormat"), "{{host}}");
   EXPECT_EQ(panel(0).at("fieldConfig").at("defaults").at("unit"), "reqps");
   EXPECT_EQ(panel(1).at("type"), "gauge");

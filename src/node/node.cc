@@ -342,8 +342,8 @@ MetricsSources Node::Impl::metrics() {
 Result<> Node::Impl::begin_alerting() {
   TRY(auto rules, alert_rules_of(settings));
   if (!rules) return {};
-  alerting = std::make_unique<Alerting>(
-      *std::move(rules), host_and_port(settings.server.host, port), [this] { return metrics_page(metrics()); }, clock);
+  alerting =
+      std::make_unique<Alerting>(*std::move(rules), settings, port, [this] { return metrics_page(metrics()); }, clock);
   return {};
 }
 

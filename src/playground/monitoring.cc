@@ -70,7 +70,7 @@ std::string prometheus_settings(const Site& site) {
 
 void add_prometheus(ComponentGroup& part, const Site& site) {
   const Path folder = site.folder / "prometheus";
-  for (deploy::NamedText& rules : deploy::rule_texts({}))
+  for (deploy::NamedText& rules : deploy::rule_texts({}, {.url = "https://" + site.address("haproxy1")}))
     part.files.push_back({.path = folder / "rules" / rules.name, .content = std::move(rules.text)});
   part.files.push_back({.path = folder / "prometheus.yml", .content = prometheus_settings(site)});
   part.components.push_back(

@@ -115,7 +115,7 @@ def test_needs_no_metrics_port(make_alerting, endpoint):
     [
         ("webhooks: ['http://a']\nrules: [{name: A, expr: 'nothing > 1'}]", "line 2: nodes have no metric"),
         ("webhooks: ['http://a:b']\nrules: []", "alerts.yml"),
-        ("rules: []", "webhooks must be a list of URLs"),
+        ("webhooks: http://a\nrules: []", "webhooks must be a list of URLs"),
     ],
 )
 def test_rejects_an_invalid_file_with_the_line(make_node, tmp_path, text, said):
@@ -126,12 +126,24 @@ def test_rejects_an_invalid_file_with_the_line(make_node, tmp_path, text, said):
     assert said in failed.value.output and "monitoring.alert_rules" in failed.value.output
 
 
-def test_accepts_the_example_of_the_documentation(tmp_path):
+def test_accepts_the_examples_of_the_documentation(tmp_path):
     command = Command(tmp_path)
     text = (pasted.ROOT / "docs/monitoring.md").read_text().partition("## Without Prometheus")[2]
-    (tmp_path / "alerts.yml").write_text(re.search(r"```yaml\n(.*?)```", text, re.S)[1])
-    (tmp_path / "config.yaml").write_text(f"monitoring: {{alert_rules: {tmp_path}/alerts.yml}}\n")
-    command("config", "check", tmp_path / "config.yaml")
+    settings, file = re.findall(r"```yaml\n(.*?)```", text, re.S)
+    (tmp_path / "alerts.yml").write_text(file)
+    for each in (settings, f"monitoring: {{alert_rules: {tmp_path}/alerts.yml}}\n"):
+        (tmp_path / "config.yaml").write_text(each)
+        (tmp_path / "config.yaml").chmod(0o600)
+        command("config", "check", tmp_path / "config.yaml")
+
+
+def test_rules_in_the_settings_link_to_the_runbook_of_their_name(make_node, endpoint):
+    node = make_node(
+        monitoring_alert_rules="[{name: DiskLow, expr: config_center_disk_free_bytes / 2 > 1 and config_center_stale < 2}]",
+        monitoring_alert_webhooks=f"{endpoint.url}/alerts",
+    )
+    [alert] = told(endpoint, "firing")["alerts"]
+    assert alert["annotations"]["runbook_url"] == f"http://127.0.0.1:{node.port}/docs/runbooks.html#configcenterdisklow"
 
 
 def test_log_contains_no_token_of_a_webhook(make_node, endpoint, tmp_path):

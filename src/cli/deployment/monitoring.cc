@@ -74,6 +74,7 @@ void add_monitoring(CLI::App& root, Session& session) {
   on_run(*command, session, [&session, options] { return render(session, *options); });
 
   add_monitoring_check(*group, session);
+  add_monitoring_query(*group, session);
   add_monitoring_routes(*group, session);
   add_monitoring_test_alert(*group, session);
 }

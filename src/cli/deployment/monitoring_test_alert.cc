@@ -6,13 +6,12 @@
 
 #include "base/async/deadline.h"
 #include "base/crypto/crypto.h"
-#include "base/system/host_port.h"
 #include "base/text/text.h"
 #include "cli/commands.h"
+#include "cli/deployment/monitoring_client.h"
 #include "cli/deployment/topology_file.h"
 #include "cli/session.h"
 #include "cli/translated.h"
-#include "deploy/files/monitoring_tls.h"
 #include "deploy/hosts/alert_delivery.h"
 
 namespace cc::cli {
@@ -28,66 +27,23 @@ struct Test {
 
 // The address of Alertmanager, and the name of the installation if it is known.
 struct Place {
-  std::string url, installation;
-  std::string password, ca_file;  // empty: no login
+  MonitoringServer server;
+  std::string installation;
 };
 
 Result<Place> place_of_test(const Test& test) {
-  if (!test.url.empty()) return Place{.url = test.url};
+  if (!test.url.empty()) return Place{.server = {.url = test.url}};
   TRY(const deploy::Topology topology, read_topology_file(test.file));
   if (!topology.alertmanager)
     return wrong_usage(translated("{} has no Alertmanager: give its address with --alertmanager", test.file));
-  const deploy::Host& host = topology.host(topology.alertmanager->host);
-  Place place{.url = fmt::format("{}://{}", deploy::monitoring_scheme(topology),
-                                 host_and_port(host.address, topology.alertmanager->port)),
-              .installation = topology.name};
-  if (!topology.security.tls.enabled) return place;
-  TRY(const deploy::Secrets secrets, keep_secrets_of(Path(test.file).parent_path(), topology));
-  place.password = secrets.monitoring;
-  place.ca_file = (secrets_folder(test.file, topology) / "tls/ca.pem").string();
-  return place;
+  TRY(auto server, monitoring_server(test.file, topology, topology.alertmanager->host, topology.alertmanager->port));
+  return Place{.server = std::move(server), .installation = topology.name};
 }
-
-class Alertmanager {
- public:
-  static Result<Alertmanager> at(const Session& session, const Place& place) {
-    const std::string& ca_file = session.tls_option.ca.empty() ? place.ca_file : session.tls_option.ca;
-    TRY(auto client, http::Client::make({.url = place.url, .ca_file = ca_file, .timeout = 10s}));
-    return Alertmanager(std::move(client), place);
-  }
-
-  Result<std::string> get(const std::string& target) { return ask({.target = target}); }
-  Result<std::string> post(const std::string& target, std::string body) {
-    return ask({.method = "POST",
-                .target = target,
-                .headers = {{"Content-Type", "application/json"}},
-                .body = std::move(body)});
-  }
-
- private:
-  Alertmanager(http::Client client, const Place& place) : client_(std::move(client)), url_(place.url) {
-    if (!place.password.empty())
-      login_ = "Basic " + to_base64(fmt::format("{}:{}", deploy::kMonitoringUser, place.password));
-  }
-
-  Result<std::string> ask(http::ClientRequest request) {
-    if (!login_.empty()) request.headers.emplace_back("Authorization", login_);
-    TRY(auto answer, client_.send(request));
-    if (answer.status != 200) {
-      return fail(Code::unavailable, translated("{}{} returned status {}; is it an Alertmanager? {}", url_,
-                                                request.target, answer.status, answer.body.substr(0, 300)));
-    }
-    return std::move(answer.body);
-  }
-
-  http::Client client_;
-  std::string url_, login_;
-};
 
 using Ways = std::map<std::string, unsigned>;
 using NotificationCounts = std::map<std::string, deploy::Notifications>;
 
-Result<NotificationCounts> counts_of(Alertmanager& alertmanager, const Ways& ways) {
+Result<NotificationCounts> counts_of(MonitoringClient& alertmanager, const Ways& ways) {
   TRY(const std::string metrics, alertmanager.get("/metrics"));
   NotificationCounts counts;
   for (const auto& [way, count] : ways)
@@ -96,7 +52,7 @@ Result<NotificationCounts> counts_of(Alertmanager& alertmanager, const Ways& way
 }
 
 // Checks that the routes do not send the test alert to other receivers.
-Result<> must_be_for(Alertmanager& alertmanager, const deploy::TestAlert& alert) {
+Result<> must_be_for(MonitoringClient& alertmanager, const deploy::TestAlert& alert) {
   TRY(const std::string answer,
       alertmanager.get("/api/v2/alerts?filter=" + percent_encode(fmt::format("test=\"{}\"", alert.id))));
   std::vector<std::string> told;
@@ -111,7 +67,7 @@ Result<> must_be_for(Alertmanager& alertmanager, const deploy::TestAlert& alert)
 }
 
 // Waits until all integrations have delivered the notification.
-Result<> must_arrive(Alertmanager& alertmanager, const Ways& ways, const NotificationCounts& before,
+Result<> must_arrive(MonitoringClient& alertmanager, const Ways& ways, const NotificationCounts& before,
                      const Deadline& until) {
   while (true) {
     TRY(NotificationCounts now, counts_of(alertmanager, ways));
@@ -137,7 +93,7 @@ Result<> test_alert(Session& session, const Test& test) {
   auto patience = parse_duration(test.timeout);
   if (!patience) return wrong_usage(std::move(patience).error());
   TRY(const Place place, place_of_test(test));
-  TRY(Alertmanager alertmanager, Alertmanager::at(session, place));
+  TRY(MonitoringClient alertmanager, MonitoringClient::of(session, place.server));
   TRY(const std::string status, alertmanager.get("/api/v2/status"));
   TRY(const Ways ways,
       deploy::receiver_types(boost::json::parse(status).at("config").at("original").as_string(), test.receiver));
@@ -155,11 +111,13 @@ Result<> test_alert(Session& session, const Test& test) {
     by.emplace_back(way);
     names.push_back(way);
   }
-  return session.print({{"receiver", test.receiver}, {"alertmanager", place.url}, {"by", by}, {"test", alert.id}}, [&] {
-    return translated(
-        "sent to {} by {}. The alert ends in a minute; receivers with send_resolved get another notification then\n",
-        test.receiver, list_text(names));
-  });
+  return session.print(
+      {{"receiver", test.receiver}, {"alertmanager", place.server.url}, {"by", by}, {"test", alert.id}}, [&] {
+        return translated(
+            "sent to {} by {}. The alert ends in a minute; receivers with send_resolved get another notification "
+            "then\n",
+            test.receiver, list_text(names));
+      });
 }
 
 }  // namespace

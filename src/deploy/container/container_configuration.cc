@@ -254,6 +254,15 @@ std::string prometheus(const Topology& topology, const Services& services) {
   return out;
 }
 
+// The address of the API on the machine that runs the containers.
+std::string published_url(const Topology& topology) {
+  const auto& ports = topology.container.ports;
+  const auto api = std::ranges::find(ports, topology.app.port, &Container::PublishedPort::container_port);
+  return fmt::format("{}://{}:{}", topology.security.tls.enabled ? "https" : "http",
+                     public_name(topology).value_or("localhost"),
+                     api == ports.end() ? topology.app.port : api->host_port);
+}
+
 constexpr std::string_view kBoardsFolder = "boards";  // next to Grafana's provisioning files
 
 }  // namespace
@@ -285,7 +294,8 @@ RenderedFiles configuration_files(const Topology& topology) {
   const Monitoring& monitoring = topology.monitoring;
   if (topology.prometheus) {
     add("prometheus/prometheus.yml", prometheus(topology, services));
-    for (NamedText& rules : rule_texts(monitoring))
+    for (NamedText& rules :
+         rule_texts(monitoring, {.url = published_url(topology), .backup_interval = backup_interval(topology.app)}))
       add("prometheus/rules/" + rules.name, std::move(rules.text));
   }
   // Without receivers in the topology, the operator writes this file.

@@ -142,12 +142,14 @@ YAML::Node receiver_node(const Receiver& receiver) {
         "{{ .Status | toUpper }} ({{ .CommonLabels.severity }}): {{ .CommonLabels.alertname }}, {{ "
         ".CommonLabels.installation }}";
     settings["text"] =
-        "{{ range .Alerts }}{{ .Annotations.summary }}\n{{ .Annotations.description }}\n{{ .Annotations.runbook }}\n{{ "
-        "end }}";
+        "{{ range .Alerts }}{{ .Annotations.summary }}\n{{ .Annotations.description }}\n"
+        "{{ with .Annotations.runbook_url }}Runbook: {{ . }}\n{{ end }}"
+        "{{ with .Annotations.runbook_copy_url }}If the nodes are down: {{ . }}\n{{ end }}{{ end }}";
   } else if (receiver.type == Receiver::Type::pagerduty) {
     settings["severity"] = "{{ if eq .CommonLabels.severity \"critical\" }}critical{{ else }}warning{{ end }}";
     settings["description"] = std::string(kSummary);
-    settings["details"]["runbook"] = "{{ .CommonAnnotations.runbook }}";
+    settings["details"]["runbook"] = "{{ (index .Alerts 0).Annotations.runbook_url }}";
+    settings["details"]["runbook_copy"] = "{{ (index .Alerts 0).Annotations.runbook_copy_url }}";
   } else if (receiver.type == Receiver::Type::email) {
     settings["headers"]["Subject"] =
         fmt::format("{{{{ .Status | toUpper }}}} ({{{{ .CommonLabels.severity }}}}): {}", kSummary);
@@ -170,6 +172,7 @@ YAML::Node route_node(const Route& route) {
   if (!route.group_wait.empty()) node["group_wait"] = route.group_wait;
   if (!route.group_interval.empty()) node["group_interval"] = route.group_interval;
   if (!route.repeat_interval.empty()) node["repeat_interval"] = route.repeat_interval;
+  if (route.continues) node["continue"] = true;
   for (const Route& child : route.routes)
     node["routes"].push_back(route_node(child));
   return node;

@@ -1,6 +1,8 @@
 // What other parts of a deployment need to know about monitoring: names and paths of Debian's packages.
 #pragma once
 
+#include <chrono>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,7 +21,16 @@ RenderedFiles grafana_files(const Topology& topology, const Secrets& secrets, co
 struct NamedText {
   std::string name, text;  // name of the file, and its content
 };
-std::vector<NamedText> rule_texts(const Monitoring& monitoring);  // "data.rules.yml": the product's, the topology's
+// What the product's rules need to know about an installation.
+struct RuleSettings {
+  std::string url;           // at which the nodes serve the runbooks: "https://10.0.0.10:443"
+  std::string runbook_copy;  // URL of a page with all runbooks that needs no node; empty: none
+  std::chrono::seconds backup_interval = std::chrono::days(1);  // the longest time between two scheduled backups
+};
+std::optional<std::string> public_name(const Topology& topology);  // by which people call the installation
+std::chrono::seconds backup_interval(const NodeService& app);
+// "data.rules.yml": the product's, the topology's
+std::vector<NamedText> rule_texts(const Monitoring& monitoring, const RuleSettings& settings);
 std::vector<NamedText> dashboard_texts(const Monitoring& monitoring);  // "nodes.json": likewise
 // alertmanager.yml. Without receivers in the topology it is a template, which the operator edits.
 std::string alertmanager_text(const Monitoring& monitoring);
@@ -44,6 +55,7 @@ inline constexpr std::string_view kRedisExporterUnit = "prometheus-redis-exporte
 // requires neither a restart nor a reload.
 inline constexpr std::string_view kTargetsFolder = "/etc/prometheus/targets/";
 inline constexpr std::string_view kRulesFolder = "/etc/prometheus/rules/";
+inline constexpr std::string_view kRunbooksFile = "/etc/prometheus/pages/runbooks.html";
 inline constexpr std::string_view kCustomFolder = "/etc/prometheus/custom.d/";  // for the operator's files
 inline constexpr std::string_view kDashboardsFolder = "/var/lib/grafana/dashboards/config-center";
 

@@ -31,10 +31,17 @@ std::string monitoring_content_on(const Topology& topology, std::string_view hos
   return file_at(monitoring_files_on(topology, host), path).content;
 }
 
+// Without the text of the runbooks, which has its own tests.
+void expect_golden_monitoring(const Topology& topology, std::string_view host) {
+  RenderedFiles files = monitoring_files_on(topology, host);
+  std::erase_if(files, [](const RenderedFile& file) { return file.path == kRunbooksFile; });
+  expect_golden("monitoring", topology.host(host), files);
+}
+
 TEST(MonitoringFiles, MatchTheGoldenFiles) {
   const Topology topology = with_grafana();
   for (const char* host : {"app1", "db1", "cache1", "monitor1"})
-    expect_golden("monitoring", topology.host(host), monitoring_files_on(topology, host));
+    expect_golden_monitoring(topology, host);
 }
 
 // The second installation uses all monitoring settings of the topology. Another test validates its files with promtool
@@ -73,8 +80,7 @@ TEST(MonitoringFiles, MatchTheGoldenFilesWithAdditionsOfTheTopology) {
                         .routes = {{.receiver = "chat", .group_by = {"host"}, .matchers = {"host=\"app1\""}}}}};
   monitoring.dashboards = {
       monitor::parse_dashboard("name: The shop\npanels: [{title: Requests, type: graph, query: up}]").value()};
-  const Host& host = topology.host("monitor2");
-  expect_golden("monitoring", host, monitoring_files_on(topology, host.name));
+  expect_golden_monitoring(topology, "monitor2");
 }
 
 TEST(MonitoringFiles, ScrapeAllComponents) {
@@ -135,6 +141,31 @@ TEST(MonitoringFiles, ScrapeNodesAtTheConfiguredPath) {
   topology.app.settings["monitoring.metrics_path"] = "/internal/metrics";
   EXPECT_THAT(monitoring_content_on(topology, "monitor1", kPrometheus),
               HasSubstr("job_name: config-center\n    metrics_path: '/internal/metrics'\n"));
+}
+
+TEST(MonitoringFiles, LinkAlertsToRunbooksOnTheNodesAndOnPrometheus) {
+  Topology topology = whole_topology();
+  const auto rules = [&] {
+    return monitoring_content_on(topology, "monitor1", "/etc/prometheus/rules/hosts.rules.yml");
+  };
+  EXPECT_THAT(rules(), HasSubstr("runbook_url: \"https://10.0.0.10:443/docs/runbooks.html#hostdown\"\n"));
+  EXPECT_THAT(rules(), HasSubstr("runbook_copy_url: \"https://10.0.0.51:9090/user/runbooks.html#hostdown\"\n"));
+  topology.load_balancer.reset();
+  EXPECT_THAT(rules(), HasSubstr("https://10.0.0.21:8848/docs/runbooks.html#hostdown"));
+  topology.security.tls.names = {"*.example.org", "config.example.org"};
+  EXPECT_THAT(rules(), HasSubstr("https://config.example.org:8848/docs/runbooks.html#hostdown"));
+}
+
+TEST(MonitoringFiles, ExpectBackupsByTheSlowestSchedule) {
+  Topology topology = whole_topology();
+  const auto rules = [&] {
+    return monitoring_content_on(topology, "monitor1", "/etc/prometheus/rules/backups.rules.yml");
+  };
+  EXPECT_THAT(rules(), HasSubstr("expr: vector(86400)\n"));
+  topology.app.settings["backup.schedule.cron"] = "@hourly";
+  EXPECT_THAT(rules(), HasSubstr("expr: vector(3600)\n"));
+  topology.app.host_settings["app2"]["backup.schedule.cron"] = "0 3 * * sun";
+  EXPECT_THAT(rules(), HasSubstr("expr: vector(604800)\n"));
 }
 
 TEST(MonitoringFiles, KeepFilesOfTheOperator) {

@@ -32,10 +32,10 @@ constexpr std::string_view kDefaultDataFolder = "/var/lib/config-center";
 
 // The secret settings of docs/settings.md. Each one is written to its own file, and the settings contain the file's
 // name.
-constexpr std::array<std::string_view, 10> kSecretSettings = {
-    "backup.storage.credentials",       "cache.password",   "cache.sentinel_password", "database.password",
-    "notifications.mail.password",      "raft.secret",      "security.encryption_key", "security.jwt_secret",
-    "security.previous_encryption_key", "sso.client_secret"};
+constexpr std::array<std::string_view, 11> kSecretSettings = {
+    "backup.storage.credentials",       "cache.password",    "cache.sentinel_password",  "database.password",
+    "notifications.mail.password",      "raft.secret",       "security.encryption_key",  "security.jwt_secret",
+    "security.previous_encryption_key", "sso.client_secret", "monitoring.alert_webhooks"};
 // Lists, written with one value per line.
 constexpr std::array<std::string_view, 5> kLists = {"cache.sentinels", "database.host", "raft.peers",
                                                     "server.tls.plain_http_from", "server.trusted_proxies"};

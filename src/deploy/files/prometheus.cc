@@ -4,7 +4,9 @@
 #include <fmt/format.h>
 #include <yaml-cpp/yaml.h>
 
+#include "backup/cron.h"
 #include "base/system/host_port.h"
+#include "base/text/text.h"
 #include "deploy/files/cache.h"
 #include "deploy/files/database.h"
 #include "deploy/files/file_text.h"
@@ -13,6 +15,7 @@
 #include "deploy/files/monitoring.h"
 #include "deploy/files/monitoring_tls.h"
 #include "embedded/monitoring_rules.h"
+#include "monitor/runbooks.h"
 
 namespace cc::deploy {
 namespace {
@@ -174,9 +177,49 @@ std::string custom_readme() {
 
 std::string arguments(const Topology& topology, const Host& host) {
   return header_comment("To change settings, use monitoring.metrics in topology.yaml.") +
-         fmt::format("ARGS=\"--web.listen-address={} --storage.tsdb.retention.time={}{}\"\n",
+         fmt::format("ARGS=\"--web.listen-address={} --storage.tsdb.retention.time={} --web.user-assets={}{}\"\n",
                      listen_address(host, topology.prometheus->port), topology.monitoring.retention,
-                     web_argument(topology, kWebWithLogin));
+                     kRunbooksFile.substr(0, kRunbooksFile.rfind('/')), web_argument(topology, kWebWithLogin));
+}
+
+// --- the product's rules ---
+
+// The address of the installation for people: by its name if it has one, else through the load balancers.
+std::string installation_url(const Topology& topology) {
+  const auto& balancer = topology.load_balancer;
+  Host front = topology.host(balancer ? balancer->hosts.front() : topology.app.hosts.front());
+  if (balancer && !balancer->virtual_address.empty())
+    front.address = balancer->virtual_address.substr(0, balancer->virtual_address.find('/'));
+  front.address = public_name(topology).value_or(front.address);
+  return balancer ? balancer_url(topology, front.address) : node_url(topology, front);
+}
+
+// Prometheus serves the folder of --web.user-assets at /user. It is running whenever it sends an alert.
+RuleSettings rule_settings(const Topology& topology, const Host& host) {
+  return {.url = installation_url(topology),
+          .runbook_copy = fmt::format("{}://{}/user/runbooks.html", monitoring_scheme(topology),
+                                      host_and_port(host.address, topology.prometheus->port)),
+          .backup_interval = backup_interval(topology.app)};
+}
+
+// The files in monitoring/rules are valid as they are: they have paths for URLs, and the default schedule.
+std::string for_installation(std::string_view rules, const RuleSettings& settings) {
+  constexpr std::string_view kRunbook = "runbook_url: ", kDailyBackups = "expr: vector(86400)";
+  std::string text;
+  for (const std::string_view line : split(trim(rules), '\n')) {
+    const std::string_view member = trim(line), indent = line.substr(0, line.size() - member.size());
+    if (member.starts_with(kRunbook)) {
+      text += fmt::format("{}{}\"{}{}\"\n", indent, kRunbook, settings.url, member.substr(kRunbook.size()));
+      if (!settings.runbook_copy.empty())
+        text += fmt::format("{}runbook_copy_url: \"{}{}\"\n", indent, settings.runbook_copy,
+                            member.substr(member.find('#')));
+    } else if (member == kDailyBackups) {
+      text += fmt::format("{}expr: vector({})\n", indent, settings.backup_interval.count());
+    } else {
+      text += fmt::format("{}\n", line);
+    }
+  }
+  return text;
 }
 
 }  // namespace
@@ -186,11 +229,27 @@ std::string metrics_path(const NodeService& app) {
   return own == app.settings.end() ? std::string(kUsualMetricsPath) : own->second;
 }
 
-std::vector<NamedText> rule_texts(const Monitoring& monitoring) {
+std::optional<std::string> public_name(const Topology& topology) {
+  for (const std::string& name : topology.security.tls.names)
+    if (!name.contains('*')) return name;
+  return {};
+}
+
+std::chrono::seconds backup_interval(const NodeService& app) {
+  // Each node can become the leader, which makes the backups by its own schedule.
+  std::chrono::seconds longest{0};
+  for (const std::string& host : app.hosts) {
+    const auto cron = backup::Cron::parse(given_settings(app, host)["backup.schedule.cron"]);
+    longest = std::max(longest, cron ? std::chrono::seconds(cron->longest_interval()) : RuleSettings().backup_interval);
+  }
+  return longest;
+}
+
+std::vector<NamedText> rule_texts(const Monitoring& monitoring, const RuleSettings& settings) {
   std::vector<NamedText> all;
   all.reserve(embedded::monitoring_rules.size() + 1);
   for (const auto& [name, content] : embedded::monitoring_rules)
-    all.push_back({.name = std::string(name), .text = std::string(content)});
+    all.push_back({.name = std::string(name), .text = for_installation(content, settings)});
   all.push_back({.name = "topology.rules.yml", .text = own_rules(monitoring)});
   return all;
 }
@@ -199,7 +258,7 @@ RenderedFiles prometheus_files(const Topology& topology, const Host& host) {
   if (!topology.prometheus || topology.prometheus->host != host.name) return {};
   RenderedFiles files;
   // Before prometheus.yml, because its validator reads these files.
-  for (NamedText& rules : rule_texts(topology.monitoring)) {
+  for (NamedText& rules : rule_texts(topology.monitoring, rule_settings(topology, host))) {
     files.push_back({.path = fmt::format("{}{}", kRulesFolder, rules.name),
                      .content = std::move(rules.text),
                      .validator = "promtool check rules {}"});
@@ -208,6 +267,7 @@ RenderedFiles prometheus_files(const Topology& topology, const Host& host) {
     files.push_back({.path = own_targets_path(target), .content = own_targets_file(target)});
   for (const Job& job : jobs_of(topology))
     files.push_back({.path = targets_path(job), .content = targets_file(topology, job)});
+  files.push_back({.path = std::string(kRunbooksFile), .content = monitor::runbooks_page()});
   files.push_back({.path = fmt::format("{}README", kCustomFolder), .content = custom_readme(), .once = true});
   files.push_back({.path = "/etc/prometheus/prometheus.yml",
                    .content = prometheus_yml(topology),

@@ -176,6 +176,7 @@ struct Monitoring {
     std::string receiver;
     std::vector<std::string> group_by, matchers;  // matchers as Alertmanager has them: severity="critical"
     std::string group_wait, group_interval, repeat_interval;
+    bool continues = false;  // after a match, the following routes are also tried
     std::vector<Route> routes;
   };
   std::vector<Route> routes;

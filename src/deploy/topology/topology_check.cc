@@ -62,13 +62,6 @@ class Check {
       if (!target.path.empty() && (target.path.front() != '/' || !is_one_word(target.path)))
         wrong(place + ".path", fmt::format("\"{}\" is not a path, such as /metrics", target.path));
     }
-    const auto is_duration = [](std::string_view text) {
-      return is_one_word(text) && text.front() >= '0' && text.front() <= '9';
-    };
-    if (!is_duration(topology_.monitoring.scrape_interval))
-      wrong("monitoring.metrics.scrape_interval", "must be a duration, such as 15s");
-    if (!is_duration(topology_.monitoring.retention))
-      wrong("monitoring.metrics.retention_period", "must be a duration, such as 15d");
   }
 
   void names() {

@@ -2,9 +2,14 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
+#include <chrono>
+#include <optional>
 #include <utility>
 
 #include <fmt/format.h>
+
+#include "base/text/text.h"
 
 namespace cc::deploy {
 namespace {
@@ -23,9 +28,58 @@ Result<Type> type_of(std::string_view text) {
   return fail(Code::invalid_argument, fmt::format("unknown type \"{}\": use email, slack, webhook or pagerduty", text));
 }
 
+// A duration as Prometheus and Alertmanager read it: whole numbers with units, from the largest, such as "1h30m".
+std::optional<std::chrono::milliseconds> prometheus_duration(std::string_view text) {
+  using namespace std::chrono_literals;
+  constexpr std::array<std::pair<std::string_view, std::chrono::milliseconds>, 7> kUnits{
+      {{"y", 365 * 24h}, {"w", 7 * 24h}, {"d", 24h}, {"h", 1h}, {"m", 1min}, {"s", 1s}, {"ms", 1ms}}};
+  if (text.empty()) return {};
+  std::chrono::milliseconds sum{0};
+  if (text == "0") return sum;
+  for (const auto& [name, unit] : kUnits) {
+    constexpr std::string_view kDigits = "0123456789";
+    constexpr std::size_t kMostDigits = 8;  // the sum cannot overflow
+    const std::size_t digits = text.find_first_not_of(kDigits);
+    if (digits == 0 || digits > kMostDigits) break;
+    const std::size_t end = std::min(text.find_first_of(kDigits, digits), text.size());
+    if (text.substr(digits, end - digits) != name) continue;
+    std::int64_t count = 0;
+    std::from_chars(text.data(), text.data() + digits, count);
+    sum += count * unit;
+    text.remove_prefix(end);
+  }
+  return text.empty() ? std::optional(sum) : std::nullopt;
+}
+
+// Returns the duration if the key is given and valid.
+std::optional<std::chrono::milliseconds> read_prometheus_duration(YamlFields& fields, std::string_view name,
+                                                                  std::string& into) {
+  if (!fields.has(name)) return {};
+  fields.read(name, into);
+  const auto duration = prometheus_duration(into);
+  if (!duration) fields.wrong(name, "must be a duration, such as 15s, 1h30m or 15d");
+  return duration;
+}
+
+// rate() and increase() need two samples in their range. With fewer, an alert never fires and a panel is empty.
+void check_ranges(YamlFields& fields, std::string_view name, std::string_view query, const Monitoring& monitoring) {
+  const auto interval = prometheus_duration(monitoring.scrape_interval);
+  for (std::size_t at = query.find('['); interval && at != std::string_view::npos; at = query.find('[', at + 1)) {
+    const std::string_view text = trim(query.substr(at + 1, query.find(']', at) - at - 1));
+    if (const auto range = prometheus_duration(text); range && range->count() > 0 && *range < 2 * *interval) {
+      return fields.wrong(name, fmt::format("the range [{}] is too short for a scrape_interval of {}: use at least {}",
+                                            text, monitoring.scrape_interval, format_duration(2 * *interval)));
+    }
+  }
+}
+
 void read_metrics(YamlFields& fields, Monitoring& monitoring) {
-  fields.read("scrape_interval", monitoring.scrape_interval);
-  fields.read("retention_period", monitoring.retention);
+  // The product's rules have ranges from 5 minutes, which need four samples to survive a failed scrape.
+  if (const auto interval = read_prometheus_duration(fields, "scrape_interval", monitoring.scrape_interval);
+      interval && (*interval < std::chrono::seconds(1) || *interval > std::chrono::minutes(1))) {
+    fields.wrong("scrape_interval", "use 1s to 1m: the alert rules need several samples in 5 minutes");
+  }
+  read_prometheus_duration(fields, "retention_period", monitoring.retention);
   fields.list("targets", [&](YamlFields& at) {
     auto& target = monitoring.targets.emplace_back();
     at.require("job", "shop");
@@ -63,9 +117,10 @@ void read_route(YamlFields& at, const Monitoring& monitoring, Monitoring::Route&
   }
   at.read("group_by", route.group_by);
   at.read("matchers", route.matchers);
-  at.read("group_wait", route.group_wait);
-  at.read("group_interval", route.group_interval);
-  at.read("repeat_interval", route.repeat_interval);
+  read_prometheus_duration(at, "group_wait", route.group_wait);
+  read_prometheus_duration(at, "group_interval", route.group_interval);
+  read_prometheus_duration(at, "repeat_interval", route.repeat_interval);
+  at.read("continue", route.continues);
   at.list("routes", [&](YamlFields& child) { read_route(child, monitoring, route.routes.emplace_back()); });
 }
 
@@ -76,7 +131,8 @@ void read_alerts(YamlFields& fields, Monitoring& monitoring) {
     at.require("expr", "up == 0");
     at.read("name", rule.name);
     at.read("expr", rule.expr);
-    at.read("duration", rule.duration);
+    check_ranges(at, "expr", rule.expr, monitoring);
+    read_prometheus_duration(at, "duration", rule.duration);
     at.read("labels", rule.labels);
     at.read("annotations", rule.annotations);
   });
@@ -103,6 +159,9 @@ void read_dashboards(YamlFields& fields, Monitoring& monitoring) {
     whole["panels"] = YAML::Load(at.yaml("panels"));
     auto dashboard = monitor::parse_dashboard(YAML::Dump(whole));
     if (dashboard) {
+      for (const monitor::Panel& panel : dashboard->panels)
+        for (const monitor::Query& query : panel.queries)
+          check_ranges(at, "panels", query.text, monitoring);
       monitoring.dashboards.push_back(*std::move(dashboard));
     } else {
       at.wrong("panels", dashboard.error().message);

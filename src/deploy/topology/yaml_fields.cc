@@ -172,6 +172,10 @@ void YamlFields::flatten(const YAML::Node& mapping, const std::string& above,
     const std::string name = above.empty() ? each.first.Scalar() : above + "." + each.first.Scalar();
     if (each.second.IsMap()) {
       flatten(each.second, name, into);
+    } else if (name == "monitoring.alert_rules" && each.second.IsSequence()) {
+      YAML::Node rules = YAML::Clone(each.second);  // the node reads them from one line
+      rules.SetStyle(YAML::EmitterStyle::Flow);
+      into.emplace(name, YAML::Dump(rules));
     } else if (each.second.IsScalar()) {
       if (!into.emplace(name, each.second.Scalar()).second) errors_.add(line_of(each.first), name + " is set twice");
     } else {

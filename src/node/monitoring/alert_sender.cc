@@ -8,8 +8,10 @@
 #include "base/async/interruptible_sleep.h"
 #include "base/log.h"
 #include "base/system/file.h"
+#include "base/system/host_port.h"
 #include "base/system/local_addresses.h"
 #include "base/text/text.h"
+#include "monitor/runbooks.h"
 #include "notifications/http_and_mail_client.h"
 
 namespace cc::node {
@@ -24,6 +26,22 @@ constexpr auto kWebhookTimeout = 5s;
 // Labels that identify this node.
 monitor::LabelMap own_labels(const std::string& address) {
   return {{"host", local_host_name()}, {"instance", address}};
+}
+
+// The URL of this node for the readers of an alert.
+std::string own_url(const Settings& settings, std::uint16_t port) {
+  const std::string& host = settings.server.host;
+  return fmt::format("{}://{}", settings.server.tls_certificate_file.empty() ? "http" : "https",
+                     host_and_port(host == "0.0.0.0" || host == "::" ? local_host_name() : host, port));
+}
+
+// A rule with the name of one of the product's alerts links to its runbook, unless it has another link.
+monitor::AlertRules with_runbooks(monitor::AlertRules rules, const std::string& url) {
+  for (monitor::AlertRule& rule : rules.rules) {
+    if (const std::string path = monitor::runbook_path(rule.name); !path.empty())
+      rule.annotations.try_emplace("runbook_url", url + path);
+  }
+  return rules;
 }
 
 // The operator configures the webhooks, so their addresses are not checked.
@@ -47,30 +65,39 @@ std::string reason_of(const WebhookAnswer& answer) {
 }  // namespace
 
 Result<std::optional<monitor::AlertRules>> alert_rules_of(const Settings& settings) {
-  const std::string& file = settings.monitoring.alert_rules;
-  if (file.empty()) return std::nullopt;
-  auto content = read_file(file);
+  const std::string& given = settings.monitoring.alert_rules;
+  if (given.empty()) return std::nullopt;
+  const bool is_list = given.starts_with('[');
+  const std::string origin = is_list ? "monitoring.alert_rules" : "monitoring.alert_rules: " + given;
+  auto content = is_list ? Result<std::string>(given) : read_file(given);
   if (!content) return fail(Code::invalid_argument, fmt::format("monitoring.alert_rules: {}", content.error().message));
   auto rules = monitor::parse_alert_rules(*content);
-  if (!rules) return fail(std::move(rules).error().with_context(fmt::format("monitoring.alert_rules: {}", file)));
+  if (!rules) return fail(std::move(rules).error().with_context(origin));
+  std::string addresses = settings.monitoring.alert_webhooks;
+  std::ranges::replace(addresses, ',', '\n');
   if (!rules->webhooks_file.empty()) {
-    auto addresses = read_file(rules->webhooks_file);
-    if (!addresses)
-      return fail(Code::invalid_argument, fmt::format("{}: webhooks_file: {}", file, addresses.error().message));
-    for (const std::string_view line : split(*addresses, '\n')) {
-      if (!trim(line).empty()) rules->webhooks.emplace_back(trim(line));
-    }
+    const auto more = read_file(rules->webhooks_file);
+    if (!more) return fail(Code::invalid_argument, fmt::format("{}: webhooks_file: {}", origin, more.error().message));
+    addresses += "\n" + *more;
+  }
+  for (const std::string_view line : split(addresses, '\n')) {
+    if (!trim(line).empty()) rules->webhooks.emplace_back(trim(line));
   }
   for (const std::string& url : rules->webhooks) {
     if (auto usable = notifications::check_url(kWebhookOptions, url); !usable)
-      return fail(std::move(usable).error().with_context(fmt::format("monitoring.alert_rules: {}: webhook", file)));
+      return fail(std::move(usable).error().with_context(origin + ": webhook"));
   }
   return rules;
 }
 
-Alerting::Alerting(monitor::AlertRules rules, const std::string& address, std::function<std::string()> page,
-                   const Clock& clock)
-    : alerts_(std::move(rules), own_labels(address)), address_(address), page_(std::move(page)), clock_(clock) {
+Alerting::Alerting(monitor::AlertRules rules, const Settings& settings, std::uint16_t port,
+                   std::function<std::string()> page, const Clock& clock)
+    : url_(own_url(settings, port)),
+      alerts_(with_runbooks(std::move(rules), url_), own_labels(host_and_port(settings.server.host, port))),
+      page_(std::move(page)),
+      clock_(clock) {
+  if (alerts_.rules().webhooks.empty())
+    kAlertingLog.warn("alerts are only written to the log: set monitoring.alert_webhooks to send them");
   for (const std::string& url : alerts_.rules().webhooks) {
     WebhookQueue& queue = queues_.emplace_back();
     queue.url = url;
@@ -96,7 +123,7 @@ void Alerting::evaluate_rules(const std::stop_token& stop) {
          alerts_.evaluate(monitor::parse_page(page_()), clock_.now(), clock_.wall())) {
       kAlertingLog.warn(each.firing() ? "alert firing" : "alert resolved",
                         {{"alert", each.rule}, {"series", each.alerts.size()}});
-      const std::string notification = to_json(each, "http://" + address_);
+      const std::string notification = to_json(each, url_);
       for (WebhookQueue& queue : queues_)
         enqueue(queue, notification);
     }

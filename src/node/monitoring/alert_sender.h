@@ -3,6 +3,7 @@
 #pragma once
 
 #include <condition_variable>
+#include <cstdint>
 #include <deque>
 #include <functional>
 #include <mutex>
@@ -17,13 +18,13 @@
 
 namespace cc::node {
 
-// Reads the file of rules; nothing if the settings name no file.
+// The rules of the settings or of their file, with all webhooks; nothing if there are none.
 Result<std::optional<monitor::AlertRules>> alert_rules_of(const Settings& settings);
 
 class Alerting {
  public:
-  // `page` returns the metrics; it may wait for the I/O threads. `clock` must outlive this object.
-  Alerting(monitor::AlertRules rules, const std::string& address, std::function<std::string()> page,
+  // `port`: of the API. `page` returns the metrics; it may wait for the I/O threads. `clock` must outlive this object.
+  Alerting(monitor::AlertRules rules, const Settings& settings, std::uint16_t port, std::function<std::string()> page,
            const Clock& clock);
   ~Alerting();  // waits a few seconds at most for a notification that is being sent
   Alerting(const Alerting&) = delete;
@@ -46,8 +47,8 @@ class Alerting {
   static void enqueue(WebhookQueue& queue, const std::string& notification);
   static void send_queued(WebhookQueue& queue, const std::stop_token& stop);
 
+  const std::string url_;
   monitor::Alerts alerts_;
-  const std::string address_;
   const std::function<std::string()> page_;
   const Clock& clock_;
   std::deque<WebhookQueue> queues_;

@@ -82,6 +82,12 @@ Result<std::string> text_of(const YAML::Node& node) {
   return fmt::format("{}", fmt::join(members, ","));
 }
 
+// A list of mappings on one line, as it can also be given in a flag or a variable.
+Result<std::string> flow_text_of(YAML::Node list) {
+  list.SetStyle(YAML::EmitterStyle::Flow);
+  return list.size() == 0 ? "" : YAML::Dump(list);
+}
+
 // Reads one settings file. A setting may be written as "server: {port: 1}" or as "server.port: 1", but only once.
 class SettingsFile {
  public:
@@ -116,7 +122,7 @@ class SettingsFile {
       return wrong(at, fmt::format("{} takes a value, not a mapping", name));
     }
     if (!given_.insert(name).second) return wrong(at, name + " is given twice");
-    auto text = text_of(value);
+    auto text = name == "monitoring.alert_rules" && value.IsSequence() ? flow_text_of(value) : text_of(value);
     if (!text) return wrong(at, fmt::format("{}: {}", name, text.error().message));
     const Setting* const setting = find_setting(name);
     if (setting != nullptr && setting->secret && !text->empty())

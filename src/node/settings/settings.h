@@ -93,7 +93,9 @@ struct Settings {
     std::string host;  // "" for server.host
     std::uint16_t prometheus_port;
     bool enabled, tls;
-    std::string metrics_path, alert_rules;
+    std::string metrics_path;
+    std::string alert_rules;  // the name of a file, or a list in the flow style of YAML
+    std::string alert_webhooks;
   } monitoring;
   struct {
     bool enabled;

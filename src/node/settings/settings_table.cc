@@ -330,8 +330,10 @@ std::vector<Setting> make_table() {
             AT(monitoring.tls)),
       plain("monitoring.metrics_path", "/metrics", "path of the metrics", AT(monitoring.metrics_path)),
       plain("monitoring.alert_rules", "",
-            "file with alert rules that this node evaluates, and webhooks to notify: docs/monitoring.md",
+            "alert rules that this node evaluates, as a list or as the name of a file: docs/monitoring.md",
             AT(monitoring.alert_rules)),
+      secret("monitoring.alert_webhooks", "URLs to which the alerts of monitoring.alert_rules are sent",
+             AT(monitoring.alert_webhooks)),
 
       plain("notifications.enabled", "true", "send notifications about changes to subscribers: docs/notifications.md",
             AT(notifications.enabled)),

@@ -1,0 +1,36 @@
+// A client of the Prometheus or the Alertmanager of an installation, with its TLS and login.
+#pragma once
+
+#include <string>
+
+#include "base/result.h"
+#include "cli/session.h"
+#include "deploy/topology/topology.h"
+
+namespace cc::cli {
+
+struct MonitoringServer {
+  std::string url;
+  std::string password, ca_file;  // empty: no login
+};
+// The server at this host and port of the topology, which was read from `file`.
+Result<MonitoringServer> monitoring_server(const std::string& file, const deploy::Topology& topology,
+                                           const std::string& host, deploy::Port port);
+
+class MonitoringClient {
+ public:
+  static Result<MonitoringClient> of(const Session& session, const MonitoringServer& server);
+
+  // Both return the body. A status other than 200 is an error.
+  Result<std::string> get(const std::string& target);
+  Result<std::string> post(const std::string& target, std::string json);
+
+ private:
+  MonitoringClient(http::Client client, const MonitoringServer& server);
+  Result<std::string> ask(http::ClientRequest request);
+
+  http::Client client_;
+  std::string url_, login_;
+};
+
+}  // namespace cc::cli
