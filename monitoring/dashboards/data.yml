@@ -2,16 +2,48 @@ name: Database and cache
 description: The archive in PostgreSQL, the copy in Redis, and their servers
 jobs: up
 panels:
+  - title: Archive available
+    description: "Share of the running nodes that can use the archive"
+    type: gauge
+    query: 'avg(config_center_archive_up{$on})'
+    unit: percentunit
+    max: 1
+    warning: 1
+    critical: 0.5
+  - title: Copy in Redis updated
+    description: "Share of the running nodes for which the copy is being updated"
+    type: gauge
+    query: 'avg(config_center_edge_up{$on})'
+    unit: percentunit
+    max: 1
+    warning: 1
+    critical: 0.5
+  - title: PostgreSQL servers up
+    description: "Share of all servers"
+    type: gauge
+    query: 'avg(pg_up{$on} or up{$on, job="postgres"})'
+    unit: percentunit
+    max: 1
+    warning: 1
+    critical: 0.5
+  - title: Redis servers up
+    description: "Share of all servers"
+    type: gauge
+    query: 'avg(redis_up{$on, job="redis"} or up{$on, job="redis"})'
+    unit: percentunit
+    max: 1
+    warning: 1
+    critical: 0.5
   - title: Archive lag
-    description: "Age of the oldest missing change"
+    description: "Age of the oldest missing change; a gap if it is unknown"
     type: graph
-    query: 'max(config_center_archive_lag_seconds{$on})'
+    query: 'max(config_center_archive_lag_seconds{$on}) > 0 or (max(config_center_archive_lag_seconds{$on}) and min(config_center_archive_up{$on}) == 1)'
     legend: "archive"
     unit: s
   - title: Lag of the copy in Redis
-    description: "Age of the oldest missing release"
+    description: "Age of the oldest missing release; a gap if it is unknown"
     type: graph
-    query: 'max(config_center_edge_lag_seconds{$on})'
+    query: 'max(config_center_edge_lag_seconds{$on}) > 0 or (max(config_center_edge_lag_seconds{$on}) and min(config_center_edge_up{$on}) == 1)'
     legend: "Redis copy"
     unit: s
   - title: PostgreSQL
@@ -45,7 +77,7 @@ panels:
   - title: Memory of Redis
     description: "Share of the limit"
     type: graph
-    query: 'redis_memory_used_bytes{$on} / redis_memory_max_bytes{$on}'
+    query: 'redis_memory_used_bytes{$on} / (redis_memory_max_bytes{$on} > 0)'
     legend: "{{host}}"
     unit: percentunit
   - title: Redis hit rate
@@ -55,9 +87,9 @@ panels:
     legend: "{{host}}"
     unit: percentunit
   - title: Sentinels with a quorum
-    description: "Share of Sentinels that can start a failover"
+    description: "Share of all Sentinels that can start a failover"
     type: gauge
-    query: 'avg(redis_sentinel_master_ckquorum_status{$on})'
+    query: 'avg(max by (instance) (redis_sentinel_master_ckquorum_status{$on}) or 0 * max by (instance) (up{$on, job="sentinel"}))'
     unit: percentunit
     max: 1
     warning: 1

@@ -2,6 +2,15 @@ name: Hosts
 description: CPU, memory, disks and network of the hosts
 jobs: node_uname_info
 panels:
+  - title: Hosts up
+    description: "Share of the hosts whose exporter responds"
+    type: gauge
+    query: 'avg(up{$on, job="node"})'
+    unit: percentunit
+    max: 1
+    warning: 1
+    critical: 0.8
+    width: 12
   - title: CPU
     description: "Usage"
     type: graph
@@ -41,9 +50,9 @@ panels:
     legend: "{{host}}"
     unit: short
   - title: Clock offset
-    description: "Difference from the clock of Prometheus"
+    description: "Difference from the clock of Prometheus, ahead or behind"
     type: graph
-    query: 'node_time_seconds{$on} - timestamp(node_time_seconds{$on})'
+    query: 'abs(node_time_seconds{$on} - timestamp(node_time_seconds{$on}))'
     legend: "{{host}}"
     unit: s
   - title: File descriptors

@@ -2,6 +2,14 @@ name: Load balancers
 description: Traffic of HAProxy
 jobs: haproxy_process_start_time_seconds
 panels:
+  - title: Load balancers up
+    description: "Share of all load balancers"
+    type: gauge
+    query: 'avg(up{$on, job="haproxy"})'
+    unit: percentunit
+    max: 1
+    warning: 1
+    critical: 0.5
   - title: Active nodes
     description: "On each load balancer"
     type: graph

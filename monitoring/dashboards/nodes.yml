@@ -20,9 +20,9 @@ panels:
     legend: "{{host}}"
     unit: short
   - title: Replication lag
-    description: "Log entries that each node lacks, as seen by the leader"
+    description: "Log entries that each node lacks, as seen by the leader; a gap if it is unknown"
     type: graph
-    query: 'config_center_raft_peer_lag{$on}'
+    query: 'config_center_raft_peer_lag{$on} > 0 or (config_center_raft_peer_lag{$on} and config_center_raft_peer_reachable{$on} == 1)'
     legend: "node {{peer}}"
     unit: short
   - title: Commit latency
@@ -61,11 +61,23 @@ panels:
         legend: "{{host}} state"
     unit: bytes
   - title: Free disk space
-    description: "On the file system with the data"
+    description: "On the file system with the data. Below the minimum, a node refuses changes"
     type: graph
-    query: 'config_center_disk_free_bytes{$on}'
-    legend: "{{host}}"
+    queries:
+      - query: 'config_center_disk_free_bytes{$on}'
+        legend: "{{host}}"
+      - query: 'max(config_center_disk_free_min_bytes{$on})'
+        legend: "minimum"
     unit: bytes
+  - title: Nodes with enough disk space
+    description: "Share of the running nodes with at least twice the minimum"
+    type: gauge
+    query: 'avg(config_center_disk_free_bytes{$on} >= bool 2 * config_center_disk_free_min_bytes{$on})'
+    unit: percentunit
+    max: 1
+    warning: 1
+    critical: 0.67
+    width: 12
   - title: Memory
     description: "Resident memory"
     type: graph

@@ -51,6 +51,16 @@ FIELDS = {
     "thresholds": THRESHOLDS,
     "color": COLOR,
     "noValue": TEXT,
+    "mappings": list_of(
+        members(
+            {
+                "type": {"const": "special"},
+                "options": members(
+                    {"match": one_of("null", "nan", "null+nan"), "result": members({"text": WORD, "color": WORD})}
+                ),
+            }
+        )
+    ),
 }
 OVERRIDES = list_of(
     members(
@@ -145,7 +155,6 @@ def panel_of(name, options, custom):
             "options": options,
         },
         {
-            "interval": INTERVAL,
             "transformations": list_of(
                 members({"id": one_of("merge", "organize", "sortBy"), "options": {"type": "object"}})
             ),
@@ -176,7 +185,6 @@ VARIABLES = {
                 "refresh": one_of(0, 1, 2),
             },
             {
-                "definition": TEXT,
                 "sort": {"type": "integer", "minimum": 0, "maximum": 8},
                 "multi": TRUTH,
                 "includeAll": TRUTH,

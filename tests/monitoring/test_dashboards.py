@@ -29,7 +29,7 @@ TEMPLATED = {"type": "prometheus", "uid": "${datasource}"}
 # Some alerts belong to no job or instance.
 WITHOUT_MATCHERS = {"Active alerts"}
 # These use a fixed range, and say so.
-OF_A_DAY = {"Successful and failed backups"}
+OF_A_DAY = {"Successful and failed backups", "Latest backup succeeded"}
 EVERY = {"alertname", "alertstate", "severity"}  # labels of Prometheus's own ALERTS
 
 
@@ -106,9 +106,10 @@ def test_data_source_job_and_instance_can_be_selected(dashboard):
         "prometheus",
     )
     assert [each["name"] for each in choices] == ["job", "instance"]
+    assert [each.get("allValue") for each in choices] == [None, ".+"]  # only the jobs of the dashboard
     for each in choices:
         assert each["label"] == each["name"].capitalize() and each["datasource"] == TEMPLATED
-        assert each["multi"] and each["includeAll"] and each["allValue"] == ".+" and each["refresh"] == 2
+        assert each["multi"] and each["includeAll"] and each["refresh"] == 2
         asked = re.fullmatch(r"label_values\((.*), (\w+)\)", each["query"]["query"])
         assert asked[2] == each["name"]
         assert list(complaints_about(worked_out(asked[1]), all_series())) == []
@@ -146,7 +147,7 @@ def selectors_in(expression):
 def test_queries_use_the_selected_job_and_instance(name, title, target):
     assert target["datasource"] == TEMPLATED
     assert "$on" not in target["expr"]
-    if title in WITHOUT_MATCHERS:
+    if title in WITHOUT_MATCHERS or target["expr"].startswith("schedule:"):
         return
     selectors = selectors_in(target["expr"])
     assert len(selectors) >= 1

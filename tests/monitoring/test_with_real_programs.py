@@ -39,6 +39,7 @@ SILENT_PANELS = {
     "Requests over a limit": "no request exceeds a limit",
     "Age of the latest backup": "the playground makes no backups",
     "Time since the latest verification": "the playground makes no backups",
+    "Latest backup succeeded": "the playground makes no backups",
     "Backup size": "the playground makes no backups",
     "Backup duration": "the playground makes no backups",
     "Successful and failed backups": "the playground makes no backups",
