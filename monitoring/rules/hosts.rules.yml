@@ -87,7 +87,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.host }} uses {{ $value | humanizePercentage }} of its file descriptors"
-          description: "At the limit, no program on it can open files or connections. For the processes: lsof -n | cut -d' ' -f1 | sort | uniq -c | sort -n | tail"
+          description: "At the limit, no program on it can open files or connections. Find the process with the most files, and restart it."
           runbook_url: /docs/runbooks.html#hostfiledescriptorsnearlimit
 
       - alert: HostClockSkewed
@@ -107,5 +107,5 @@ groups:
           severity: warning
         annotations:
           summary: "The clock of {{ $labels.host }} is not synchronised"
-          description: "It will drift. On the host: timedatectl; systemctl status chrony systemd-timesyncd"
+          description: "It will drift. On the host: timedatectl"
           runbook_url: /docs/runbooks.html#hostclocknotsynchronised

@@ -4,14 +4,20 @@ The tests share the installation. Each one finds and leaves it working, with thr
 the hosts of the nodes and the primaries may change, so a test asks for them. After a failed test the installation is
 deployed again on new hosts."""
 
+import base64
+import functools
+import json
+import ssl
 import stat
 import subprocess
 import time
+import urllib.request
 
 import pytest
 
 from installation import VIRTUAL, Installation
 from load import Load
+from runbook_operator import Operator
 
 HOSTS = ["lb1", "lb2", "app1", "app2", "app3", "app4", "app5", "db1", "db2", "db3", "cache1", "cache2", "monitor1"]
 COMPONENTS = f"""  load_balancer: {{hosts: [lb1, lb2], virtual_address: {VIRTUAL}/24, interface: eth0, router_id: 61}}
@@ -321,6 +327,42 @@ def test_fails_over_when_the_primary_of_the_database_is_lost(shop, load):
 def test_switches_the_primary_of_the_cache(shop):
     shop("failover", "cache", "--yes")
     assert shop.json("verify")["passed"]
+
+
+def test_each_alert_links_to_its_runbook_also_while_the_nodes_are_down(shop):
+    login = base64.b64encode(b"admin:" + (shop.folder / "secrets/monitoring").read_bytes().strip()).decode()
+
+    @functools.cache
+    def page(url):
+        request = urllib.request.Request(url, headers={} if VIRTUAL in url else {"Authorization": f"Basic {login}"})
+        direct = urllib.request.ProxyHandler({})
+        tls = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=shop.ca_file))
+        with urllib.request.build_opener(direct, tls).open(request, timeout=30) as answer:
+            return answer.read().decode()
+
+    groups = json.loads(page(f"https://{shop.bed.address('monitor1')}:9090/api/v1/rules?type=alert"))["data"]["groups"]
+    alerts = [rule for group in groups for rule in group["rules"]]
+    assert len(alerts) > 70
+
+    def assert_opens(annotation):
+        for alert in alerts:
+            url, anchor = alert["annotations"][annotation].split("#")
+            assert f'<h2 id="{anchor}">{alert["name"]}<' in page(url), alert["name"]
+
+    assert_opens("runbook_url")
+    shop("stop", "--component", "app", "--yes")
+    assert_opens("runbook_copy_url")
+    shop("start")
+    assert shop.json("verify")["passed"]
+
+
+def test_every_command_of_the_runbooks_runs(shop, packages):
+    installed = packages.good if packages.other_than(shop.release()) == packages.other else packages.other
+    operator = Operator(shop, installed, spare_hosts(shop)[0])
+    with operator.busy_installation():
+        errors = operator.run_all()
+        assert not errors, "\n\n".join(errors)
+    assert shop.to_do() == []
 
 
 def test_removes_and_deploys_again_with_the_other_package_format(shop, packages):

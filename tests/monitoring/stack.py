@@ -59,6 +59,7 @@ class Stack:
             [
                 f"--config.file={folder}/prometheus.yml",
                 f"--storage.tsdb.path={folder}/prometheus/data",
+                f"--web.user-assets={folder}/pages",
                 # Alerts from before Prometheus has found Alertmanager are lost, and by default repeated only after a
                 # minute.
                 "--rules.alert.resend-delay=5s",

@@ -7,13 +7,14 @@ import os
 import pathlib
 import re
 import signal
+import subprocess
 
 import pytest
 
 import rules
 from command import Command
 from meanwhile import Meanwhile
-from node import wait_until
+from node import BINARY, wait_until
 from receivers import Endpoint, MailServer
 from stack import Stack, fetch
 from test_playground import home, play
@@ -31,8 +32,9 @@ MONITORING = """
                                             require_tls: 'false', hello: localhost}}}}
       - {{name: watchdog, type: webhook, config: {{url: '{http}/watchdog'}}}}
     routes:
+      - {{receiver: chat, matchers: ['team="both"'], group_wait: 1s, continue: true}}
       - {{receiver: chat, matchers: ['team="chat"'], group_wait: 1s, group_interval: 2s}}
-      - {{receiver: on-call, matchers: ['team="on-call"'], group_wait: 1s, group_interval: 2s}}
+      - {{receiver: on-call, matchers: ['team=~"on-call|both"'], group_wait: 1s, group_interval: 2s}}
       - {{receiver: mail, matchers: ['team="mail"'], group_wait: 1s, group_interval: 2s}}
       - {{receiver: operators, matchers: ['severity=~"critical|warning"'], group_wait: 2s, group_interval: 2s}}
 """
@@ -116,6 +118,10 @@ def test_a_node_that_dies_is_told_of_and_that_it_is_back(play, make_stack, endpo
         lambda: b'"value"' in fetch(f"{stack.prometheus.url}/api/v1/query", query='sum(up{job="config-center"}) == 3'),
         "all are up",
     )
+    table = stack.command("monitoring", "query", 'up{job="config-center"}')
+    assert ["app2", 'up{job="config-center"}', "1"] in [line.split() for line in table.splitlines()]
+    assert "no series" in stack.command("monitoring", "query", "up > 1")
+    assert "parse error" in stack.command("monitoring", "query", "up >", expect=1)
     endpoint.wait_at("/watchdog", is_of("Watchdog"), "the watchdog alert arrives")
     assert {body["commonLabels"]["alertname"] for body in endpoint.at("/operators")} <= rules.SLOW
 
@@ -129,7 +135,9 @@ def test_a_node_that_dies_is_told_of_and_that_it_is_back(play, make_stack, endpo
         and alert["labels"]["installation"] == "shop"
     )
     assert alert["annotations"]["summary"] == "The node on app2 is down"
-    assert alert["annotations"]["runbook"] == "docs/runbooks/ConfigCenterNodeDown.md"
+    assert alert["annotations"]["runbook_url"] == "http://127.0.0.1:8848/docs/runbooks.html#configcenternodedown"
+    copy, anchor = alert["annotations"]["runbook_copy_url"].split("#")
+    assert copy.startswith(stack.prometheus.url) and f'<h2 id="{anchor}">ConfigCenterNodeDown' in fetch(copy).decode()
 
     endpoint.wait_at("/operators", is_of("ConfigCenterNodeDown", "resolved"), "the resolved alert arrives", 60)
     of_it = [body for body in endpoint.at("/operators") if body["commonLabels"]["alertname"] == "ConfigCenterNodeDown"]
@@ -141,15 +149,18 @@ def test_many_alerts_with_one_cause_become_one_notification(alertmanager, endpoi
     services = [alert_of("ComponentDown", host="db1", job=f"exporter{number}") for number in range(20)]
     hosts = [alert_of("ConfigCenterNodeDown", host=f"app{number}", job="config-center") for number in range(40)]
     alertmanager.post_alerts([alert_of("HostDown", host="db1", job="node")])
-    alertmanager.post_alerts(services + hosts)
+    alertmanager.post_alerts([alert_of("PostgresNoPrimary", job="postgres")])
+    alertmanager.post_alerts(
+        services + hosts + [alert_of("ConfigCenterArchiveDown"), alert_of("ConfigCenterArchiveBehind")]
+    )
     # This alert starts later than the others, so they would have been sent before it.
     endpoint.wait_at("/operators", is_of("HostDown"), "the alert of the dead host arrives")
     endpoint.wait_at("/operators", is_of("ConfigCenterNodeDown"), "the alert of the nodes arrives")
     alertmanager.post_alerts([alert_of("ConfigCenterNoLeader", host="app1", job="config-center")])
     endpoint.wait_at("/operators", is_of("ConfigCenterNoLeader"), "the last alert arrives")
     told = {body["commonLabels"]["alertname"]: len(body["alerts"]) for body in endpoint.at("/operators")}
-    assert told == {"HostDown": 1, "ConfigCenterNodeDown": 40, "ConfigCenterNoLeader": 1}
-    assert len(endpoint.at("/operators")) == 3
+    assert told == {"HostDown": 1, "ConfigCenterNodeDown": 40, "ConfigCenterNoLeader": 1, "PostgresNoPrimary": 1}
+    assert len(endpoint.at("/operators")) == 4
 
 
 # --- notifications, by each type of receiver ---
@@ -158,7 +169,9 @@ DISK = ("DiskNearlyFull", "app1")
 
 
 def has_what_a_person_needs(text):
-    assert DISK[1] in text and f"docs/runbooks/{DISK[0]}.md" in text and "warning" in text and DISK[0] in text
+    assert (
+        DISK[1] in text and f"/docs/runbooks.html#{DISK[0].lower()}" in text and "warning" in text and DISK[0] in text
+    )
 
 
 def test_email_contains_the_necessary_information(alertmanager, mail_server):
@@ -186,11 +199,40 @@ def test_pagerduty_event_contains_the_necessary_information(alertmanager, endpoi
     body = endpoint.wait_at("/pagerduty", lambda _: True, "PagerDuty gets a message")
     assert (body["routing_key"], body["event_action"]) == ("a-routing-key", "trigger")
     assert body["payload"]["summary"] == annotations["summary"] and body["payload"]["severity"] == "warning"
-    assert body["payload"]["custom_details"]["runbook"] == "docs/runbooks/DiskNearlyFull.md"
+    assert body["payload"]["custom_details"]["runbook"] == annotations["runbook_url"]
     has_what_a_person_needs(json.dumps(body))
 
 
 # --- the tools ---
+
+
+def test_route_with_continue_passes_the_alert_on(make_stack):
+    told = json.loads(make_stack().command("monitoring", "routes", "team=both", "severity=critical", "-o", "json"))
+    assert [each["receiver"] for each in told["receivers"]] == ["chat", "on-call"]
+
+
+@pytest.mark.parametrize(
+    "monitoring, said",
+    [
+        ("{metrics: {scrape_interval: 10m}}", "use 1s to 1m"),
+        ("{metrics: {retention_period: 1.5d}}", "must be a duration"),
+        (
+            "{metrics: {scrape_interval: 1m}, alerts: {rules: [{name: A, expr: 'rate(a[1m]) > 1'}]}}",
+            "[1m] is too short",
+        ),
+        (
+            "{dashboards: {templates: [{name: A, panels: [{title: a, type: graph, query: 'rate(a[20s])'}]}]}}",
+            "too short",
+        ),
+    ],
+)
+def test_durations_that_cannot_work_are_refused(tmp_path, monitoring, said):
+    file = tmp_path / "topology.yaml"
+    file.write_text(
+        f"name: shop\nhosts: {{a: {{address: 10.0.0.1}}}}\ncomponents: {{app: {{hosts: [a]}}}}\nmonitoring: {monitoring}\n"
+    )
+    done = subprocess.run([BINARY, "topology", "check", "-t", file], capture_output=True, text=True, timeout=60)
+    assert done.returncode == 2 and said in done.stderr
 
 
 @pytest.mark.parametrize(

@@ -4,6 +4,7 @@ with working commands."""
 import functools
 import os
 import re
+import shlex
 import shutil
 import subprocess
 
@@ -11,6 +12,7 @@ import pytest
 import yaml
 
 import rules
+import runbooks
 from machine import cannot
 from node import BINARY
 from promql import named_in
@@ -60,8 +62,8 @@ def test_each_alert_has_a_case_that_fires_and_one_that_does_not():
 def test_alerts_contain_the_necessary_information(alert):
     assert alert["labels"]["severity"] in (("none",) if alert["alert"] == "Watchdog" else ("critical", "warning"))
     assert "for" in alert
-    assert alert["annotations"].keys() == {"summary", "description", "runbook"}
-    assert alert["annotations"]["runbook"] == f"docs/runbooks/{alert['alert']}.md"
+    assert alert["annotations"].keys() == {"summary", "description", "runbook_url"}
+    assert alert["annotations"]["runbook_url"] == f"/docs/runbooks.html#{alert['alert'].lower()}"
     assert re.match(r"[A-Z{/]", alert["annotations"]["summary"])
     # Alerts about a host, node or environment must name it.
     labels = named_in(alert["expr"]).labels
@@ -97,12 +99,28 @@ def shared_options():
     return set(re.findall(r"--[a-z][-a-z]*", help_of()))
 
 
+def test_commands_in_runbooks_need_only_the_program():
+    """It knows the addresses, certificates and logins of the installation. tests/hosts runs the commands."""
+    for command in runbooks.commands():
+        assert command.startswith("config-center "), command
+        assert not re.search(r"http://|\b(curl|jq|lsof|iostat)\b|postgresql[/@-]\d", command), command
+
+
+def test_queries_in_runbooks_use_only_exported_metrics():
+    series = {**all_series(), "ALERTS": set()}
+    queries = [words[3] for words in map(shlex.split, runbooks.commands()) if words[1:3] == ["monitoring", "query"]]
+    assert queries
+    for query in queries:
+        if pattern := re.match(r'\{__name__=~"(.*?)"', query):
+            assert any(re.fullmatch(pattern[1], name) for name in series), query
+        else:
+            assert list(complaints_about(query, series)) == []
+
+
 def commands_in(text):
-    """Of the code and of text in `backticks`."""
-    code = [line for block in re.findall(r"^```sh\n(.*?)^```", text, re.S | re.M) for line in block.splitlines()]
-    for span in code + re.findall(r"`([^`\n]+)`", re.sub(r"^```.*?^```", "", text, flags=re.S | re.M)):
-        found = re.match(r"config-center (.*?)(?: -- .*| \|.*)?$", span.strip())
-        if found:
+    """The words after config-center, without those for other programs."""
+    for command in runbooks.commands_in(text):
+        for found in re.finditer(r"(?:^|/bin/)config-center (.*?)(?= -- | \| | '|$)", command):
             yield found[1]
 
 
@@ -145,7 +163,7 @@ def known(metric):
 def complaints_about(expression, series):
     """Names in the expression that no program exports."""
     found = named_in(expression)
-    assert found.metrics or expression == "vector(1)", f"no metric in {expression}"
+    assert found.metrics or expression.startswith("vector("), f"no metric in {expression}"
     for metric, labels in found.metrics.items():
         if metric not in series:
             yield f"nothing exports {metric}"
@@ -191,6 +209,12 @@ def test_annotations_use_only_existing_labels(rule):
     there = rules.TARGET.union(found.labels, *(all_series().get(metric, set()) for metric in found.metrics))
     for text in rule.get("annotations", {}).values():
         assert set(re.findall(r"\$labels\.(\w+)", text)) <= there
+
+
+def test_queries_name_no_bucket_by_a_whole_number():
+    """Prometheus 3 stores le="1" as le="1.0", so such a query would work with only one of the versions."""
+    for path in (rules.ROOT / "monitoring").rglob("*.yml"):
+        assert not re.search(r'le="\d+(\.0)?"', path.read_text()), path
 
 
 def test_recorded_series_follow_the_naming_conventions():

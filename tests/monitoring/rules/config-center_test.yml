@@ -94,10 +94,10 @@ tests:
       - eval_time: 10m
         alertname: ConfigCenterQuorumAtRisk
         exp_alerts:
-          - exp_labels: {host: 'app1', instance: '10.0.0.21:8849', job: 'config-center', severity: 'critical'}
+          - exp_labels: {job: 'config-center', severity: 'critical'}
             exp_annotations:
               summary: 'If one more node fails, changes are impossible'
-              description: 'The leader on app1 reaches 2 voters, including itself, which is the smallest majority. Restart the other nodes: config-center cluster status'
+              description: 'The leader reaches 2 voters, including itself, which is the smallest majority. Restart the other nodes: config-center cluster status'
               runbook_url: '/docs/runbooks.html#configcenterquorumatrisk'
   - name: 'ConfigCenterQuorumAtRisk is silent: four of five; one alone, and two, can lose none anyway'
     interval: 1m
@@ -177,10 +177,10 @@ tests:
       - eval_time: 10m
         alertname: ConfigCenterPeerUnreachable
         exp_alerts:
-          - exp_labels: {host: 'app1', instance: '10.0.0.21:8849', job: 'config-center', peer: '2', severity: 'warning'}
+          - exp_labels: {job: 'config-center', peer: '2', severity: 'warning'}
             exp_annotations:
               summary: 'The leader does not reach node 2'
-              description: 'The leader on app1 has had no response for two minutes. If that node is running, check the network between them.'
+              description: 'The leader has had no response for two minutes. If that node is running, check the network between them.'
               runbook_url: '/docs/runbooks.html#configcenterpeerunreachable'
   - name: 'ConfigCenterPeerUnreachable is silent: both are heard'
     interval: 1m
@@ -198,7 +198,7 @@ tests:
       - eval_time: 10m
         alertname: ConfigCenterFollowerBehind
         exp_alerts:
-          - exp_labels: {host: 'app1', instance: '10.0.0.21:8849', job: 'config-center', peer: '2', severity: 'warning'}
+          - exp_labels: {job: 'config-center', peer: '2', severity: 'warning'}
             exp_annotations:
               summary: 'Node 2 is 5000 entries behind'
               description: 'It is reachable, but does not catch up. Its disk or CPU is too slow, or it is receiving a snapshot.'

@@ -2,6 +2,26 @@
 rule_files: [../../../monitoring/rules/data.rules.yml, ../../../monitoring/rules/recording.rules.yml]
 evaluation_interval: 1m
 tests:
+  - name: 'ConfigCenterArchiveDown fires: one node cannot use it'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_archive_up{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x5'}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: ConfigCenterArchiveDown
+        exp_alerts:
+          - exp_labels: {job: 'config-center', severity: 'critical'}
+            exp_annotations:
+              summary: 'The archive in PostgreSQL is unavailable'
+              description: 'Nodes that report this: 1. They keep all changes that the archive does not have. For the reason: config-center archive status'
+              runbook_url: '/docs/runbooks.html#configcenterarchivedown'
+  - name: 'ConfigCenterArchiveDown is silent: the node has no leader'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_archive_up{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x5'}
+      - {series: 'config_center_raft_has_leader{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x5'}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: ConfigCenterArchiveDown, exp_alerts: []}
   - name: 'ConfigCenterArchiveBehind fires: one alert, whichever nodes see it'
     interval: 1m
     input_series:
@@ -47,6 +67,7 @@ tests:
     input_series:
       - {series: 'pg_settings_in_hot_standby{job="postgres", instance="10.0.0.31:9187", host="db1", server="/var/run/postgresql:5432"}', values: '1x12'}
       - {series: 'pg_settings_in_hot_standby{job="postgres", instance="10.0.0.32:9187", host="db2", server="/var/run/postgresql:5432"}', values: '1x12'}
+      - {series: 'up{job="postgres", instance="10.0.0.31:9187", host="db1"}', values: '1x12'}
     alert_rule_test:
       - eval_time: 10m
         alertname: PostgresNoPrimary
@@ -54,7 +75,7 @@ tests:
           - exp_labels: {job: 'postgres', severity: 'critical'}
             exp_annotations:
               summary: 'PostgreSQL has no primary'
-              description: '2 servers respond, but all are replicas, so the archive cannot be written: config-center failover database --lost'
+              description: 'The primary is down, or all servers are, so the archive cannot be written: config-center status --component database'
               runbook_url: '/docs/runbooks.html#postgresnoprimary'
   - name: 'PostgresNoPrimary is silent: a primary and a replica'
     interval: 1m
@@ -114,10 +135,10 @@ tests:
       - eval_time: 10m
         alertname: PostgresReplicationBehind
         exp_alerts:
-          - exp_labels: {application_name: 'db2', client_addr: '10.0.0.32', host: 'db1', instance: '10.0.0.31:9187', job: 'postgres', server: '/var/run/postgresql:5432', severity: 'warning', slot_name: '812', state: 'streaming'}
+          - exp_labels: {application_name: 'db2', job: 'postgres', severity: 'warning'}
             exp_annotations:
               summary: 'The replica db2 is 95.37MiB behind'
-              description: 'The primary on db1 writes faster than the replica can follow, or replication is stuck.'
+              description: 'The primary writes faster than the replica can follow, or replication is stuck.'
               runbook_url: '/docs/runbooks.html#postgresreplicationbehind'
   - name: 'PostgresReplicationBehind is silent: 1 MB'
     interval: 1m
@@ -134,10 +155,10 @@ tests:
       - eval_time: 20m
         alertname: PostgresSlotUnused
         exp_alerts:
-          - exp_labels: {host: 'db1', instance: '10.0.0.31:9187', job: 'postgres', server: '/var/run/postgresql:5432', severity: 'warning', slot_name: 'db2'}
+          - exp_labels: {job: 'postgres', severity: 'warning', slot_name: 'db2'}
             exp_annotations:
               summary: 'The replication slot db2 is unused'
-              description: 'The primary on db1 keeps its whole log for it, until its disk is full. Restart the replica, or drop the slot.'
+              description: 'The primary keeps its log for it, which fills its disk. Restart the replica, or drop the slot.'
               runbook_url: '/docs/runbooks.html#postgresslotunused'
   - name: 'PostgresSlotUnused is silent: both are read'
     interval: 1m
@@ -168,6 +189,26 @@ tests:
       - {series: 'pg_settings_max_connections{job="postgres", instance="10.0.0.31:9187", host="db1", server="/var/run/postgresql:5432"}', values: '100x12'}
     alert_rule_test:
       - {eval_time: 10m, alertname: PostgresConnectionsNearLimit, exp_alerts: []}
+  - name: 'ConfigCenterEdgeCopyDown fires: one node cannot use it'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_edge_up{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x5'}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: ConfigCenterEdgeCopyDown
+        exp_alerts:
+          - exp_labels: {job: 'config-center', severity: 'critical'}
+            exp_annotations:
+              summary: 'The copy in Redis is not updated'
+              description: 'Nodes that report this: 1. Programs that read from Redis get outdated configs, or none. For the reason: config-center edge status'
+              runbook_url: '/docs/runbooks.html#configcenteredgecopydown'
+  - name: 'ConfigCenterEdgeCopyDown is silent: the node has no leader'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_edge_up{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x5'}
+      - {series: 'config_center_raft_has_leader{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x5'}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: ConfigCenterEdgeCopyDown, exp_alerts: []}
   - name: 'ConfigCenterEdgeCopyBehind fires: one alert, whichever nodes see it'
     interval: 1m
     input_series:
@@ -193,6 +234,7 @@ tests:
     input_series:
       - {series: 'redis_instance_info{job="redis", instance="10.0.0.41:9121", host="cache1", role="slave"}', values: '1x12'}
       - {series: 'redis_instance_info{job="redis", instance="10.0.0.42:9121", host="cache2", role="slave"}', values: '1x12'}
+      - {series: 'up{job="redis", instance="10.0.0.41:9121", host="cache1"}', values: '1x12'}
     alert_rule_test:
       - eval_time: 10m
         alertname: RedisNoPrimary
@@ -200,7 +242,7 @@ tests:
           - exp_labels: {job: 'redis', severity: 'critical'}
             exp_annotations:
               summary: 'Redis has no primary'
-              description: '2 servers respond, but all are replicas, so the copy cannot be written. The Sentinels should have selected a new primary.'
+              description: 'The primary is down and was not replaced, or all servers are down, so the copy cannot be written: config-center status --component cache,sentinel'
               runbook_url: '/docs/runbooks.html#redisnoprimary'
   - name: 'RedisNoPrimary is silent: a primary and a replica; a Sentinel has no role'
     interval: 1m
@@ -214,6 +256,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'redis_master_link_up{job="redis", instance="10.0.0.42:9121", host="cache2", master_host="10.0.0.41", master_port="6379"}', values: '0x12'}
+      - {series: 'redis_instance_info{job="redis", instance="10.0.0.41:9121", host="cache1", role="master"}', values: '1x12'}
     alert_rule_test:
       - eval_time: 10m
         alertname: RedisReplicationBroken

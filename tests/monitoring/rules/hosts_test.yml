@@ -93,12 +93,12 @@ tests:
       - {series: 'node_filesystem_files{job="node", instance="10.0.0.31:9100", host="db1", mountpoint="/srv", fstype="ext4", device="/dev/vda1"}', values: '0x12'}
     alert_rule_test:
       - {eval_time: 10m, alertname: DiskOutOfFiles, exp_alerts: []}
-  - name: 'DiskReadOnly fires: since two minutes'
+  - name: 'DiskReadOnly fires: also after more than ten minutes'
     interval: 1m
     input_series:
       - {series: 'node_filesystem_readonly{job="node", instance="10.0.0.31:9100", host="db1", mountpoint="/", fstype="ext4", device="/dev/vda1"}', values: '0x15 1x20'}
     alert_rule_test:
-      - eval_time: 18m
+      - eval_time: 30m
         alertname: DiskReadOnly
         exp_alerts:
           - exp_labels: {device: '/dev/vda1', fstype: 'ext4', host: 'db1', instance: '10.0.0.31:9100', job: 'node', mountpoint: '/', severity: 'critical'}
@@ -165,7 +165,7 @@ tests:
           - exp_labels: {host: 'db1', instance: '10.0.0.31:9100', job: 'node', severity: 'warning'}
             exp_annotations:
               summary: 'db1 uses 90% of its file descriptors'
-              description: 'At the limit, no program on it can open files or connections. For the processes: lsof -n | cut -d'' '' -f1 | sort | uniq -c | sort -n | tail'
+              description: 'At the limit, no program on it can open files or connections. Find the process with the most files, and restart it.'
               runbook_url: '/docs/runbooks.html#hostfiledescriptorsnearlimit'
   - name: 'HostFileDescriptorsNearLimit is silent: half of them'
     interval: 1m
@@ -205,7 +205,7 @@ tests:
           - exp_labels: {host: 'db1', instance: '10.0.0.31:9100', job: 'node', severity: 'warning'}
             exp_annotations:
               summary: 'The clock of db1 is not synchronised'
-              description: 'It will drift. On the host: timedatectl; systemctl status chrony systemd-timesyncd'
+              description: 'It will drift. On the host: timedatectl'
               runbook_url: '/docs/runbooks.html#hostclocknotsynchronised'
   - name: 'HostClockNotSynchronised is silent: synchronised a while ago'
     interval: 1m

@@ -31,10 +31,10 @@ tests:
       - eval_time: 10m
         alertname: LoadBalancerNoNodes
         exp_alerts:
-          - exp_labels: {host: 'lb1', instance: '10.0.0.11:8404', job: 'haproxy', proxy: 'nodes', severity: 'critical'}
+          - exp_labels: {job: 'haproxy', severity: 'critical'}
             exp_annotations:
-              summary: 'The load balancer on lb1 reaches no node'
-              description: 'Clients get 503. Check /readyz of the nodes, and the network between them and the load balancer.'
+              summary: 'Load balancers that reach no node: 1'
+              description: 'Their clients get 503. Check /readyz of the nodes, and the network between them and the load balancers.'
               runbook_url: '/docs/runbooks.html#loadbalancernonodes'
   - name: 'LoadBalancerNoNodes is silent: one is; the balancer''s other proxy has none'
     interval: 1m
@@ -52,10 +52,10 @@ tests:
       - eval_time: 10m
         alertname: LoadBalancerNodeDown
         exp_alerts:
-          - exp_labels: {host: 'lb1', instance: '10.0.0.11:8404', job: 'haproxy', proxy: 'nodes', server: 'app1', severity: 'warning', state: 'DOWN'}
+          - exp_labels: {job: 'haproxy', server: 'app1', severity: 'warning'}
             exp_annotations:
-              summary: 'The load balancer on lb1 does not reach app1'
-              description: 'It sends no requests to this node. If the node is running, its /readyz shows the reason.'
+              summary: 'The node app1 gets no requests'
+              description: 'Load balancers for which it is not ready: 1. If the node is running, its /readyz shows the reason.'
               runbook_url: '/docs/runbooks.html#loadbalancernodedown'
   - name: 'LoadBalancerNodeDown is silent: one is taken out on purpose, one is up'
     interval: 1m
