@@ -9,6 +9,7 @@ constexpr Command kCommands[] = {
     {"serve", add_serve},
     {"config", add_config},
     {"health", add_health},
+    {"probe", add_probe},
     {"login", add_login},
     {"logout", add_logout},
     {"whoami", add_whoami},

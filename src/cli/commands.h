@@ -14,6 +14,7 @@ void add_serve(CLI::App& root, Session& session);
 void add_config(CLI::App& root, Session& session);
 void add_version(CLI::App& root, Session& session);
 void add_health(CLI::App& root, Session& session);
+void add_probe(CLI::App& root, Session& session);
 
 void add_login(CLI::App& root, Session& session);
 void add_logout(CLI::App& root, Session& session);

@@ -12,6 +12,7 @@
 #include "api/nacos/request.h"
 #include "api/nacos/routes.h"
 #include "api/native/routes.h"
+#include "api/probe/routes.h"
 #include "api/session_cookie.h"
 #include "api/spring/routes.h"
 #include "api/sso/routes.h"
@@ -81,6 +82,7 @@ IoThread::IoThread(const Shared& shared)
   if (shared.settings.limits.requests_per_user != 0 || shared.settings.limits.requests_per_address != 0)
     context_.sessions.limit(shared.rates);
   api::native::add_all_routes(router_, context_);
+  api::probe::add_routes(router_, context_);
   if (shared.settings.protocols.consul) api::consul::add_routes(router_, context_);
   if (shared.settings.protocols.apollo) api::apollo::add_routes(router_, context_, shared.tls != nullptr);
   if (shared.settings.protocols.spring) api::spring::add_routes(router_, context_);
@@ -251,6 +253,7 @@ void IoThread::handle_message(const Message& message, Mono committed) {
   } else {
     view_.update(message.releases, message.revision);
   }
+  if (!message.probes.empty()) context_.probes.add(message.probes);
   // The watchers that this wakes are first in the queue of this thread, and are answered there.
   if (view_.waiters() < waiting)
     asio::post(io_, [this, committed] { watch_latency_.add(shared_.clock.now() - committed); });
@@ -271,6 +274,8 @@ void IoThread::begin_drain() {
     context_.draining = true;
     for (http::Server* server : api_servers())
       server->close_after_answers();
+    // A load balancer that has not noticed the stop yet would send the redirected clients here again.
+    if (nacos_server_ && !context_.group->alone()) nacos_server_->stop_accepting();
     if (nacos_clients_) nacos_clients_->redirect_clients();
   });
 }

@@ -167,6 +167,7 @@ Result<MessagePtr> StateMachine::message_of(const state::Changes& changes) {
     message->releases.push_back(view::PackedRelease::pack(in_clear));
   }
   message->unlocked_users = changes.unlocked_users;
+  message->probes = changes.probes;
   message->revision = changes.revision;
   message->version = changes.version;
   if (!named_) {

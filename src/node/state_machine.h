@@ -34,6 +34,7 @@ struct Message {
   identity::RevokedTokens revoked_tokens;         // tokens revoked since the newest directory
   std::vector<state::LoginAddress> logins;        // see state::Changes, here and below
   std::vector<std::string> unlocked_users;
+  std::vector<std::string> probes;
   Revision revision = 0;
   std::uint32_t version = 0;  // version of the commands that the group may use
   std::string cluster_id;     // set when the state belongs to this cluster and may be served

@@ -16,6 +16,7 @@ void revoke_tokens(Context& context, const identity::RevokedTokens& tokens) {
 void stop_waiting(Context& context) {
   context.stopping = true;
   context.sessions.wake_all();
+  context.probes.wake_all();
 }
 
 }  // namespace cc::service

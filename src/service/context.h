@@ -22,6 +22,7 @@
 #include "service/access/sessions.h"
 #include "service/await_log.h"
 #include "service/cluster/instances.h"
+#include "service/cluster/probes.h"
 #include "service/cluster/raft_group.h"
 #include "service/configs/flat_config_cache.h"
 #include "service/configs/gray_reads.h"
@@ -106,6 +107,7 @@ struct Context {
   RecentReads recent_reads{};
   FlatConfigCache flat{};
   GrayReads gray_reads{};
+  RecentProbes probes{};
   ResponseQueues response_queues{};
   WatchMemory watch_memory{};
 };

@@ -50,8 +50,9 @@ struct Changes {
   std::vector<LoginAddress> logins;          // successful logins that the nodes have recorded
   // Users with a new password, and users who were enabled or unlocked: their earlier failed logins no longer count.
   std::vector<std::string> unlocked_users;
-  Revision revision = 0;      // newest revision after the batch
-  std::uint32_t version = 0;  // command version that the group may use from now on
+  std::vector<std::string> probes;  // ids of log::WriteProbe
+  Revision revision = 0;            // newest revision after the batch
+  std::uint32_t version = 0;        // command version that the group may use from now on
 };
 
 struct Position {

@@ -59,6 +59,9 @@ Result<> dispatch(ApplyContext& context) {
       return apply(context, command.forget_history());
     case log::Command::kRaiseVersion:
       return apply(context, command.raise_version());
+    case log::Command::kWriteProbe:
+      context.cursor.changes.probes.push_back(command.write_probe().id());
+      return {};
     case log::Command::kPutKeyring:
       return apply(context, command.put_keyring());
     case log::Command::kPutChangeRequest:

@@ -109,6 +109,8 @@ std::string target_of(const log::Command& command) {
       return command.put_environment_keys().application();
     case log::Command::kPromoteConfigs:
       return keys_of(command.promote_configs());
+    case log::Command::kWriteProbe:
+      return command.write_probe().id();
     case log::Command::kInitializeCluster:
     case log::Command::kForgetHistory:
     case log::Command::kRaiseVersion:
@@ -386,6 +388,7 @@ std::uint64_t fingerprint_of(const log::Command& command) {
     case log::Command::kInitializeCluster:
     case log::Command::kForgetHistory:
     case log::Command::kRaiseVersion:
+    case log::Command::kWriteProbe:
     case log::Command::kPutKeyring:
     case log::Command::kRecordAudit:
     case log::Command::WHAT_NOT_SET:

@@ -1,0 +1,50 @@
+// Writes and reads probes (service/cluster/probes.h) through one node or load balancer. Needs no user, and leaves
+// nothing that users see. Not thread-safe, except interrupt().
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "base/result.h"
+#include "http/client/client.h"
+#include "model/types.h"
+
+namespace cc::cli {
+
+class ProbeClient {
+ public:
+  // `jwt_secret`: the setting security.jwt_secret of the nodes.
+  static Result<ProbeClient> make(http::ClientOptions options, std::string jwt_secret);
+
+  // Returns when the probe is committed. `id`: a new random_id(). Fails when a publish would fail.
+  Result<> write(const std::string& id);
+
+  // The archive or the edge copy, as the node sees it.
+  struct Copy {
+    Revision revision = 0;
+    std::string trouble;  // empty while it is being written
+  };
+  struct Reading {
+    bool found = false;   // a node knows its latest 256 probes since it started
+    bool woken = false;   // the probe arrived while the request waited
+    std::string address;  // of this client, as the node sees it
+    Revision revision = 0;
+    std::optional<Copy> archive, edge;
+  };
+  // Waits at most `wait` for the probe. Like the read of a config, it needs no leader.
+  Result<Reading> read(const std::string& id, std::chrono::milliseconds wait = {});
+
+  void interrupt() { client_.interrupt(); }  // see http::Client
+
+ private:
+  ProbeClient(http::Client client, std::string jwt_secret)
+      : client_(std::move(client)), jwt_secret_(std::move(jwt_secret)) {}
+  Result<http::ClientResponse> send(const std::string& id, http::ClientRequest request);
+
+  http::Client client_;
+  std::string jwt_secret_;
+};
+
+}  // namespace cc::cli
