@@ -32,9 +32,11 @@ components:
     hosts: [lb1, lb2]
     virtual_address: 10.0.0.10/24
     interface: eth0
-    # tls_port: 443
+    # tls_port: 443         # clients of Nacos 2 and 3 also use the port 1000 above it
     # port: 80              # of plain HTTP, which gets a redirect or an error: security.tls.plain_http
     # stats_port: 8404
+    # apollo_port: 8080     # for the nodes' protocols.apollo_port, if they have it; default: the same number
+    # spring_port: 8888     # the same for protocols.spring_port
     # router_id: 51         # VRRP's: unlike any other in the network
 
   app:
@@ -70,10 +72,13 @@ components:
   alertmanager:
     host: monitor1
 
-  # Grafana is in no Debian release: give the package, or a repository.
-  # grafana:
-  #   host: monitor1
-  #   package: ./grafana_12.0.0_amd64.deb
+  # Installed from the repository of Grafana Labs, unless you give a file.
+  grafana:
+    host: monitor1
+    # port: 3000
+    # package: ./grafana_12.0.0_amd64.deb
+    # repository: https://mirror.example.org/grafana    # a mirror
+    # key_fingerprint: …    # of the key that signs the repository, if Grafana Labs replaces it
 
   exporters: {}
 

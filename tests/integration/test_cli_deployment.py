@@ -38,6 +38,7 @@ def test_containers_match_the_topology(command, tmp_path):
     command("topology", "init", "--template", "full", "-t", file)
     compose = yaml.safe_load(command("container", "compose", "-t", file).stdout)
     assert set(compose["services"]) == {
+        "grafana",
         "haproxy-lb1",
         "haproxy-lb2",
         "config-center-app1",

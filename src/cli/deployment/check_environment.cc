@@ -14,6 +14,8 @@
 #include "deploy/hosts/host_check.h"
 #include "deploy/hosts/in_parallel.h"
 #include "deploy/hosts/network_check.h"
+#include "deploy/hosts/verify.h"
+#include "deploy/steps/install_grafana.h"
 #include "deploy/steps/shell_script.h"
 
 namespace cc::cli {
@@ -55,6 +57,15 @@ std::vector<Result<deploy::Facts>> ask_all(const deploy::Topology& topology, boo
   return facts;
 }
 
+std::vector<deploy::CheckResult> check_grafana_source(const deploy::Topology& topology) {
+  const SystemClock clock;
+  return deploy::verify(
+      {.topology = topology,
+       .connect = [&](const deploy::Host& host) { return deploy::connect(topology, host); },
+       .clock = clock},
+      {{.host = topology.grafana->host, .name = "package grafana", .script = deploy::grafana_source_script(topology)}});
+}
+
 Result<> check_hosts(Session& session, const CheckEnvironmentOptions& options) {
   TRY(const deploy::Topology topology, read_topology_file(options.file));
   const std::vector<deploy::CheckResult> findings = check_all(topology, options.fix);
@@ -90,6 +101,8 @@ std::vector<deploy::CheckResult> check_all(const deploy::Topology& topology, boo
     }
     std::ranges::move(deploy::check_host(topology, host, *facts[i]), std::back_inserter(all));
     std::ranges::move(deploy::check_network(topology, host, network), std::back_inserter(all));
+    if (topology.grafana && topology.grafana->host == host.name && facts[i]->root)
+      std::ranges::move(check_grafana_source(topology), std::back_inserter(all));
   }
   return all;
 }

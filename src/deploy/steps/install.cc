@@ -6,6 +6,7 @@
 #include "deploy/files/cache.h"
 #include "deploy/files/database.h"
 #include "deploy/files/node_service.h"
+#include "deploy/steps/install_grafana.h"
 #include "deploy/steps/package_files.h"
 #include "deploy/steps/shell_script.h"
 
@@ -31,33 +32,6 @@ Step user_step(const Topology& topology, const Host& host) {
           .check = host_script("install", "check_user", variables),
           .action = host_script("install", "create_user", variables),
           .undo = ""};
-}
-
-Step grafana_step(const Topology& topology, const Grafana& grafana) {
-  const std::string there = "/var/tmp/config-center-grafana.deb";
-  Step step{.host = grafana.host,
-            .name = "package grafana",
-            .check =
-                "case \"$(dpkg-query -W -f='${db:Status-Abbrev}' grafana 2>/dev/null)\" in ii*) exit 0 ;; esac\n"
-                "echo 'will be installed'; exit 1\n",
-            .undo = "",
-            .timeout = std::chrono::minutes(15)};
-  if (!grafana.package.empty()) {
-    step.upload = Upload{.from = grafana.package, .to = there};
-    step.action = fmt::format(
-        "trap 'rm -f {0}' EXIT\n"
-        "DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends {1} {0} >/dev/null\n",
-        there, apt_arguments(topology));
-  } else {
-    step.action = fmt::format(
-        "echo {} >/etc/apt/sources.list.d/config-center-grafana.list\n"
-        "apt-get update -q >/dev/null\n"
-        "DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends -o DPkg::Lock::Timeout=120 "
-        "grafana "
-        ">/dev/null\n",
-        shell_word(grafana.repository));
-  }
-  return step;
 }
 
 }  // namespace
@@ -98,8 +72,7 @@ Stage install_stage(const Topology& topology) {
     if (!packages_of(topology, host).empty()) stage.steps.push_back(packages_step(topology, host));
     if (is_among(host.name, topology.app.hosts)) stage.steps.push_back(user_step(topology, host));
   }
-  if (const auto& grafana = topology.grafana; grafana && !(grafana->package.empty() && grafana->repository.empty()))
-    stage.steps.push_back(grafana_step(topology, *grafana));
+  if (topology.grafana) stage.steps.push_back(grafana_step(topology));
   return stage;
 }
 

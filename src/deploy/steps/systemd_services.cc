@@ -149,7 +149,7 @@ std::vector<Service> services_of(const Topology& topology, const Secrets& secret
   if (const auto& prometheus = topology.prometheus)
     add("prometheus", prometheus->host, kPrometheusUnit,
         answers(topology, topology.host(prometheus->host), prometheus->port, "/-/ready", login), all);
-  if (const auto& grafana = topology.grafana; grafana && !(grafana->package.empty() && grafana->repository.empty()))
+  if (const auto& grafana = topology.grafana)
     add("grafana", grafana->host, kGrafanaUnit,
         answers(topology, topology.host(grafana->host), grafana->port, "/api/health"));
   return services;

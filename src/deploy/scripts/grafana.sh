@@ -1,0 +1,90 @@
+#!/bin/bash
+# Installs Grafana, which is not part of Debian: from a file, or from a repository whose key has a known fingerprint.
+source common.sh
+
+grafana_is_installed() {
+  [[ "$(dpkg-query -W -f='${db:Status-Abbrev}' grafana 2>/dev/null)" == ii* ]]
+}
+
+check_grafana() {
+  grafana_is_installed || pending 'will be installed'
+}
+
+# install_with_apt PACKAGE. $apt_arguments: options of apt-get, separated by blanks.
+install_with_apt() {
+  : "${apt_arguments?}"
+  local options output
+  read -ra options <<<"$apt_arguments"
+  output=$(DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "${options[@]}" "$1" 2>&1) ||
+    die "$(grep -E '^E:|^dpkg: error' <<<"$output" || tail -5 <<<"$output")"
+}
+
+# source_line KEY_FILE. With the fingerprint, APT ignores all other keys in the file.
+source_line() {
+  : "${repository?}" "${fingerprint?}"
+  echo "deb [signed-by=$1,$fingerprint] $repository stable main"
+}
+
+# first_error FILE
+first_error() {
+  grep -m 1 -E '^(W: GPG|W: OpenPGP|E:)' "$1" || tail -1 "$1"
+}
+
+# try_repository APT_OPTION…: downloads the key to $scratch/key.asc, and verifies the index of the repository with it.
+# Uses APT's proxy settings, and changes none of its files.
+try_repository() {
+  : "${repository?}" "${fingerprint?}"
+  scratch=$(mktemp -d)
+  trap 'rm -rf "$scratch"' EXIT
+  chmod 0755 "$scratch"
+  mkdir -p "$scratch/lists/partial"
+  local options=(-o Acquire::Retries=0 -o Acquire::http::Timeout=15 -o Acquire::https::Timeout=15 "$@")
+  /usr/lib/apt/apt-helper "${options[@]}" download-file "$repository/gpg.key" "$scratch/lists/key" >"$scratch/log" 2>&1 ||
+    die "cannot reach $repository: allow the connection, or download Grafana's .deb file and set components.grafana.package
+$(first_error "$scratch/log")"
+  install -m 0644 "$scratch/lists/key" "$scratch/key.asc"
+  source_line "$scratch/key.asc" >"$scratch/sources.list"
+  apt-get update -q --error-on=any "${options[@]}" -o Dir::Etc::sourcelist="$scratch/sources.list" -o Dir::Etc::sourceparts=- \
+    -o Dir::State::lists="$scratch/lists" -o Dir::Cache="$scratch" >"$scratch/log" 2>&1 ||
+    die "$repository has no index that is signed with the key $fingerprint: if Grafana Labs has announced a new key, set components.grafana.key_fingerprint
+$(first_error "$scratch/log")"
+}
+
+has_ca_certificates() {
+  [[ -s /etc/ssl/certs/ca-certificates.crt ]]
+}
+
+probe_grafana_repository() {
+  grafana_is_installed && return
+  # A new host gets its CA certificates with the installation. The signature is verified in any case.
+  if has_ca_certificates; then try_repository; else try_repository -o Acquire::https::Verify-Peer=false; fi
+}
+
+# $problem: what is wrong with the file on the operator's machine; empty: nothing.
+probe_grafana_file() {
+  : "${problem?}"
+  [[ -z "$problem" ]] || grafana_is_installed || die "$problem"
+}
+
+install_grafana_from_repository() {
+  local key=/etc/apt/keyrings/config-center-grafana.asc list=/etc/apt/sources.list.d/config-center-grafana.list
+  if [[ "$repository" == https:* ]] && ! has_ca_certificates; then
+    apt-get update -q >/dev/null 2>&1 || true
+    install_with_apt ca-certificates
+  fi
+  try_repository
+  install -D -m 0644 "$scratch/key.asc" "$key"
+  source_line "$key" | install -D -m 0644 /dev/stdin "$list"
+  apt-get update -q >/dev/null 2>&1 || true # another source may fail
+  install_with_apt grafana
+}
+
+install_grafana_from_file() {
+  : "${file?}"
+  trap 'rm -f "$file"' EXIT
+  install_with_apt "$file"
+}
+
+install_grafana_from_package_files() {
+  install_with_apt grafana
+}
