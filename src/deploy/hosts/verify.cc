@@ -17,9 +17,11 @@
 #include "deploy/files/monitoring.h"
 #include "deploy/files/monitoring_tls.h"
 #include "deploy/files/node_service.h"
+#include "deploy/files/tls_files.h"
 #include "deploy/hosts/in_parallel.h"
 #include "deploy/steps/shell_script.h"
 #include "deploy/steps/systemd_services.h"
+#include "deploy/topology/ports.h"
 
 namespace cc::deploy {
 namespace {
@@ -28,82 +30,53 @@ using namespace std::chrono_literals;
 
 constexpr auto kComponentTimeout = 3min;  // for one component
 
-// Repeats `script` until it succeeds, for at most so many seconds. Then prints `otherwise` and fails.
-std::string retry_script(unsigned seconds, std::string_view script, std::string_view otherwise) {
-  return fmt::format(
-      "seen() {{ (set +e\n{}\n) 2>/dev/null; }}\n"
-      "for i in $(seq 1 {}); do if seen; then exit 0; fi; sleep 0.5; done\n"
-      "echo {}; exit 1\n",
-      script, 2 * seconds, shell_word(otherwise));
-}
-
 Probe of_service(const Service& service) {
   return {.host = service.host,
           .name = "service " + service.unit,
-          .script = fmt::format("systemctl is-active --quiet {0} || {{ echo \"is $(systemctl is-active {0}); look at "
-                                "journalctl -u {0}\"; exit 1; }}\n",
-                                service.unit) +
-                    retry_script(15, service.ready, "runs, but is not ready")};
+          .script = host_script("verify", "verify_service", {{"unit", service.unit}, {"ready", service.ready}})};
 }
 
 Probe replication(const Topology& topology) {
   const Database& database = *topology.database;
-  const std::string wanted = fmt::to_string(database.replicas.size());
   return {.host = database.primary,
           .name = "replication of PostgreSQL",
-          .script = "cd /\n" +
-                    retry_script(30,
-                                 fmt::format("[ \"$(runuser -u postgres -- psql -XAtq -p {} -c \"SELECT count(*) FROM "
-                                             "pg_stat_replication WHERE state = 'streaming' AND application_name IN "
-                                             "('{}')\")\" = {} ]",
-                                             database.port, fmt::join(database.replicas, "', '"), wanted),
-                                 fmt::format("not all {} replicas are connected", wanted))};
+          .script = host_script("verify", "verify_database_replication",
+                                {{"port", std::to_string(database.port)},
+                                 {"replicas", fmt::format("'{}'", fmt::join(database.replicas, "', '"))},
+                                 {"count", std::to_string(database.replicas.size())}})};
 }
 
 Probe cache_replication(const Topology& topology, const Secrets& secrets) {
   const Cache& cache = *topology.cache;
   return {.host = cache.replicas.front(),
           .name = "replication of Redis",
-          .script = retry_script(30,
-                                 fmt::format("{} info replication | grep -qE "
-                                             "'^master_link_status:up|^connected_slaves:[1-9]'",
-                                             redis_command(topology, secrets, cache.port)),
-                                 "Redis is neither a connected replica nor a primary with replicas")};
+          .script = host_script("verify", "verify_cache_replication", redis_variables(topology, secrets, cache.port))};
 }
 
 Probe quorum(const Topology& topology, const Secrets& secrets) {
   const Cache& cache = *topology.cache;
   return {.host = cache.sentinels.front(),
           .name = "quorum of the Sentinels",
-          .script = retry_script(30,
-                                 fmt::format("{} sentinel ckquorum {} | grep -q '^OK'",
-                                             redis_command(topology, secrets, cache.sentinel_port), cache.primary_name),
-                                 "the Sentinels cannot reach each other or the primary")};
+          .script = host_script("verify", "verify_sentinel_quorum",
+                                redis_variables(topology, secrets, cache.sentinel_port) +
+                                    ShellVariables{{"primary_name", cache.primary_name}})};
 }
 
 Probe leader(const Topology& topology, const std::string& host) {
-  return {
-      .host = host,
-      .name = "the node reaches a leader",
-      .script = retry_script(
-          15, fmt::format("{} health --ready --for-writes --server http://127.0.0.1:{}", kBinary, topology.app.port),
-          "changes are not possible on this node: check the other nodes")};
+  return {.host = host,
+          .name = "the node reaches a leader",
+          .script = host_script("verify", "verify_leader",
+                                {{"binary", std::string(kBinary)}, {"port", std::to_string(topology.app.port)}})};
 }
 
 Probe balanced(const Topology& topology, const std::string& host) {
-  const LoadBalancer& balancer = *topology.load_balancer;
-  std::string script = std::string(kHttpGet) + fmt::format("page=$(http_get 127.0.0.1 {} {}) || exit 1\n",
-                                                           balancer.stats_port, kBalancerMetricsPath);
-  for (const std::string& node : topology.app.hosts) {
-    script += fmt::format(
-        "printf '%s\\n' \"$page\" | grep -q '^haproxy_server_status{{proxy=\"{}\",server=\"{}\",state=\"UP\"}} 1' || "
-        "exit "
-        "1\n",
-        kBalancerBackend, node);
-  }
   return {.host = host,
           .name = "the load balancer sees every node",
-          .script = retry_script(15, script, "a node is not available to it: see its statistics page")};
+          .script = host_script("verify", "verify_balancer",
+                                {{"port", std::to_string(topology.load_balancer->stats_port)},
+                                 {"path", std::string(kBalancerMetricsPath)},
+                                 {"backend", std::string(kBalancerBackend)},
+                                 {"nodes", fmt::format("{}", fmt::join(topology.app.hosts, " "))}})};
 }
 
 std::string bare_address(std::string_view with_prefix) {
@@ -111,129 +84,83 @@ std::string bare_address(std::string_view with_prefix) {
 }
 
 Probe virtual_address(const Topology& topology) {
-  const LoadBalancer& balancer = *topology.load_balancer;
-  const std::string address = bare_address(balancer.virtual_address);
-  return {
-      .host = topology.app.hosts.front(),
-      .name = "the virtual address answers",
-      .script = retry_script(15, fmt::format("{} health --ready --server {}", kBinary, balancer_url(topology, address)),
-                             fmt::format("no response from {}: check which load balancer has the address", address))};
+  const std::string address = bare_address(topology.load_balancer->virtual_address);
+  return {.host = topology.app.hosts.front(),
+          .name = "the virtual address answers",
+          .script = host_script(
+              "verify", "verify_virtual_address",
+              {{"binary", std::string(kBinary)}, {"url", balancer_url(topology, address)}, {"address", address}})};
 }
 
 Probe holds_virtual_address(const Topology& topology, const std::string& host) {
   const std::string address = bare_address(topology.load_balancer->virtual_address);
   return {.host = host,
           .name = fmt::format("exactly one load balancer has {}", address),
-          // After a start, keepalived needs some time to choose the host with the address. It is ready when the address
-          // answers.
-          .script = fmt::format("held() {{ ip -o addr show to {0} | grep -q .; }}\n"
-                                "is_open() {{ timeout 1 bash -c 'exec 9<>/dev/tcp/{0}/{1}' 2>/dev/null; }}\n"
-                                "for i in $(seq 1 30); do\n"
-                                "  if held || is_open; then break; fi\n"
-                                "  sleep 0.5\n"
-                                "done\n"
-                                "held\n",
-                                address, topology.load_balancer->port),
+          .script = host_script("verify", "holds_virtual_address",
+                                {{"address", address}, {"port", std::to_string(topology.load_balancer->port)}}),
           .on_one_host = true};
 }
 
 Probe targets(const Topology& topology, const Secrets& secrets) {
   const Prometheus& prometheus = *topology.prometheus;
-  const Host& host = topology.host(prometheus.host);
-  const bool tls = topology.security.tls.enabled;
-  const std::string ask =
-      tls ? fmt::format("https_get {} '/api/v1/targets?state=active' {}:{}",
-                        host_and_port(local_address(host), prometheus.port), kMonitoringUser, secrets.monitoring)
-          : fmt::format("http_get {} {} '/api/v1/targets?state=active'", local_address(host), prometheus.port);
-  return {.host = host.name,
+  const std::string address(local_address(topology.host(prometheus.host)));
+  const std::string login = fmt::format("{}:{}", kMonitoringUser, secrets.monitoring);
+  return {.host = prometheus.host,
           .name = "Prometheus reaches its targets",
-          .script = std::string(tls ? kHttpsGet : kHttpGet) +
-                    fmt::format(
-                        "page() {{ {}; }}\n"
-                        "for i in $(seq 1 90); do\n"
-                        "  if found=$(page) && ! printf '%s' \"$found\" | grep -qE "
-                        "'\"health\":\"(down|unknown)\"'; then exit 0; fi\n"
-                        "  sleep 0.5\n"
-                        "done\n"
-                        "printf '%s' \"$found\" | tr ',' '\\n' | grep -E '\"(scrapeUrl|lastError|health)\"' | paste - "
-                        "- - | grep -v '\"up\"' | head -5; exit 1\n",
-                        ask)};
+          .script = host_script("verify", "verify_targets",
+                                {{"address", address},
+                                 {"port", std::to_string(prometheus.port)},
+                                 {"endpoint", host_and_port(address, prometheus.port)},
+                                 {"login", topology.security.tls.enabled ? login : ""}})};
 }
 
-// All entry points for clients: the virtual address, each load balancer, each node.
-std::vector<std::string> ways_in(const Topology& topology) {
+// The virtual address, and the address of each load balancer.
+std::vector<std::string> balancer_addresses(const Topology& topology) {
   std::vector<std::string> all;
   if (const auto& balancer = topology.load_balancer) {
-    if (!balancer->virtual_address.empty())
-      all.push_back(balancer_url(topology, bare_address(balancer->virtual_address)));
+    if (!balancer->virtual_address.empty()) all.push_back(bare_address(balancer->virtual_address));
     for (const std::string& host : balancer->hosts)
-      all.push_back(balancer_url(topology, topology.host(host).address));
+      all.push_back(topology.host(host).address);
   }
-  for (const std::string& host : topology.app.hosts)
-    all.push_back(node_url(topology, topology.host(host)));
   return all;
 }
 
-// The beginning of a script that publishes, reads and watches a config.
-std::string client(const Topology& topology) {
-  return fmt::format(
-      "export HOME=$(mktemp -d)\n"
-      "trap 'rm -rf \"$HOME\"' EXIT\n"
-      "cc() {{ {} \"$@\"; }}\n"
-      ". /etc/config-center/secrets/administrator.env\n"
-      "key=dev/config-center-verify/default/verify.txt value=$(date +%s%N)\n"
-      "fail() {{ echo \"$1\"; exit 1; }}\n"
-      "sign_in() {{ printf %s \"$CONFIG_CENTER_ADMIN_PASSWORD\" | cc login --server $1 --username admin "
-      "--password-stdin >/dev/null; }}\n"
-      // Publishes a new value. Sets $value and $revision.
-      "change() {{\n"
-      "  value=$value.\n"
-      "  revision=$(printf %s \"$value\" | cc publish --server $1 $key -f - -m verify -o json |\n"
-      "    sed -n 's/.*\"revision\": *\\([0-9]*\\).*/\\1/p') || true\n"
-      "  [ -n \"$revision\" ] || fail \"nothing can be published through $1\"\n"
-      "}}\n"
-      "reads() {{ for i in $(seq 1 20); do [ \"$(cc get --server $1 $key)\" = \"$value\" ] && return 0; sleep 0.1; "
-      "done\n"
-      "  fail \"what was published is not read through $1\"; }}\n"
-      "copied() {{ cc $1 status --server $s -o json | sed -n 's/.*\"revision\": *\\([0-9]*\\).*/\\1/p' | head -1; }}\n"
-      "arrives() {{ for i in $(seq 1 60); do [ \"0$(copied $1)\" -ge $revision ] && return 0; sleep 0.5; done\n"
-      "  fail \"$2 does not have it after 30 s: config-center $1 status says why\"; }}\n"
-      "s=http://127.0.0.1:{}\nsign_in $s\n",
-      kBinary, topology.app.port);
+// Runs `config-center probe` with the settings of a node.
+Probe entry_points(const Topology& topology) {
+  const std::string& host = topology.app.hosts.front();
+  std::vector<std::string> balancers = balancer_addresses(topology), urls;
+  for (const std::string& address : balancers)
+    urls.push_back(balancer_url(topology, address));
+  for (const std::string& node : topology.app.hosts)
+    urls.push_back(node_url(topology, topology.host(node)));
+  if (topology.load_balancer && is_among(host, topology.load_balancer->hosts)) balancers.clear();
+  return {.host = host,
+          .name = "write, read and watch through every entry point",
+          .script = host_script("verify", "verify_entry_points",
+                                {{"binary", std::string(kBinary)},
+                                 {"user", std::string(kServiceUser)},
+                                 {"settings", std::string(kServiceSettings)},
+                                 {"urls", fmt::format("{}", fmt::join(urls, " "))},
+                                 {"balancers", fmt::format("{}", fmt::join(balancers, " "))}})};
 }
 
-Probe function(const Topology& topology) {
-  std::string ways;
-  for (const std::string& way : ways_in(topology))
-    ways += " " + way;
-  std::string script =
-      client(topology) + fmt::format("ways='{}'\n", ways) +
-      "for way in $ways; do sign_in $way || fail \"login fails through $way\"; done\n"
-      "change $s\n"
-      // A watch may start before or after the change. It reports the change in both cases.
-      "number=0\n"
-      "for way in $ways; do\n"
-      "  number=$((number + 1))\n"
-      "  cc watch --server $way $key --once --after $revision --timeout 30s -o json >$HOME/watch-$number "
-      "2>&1 &\n"
-      "done\n"
-      "change $(set -- $ways; echo $1)\n"
-      "for job in $(jobs -p); do wait $job || true; done\n"
-      "number=0\n"
-      "for way in $ways; do\n"
-      "  number=$((number + 1))\n"
-      "  grep -q \"\\\"revision\\\": *$revision\\\\b\" $HOME/watch-$number || fail \"a watch through $way did "
-      "not report a change: $(tail -1 $HOME/watch-$number)\"\n"
-      "done\n"
-      "for way in $ways; do change $way; for other in $ways; do reads $other; done; done\n";
-  if (topology.database) script += "arrives archive 'the archive'\n";
-  if (topology.cache) script += "arrives edge Redis\n";
-  script +=
-      "cc delete --server $s --yes $key >/dev/null\n"
-      "if cc get --server $s $key >/dev/null 2>&1; then fail 'what was deleted is still read'; fi\n";
+Probe ports_of_protocols(const Topology& topology) {
+  std::string endpoints;
+  const auto add = [&](const ProtocolPort& protocol, std::string_view address, Port port, bool tls) {
+    endpoints += fmt::format("{} {} {} {} {}\n", protocol.product, protocol.is_grpc ? "grpc" : "http", address, port,
+                             tls ? kInstalledCaFile : std::string_view());
+  };
+  for (const ProtocolPort& each : protocol_ports(topology.app)) {
+    for (const std::string& node : topology.app.hosts)
+      add(each, topology.host(node).address, each.port, topology.security.tls.enabled);
+  }
+  for (const BalancedPort& each : balanced_ports(topology)) {
+    for (const std::string& address : balancer_addresses(topology))
+      add(each.to, address, each.port, each.tls);
+  }
   return {.host = topology.app.hosts.front(),
-          .name = "publish, read, watch and delete through every way in",
-          .script = script};
+          .name = "the ports of other protocols answer",
+          .script = host_script("verify", "verify_protocol_ports", {{"endpoints", endpoints}})};
 }
 
 }  // namespace
@@ -264,7 +191,8 @@ std::vector<Probe> probes_of(const Topology& topology, const Secrets& secrets) {
       probes.push_back(holds_virtual_address(topology, host));
   }
   if (topology.prometheus) probes.push_back(targets(topology, secrets));
-  probes.push_back(function(topology));
+  probes.push_back(entry_points(topology));
+  if (!protocol_ports(topology.app).empty()) probes.push_back(ports_of_protocols(topology));
   return probes;
 }
 

@@ -1,5 +1,5 @@
 // Verifies an installation from its own hosts: each service, replication, quorum, and the nodes' state in the load
-// balancers. It also publishes, reads, watches and deletes a config through every entry point.
+// balancers. It also writes, reads and waits for a probe (service/cluster/probes.h) through every entry point.
 #pragma once
 
 #include <functional>

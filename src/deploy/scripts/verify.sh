@@ -1,0 +1,164 @@
+#!/bin/bash
+# The probes of `verify`. Each succeeds, or prints the problem and fails; status 3 is a warning. None changes any data.
+source common.sh
+source http.sh
+source redis.sh
+
+# within SECONDS COMMAND…: repeats the command until it succeeds.
+within() {
+  local attempts=$((2 * $1))
+  shift
+  until ("$@") >/dev/null 2>&1; do
+    ((--attempts > 0)) || return 1
+    sleep 0.5
+  done
+}
+
+# $ready: a script that succeeds when the service is ready.
+verify_service() {
+  : "${unit?}" "${ready?}"
+  systemctl is-active --quiet "$unit" || die "is $(systemctl is-active "$unit"); look at journalctl -u $unit"
+  within 15 eval "$ready" || die 'runs, but is not ready'
+}
+
+# $replicas: the names of $count replicas, as a list of SQL.
+replicas_stream() {
+  : "${port?}" "${replicas?}" "${count?}"
+  local query="SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming' AND application_name IN ($replicas)"
+  [[ "$(runuser -u postgres -- psql -XAtq -p "$port" -c "$query")" == "$count" ]]
+}
+
+verify_database_replication() {
+  cd / || exit
+  within 30 replicas_stream || die "not all $count replicas are connected"
+}
+
+cache_replicates() {
+  redis_cli info replication | grep -qE '^master_link_status:up|^connected_slaves:[1-9]'
+}
+
+verify_cache_replication() {
+  within 30 cache_replicates || die 'Redis is neither a connected replica nor a primary with replicas'
+}
+
+sentinels_have_quorum() {
+  : "${primary_name?}"
+  redis_cli sentinel ckquorum "$primary_name" | grep -q '^OK'
+}
+
+verify_sentinel_quorum() {
+  within 30 sentinels_have_quorum || die 'the Sentinels cannot reach each other or the primary'
+}
+
+verify_leader() {
+  : "${binary?}" "${port?}"
+  within 15 "$binary" health --ready --for-writes --server "http://127.0.0.1:$port" ||
+    die 'changes are not possible on this node: check the other nodes'
+}
+
+nodes_are_up() {
+  : "${port?}" "${path?}" "${backend?}" "${nodes?}"
+  local page node
+  page=$(http_get 127.0.0.1 "$port" "$path") || return 1
+  for node in $nodes; do
+    grep -qF "haproxy_server_status{proxy=\"$backend\",server=\"$node\",state=\"UP\"} 1" <<<"$page" || return 1
+  done
+}
+
+verify_balancer() {
+  within 15 nodes_are_up || die 'a node is not available to it: see its statistics page'
+}
+
+verify_virtual_address() {
+  : "${binary?}" "${url?}" "${address?}"
+  within 15 "$binary" health --ready --server "$url" ||
+    die "no response from $address: check which load balancer has the address"
+}
+
+has_address() {
+  [[ -n "$(ip -o addr show to "$address")" ]]
+}
+
+address_is_taken() {
+  has_address || timeout 1 bash -c "exec 9<>/dev/tcp/$address/$port"
+}
+
+# Succeeds on the host that has the address. After a start, keepalived needs some time to choose it.
+holds_virtual_address() {
+  : "${address?}" "${port?}"
+  within 15 address_is_taken || true
+  has_address
+}
+
+# $login: USER:PASSWORD; empty without TLS.
+targets_of_prometheus() {
+  : "${address?}" "${port?}" "${endpoint?}" "${login?}"
+  local path='/api/v1/targets?state=active'
+  if [[ -n "$login" ]]; then https_get "$endpoint" "$path" "$login"; else http_get "$address" "$port" "$path"; fi
+}
+
+targets_are_up() {
+  local targets
+  targets=$(targets_of_prometheus) && ! grep -qE '"health":"(down|unknown)"' <<<"$targets"
+}
+
+verify_targets() {
+  within 45 targets_are_up && return
+  targets_of_prometheus | tr ',' '\n' | grep -E '"(scrapeUrl|lastError|health)"' | paste - - - | grep -v '"up"' | head -5
+  exit 1
+}
+
+# $urls: the entry points. $balancers: the addresses of the load balancers; empty if this host is one of them.
+verify_entry_points() {
+  : "${binary?}" "${user?}" "${settings?}" "${urls?}" "${balancers?}"
+  local url report balancer address
+  for url in $urls; do
+    within 15 "$binary" health --ready --server "$url" || die "$url is not ready"
+  done
+  cd / || exit
+  report=$(runuser -u "$user" -- "$binary" probe --config "$settings" --server "${urls// /,}" 2>&1) || die "$report"
+  for balancer in $balancers; do
+    for address in "$balancer" $(getent ahosts "$balancer" | cut -d ' ' -f 1); do
+      awk -v address="$address" '$2 == address { found = 1 } END { exit !found }' <<<"$report" || continue
+      echo "the nodes see $address instead of the address of a client: add it to server.trusted_proxies"
+      exit 3
+    done
+  done
+}
+
+# exchange ADDRESS PORT CA_FILE ALPN REQUEST: prints the response, until the server closes the connection. The request
+# has escapes. An empty CA_FILE means no TLS.
+exchange() {
+  if [[ -n "$3" ]]; then
+    local host=$1
+    [[ "$host" != *:* ]] || host="[$host]"
+    printf %b "$5" | timeout 5 openssl s_client -quiet -verify_return_error -CAfile "$3" -alpn "$4" -connect "$host:$2"
+  else
+    { printf %b "$5" >&9 && timeout 5 cat <&9; } 9<>"/dev/tcp/$1/$2"
+  fi
+}
+
+# Sends the preface of HTTP/2, SETTINGS and GOAWAY. A node answers with SETTINGS; a load balancer only forwards bytes.
+answers_grpc() {
+  local preface='PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n' settings='\0\0\0\x04\0\0\0\0\0'
+  local goaway='\0\0\x08\x07\0\0\0\0\0\0\0\0\0\0\0\0\0'
+  [[ "$(exchange "$1" "$2" "$3" h2 "$preface$settings$goaway" | od -An -tx1 -j3 -N6)" == ' 04 00 00 00 00 00' ]]
+}
+
+# Any response of a node has a request id. Those of a load balancer have none.
+answers_as_node() {
+  exchange "$1" "$2" "$3" http/1.1 'GET / HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n' |
+    grep -qi '^x-request-id:'
+}
+
+# $endpoints: a line "PROTOCOL grpc|http ADDRESS PORT [CA_FILE]" for each.
+verify_protocol_ports() {
+  : "${endpoints?}"
+  local protocol kind address port ca check
+  while read -r protocol kind address port ca; do
+    [[ -n "$protocol" ]] || continue
+    if [[ "$kind" == grpc ]]; then check=answers_grpc; else check=answers_as_node; fi
+    within 5 "$check" "$address" "$port" "$ca" ||
+      die "no node answers clients of $protocol on port $port of $address: check the firewalls and the logs of the nodes"
+  done <<<"$endpoints"
+}
