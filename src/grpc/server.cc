@@ -41,8 +41,12 @@ void Server::start() {
   impl_->tasks.spawn("sweep", connections.run_sweeps());
 }
 
-Task<> Server::stop(Mono deadline) {
+void Server::stop_accepting() {
   impl_->listener.close();
+}
+
+Task<> Server::stop(Mono deadline) {
+  stop_accepting();
   co_await impl_->connections.stop(deadline);
   impl_->tasks.cancel();
   co_await impl_->tasks.join();

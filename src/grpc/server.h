@@ -82,7 +82,8 @@ class Server {
   ~Server();  // requires: stopped, or the io_context no longer runs
 
   std::uint16_t port() const;
-  void start();  // starts accepting; on the I/O thread, or before it runs
+  void start();           // starts accepting; on the I/O thread, or before it runs
+  void stop_accepting();  // on the I/O thread; existing connections stay
   // On the I/O thread. Stops accepting, sends GOAWAY, lets running calls finish until `deadline`, and closes the rest.
   Task<> stop(Mono deadline);
   std::size_t connections() const;

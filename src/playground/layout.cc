@@ -10,6 +10,8 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "deploy/topology/ports.h"
+
 namespace cc::playground {
 namespace {
 
@@ -33,18 +35,23 @@ bool is_free(Port port) {
   return free;
 }
 
+// Nodes and load balancers also listen 1000 above their port, for clients of Nacos.
+bool has_nacos_port(std::string_view name) {
+  return (name.starts_with("node") || name.starts_with("haproxy")) && !name.contains('.');
+}
+
 Result<Ports> free_ports(const std::vector<std::string>& names) {
   std::random_device random;
   std::uniform_int_distribution<unsigned> any(kFirst, kLast);
   Ports ports;
   for (int tries = 0; ports.size() < names.size() && tries < kTries; ++tries) {
     const auto port = static_cast<Port>(any(random));
-    // A node also listens 1000 above its port, for clients of Nacos.
     const bool ours = std::ranges::any_of(ports, [&](const auto& each) {
       const int distance = std::abs(int{each.second} - int{port});
       return distance == 0 || distance == 1000;
     });
-    if (!ours && is_free(port)) ports[names[ports.size()]] = port;
+    const std::string& name = names[ports.size()];
+    if (!ours && is_free(port) && (!has_nacos_port(name) || is_free(deploy::nacos_port_for(port)))) ports[name] = port;
   }
   if (ports.size() < names.size()) return fail(Code::exhausted, "there are not enough free ports");
   return ports;
@@ -85,7 +92,7 @@ std::vector<std::string> port_names(unsigned nodes, bool full) {
 
 Result<Ports> choose_ports(const std::vector<std::string>& names, std::optional<Port> base) {
   if (!base) return free_ports(names);
-  if (*base + names.size() > 65'536) {
+  if (*base + names.size() > 64'536) {
     return fail(Code::invalid_argument,
                 fmt::format("{} free ports are needed, but there are fewer from {} on", names.size(), *base));
   }
@@ -100,6 +107,10 @@ Result<> must_be_free(const Ports& ports) {
   for (const auto& [name, port] : ports) {
     if (!is_free(port))
       return fail(Code::already_exists, fmt::format("port {} for {} is in use by another program", port, name));
+    // Without load balancers, a node works without this port.
+    if (const Port nacos = deploy::nacos_port_for(port);
+        ports.contains("haproxy1") && has_nacos_port(name) && !is_free(nacos))
+      return fail(Code::already_exists, fmt::format("port {} for {} is in use by another program", nacos, name));
   }
   return {};
 }

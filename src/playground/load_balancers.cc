@@ -2,26 +2,34 @@
 
 #include "deploy/files/haproxy_config.h"
 #include "deploy/files/load_balancer.h"
+#include "deploy/topology/ports.h"
 #include "playground/component_group.h"
 
 namespace cc::playground {
 namespace {
 
-std::string servers(const Site& site) {
-  std::string lines;
+deploy::Balancing balancing_of(const Site& site, const std::string& name, const Path& folder) {
+  const auto bind = [&](Port port, bool is_grpc) {
+    return fmt::format("bind 127.0.0.1:{} {}", port,
+                       deploy::tls_bind_arguments("crt " + (folder / "host.pem").string(), is_grpc));
+  };
+  deploy::Balancing balancing{
+      .https_bind = bind(site.port(name), false),
+      .server_defaults = fmt::format("ssl verify required ca-file {}", (folder / "ca.pem").string()),
+      .is_first = true};
+  deploy::ProtocolBalancing nacos{
+      .name = "nacos", .is_grpc = true, .binds = {bind(deploy::nacos_port_for(site.port(name)), true)}};
   for (unsigned number = 1; number <= site.layout.nodes; ++number) {
-    const std::string name = numbered("node", number);
-    lines += fmt::format("    server {} {} verifyhost localhost\n", name, site.address(name));
+    const std::string node = numbered("node", number);
+    balancing.nodes.push_back(
+        {.name = node, .address = "127.0.0.1", .port = site.port(node), .certificate_name = "localhost"});
+    nacos.node_ports.push_back(deploy::nacos_port_for(site.port(node)));
   }
-  return lines;
+  balancing.protocols.push_back(std::move(nacos));
+  return balancing;
 }
 
 std::string settings(const Site& site, const std::string& name, const Path& folder) {
-  const deploy::Balancing balancing{
-      .https_bind = fmt::format("bind {} ssl crt {} alpn http/1.1", site.address(name), (folder / "host.pem").string()),
-      .server_defaults = fmt::format("ssl verify required ca-file {}", (folder / "ca.pem").string()),
-      .servers = servers(site),
-      .is_first = true};
   return fmt::format(
       R"(global
     log stdout format raw local0 notice
@@ -39,7 +47,7 @@ frontend statistics
     stats refresh 10s
 )",
       fmt::arg("tls_options", deploy::balancing_tls_options()),
-      fmt::arg("balancing", deploy::balancing_text(balancing)),
+      fmt::arg("balancing", deploy::balancing_text(balancing_of(site, name, folder))),
       fmt::arg("statistics", site.address(name + ".statistics")), fmt::arg("metrics", deploy::kBalancerMetricsPath),
       fmt::arg("page", deploy::kStatisticsPath));
 }

@@ -14,8 +14,10 @@
 #include "cli/translated.h"
 #include "deploy/files/cache.h"
 #include "deploy/files/database.h"
+#include "deploy/files/load_balancer.h"
 #include "deploy/files/rendered_files.h"
 #include "deploy/files/secrets.h"
+#include "deploy/topology/ports.h"
 #include "deploy/topology/topology_templates.h"
 
 namespace cc::cli {
@@ -37,10 +39,14 @@ std::vector<Line> lines_of(const deploy::Topology& topology) {
   if (const auto& balancer = topology.load_balancer) {
     std::vector<deploy::Port> ports{balancer->port, balancer->stats_port};
     if (topology.security.tls.enabled) ports.insert(ports.begin(), balancer->tls_port);
+    for (const deploy::BalancedPort& each : deploy::balanced_ports(topology))
+      ports.push_back(each.port);
     lines.push_back({"load_balancer", balancer->hosts, std::move(ports)});
   }
   const deploy::NodeService& app = topology.app;
   lines.push_back({"app", app.hosts, {app.port, app.raft_port, app.metrics_port}});
+  for (const deploy::ProtocolPort& each : deploy::protocol_ports(app))
+    lines.back().ports.push_back(each.port);
   if (const auto& database = topology.database) lines.push_back({"database", hosts_of(*database), {database->port}});
   if (const auto& cache = topology.cache) {
     lines.push_back({"cache", hosts_of(*cache), {cache->port}});
@@ -78,14 +84,10 @@ Result<> check_topology(Session& session, const TopologyOptions& options) {
                           {"ports", boost::json::array(line.ports.begin(), line.ports.end())}});
   }
   boost::json::array notes;
-  if (!topology.grafana && topology.prometheus) {
-    notes.push_back(
-        boost::json::string(translated("Grafana will not be installed, because it is not part of Debian; to install "
-                                       "it, set a package or a repository under components.grafana")));
-  }
-  if (topology.grafana && topology.grafana->package.empty() && topology.grafana->repository.empty()) {
+  if (topology.load_balancer && !deploy::uses_proxy_protocol(topology)) {
     notes.push_back(boost::json::string(
-        translated("Grafana will not be installed: components.grafana has neither a package nor a repository")));
+        translated("the nodes will see all clients with the address of a load balancer: give the load balancers by IP "
+                   "address, or add their addresses to server.trusted_proxies in components.app.settings")));
   }
   return session.print(
       {{"name", topology.name}, {"hosts", topology.hosts.size()}, {"components", components}, {"warnings", notes}},

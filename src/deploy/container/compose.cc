@@ -9,6 +9,7 @@
 #include "deploy/container/container_services.h"
 #include "deploy/files/cache.h"
 #include "deploy/files/database.h"
+#include "deploy/topology/ports.h"
 
 namespace cc::deploy {
 namespace {
@@ -194,11 +195,44 @@ std::string node_template(const Topology& topology, const Services& services) {
   return out;
 }
 
-// The ports that a node publishes on the host. With load balancers, clients do not connect to the node's HTTP port.
+// The ports for clients that one load balancer publishes on the host, or one node if there are no load balancers. A
+// ProtocolPort that container.ports does not list gets its own number, or for gRPC the one that clients compute.
+std::vector<std::string> ports_for_clients(const Topology& topology, HostPorts& ports) {
+  std::vector<std::string> out;
+  const auto publish = [&](Port inside, Port wanted) {
+    const Port host = ports.take(wanted);
+    out.push_back(fmt::format("{}:{}/tcp", host, inside));
+    return host;
+  };
+  const auto publish_listed = [&](Port inside) {
+    std::vector<Port> hosts;
+    for (const auto& port : topology.container.ports)
+      if (port.container_port == inside && port.protocol == "tcp") hosts.push_back(publish(inside, port.host_port));
+    return hosts;
+  };
+  const std::vector<Port> http = publish_listed(topology.app.port);
+  for (const ProtocolPort& each : protocol_ports(topology.app)) {
+    if (!publish_listed(each.port).empty()) continue;
+    if (!each.is_grpc) {
+      publish(each.port, each.port);
+      continue;
+    }
+    for (const Port port : http)
+      if (const Port grpc = nacos_port_for(port); grpc != 0) publish(each.port, grpc);
+  }
+  return out;
+}
+
+// The ports that a node publishes on the host. With load balancers, no client may reach a node directly: the node
+// trusts Docker's networks, so the client could claim any address.
 std::vector<std::string> ports_of_node(const Topology& topology, HostPorts& ports) {
   std::vector<std::string> out;
+  if (!topology.load_balancer) out = ports_for_clients(topology, ports);
+  const std::vector<ProtocolPort> protocols = protocol_ports(topology.app);
   for (const auto& port : topology.container.ports) {
-    if (topology.load_balancer && port.container_port == topology.app.port) continue;
+    const bool for_clients = port.container_port == topology.app.port ||
+                             std::ranges::find(protocols, port.container_port, &ProtocolPort::port) != protocols.end();
+    if (for_clients && port.protocol == "tcp") continue;
     const Port host = ports.take(port.host_port, port.protocol);
     out.push_back(fmt::format("{}:{}/{}", host, port.container_port, port.protocol));
   }
@@ -264,12 +298,7 @@ class Composer {
     std::string out;
     for (const ContainerService& each : services_.load_balancers) {
       out += begin(each.name, "haproxy:${HAPROXY_VERSION:?}", "99:99");
-      std::vector<std::string> ports;
-      for (const auto& port : topology_.container.ports) {
-        if (port.container_port != topology_.app.port) continue;
-        ports.push_back(
-            fmt::format("{}:{}/{}", ports_.take(port.host_port, port.protocol), port.container_port, port.protocol));
-      }
+      std::vector<std::string> ports = ports_for_clients(topology_, ports_);
       ports.push_back(fmt::format("127.0.0.1:{}:8404", ports_.take(topology_.load_balancer->stats_port)));
       out += published(ports);
       if (topology_.security.tls.enabled) out += "    secrets: [tls.pem, tls.pem.key]\n";

@@ -9,6 +9,7 @@
 #include "deploy/files/haproxy_config.h"
 #include "deploy/files/monitoring.h"
 #include "deploy/files/server_settings.h"
+#include "deploy/topology/ports.h"
 
 namespace cc::deploy {
 namespace {
@@ -47,15 +48,24 @@ frontend statistics
 std::string haproxy(const Topology& topology, const Services& services) {
   const Tls& tls = topology.security.tls;
   Balancing balancing{.server_defaults = "resolvers names init-addr last,libc,none", .is_first = true};
-  if (tls.serves_plain_http()) {
-    balancing.http_bind = fmt::format("bind :{}", topology.app.port);
-  } else {
-    balancing.https_bind = fmt::format("bind :{} ssl crt {} alpn http/1.1", topology.app.port, kContainerCertificate);
-  }
+  const auto bind = [&](Port port, bool is_grpc) {
+    if (tls.serves_plain_http()) return fmt::format("bind :{}", port);
+    return fmt::format("bind :{} {}", port, tls_bind_arguments(fmt::format("crt {}", kContainerCertificate), is_grpc));
+  };
+  (tls.serves_plain_http() ? balancing.http_bind : balancing.https_bind) = bind(topology.app.port, false);
   if (tls.enabled) balancing.server_defaults += fmt::format(" ssl verify required ca-file {}", kContainerCertificate);
-  for (const ContainerService& node : services.nodes)
-    balancing.servers += fmt::format("    server {0} {0}:{1}{2}\n", node.name, topology.app.port,
-                                     tls.enabled ? " verifyhost " + node.name : "");
+  for (const ContainerService& node : services.nodes) {
+    balancing.nodes.push_back({.name = node.name,
+                               .address = node.name,
+                               .port = topology.app.port,
+                               .certificate_name = tls.enabled ? node.name : ""});
+  }
+  for (const ProtocolPort& each : protocol_ports(topology.app)) {
+    balancing.protocols.push_back({.name = each.name,
+                                   .is_grpc = each.is_grpc,
+                                   .binds = {bind(each.port, each.is_grpc)},
+                                   .node_ports = std::vector<Port>(services.nodes.size(), each.port)});
+  }
   return fmt::format(kHaproxy, fmt::arg("tls_options", tls.enabled ? balancing_tls_options() : ""),
                      fmt::arg("balancing", balancing_text(balancing)));
 }

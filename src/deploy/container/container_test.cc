@@ -104,6 +104,14 @@ TEST(Container, PublishesNodesOnConsecutivePortsWithoutALoadBalancer) {
     EXPECT_THAT(file, HasSubstr(port));
 }
 
+TEST(Container, PublishesThePortOfNacosWhereItsClientsExpectIt) {
+  Topology topology = everything();
+  topology.container.ports = {{.container_port = 8848, .host_port = 443}};
+  const std::string file = compose_file(topology);
+  EXPECT_THAT(file, HasSubstr(R"(["443:8848/tcp", "1443:9848/tcp", "127.0.0.1:8404:8404"])"));
+  EXPECT_THAT(file, HasSubstr(R"(["444:8848/tcp", "1444:9848/tcp", "127.0.0.1:8405:8404"])"));
+}
+
 TEST(Container, CreatesADataFolderForEachNodeOnTheHost) {
   Topology topology = everything();
   topology.container.volumes = {{.host_path = "/srv/data", .container_path = topology.app.data_dir}};

@@ -1,7 +1,9 @@
 #include "deploy/files/haproxy_config.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include "base/system/host_port.h"
 #include "deploy/files/load_balancer.h"
 
 namespace cc::deploy {
@@ -43,7 +45,68 @@ frontend plain_http
       fmt::arg("bind", balancing.http_bind), fmt::arg("port", port));
 }
 
+std::string server_line(const BalancedNode& node, Port port, std::string_view more) {
+  return fmt::format("    server {} {}{}{}\n", node.name, host_and_port(node.address, port),
+                     node.certificate_name.empty() ? "" : " verifyhost " + node.certificate_name, more);
+}
+
+// The arguments that all servers of a backend have, each after a blank.
+std::string server_arguments(const Balancing& balancing, bool is_grpc) {
+  std::string arguments;
+  if (balancing.is_trusted && (is_grpc || !balancing.is_first)) arguments += " send-proxy-v2";
+  if (!balancing.server_defaults.empty()) arguments += " " + balancing.server_defaults;
+  return arguments;
+}
+
+// These servers have the state of those for HTTP: one health check counts for all, and so does a drain by hand.
+std::string tracking_servers(const Balancing& balancing, const ProtocolBalancing& protocol) {
+  const std::string arguments = server_arguments(balancing, protocol.is_grpc);
+  std::string lines = arguments.empty() ? "" : fmt::format("    default-server{}\n", arguments);
+  for (std::size_t i = 0; i < balancing.nodes.size(); ++i) {
+    const BalancedNode& node = balancing.nodes[i];
+    const bool alpn = protocol.is_grpc && !node.certificate_name.empty();
+    lines += server_line(node, protocol.node_ports[i],
+                         fmt::format("{} track {}/{}", alpn ? " alpn h2" : "", kBalancerBackend, node.name));
+  }
+  return lines;
+}
+
+std::string grpc_section(const Balancing& balancing, const ProtocolBalancing& protocol) {
+  return fmt::format(
+      R"(
+# gRPC. A node knows a client by its connection, so connections are forwarded as a whole, and never shared. When one
+# ends, its client connects again and gets the changes that it has missed.
+listen {name}
+    mode tcp
+    option tcplog
+    {binds}
+    # Clients send a message every 5 seconds, and a node asks those that are silent for 20.
+    timeout client 1m
+    timeout server 1m
+    balance leastconn
+    # A node that is going to stop refuses new connections, and tells its clients to connect again.
+    retries 3
+    option redispatch 1
+{servers})",
+      fmt::arg("name", protocol.name), fmt::arg("binds", fmt::format("{}", fmt::join(protocol.binds, "\n    "))),
+      fmt::arg("servers", tracking_servers(balancing, protocol)));
+}
+
+constexpr std::string_view kHttpBackend =
+    R"(    # Long polls differ in length: the node that has the fewest gets the next.
+    balance leastconn
+    http-reuse safe
+    retries 3
+    option redispatch 1
+    # Never response-timeout: a long poll that is over would begin anew.
+    retry-on conn-failure empty-response
+)";
+
 }  // namespace
+
+std::string tls_bind_arguments(std::string_view certificates, bool is_grpc) {
+  return fmt::format("ssl {} alpn {}", certificates, is_grpc ? "h2" : "http/1.1");
+}
 
 std::string balancing_tls_options() {
   return "    ssl-default-bind-options ssl-min-ver TLSv1.2\n"
@@ -58,6 +121,20 @@ std::string balancing_text(const Balancing& balancing) {
   std::string binds;
   if (!balancing.https_bind.empty()) binds += fmt::format("    {}\n", balancing.https_bind);
   if (!balancing.http_bind.empty() && !plain_is_refused) binds += fmt::format("    {}\n", balancing.http_bind);
+  std::string servers, routes, other_sections;
+  for (const BalancedNode& node : balancing.nodes)
+    servers += server_line(node, node.port, "");
+  for (const ProtocolBalancing& protocol : balancing.protocols) {
+    if (protocol.is_grpc) {
+      other_sections += grpc_section(balancing, protocol);
+      continue;
+    }
+    for (const std::string& bind : protocol.binds)
+      binds += fmt::format("    {} name {}\n", bind, protocol.name);
+    routes += fmt::format("    use_backend {0} if {{ so_name {0} }}\n", protocol.name);
+    other_sections +=
+        fmt::format("\nbackend {}\n{}{}", protocol.name, kHttpBackend, tracking_servers(balancing, protocol));
+  }
   return std::string(kDefaults) + (plain_is_refused ? hint_section(balancing) : "") +
          fmt::format(
              R"(frontend config_center
@@ -80,28 +157,21 @@ std::string balancing_text(const Balancing& balancing) {
     acl login path,url_dec -m str /nacos/v1/auth/login /nacos/v1/auth/users/login /nacos/v3/auth/user/login
     http-request track-sc0 src,ipmask(32,64) if login METH_POST
     http-request deny deny_status 429 hdr Retry-After 600 if login METH_POST {{ sc_http_err_rate(0) gt 10 }}
-    default_backend {backend}
+{routes}    default_backend {backend}
 
 backend {backend}
-    # Long polls differ in length: the node that has the fewest gets the next.
-    balance leastconn
-    http-reuse safe
-    retries 3
-    option redispatch 1
-    # Never response-timeout: a long poll that is over would begin anew.
-    retry-on conn-failure empty-response
-    # A node that is going to stop answers 503 for server.drain (2 s) before it does; this notices within 1.5 s. It gets
+{http_backend}    # A node that is going to stop answers 503 for server.drain (2 s) before it does; this notices within 1.5 s. It gets
     # no new requests then, and what it has goes on: so there is no on-marked-down shutdown-sessions, and no
     # disable-on-404, since it never answers 404.
     option httpchk
     http-check send meth GET uri /readyz ver HTTP/1.1 hdr Host config-center
     http-check expect status 200
     default-server check inter 1s fastinter 500ms fall 2 rise 2 slowstart 10s{defaults}
-{servers})",
+{servers}{other_sections})",
              fmt::arg("first", balancing.is_first ? "    http-request del-header X-Forwarded-For\n" : ""),
-             fmt::arg("binds", binds), fmt::arg("backend", kBalancerBackend),
-             fmt::arg("defaults", balancing.server_defaults.empty() ? "" : " " + balancing.server_defaults),
-             fmt::arg("servers", balancing.servers));
+             fmt::arg("binds", binds), fmt::arg("backend", kBalancerBackend), fmt::arg("routes", routes),
+             fmt::arg("http_backend", kHttpBackend), fmt::arg("defaults", server_arguments(balancing, false)),
+             fmt::arg("servers", servers), fmt::arg("other_sections", other_sections));
 }
 
 }  // namespace cc::deploy

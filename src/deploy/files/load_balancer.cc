@@ -10,6 +10,7 @@
 #include "deploy/files/listen_address.h"
 #include "deploy/files/rendered_files.h"
 #include "deploy/files/tls_files.h"
+#include "deploy/topology/ports.h"
 
 namespace cc::deploy {
 namespace {
@@ -33,30 +34,37 @@ std::string everywhere(Port port, const Host& host, const LoadBalancer& balancer
   return ipv6 ? fmt::format("[::]:{} v4v6", port) : fmt::format(":{}", port);
 }
 
-std::string servers(const Topology& topology) {
-  std::string lines;
-  for (const std::string& name : topology.app.hosts) {
-    const std::string at = host_and_port(topology.host(name).address, topology.app.port);
-    // Checks the certificate against the host name, which it contains besides the address.
-    lines += fmt::format("    server {} {}{}\n", name, at,
-                         topology.security.tls.enabled ? fmt::format(" verifyhost {}", name) : "");
-  }
-  return lines;
-}
-
 Balancing balancing_of(const Topology& topology, const Host& host) {
   const LoadBalancer& balancer = *topology.load_balancer;
   const Tls& tls = topology.security.tls;
-  Balancing balancing{.http_bind = fmt::format("bind {}", everywhere(balancer.port, host, balancer)),
-                      .serves_http = tls.serves_plain_http(),
-                      .https_port = balancer.tls_port,
-                      .servers = servers(topology)};
-  if (uses_proxy_protocol(topology)) balancing.server_defaults = "send-proxy-v2 ";
-  if (!tls.enabled) return balancing;
-  balancing.https_bind =
-      fmt::format("bind {} ssl crt {}{} alpn http/1.1", everywhere(balancer.tls_port, host, balancer), kOwnCertificate,
-                  tls.certificate_file.empty() ? "" : fmt::format(" crt {}", kClientsCertificate));
-  balancing.server_defaults += fmt::format("ssl verify required ca-file {}", kInstalledCaFile);
+  const std::string certificates = fmt::format(
+      "crt {}{}", kOwnCertificate, tls.certificate_file.empty() ? "" : fmt::format(" crt {}", kClientsCertificate));
+  const auto bind = [&](Port port, bool with_tls, bool is_grpc) {
+    return fmt::format("bind {}{}", everywhere(port, host, balancer),
+                       with_tls ? " " + tls_bind_arguments(certificates, is_grpc) : "");
+  };
+  Balancing balancing{
+      .https_bind = tls.enabled ? bind(balancer.tls_port, true, false) : "",
+      .http_bind = bind(balancer.port, false, false),
+      .serves_http = tls.serves_plain_http(),
+      .https_port = balancer.tls_port,
+      .server_defaults = tls.enabled ? fmt::format("ssl verify required ca-file {}", kInstalledCaFile) : "",
+      .is_trusted = uses_proxy_protocol(topology)};
+  // A certificate contains the name of its host besides the address.
+  for (const std::string& name : topology.app.hosts) {
+    balancing.nodes.push_back({.name = name,
+                               .address = topology.host(name).address,
+                               .port = topology.app.port,
+                               .certificate_name = tls.enabled ? name : ""});
+  }
+  for (const BalancedPort& each : balanced_ports(topology)) {
+    if (balancing.protocols.empty() || balancing.protocols.back().name != each.to.name) {
+      balancing.protocols.push_back({.name = each.to.name,
+                                     .is_grpc = each.to.is_grpc,
+                                     .node_ports = std::vector<Port>(balancing.nodes.size(), each.to.port)});
+    }
+    balancing.protocols.back().binds.push_back(bind(each.port, each.tls, each.to.is_grpc));
+  }
   return balancing;
 }
 
@@ -99,7 +107,7 @@ global
     stats socket {socket} mode 660 level admin expose-fd listeners
     stats timeout 30s
     # No maxconn: as many as the limit of open files allows, LimitNOFILE of the service.
-    # After a reload the old process ends when its long polls are over.
+    # After a reload the old process ends when its long polls are over. Clients of Nacos then connect to the new one.
     # Never close-spread-time: it gives connections that wait for their next request random moments at which they are
     # closed, and with that request a change would be lost, whatever idle-close-on-response says.
     hard-stop-after 6m
@@ -238,9 +246,10 @@ std::string keepalived_restarts() {
 
 bool uses_proxy_protocol(const Topology& topology) {
   const auto& balancer = topology.load_balancer;
-  return balancer && std::ranges::all_of(balancer->hosts, [&](const std::string& host) {
-           return is_ip_address(topology.host(host).address);
-         });
+  if (!balancer) return false;
+  return topology.app.settings.contains("server.trusted_proxies") ||
+         std::ranges::all_of(balancer->hosts,
+                             [&](const std::string& host) { return is_ip_address(topology.host(host).address); });
 }
 
 std::string balancer_url(const Topology& topology, std::string_view address) {

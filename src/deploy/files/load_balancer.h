@@ -15,8 +15,8 @@ inline constexpr std::string_view kBalancerSocket =
 inline constexpr std::string_view kStatisticsPath = "/stats", kStatisticsUser = "admin";  // on stats_port
 inline constexpr std::string_view kBalancerMetricsPath = "/metrics";  // on the same port, without login
 
-// Whether load balancers send client addresses to the nodes with the PROXY protocol. This requires IP addresses for the
-// load balancers, not names.
+// Whether load balancers send client addresses to the nodes with the PROXY protocol. The nodes must know the IP
+// addresses of the load balancers: from their hosts, or, if these have names, from the setting server.trusted_proxies.
 bool uses_proxy_protocol(const Topology& topology);
 
 // The URL of a load balancer at that address, and that of a node: "https://10.0.0.10", "https://10.0.0.21:8848".

@@ -87,6 +87,25 @@ TEST(LoadBalancer, ServesPlainHttpOnlyIfConfiguredOrWithoutTls) {
   EXPECT_EQ(balancer_url(topology, "10.0.0.10"), "http://10.0.0.10:80");
 }
 
+TEST(LoadBalancer, ForwardsNacosOnThePortsThatItsClientsCompute) {
+  Topology topology = whole_topology();
+  topology.security.tls.plain_http = Tls::PlainHttp::serve;
+  topology.app.settings["protocols.nacos_grpc_port"] = "7000";
+  const std::string text = text_on(topology, "lb1", kHaproxy);
+  EXPECT_THAT(text, HasSubstr("    bind :1443 ssl crt /etc/haproxy/config-center/host.pem alpn h2\n    bind :1080\n"));
+  EXPECT_THAT(text, HasSubstr("    server app1 10.0.0.21:7000 verifyhost app1 alpn h2 track nodes/app1\n"));
+  topology.app.settings["protocols.nacos"] = "false";
+  EXPECT_THAT(text_on(topology, "lb1", kHaproxy), Not(HasSubstr("listen nacos")));
+}
+
+TEST(LoadBalancer, UsesTheProxyProtocolOnlyIfTheNodesKnowItsAddress) {
+  Topology topology = whole_topology();
+  topology.hosts[0].address = "lb1.example.org";
+  EXPECT_THAT(text_on(topology, "lb1", kHaproxy), Not(HasSubstr("send-proxy")));
+  topology.app.settings["server.trusted_proxies"] = "10.0.0.11";
+  EXPECT_THAT(text_on(topology, "lb1", kHaproxy), HasSubstr("    default-server send-proxy-v2 "));
+}
+
 TEST(LoadBalancer, ServesTheCertificateOfTheOperatorForItsName) {
   Topology topology = whole_topology();
   topology.security.tls.certificate_file = "example.pem";

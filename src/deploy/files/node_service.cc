@@ -130,13 +130,14 @@ void add_tls(NodeSettings& settings, const Topology& topology) {
   settings["monitoring.tls"] = "true";
 }
 
-// Load balancers send the client addresses with the PROXY protocol.
+// Load balancers send the client addresses with the PROXY protocol. The operator's proxies are trusted in addition.
 void add_proxies(NodeSettings& settings, const Topology& topology) {
   if (!uses_proxy_protocol(topology)) return;
-  std::string all;
-  for (const std::string& host : topology.load_balancer->hosts)
-    all += (all.empty() ? "" : ",") + topology.host(host).address;
-  settings["server.trusted_proxies"] = all;
+  std::string& all = settings["server.trusted_proxies"];
+  for (const std::string& host : topology.load_balancer->hosts) {
+    const std::string& address = topology.host(host).address;
+    if (is_ip_address(address)) all += (all.empty() ? "" : ",") + address;
+  }
 }
 
 NodeSettings derived_settings(const Topology& topology, const Secrets& secrets, const Host& host) {
@@ -152,7 +153,6 @@ NodeSettings derived_settings(const Topology& topology, const Secrets& secrets, 
       {"security.encryption_key", secrets.encryption},
   };
   add_tls(settings, topology);
-  add_proxies(settings, topology);
   if (topology.database) add_database(settings, topology, secrets);
   if (topology.cache) add_cache(settings, topology, secrets);
   return settings;
@@ -185,6 +185,7 @@ NodeSettings settings_of(const Topology& topology, const Secrets& secrets, const
     for (const auto& [name, value] : own->second)
       give(settings, name, value);
   }
+  add_proxies(settings, topology);
   add_anonymous_hosts(settings, topology);
   // Node IDs are computed only from the topology, because all nodes must use the same ones.
   settings["raft.node_id"] = std::to_string(node_id(app, host));

@@ -107,8 +107,9 @@ std::string bandwidth_script(const Host& to, Port port) {
   return perl(kSend, fmt::format("{} {}", shell_word(to.address), port));
 }
 
-// The hosts that connect to a port. `place`: the component with that port, as in the topology.
-std::vector<std::string> hosts_that_need(const Topology& topology, std::string_view place) {
+// The hosts that connect to a port.
+std::vector<std::string> hosts_that_need(const Topology& topology, const TakenPort& port) {
+  const std::string& place = port.place;
   const std::vector<std::string> none;
   const std::vector<std::string>& nodes = topology.app.hosts;
   const std::vector<std::string> databases = topology.database ? hosts_of(*topology.database) : none;
@@ -123,12 +124,12 @@ std::vector<std::string> hosts_that_need(const Topology& topology, std::string_v
     all.erase(std::ranges::unique(all).begin(), all.end());
     return all;
   };
-  if (place == "components.app.port") return together({balancers, nodes});
+  // `verify` uses all ports for clients from the host of a node.
+  if (port.for_clients) return place.starts_with("components.app.") ? together({balancers, nodes}) : nodes;
   if (place == "components.app.raft_port") return nodes;
   if (place == "components.database.port") return together({nodes, databases});
   if (place == "components.cache.port") return together({nodes, caches, sentinels});
   if (place == "components.cache.sentinel_port") return together({nodes, sentinels});
-  if (place == "components.load_balancer.port") return nodes;
   if (place == "components.prometheus.port" && topology.grafana) return {topology.grafana->host};
   if (topology.prometheus) return {topology.prometheus->host};  // Prometheus scrapes all other components
   return {};
@@ -231,7 +232,7 @@ std::vector<RequiredConnection> required_connections(const Topology& topology) {
   std::vector<RequiredConnection> ways;
   for (const Host& host : topology.hosts) {
     for (const TakenPort& each : ports_of(topology, host.name)) {
-      for (const std::string& from : hosts_that_need(topology, each.place)) {
+      for (const std::string& from : hosts_that_need(topology, each)) {
         if (from != host.name) ways.push_back({.from = from, .to = host.name, .port = each.port, .whose = each.whose});
       }
     }

@@ -27,6 +27,7 @@ class NetworkCheck : public testing::Test {
  protected:
   NetworkCheck() {
     topology.app.port = free_port();
+    topology.app.settings["protocols.nacos_grpc_port"] = std::to_string(free_port());
     topology.app.raft_port = free_port();
     topology.app.metrics_port = free_port();
   }
@@ -50,6 +51,16 @@ TEST_F(NetworkCheck, ListsTheRequiredConnections) {
   EXPECT_TRUE(has("a", "b", topology.app.raft_port));
   EXPECT_TRUE(has("b", "a", topology.app.metrics_port));
   EXPECT_FALSE(has("a", "b", topology.app.metrics_port)) << "Prometheus alone asks for them";
+}
+
+TEST_F(NetworkCheck, RequiresThePortsOfAllClients) {
+  topology.app = {.hosts = {"a"}};
+  topology.load_balancer.emplace().hosts = {"b"};
+  std::vector<std::string> ways;
+  for (const RequiredConnection& way : required_connections(topology))
+    ways.push_back(way.from + " to " + way.to + ":" + std::to_string(way.port));
+  EXPECT_THAT(ways,
+              testing::UnorderedElementsAre("b to a:8848", "b to a:9848", "a to b:443", "a to b:80", "a to b:1443"));
 }
 
 TEST_F(NetworkCheck, MeasuresBetweenAllHostsAndStopsItsProcesses) {

@@ -42,7 +42,8 @@ struct LoadBalancer {
   Port tls_port = 443, port = 80, stats_port = 8404;  // port: for plain HTTP, see Tls
   std::string virtual_address;                        // "10.0.0.10/24"; empty: none
   std::string interface;                              // interface of the virtual address
-  std::uint64_t router_id = 51;                       // VRRP router ID, 1 … 255: unique in the network
+  Port apollo_port = 0, spring_port = 0;  // for the nodes' ports protocols.apollo_port and spring_port; 0: the same
+  std::uint64_t router_id = 51;           // VRRP router ID, 1 … 255: unique in the network
 };
 
 // The nodes of config-center.
@@ -95,8 +96,10 @@ struct Alertmanager {
 struct Grafana {
   std::string host;
   Port port = 3000;
-  std::string package;     // a local .deb file
-  std::string repository;  // a line for APT's sources.list
+  std::string package;  // a local .deb file; empty: the repository is used
+  // That of Grafana Labs, or a mirror of it. Its key is at /gpg.key, and counts only if it has this fingerprint.
+  std::string repository = "https://apt.grafana.com";
+  std::string key_fingerprint = "B53AE77BADB630A683046005963FA27710458545";
 };
 
 // Exporters: each one runs on every host with the component that it monitors.

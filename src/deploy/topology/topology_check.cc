@@ -40,6 +40,8 @@ class Check {
     virtual_address();
     tls();
     ports();
+    protocols();
+    grafana_source();
     monitoring();
   }
 
@@ -231,6 +233,42 @@ class Check {
     for (const Host& host : topology_.hosts) {
       if (host.address == address)
         wrong(kVirtualAddress, fmt::format("is the address of {}: use a free one", host.name));
+    }
+  }
+
+  void grafana_source() {
+    if (!topology_.grafana) return;
+    const std::string &url = topology_.grafana->repository, &fingerprint = topology_.grafana->key_fingerprint;
+    if (!is_one_word(url) || !(url.starts_with("https://") || url.starts_with("http://")))
+      wrong("components.grafana.repository",
+            fmt::format("\"{}\" is not a URL, such as https://mirror.example.org/grafana", url));
+    if (fingerprint.size() != 40 || fingerprint.find_first_not_of("0123456789ABCDEFabcdef") != std::string::npos)
+      wrong("components.grafana.key_fingerprint", "must be 40 hexadecimal digits without blanks");
+  }
+
+  void protocols() {
+    for (const auto& [host, settings] : topology_.app.host_settings) {
+      for (const std::string_view name : kProtocolPortSettings) {
+        if (settings.contains(std::string(name)))
+          wrong("components.app.host_settings",
+                fmt::format("{} must be the same on all nodes: move it to components.app.settings", name));
+      }
+    }
+    const auto& balancer = topology_.load_balancer;
+    if (!balancer) return;
+    const auto& settings = topology_.app.settings;
+    for (const auto& [protocol, port] :
+         {std::pair("apollo", balancer->apollo_port), std::pair("spring", balancer->spring_port)}) {
+      if (port != 0 && !settings.contains(fmt::format("protocols.{}_port", protocol)))
+        wrong(fmt::format("components.load_balancer.{}_port", protocol),
+              fmt::format("the nodes have no such port: set protocols.{}_port in components.app.settings", protocol));
+    }
+    if (!serves_nacos(topology_.app)) return;
+    for (const auto& [place, port] : {std::pair("components.load_balancer.tls_port", balancer->tls_port),
+                                      std::pair("components.load_balancer.port", balancer->port),
+                                      std::pair("components.app.port", topology_.app.port)}) {
+      if (nacos_port_for(port) == 0)
+        wrong(place, "clients of Nacos need the port 1000 above it: use a lower port, or set protocols.nacos to false");
     }
   }
 

@@ -52,6 +52,8 @@ void read_load_balancer(YamlFields& fields, LoadBalancer& balancer) {
   fields.read("tls_port", balancer.tls_port);
   fields.read("port", balancer.port);
   fields.read("stats_port", balancer.stats_port);
+  fields.read("apollo_port", balancer.apollo_port);
+  fields.read("spring_port", balancer.spring_port);
   fields.read("virtual_address", balancer.virtual_address);
   fields.read("interface", balancer.interface);
   fields.read("router_id", balancer.router_id);
@@ -120,6 +122,7 @@ void read_components(YamlFields& components, Topology& topology) {
     fields.read("port", grafana.port);
     fields.read("package", grafana.package);
     fields.read("repository", grafana.repository);
+    fields.read("key_fingerprint", grafana.key_fingerprint);
   });
   read_component<Exporters>(components, "exporters", topology.exporters, [](YamlFields& fields, Exporters& exporters) {
     fields.read("node_port", exporters.node_port);

@@ -148,7 +148,7 @@ TEST(Topology, RejectsContradictorySettings) {
 
 TEST(Topology, RejectsTwoComponentsWithOnePortOnAHost) {
   EXPECT_THAT(with("  load_balancer: {hosts: [a], port: 8848}\n"),
-              HasSubstr("components.app.port: port 8848 on a is already used by the load balancer"));
+              HasSubstr("components.load_balancer.port: port 8848 on a is already used by the node"));
   EXPECT_THAT(with("  load_balancer: {hosts: [a], port: 8080}\n"), HasSubstr("it was taken"));
   EXPECT_THAT(with("  prometheus: {host: a, port: 9093}\n  alertmanager: {host: a}\n"),
               HasSubstr("port 9093 on a is already used by Prometheus"));

@@ -78,7 +78,7 @@ services:
     image: "haproxy:${HAPROXY_VERSION:?}"
     user: "99:99"
     hostname: haproxy-lb1
-    ports: ["8848:8848/tcp", "127.0.0.1:8404:8404"]
+    ports: ["8848:8848/tcp", "9848:9848/tcp", "127.0.0.1:8404:8404"]
     secrets: [tls.pem, tls.pem.key]
     volumes:
       - {type: bind, source: "./config/haproxy", target: "/usr/local/etc/haproxy", read_only: true}
@@ -102,7 +102,7 @@ services:
     image: "haproxy:${HAPROXY_VERSION:?}"
     user: "99:99"
     hostname: haproxy-lb2
-    ports: ["8849:8848/tcp", "127.0.0.1:8405:8404"]
+    ports: ["8849:8848/tcp", "9849:9848/tcp", "127.0.0.1:8405:8404"]
     secrets: [tls.pem, tls.pem.key]
     volumes:
       - {type: bind, source: "./config/haproxy", target: "/usr/local/etc/haproxy", read_only: true}

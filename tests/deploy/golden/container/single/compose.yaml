@@ -50,7 +50,7 @@ services:
     hostname: config-center
     environment:
       <<: *node-environment
-    ports: ["8848:8848/tcp"]
+    ports: ["8848:8848/tcp", "9848:9848/tcp"]
     volumes:
       - {type: volume, source: "config-center", target: "/var/lib/config-center"}
 
