@@ -19,9 +19,9 @@ def field(number, content):
 
 
 class NacosGrpc:
-    def __init__(self, host, port, token):
+    def __init__(self, host, port, token, connection=None):
         self.token, self.stream = token or "", -1
-        self.socket = socket.create_connection((host, port), timeout=30 * PATIENCE)
+        self.socket = connection or socket.create_connection((host, port), timeout=30 * PATIENCE)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.received = self.socket.makefile("rb")
         self.socket.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")

@@ -79,6 +79,7 @@ std::string grpc_section(const Balancing& balancing, const ProtocolBalancing& pr
 listen {name}
     mode tcp
     option tcplog
+    no option idle-close-on-response
     {binds}
     # Clients send a message every 5 seconds, and a node asks those that are silent for 20.
     timeout client 1m

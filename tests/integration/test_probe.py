@@ -1,0 +1,48 @@
+"""config-center probe, on which `verify` rests: no action of users makes it fail, and it leaves nothing."""
+
+import pytest
+
+from client import log_in
+from command import Command
+
+SECRET = "signs the probes and the tokens of these tests"
+
+
+@pytest.fixture
+def probe(tmp_path):
+    def run(*nodes, secret=SECRET, expect=0):
+        command = Command(
+            tmp_path / "home", CONFIG_CENTER_SECURITY_JWT_SECRET=secret, CONFIG_CENTER_SERVER_TIMEOUT="1s" if expect else "60s"
+        )
+        return command.json("probe", "--server", ",".join(node.url for node in nodes), expect=expect)
+
+    return run
+
+
+def test_works_whatever_users_have_done_and_leaves_nothing(make_node, probe):
+    node = make_node(security_jwt_secret=SECRET)
+    admin = log_in(node)
+    admin.delete("/v1/environments/dev", expect=(200, 204))
+    admin.put("/v1/environments/prod", {"approvals": 2}, expect=200)
+    node.restart(limits_requests_per_address=1)  # also writes the audit record of the login
+
+    def visible():
+        status = admin.get("/v1/cluster", expect=200).json()
+        return status["revision"], status["counts"]
+
+    before = visible()
+    assert probe(node) == {"passed": True, "servers": [{"server": node.url, "client_address": "127.0.0.1"}]}
+    node.restart(limits_requests_per_address=0)
+    assert visible() == before
+
+
+def test_needs_the_secret_of_the_nodes(make_node, probe):
+    node = make_node(security_jwt_secret=SECRET)
+    assert "is not signed with" in probe(node, secret="another " + SECRET, expect=1)["message"]
+    log_in(node, checked=False).put("/probes/x", expect=401)
+
+
+def test_fails_if_a_server_does_not_get_the_change(make_node, probe):
+    one, other = (make_node(name=name, security_jwt_secret=SECRET) for name in ("one", "other"))
+    message = probe(one, other, expect=1)["message"]
+    assert message == f"what was written through {one.url} is not read through {other.url}"

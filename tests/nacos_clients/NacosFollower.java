@@ -1,0 +1,29 @@
+import com.alibaba.nacos.api.NacosFactory;
+import com.alibaba.nacos.api.config.ConfigService;
+import com.alibaba.nacos.api.config.listener.AbstractListener;
+import com.alibaba.nacos.api.exception.NacosException;
+import java.util.Properties;
+
+/** nacos-client: SERVER GROUP USER PASSWORD. Publishes each content of "counter" as "echo", until its input ends. */
+public class NacosFollower {
+  public static void main(String[] arguments) throws Exception {
+    Properties settings = new Properties();
+    settings.put("serverAddr", arguments[0]);
+    settings.put("namespace", "dev");
+    settings.put("username", arguments[2]);
+    settings.put("password", arguments[3]);
+    ConfigService service = NacosFactory.createConfigService(settings);
+    String group = arguments[1];
+    service.addListener("counter", group, new AbstractListener() {
+      public void receiveConfigInfo(String content) {
+        try {
+          System.out.println("heard " + content + " " + service.publishConfig("echo", group, content));
+        } catch (NacosException error) {
+          System.out.println("heard " + content + " " + error);
+        }
+      }
+    });
+    System.in.read();
+    System.exit(0);
+  }
+}
