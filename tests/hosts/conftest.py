@@ -1,5 +1,10 @@
 """Shared fixtures of the tests on hosts."""
 
+import pathlib
+import sys
+
+sys.path.append(str(pathlib.Path(__file__).parent.parent / "integration"))
+
 import pytest
 
 from bed import Bed

@@ -173,14 +173,19 @@ class Installation:
         for secret in self.secrets():
             assert secret not in text
 
-    def request(self, method, path, body=None, expect=(200, 201)):
-        """By the administrator, through the load balancers: (revision, body)."""
-        connection = http.client.HTTPSConnection(
-            VIRTUAL, timeout=30, context=ssl.create_default_context(cafile=self.ca_file)
-        )
+    def _connect(self):
+        return http.client.HTTPSConnection(VIRTUAL, timeout=30, context=ssl.create_default_context(cafile=self.ca_file))
+
+    def log_in(self):
+        """A token of the administrator."""
+        connection = self._connect()
         login = {"username": "admin", "password": (self.folder / "secrets" / "admin").read_text().strip()}
         connection.request("POST", "/v1/login", json.dumps(login), {"Content-Type": "application/json"})
-        token = json.loads(connection.getresponse().read())["token"]
+        return json.loads(connection.getresponse().read())["token"]
+
+    def request(self, method, path, body=None, expect=(200, 201), token=None):
+        """By the administrator, through the load balancers: (revision, body)."""
+        token, connection = token or self.log_in(), self._connect()
         connection.request(method, path, body, {"Authorization": f"Bearer {token}"})
         answer = connection.getresponse()
         content = answer.read()

@@ -4,14 +4,17 @@ The tests share the installation. Each one finds and leaves it working, with thr
 the hosts of the nodes and the primaries may change, so a test asks for them. After a failed test the installation is
 deployed again on new hosts."""
 
+import json
 import stat
 import subprocess
 import time
 
 import pytest
 
+from bed import NETWORK
 from installation import VIRTUAL, Installation
 from load import Load
+from nacos_follower import NacosFollower
 
 HOSTS = ["lb1", "lb2", "app1", "app2", "app3", "app4", "app5", "db1", "db2", "db3", "cache1", "cache2", "monitor1"]
 COMPONENTS = f"""  load_balancer: {{hosts: [lb1, lb2], virtual_address: {VIRTUAL}/24, interface: eth0, router_id: 61}}
@@ -67,6 +70,15 @@ def test_plan_is_empty_and_a_second_deployment_changes_nothing(shop):
 def test_it_works(shop):
     assert shop.json("verify")["passed"]
     assert all(service["ready"] for service in shop.json("status")["services"])
+
+
+def test_verify_needs_no_approval_and_changes_nothing(shop):
+    revision, _ = shop.request("PUT", "/v1/environments/dev", b'{"approvals": 1}')
+    try:
+        assert shop.json("verify")["passed"]
+        assert json.loads(shop.request("GET", "/v1/cluster?consistency=strong")[1])["revision"] == revision
+    finally:
+        shop.request("PUT", "/v1/environments/dev", b'{"approvals": 0}')
 
 
 def test_only_the_operator_can_read_secrets(shop):
@@ -165,6 +177,20 @@ def test_upgrade_fails_no_request(shop, packages, load):
         print(f"upgrade of three nodes: {time.monotonic() - began:.1f} s", flush=True)
     assert clients.failures == [] and clients.count > 100
     assert shop.json("verify")["passed"]
+
+
+def test_upgrade_under_a_client_of_nacos_loses_no_change(shop, packages, tmp_path):
+    password = (shop.folder / "secrets" / "admin").read_text().strip()
+    token = shop.log_in()
+
+    def request(method, path, body):
+        return shop.request(method, path + ("?consistency=strong" if method == "GET" else ""), body, token=token)[1]
+
+    with NacosFollower(tmp_path, "3.2.1", f"https://{VIRTUAL}:443", password, shop.ca_file, request) as follower:
+        upgrade(shop, packages)
+    assert follower.count > 10
+    records = json.loads(shop.request("GET", "/v1/audit?action=config.publish")[1])["items"]
+    assert {record["address"] for record in records if record["target"].endswith("/echo")} == {f"{NETWORK}.1"}
 
 
 def test_failed_upgrade_is_rolled_back_and_fails_no_request(shop, packages, load):

@@ -12,7 +12,9 @@ SECRET = "signs the probes and the tokens of these tests"
 def probe(tmp_path):
     def run(*nodes, secret=SECRET, expect=0):
         command = Command(
-            tmp_path / "home", CONFIG_CENTER_SECURITY_JWT_SECRET=secret, CONFIG_CENTER_SERVER_TIMEOUT="1s" if expect else "60s"
+            tmp_path / "home",
+            CONFIG_CENTER_SECURITY_JWT_SECRET=secret,
+            CONFIG_CENTER_SERVER_TIMEOUT="1s" if expect else "60s",
         )
         return command.json("probe", "--server", ",".join(node.url for node in nodes), expect=expect)
 

@@ -188,7 +188,9 @@ def test_gray_release_by_address_reaches_that_client_in_each_protocol(site):
     site.request("PUT", f"/v1/configs/{key}", "color=plain")
     gray = {"content": "color=special", "addresses": [ANN]}
     site.request("PUT", f"/v1/gray/{key}?gray=ann", json.dumps(gray))
-    token = json.loads(site.request("POST", "/v1/keys", json.dumps({"application": "gray", "environment": "dev"})))["key"]
+    token = json.loads(site.request("POST", "/v1/keys", json.dumps({"application": "gray", "environment": "dev"})))[
+        "key"
+    ]
     basic = "Basic " + base64.b64encode(f"key:{token}".encode()).decode()
 
     def by_http(path, port=None, authorization=f"Bearer {token}"):
@@ -206,7 +208,9 @@ def test_gray_release_by_address_reaches_that_client_in_each_protocol(site):
         "Apollo": by_http("/configs/gray/default/application", site.apollo_port),
         "Spring": by_http("/gray/default", site.spring_port, basic),
         "Consul": by_http(f"/v1/kv/{key}?raw"),
-        "Nacos 1": by_http(f"/nacos/v1/cs/configs?tenant=dev&group=gray&dataId=application.properties&accessToken={token}"),
+        "Nacos 1": by_http(
+            f"/nacos/v1/cs/configs?tenant=dev&group=gray&dataId=application.properties&accessToken={token}"
+        ),
         "Nacos 2": by_grpc,
     }.items():
         wait_until(lambda read=read: "special" in read(ANN), f"{name} serves the gray release")

@@ -138,11 +138,11 @@ exchange() {
   fi
 }
 
-# Sends the preface of HTTP/2, SETTINGS and GOAWAY. A node answers with SETTINGS; a load balancer only forwards bytes.
+# Sends the preface of HTTP/2. A node answers with a SETTINGS frame; a load balancer only forwards bytes.
 answers_grpc() {
-  local preface='PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n' settings='\0\0\0\x04\0\0\0\0\0'
-  local goaway='\0\0\x08\x07\0\0\0\0\0\0\0\0\0\0\0\0\0'
-  [[ "$(exchange "$1" "$2" "$3" h2 "$preface$settings$goaway" | od -An -tx1 -j3 -N6)" == ' 04 00 00 00 00 00' ]]
+  local preface='PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0'
+  # Not a pipeline, which would wait for the end of the connection.
+  [[ "$(od -An -tx1 -j3 -N6 < <(exchange "$1" "$2" "$3" h2 "$preface"))" == ' 04 00 00 00 00 00' ]]
 }
 
 # Any response of a node has a request id. Those of a load balancer have none.

@@ -283,10 +283,9 @@ std::vector<Setting> make_table() {
               "average number of requests per second for a user or an access key; short bursts may have twice as many. "
               "0: unlimited",
               AT(limits.requests_per_user), std::uint64_t{0}, std::uint64_t{1'000'000}),
-      bounded(
-          "limits.requests_per_address", "0",
-          "the same for an IP address; behind a load balancer this is the address of the load balancer. 0: unlimited",
-          AT(limits.requests_per_address), std::uint64_t{0}, std::uint64_t{1'000'000}),
+      bounded("limits.requests_per_address", "0",
+              "the same for an IP address; behind a load balancer, set server.trusted_proxies. 0: unlimited",
+              AT(limits.requests_per_address), std::uint64_t{0}, std::uint64_t{1'000'000}),
 
       plain("protocols.apollo", "true", "serve clients of Apollo at /apollo/ENVIRONMENT of server.port",
             AT(protocols.apollo)),
