@@ -63,7 +63,7 @@ TEST(LoadBalancer, ListensOnTheConfiguredPorts) {
   EXPECT_THAT(text, HasSubstr("    bind :8080\n"));
   EXPECT_THAT(text, HasSubstr("    bind :8443 ssl crt "));
   EXPECT_THAT(text, HasSubstr("    bind :9404 ssl crt "));
-  EXPECT_THAT(text_on(topology, "lb1", "/usr/libexec/config-center/check_haproxy"), HasSubstr("127.0.0.1/9404"));
+  EXPECT_THAT(text_on(topology, "lb1", "/usr/libexec/config-center/check_haproxy"), HasSubstr("\nport='9404'\n"));
 }
 
 TEST(LoadBalancer, ListensOnIpv4AndIpv6) {
@@ -87,6 +87,25 @@ TEST(LoadBalancer, ServesPlainHttpOnlyIfConfiguredOrWithoutTls) {
   EXPECT_EQ(balancer_url(topology, "10.0.0.10"), "http://10.0.0.10:80");
 }
 
+TEST(LoadBalancer, ForwardsNacosOnThePortsThatItsClientsCompute) {
+  Topology topology = whole_topology();
+  topology.security.tls.plain_http = Tls::PlainHttp::serve;
+  topology.app.settings["protocols.nacos_grpc_port"] = "7000";
+  const std::string text = text_on(topology, "lb1", kHaproxy);
+  EXPECT_THAT(text, HasSubstr("    bind :1443 ssl crt /etc/haproxy/config-center/host.pem alpn h2\n    bind :1080\n"));
+  EXPECT_THAT(text, HasSubstr("    server app1 10.0.0.21:7000 verifyhost app1 alpn h2 track nodes/app1\n"));
+  topology.app.settings["protocols.nacos"] = "false";
+  EXPECT_THAT(text_on(topology, "lb1", kHaproxy), Not(HasSubstr("listen nacos")));
+}
+
+TEST(LoadBalancer, UsesTheProxyProtocolOnlyIfTheNodesKnowItsAddress) {
+  Topology topology = whole_topology();
+  topology.hosts[0].address = "lb1.example.org";
+  EXPECT_THAT(text_on(topology, "lb1", kHaproxy), Not(HasSubstr("send-proxy")));
+  topology.app.settings["server.trusted_proxies"] = "10.0.0.11";
+  EXPECT_THAT(text_on(topology, "lb1", kHaproxy), HasSubstr("    default-server send-proxy-v2 "));
+}
+
 TEST(LoadBalancer, ServesTheCertificateOfTheOperatorForItsName) {
   Topology topology = whole_topology();
   topology.security.tls.certificate_file = "example.pem";
@@ -99,8 +118,7 @@ TEST(LoadBalancer, ServesTheCertificateOfTheOperatorForItsName) {
 
 TEST(LoadBalancer, ReportsWhetherItHasTheVirtualAddress) {
   const std::string text = text_on(whole_topology(), "lb1", "/usr/libexec/config-center/check_haproxy");
-  EXPECT_THAT(text, HasSubstr("ip -o address show to 10.0.0.10)"));
-  EXPECT_THAT(text, HasSubstr("echo 'config_center_virtual_address_held{address=\"10.0.0.10\"}' \"$held\" > "));
+  EXPECT_THAT(text, HasSubstr("\naddress='10.0.0.10'\n"));
 }
 
 TEST(LoadBalancer, FirstOneTakesTheVirtualAddressAtTheStart) {

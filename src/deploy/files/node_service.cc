@@ -15,6 +15,7 @@
 #include "deploy/files/listen_address.h"
 #include "deploy/files/load_balancer.h"
 #include "deploy/files/monitoring.h"
+#include "deploy/files/node_files.h"
 #include "deploy/files/rendered_files.h"
 #include "deploy/files/tls_files.h"
 #include "deploy/steps/shell_script.h"
@@ -22,27 +23,15 @@
 namespace cc::deploy {
 namespace {
 
-using NodeSettings = std::map<std::string, std::string>;
-
 constexpr std::string_view kSecretsFolder = "/etc/config-center/secrets/";
 // Read by the leader when the cluster is created, so every node has it.
 constexpr std::string_view kAdministratorFile = "/etc/config-center/secrets/administrator.env";
 constexpr std::string_view kNodeCertificate = "/etc/config-center/tls/host";
 constexpr std::string_view kDefaultDataFolder = "/var/lib/config-center";
 
-// The secret settings of docs/settings.md. Each one is written to its own file, and the settings contain the file's
-// name.
-constexpr std::array<std::string_view, 11> kSecretSettings = {
-    "backup.storage.credentials",       "cache.password",    "cache.sentinel_password",  "database.password",
-    "notifications.mail.password",      "raft.secret",       "security.encryption_key",  "security.jwt_secret",
-    "security.previous_encryption_key", "sso.client_secret", "monitoring.alert_webhooks"};
 // Lists, written with one value per line.
 constexpr std::array<std::string_view, 5> kLists = {"cache.sentinels", "database.host", "raft.peers",
                                                     "server.tls.plain_http_from", "server.trusted_proxies"};
-
-bool is_secret(std::string_view setting) {
-  return std::ranges::find(kSecretSettings, setting) != kSecretSettings.end();
-}
 
 bool is_secret_variable(std::string_view name) {
   constexpr std::array<std::string_view, 5> kSigns = {"SECRET", "PASSWORD", "KEY", "CREDENTIALS", "TOKEN"};
@@ -53,7 +42,7 @@ std::set<std::string> secrets_in(const Topology& topology) {
   std::set<std::string> secrets;
   const auto add = [&](const NodeSettings& settings) {
     for (const auto& [name, value] : settings)
-      if (is_secret(name) && !value.empty()) secrets.insert(value);
+      if (is_secret_setting(name) && !value.empty()) secrets.insert(value);
   };
   add(topology.app.settings);
   for (const auto& [host, settings] : topology.app.host_settings)
@@ -130,13 +119,14 @@ void add_tls(NodeSettings& settings, const Topology& topology) {
   settings["monitoring.tls"] = "true";
 }
 
-// Load balancers send the client addresses with the PROXY protocol.
+// Load balancers send the client addresses with the PROXY protocol. The operator's proxies are trusted in addition.
 void add_proxies(NodeSettings& settings, const Topology& topology) {
   if (!uses_proxy_protocol(topology)) return;
-  std::string all;
-  for (const std::string& host : topology.load_balancer->hosts)
-    all += (all.empty() ? "" : ",") + topology.host(host).address;
-  settings["server.trusted_proxies"] = all;
+  std::string& all = settings["server.trusted_proxies"];
+  for (const std::string& host : topology.load_balancer->hosts) {
+    const std::string& address = topology.host(host).address;
+    if (is_ip_address(address)) all += (all.empty() ? "" : ",") + address;
+  }
 }
 
 NodeSettings derived_settings(const Topology& topology, const Secrets& secrets, const Host& host) {
@@ -152,7 +142,6 @@ NodeSettings derived_settings(const Topology& topology, const Secrets& secrets, 
       {"security.encryption_key", secrets.encryption},
   };
   add_tls(settings, topology);
-  add_proxies(settings, topology);
   if (topology.database) add_database(settings, topology, secrets);
   if (topology.cache) add_cache(settings, topology, secrets);
   return settings;
@@ -168,23 +157,13 @@ void add_anonymous_hosts(NodeSettings& settings, const Topology& topology) {
   if (!names.empty()) settings.try_emplace("security.anonymous_hosts", names);
 }
 
-// A secret is given by its value or by a file of the operator, not by both.
-void give(NodeSettings& settings, const std::string& name, const std::string& value) {
-  settings.erase(name + "_file");
-  if (name.ends_with("_file")) settings.erase(name.substr(0, name.size() - std::string_view("_file").size()));
-  settings[name] = value;
-}
-
 // All settings, with the values of the secrets.
 NodeSettings settings_of(const Topology& topology, const Secrets& secrets, const Host& host) {
   const NodeService& app = topology.app;
   NodeSettings settings = derived_settings(topology, secrets, host);
-  for (const auto& [name, value] : app.settings)
-    give(settings, name, value);
-  if (const auto own = app.host_settings.find(host.name); own != app.host_settings.end()) {
-    for (const auto& [name, value] : own->second)
-      give(settings, name, value);
-  }
+  for (const auto& [name, value] : given_settings(app, host.name))
+    override_setting(settings, name, value);
+  add_proxies(settings, topology);
   add_anonymous_hosts(settings, topology);
   // Node IDs are computed only from the topology, because all nodes must use the same ones.
   settings["raft.node_id"] = std::to_string(node_id(app, host));
@@ -382,11 +361,17 @@ std::string as_node() {
                      kServiceUser, kServiceSettings);
 }
 
+ShellVariables node_variables() {
+  return {{"binary", std::string(kBinary)},
+          {"node_unit", std::string(kServiceUnit)},
+          {"node_user", std::string(kServiceUser)},
+          {"node_settings", std::string(kServiceSettings)}};
+}
+
 std::string leader_check_script(const NodeService& app) {
-  return std::string(kHttpGet) + fmt::format(
-                                     "http_get 127.0.0.1 {} {} | grep -q '^config_center_raft_role"
-                                     "{{role=\"leader\"}} 1'\n",
-                                     app.metrics_port, metrics_path(app));
+  return host_script(
+      "node", "is_leader",
+      {{"metrics_port", std::to_string(app.metrics_port)}, {"metrics_path", std::string(metrics_path(app))}});
 }
 
 std::string members_of(const Topology& topology) {
@@ -400,31 +385,20 @@ std::string members_of(const Topology& topology) {
 }
 
 bool backs_up_archive(const NodeService& app, std::string_view host) {
-  if (!is_among(host, app.hosts)) return false;
-  constexpr std::string_view kSetting = "backup.archive";
-  const auto value_in = [&](const NodeSettings& settings) -> std::string_view {
-    const auto found = settings.find(std::string(kSetting));
-    return found == settings.end() ? std::string_view() : std::string_view(found->second);
-  };
-  const auto own = app.host_settings.find(std::string(host));
-  const std::string_view of_host = own == app.host_settings.end() ? "" : value_in(own->second);
-  return (of_host.empty() ? value_in(app.settings) : of_host) == "included";
+  return is_among(host, app.hosts) && given_settings(app, host)["backup.archive"] == "included";
 }
 
 RenderedFiles app_files(const Topology& topology, const Secrets& secrets, const Host& host) {
   if (!is_among(host.name, topology.app.hosts)) return {};
   RenderedFiles files;
   if (topology.security.tls.enabled) files = certificate_files(secrets, host, kNodeCertificate, kServiceUser);
-  NodeSettings named;  // secrets replaced by the names of their files
-  for (const auto& [name, value] : settings_of(topology, secrets, host)) {
-    if (!is_secret(name)) {
-      named[name] = value;
-      continue;
-    }
-    const std::string path = fmt::format("{}{}", kSecretsFolder, name);
-    files.push_back(
-        {.path = path, .content = value + "\n", .mode = 0600, .owner = std::string(kServiceUser), .secret = true});
-    named[name + "_file"] = path;
+  NodeSettings named = settings_of(topology, secrets, host);
+  for (NodeFile& file : extract_files(named, secrets.local_files, kSecretsFolder)) {
+    files.push_back({.path = fmt::format("{}{}", kSecretsFolder, file.name),
+                     .content = std::move(file.content),
+                     .mode = 0600,
+                     .owner = std::string(kServiceUser),
+                     .secret = true});
   }
   files.push_back({.path = std::string(kAdministratorFile),
                    .content = fmt::format("CONFIG_CENTER_ADMIN_PASSWORD={}\n", secrets.admin),

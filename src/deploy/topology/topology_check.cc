@@ -7,6 +7,7 @@
 
 #include "base/text/text.h"
 #include "deploy/files/database.h"
+#include "deploy/files/node_files.h"
 #include "deploy/topology/ports.h"
 
 namespace cc::deploy {
@@ -37,9 +38,12 @@ class Check {
     members();
     counts();
     words();
+    secrets();
     virtual_address();
     tls();
     ports();
+    protocols();
+    grafana_source();
     monitoring();
   }
 
@@ -195,6 +199,29 @@ class Check {
     }
   }
 
+  void secrets(const std::string& place, const NodeSettings& settings) {
+    for (const auto& [name, value] : settings) {
+      if (is_secret_setting(name) && settings.contains(name + "_file"))
+        wrong(place, fmt::format("{0} and {0}_file are both set: remove one of them", name));
+    }
+    // With another address, the nodes may reach our server through a pooler that has its own passwords.
+    for (const auto& [section, deployed] :
+         {std::pair("database", topology_.database.has_value()), std::pair("cache", topology_.cache.has_value())}) {
+      const auto has = [&, prefix = section](std::string_view key) {
+        return settings.contains(fmt::format("{}.{}", prefix, key));
+      };
+      if (deployed && (has("password") || has("password_file")) && !has("host") && !has("sentinels")) {
+        wrong(place, fmt::format("the password of components.{0} is the file {1}/{0}: remove {0}.password", section,
+                                 topology_.security.secrets_dir));
+      }
+    }
+  }
+  void secrets() {
+    secrets("components.app.settings", topology_.app.settings);
+    for (const auto& [host, settings] : topology_.app.host_settings)
+      secrets("components.app.host_settings." + host, settings);
+  }
+
   void tls() {
     const Tls& tls = topology_.security.tls;
     for (const std::string& name : tls.names)
@@ -224,6 +251,42 @@ class Check {
     for (const Host& host : topology_.hosts) {
       if (host.address == address)
         wrong(kVirtualAddress, fmt::format("is the address of {}: use a free one", host.name));
+    }
+  }
+
+  void grafana_source() {
+    if (!topology_.grafana) return;
+    const std::string &url = topology_.grafana->repository, &fingerprint = topology_.grafana->key_fingerprint;
+    if (!is_one_word(url) || !(url.starts_with("https://") || url.starts_with("http://")))
+      wrong("components.grafana.repository",
+            fmt::format("\"{}\" is not a URL, such as https://mirror.example.org/grafana", url));
+    if (fingerprint.size() != 40 || fingerprint.find_first_not_of("0123456789ABCDEFabcdef") != std::string::npos)
+      wrong("components.grafana.key_fingerprint", "must be 40 hexadecimal digits without blanks");
+  }
+
+  void protocols() {
+    for (const auto& [host, settings] : topology_.app.host_settings) {
+      for (const std::string_view name : kProtocolPortSettings) {
+        if (settings.contains(std::string(name)))
+          wrong("components.app.host_settings",
+                fmt::format("{} must be the same on all nodes: move it to components.app.settings", name));
+      }
+    }
+    const auto& balancer = topology_.load_balancer;
+    if (!balancer) return;
+    const auto& settings = topology_.app.settings;
+    for (const auto& [protocol, port] :
+         {std::pair("apollo", balancer->apollo_port), std::pair("spring", balancer->spring_port)}) {
+      if (port != 0 && !settings.contains(fmt::format("protocols.{}_port", protocol)))
+        wrong(fmt::format("components.load_balancer.{}_port", protocol),
+              fmt::format("the nodes have no such port: set protocols.{}_port in components.app.settings", protocol));
+    }
+    if (!serves_nacos(topology_.app)) return;
+    for (const auto& [place, port] : {std::pair("components.load_balancer.tls_port", balancer->tls_port),
+                                      std::pair("components.load_balancer.port", balancer->port),
+                                      std::pair("components.app.port", topology_.app.port)}) {
+      if (nacos_port_for(port) == 0)
+        wrong(place, "clients of Nacos need the port 1000 above it: use a lower port, or set protocols.nacos to false");
     }
   }
 
