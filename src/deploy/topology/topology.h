@@ -42,8 +42,12 @@ struct LoadBalancer {
   Port tls_port = 443, port = 80, stats_port = 8404;  // port: for plain HTTP, see Tls
   std::string virtual_address;                        // "10.0.0.10/24"; empty: none
   std::string interface;                              // interface of the virtual address
-  std::uint64_t router_id = 51;                       // VRRP router ID, 1 … 255: unique in the network
+  Port apollo_port = 0, spring_port = 0;  // for the nodes' ports protocols.apollo_port and spring_port; 0: the same
+  std::uint64_t router_id = 51;           // VRRP router ID, 1 … 255: unique in the network
 };
+
+// The CA certificates that Debian trusts: the default for an external PostgreSQL.
+inline constexpr std::string_view kSystemCaFile = "/etc/ssl/certs/ca-certificates.crt";
 
 // The nodes of config-center.
 struct NodeService {
@@ -95,8 +99,10 @@ struct Alertmanager {
 struct Grafana {
   std::string host;
   Port port = 3000;
-  std::string package;     // a local .deb file
-  std::string repository;  // a line for APT's sources.list
+  std::string package;  // a local .deb file; empty: the repository is used
+  // That of Grafana Labs, or a mirror of it. Its key is at /gpg.key, and counts only if it has this fingerprint.
+  std::string repository = "https://apt.grafana.com";
+  std::string key_fingerprint = "B53AE77BADB630A683046005963FA27710458545";
 };
 
 // Exporters: each one runs on every host with the component that it monitors.
@@ -176,6 +182,7 @@ struct Monitoring {
     std::string receiver;
     std::vector<std::string> group_by, matchers;  // matchers as Alertmanager has them: severity="critical"
     std::string group_wait, group_interval, repeat_interval;
+    bool continues = false;  // after a match, the following routes are also tried
     std::vector<Route> routes;
   };
   std::vector<Route> routes;
@@ -215,7 +222,8 @@ struct Container {
     bool read_only = false;
   };
   struct HealthCheck {
-    std::string command = "/app/config-center health --ready";
+    // A program and its arguments, or a single command line.
+    std::vector<std::string> command{"/app/config-center health --ready"};
     std::chrono::milliseconds interval{5'000}, timeout{3'000};
     std::uint64_t retries = 3;
   };

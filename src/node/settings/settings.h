@@ -48,7 +48,7 @@ struct Settings {
     std::chrono::milliseconds max_lifetime;
   } database;
   struct {
-    std::string host, password, key_prefix, sentinels, sentinel_primary, sentinel_password;
+    std::string host, username, password, key_prefix, sentinels, sentinel_primary, sentinel_password;
     bool tls_enabled;
     std::string tls_ca_file, tls_certificate_file, tls_key_file;
     std::uint16_t port;
@@ -93,7 +93,9 @@ struct Settings {
     std::string host;  // "" for server.host
     std::uint16_t prometheus_port;
     bool enabled, tls;
-    std::string metrics_path, alert_rules;
+    std::string metrics_path;
+    std::string alert_rules;  // the name of a file, or a list in the flow style of YAML
+    std::string alert_webhooks;
   } monitoring;
   struct {
     bool enabled;

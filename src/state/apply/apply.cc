@@ -59,6 +59,9 @@ Result<> dispatch(ApplyContext& context) {
       return apply(context, command.forget_history());
     case log::Command::kRaiseVersion:
       return apply(context, command.raise_version());
+    case log::Command::kWriteProbe:
+      context.cursor.changes.probes.push_back(command.write_probe().id());
+      return {};
     case log::Command::kPutKeyring:
       return apply(context, command.put_keyring());
     case log::Command::kPutChangeRequest:
@@ -112,8 +115,8 @@ void refuse(ApplyContext& context, Error error) {
 }
 
 // The result of an earlier request.
-Result<> result_of(const log::Outcome& outcome) {
-  if (outcome.code() == 0) return {};
+Result<std::string> result_of(const log::Outcome& outcome) {
+  if (outcome.code() == 0) return outcome.SerializeAsString();
   return fail({.code = static_cast<Code>(outcome.code() - 1),
                .message = outcome.message(),
                .details = outcome.details(),
@@ -159,7 +162,7 @@ Result<std::string> apply_command(Database& database, ApplyCursor& cursor, const
   return outcome;
 }
 
-Result<> check_command(Database& database, std::string_view bytes) {
+Result<std::string> check_command(Database& database, std::string_view bytes) {
   constexpr int kPrimaryCode = 0xff;
   log::Command command;
   if (!command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
@@ -173,12 +176,12 @@ Result<> check_command(Database& database, std::string_view bytes) {
     if (earlier) return result_of(*earlier);
   }
   try {
-    return dispatch(context);
+    TRYV(dispatch(context));
   } catch (const SQLite::Exception& exception) {
     // Handlers check everything before their first write, which this connection refuses.
-    if ((exception.getErrorCode() & kPrimaryCode) == SQLITE_READONLY) return {};
-    throw;
+    if ((exception.getErrorCode() & kPrimaryCode) != SQLITE_READONLY) throw;
   }
+  return context.outcome.SerializeAsString();
 }
 
 }  // namespace cc::state
