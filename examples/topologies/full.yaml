@@ -33,9 +33,11 @@ components:
     hosts: [lb1, lb2]
     virtual_address: 10.0.0.10/24
     interface: eth0
-    # tls_port: 443
+    # tls_port: 443         # clients of Nacos 2 and 3 also use the port 1000 above it
     # port: 80              # of plain HTTP, which gets a redirect or an error: security.tls.plain_http
     # stats_port: 8404
+    # apollo_port: 8080     # for the nodes' protocols.apollo_port, if they have it; default: the same number
+    # spring_port: 8888     # the same for protocols.spring_port
     # router_id: 51         # VRRP's: unlike any other in the network
 
   app:
@@ -78,10 +80,13 @@ components:
     host: monitor1
     # port: 9093
 
-  # Grafana is in no Debian release: give the package, or a repository.
-  # grafana:
-  #   host: monitor1
-  #   package: ./grafana_12.0.0_amd64.deb
+  # Installed from the repository of Grafana Labs, unless you give a file.
+  grafana:
+    host: monitor1
+    # port: 3000
+    # package: ./grafana_12.0.0_amd64.deb
+    # repository: https://mirror.example.org/grafana    # a mirror
+    # key_fingerprint: …    # of the key that signs the repository, if Grafana Labs replaces it
 
   exporters: {node_port: 9100, postgres_port: 9187, redis_port: 9121}
 
@@ -130,7 +135,7 @@ requirements:
 # Beside what comes with the product: its rules, and its dashboards.
 monitoring:
   metrics:
-    scrape_interval: 15s
+    scrape_interval: 15s    # 1s to 1m
     retention_period: 15d
     # targets:              # what else is asked for metrics
     #   - {job: shop, path: /metrics, targets: ["10.0.0.71:9000"], labels: {team: shop}}
@@ -149,7 +154,7 @@ monitoring:
   #       type: pagerduty
   #       config: {routing_key_file: /etc/prometheus/pagerduty_key}
   #   routes:               # who is told of what; of the rest, the first receiver
-  #     - {receiver: on-call, matchers: ['severity="critical"'], repeat_interval: 1h}
+  #     - {receiver: on-call, matchers: ['severity="critical"'], repeat_interval: 1h, continue: true}   # also try the next routes
   #     - receiver: operators
   #       matchers: ['team="shop"']
   #       group_by: [alertname]

@@ -17,6 +17,8 @@
 #include "deploy/hosts/in_parallel.h"
 #include "deploy/hosts/network_check.h"
 #include "deploy/hosts/system_check.h"
+#include "deploy/hosts/verify.h"
+#include "deploy/steps/install_grafana.h"
 #include "deploy/steps/shell_script.h"
 
 namespace cc::cli {
@@ -56,6 +58,13 @@ std::vector<Result<deploy::Facts>> ask_all(const deploy::Topology& topology, boo
     facts[static_cast<std::size_t>(&host - topology.hosts.data())] = facts_of(topology, host, fix);
   });
   return facts;
+}
+
+std::vector<deploy::CheckResult> check_grafana_source(const deploy::Hosts& hosts) {
+  const deploy::Topology& topology = hosts.topology;
+  return deploy::verify(
+      hosts,
+      {{.host = topology.grafana->host, .name = "package grafana", .script = deploy::grafana_source_script(topology)}});
 }
 
 Result<> check_hosts(Session& session, const CheckEnvironmentOptions& options) {
@@ -120,6 +129,8 @@ std::vector<deploy::CheckResult> check_all(const deploy::Topology& topology, con
     std::ranges::move(deploy::check_host(topology, host, *facts[i]), std::back_inserter(all));
     std::ranges::move(deploy::check_network(topology, host, network), std::back_inserter(all));
     std::ranges::move(deploy::check_external(hosts, host, local, own_program), std::back_inserter(all));
+    if (topology.grafana && topology.grafana->host == host.name && facts[i]->root)
+      std::ranges::move(check_grafana_source(hosts), std::back_inserter(all));
   }
   return all;
 }

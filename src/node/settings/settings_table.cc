@@ -283,10 +283,9 @@ std::vector<Setting> make_table() {
               "average number of requests per second for a user or an access key; short bursts may have twice as many. "
               "0: unlimited",
               AT(limits.requests_per_user), std::uint64_t{0}, std::uint64_t{1'000'000}),
-      bounded(
-          "limits.requests_per_address", "0",
-          "the same for an IP address; behind a load balancer this is the address of the load balancer. 0: unlimited",
-          AT(limits.requests_per_address), std::uint64_t{0}, std::uint64_t{1'000'000}),
+      bounded("limits.requests_per_address", "0",
+              "the same for an IP address; behind a load balancer, set server.trusted_proxies. 0: unlimited",
+              AT(limits.requests_per_address), std::uint64_t{0}, std::uint64_t{1'000'000}),
 
       plain("protocols.apollo", "true", "serve clients of Apollo at /apollo/ENVIRONMENT of server.port",
             AT(protocols.apollo)),
@@ -331,8 +330,10 @@ std::vector<Setting> make_table() {
             AT(monitoring.tls)),
       plain("monitoring.metrics_path", "/metrics", "path of the metrics", AT(monitoring.metrics_path)),
       plain("monitoring.alert_rules", "",
-            "file with alert rules that this node evaluates, and webhooks to notify: docs/monitoring.md",
+            "alert rules that this node evaluates, as a list or as the name of a file: docs/monitoring.md",
             AT(monitoring.alert_rules)),
+      secret("monitoring.alert_webhooks", "URLs to which the alerts of monitoring.alert_rules are sent",
+             AT(monitoring.alert_webhooks)),
 
       plain("notifications.enabled", "true", "send notifications about changes to subscribers: docs/notifications.md",
             AT(notifications.enabled)),
