@@ -16,8 +16,9 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          # The hosts have Debian 12, and the program needs the libraries that it was built with.
-          - { release: 12, command: script/test --deploy }
+          # Packages are built on Debian 12, for hosts of both releases.
+          - { release: 12, command: script/test --deploy 12 }
+          - { release: 12, command: script/test --deploy 13 }
           - { release: 13, command: script/test --fresh 12 }
           - { release: 13, command: script/test --fresh 13 }
           - { release: 12, command: script/test --under-load }

@@ -98,18 +98,21 @@ class Bed:
     def only_newer(self, offers, work):
         """Temporarily, the hosts see only a newer version of these packages, {host: package}, with the same content, in
         a security archive."""
+        settings = "/etc/apt/apt.conf.d/99z-newer"
         for name in self.names:
-            self.run(name, "mkdir -p /srv/newer; mv /etc/apt/sources.list /srv/newer.away; rm -rf /var/lib/apt/lists/*")
+            self.run(
+                name,
+                f"""mkdir -p /srv/newer/apt/lists/partial /srv/newer/apt/archives/partial; touch /srv/newer/sources.list
+                echo 'Dir::Etc::sourcelist "/srv/newer/sources.list"; Dir::State::lists "/srv/newer/apt/lists";
+                  Dir::Cache "/srv/newer/apt";' >{settings}""",
+            )
         try:
             for name, package in offers.items():
                 self._offer(name, package, work / name)
             yield
         finally:
             for name in self.names:
-                self.run(
-                    name,
-                    "mv /srv/newer.away /etc/apt/sources.list; rm -rf /srv/newer /etc/apt/sources.list.d/newer.list /var/lib/apt/lists/*",
-                )
+                self.run(name, f"rm -rf /srv/newer {settings}")
 
     def _offer(self, name, package, work):
         [there] = DEBS.glob(f"{package}_*.deb")
@@ -117,7 +120,7 @@ class Bed:
         control = work / "DEBIAN" / "control"
         control.write_text(re.sub(r"(?m)^(Version: .*)$", r"\1+newer", control.read_text()))
         subprocess.run(
-            ["dpkg-deb", "--root-owner-group", "-Zgzip", "-b", work, f"{work}.deb"], check=True, capture_output=True
+            ["dpkg-deb", "--root-owner-group", "-Znone", "-b", work, f"{work}.deb"], check=True, capture_output=True
         )
         with open(f"{work}.deb", "rb") as deb:
             subprocess.run(
@@ -133,8 +136,18 @@ class Bed:
               echo "SHA256: $(sha256sum {package}.deb | cut -d' ' -f1)"; }} >Packages
             {{ echo 'Label: Debian-Security'; echo 'Suite: stable-security'; echo 'Origin: Debian'; echo 'SHA256:'
               echo " $(sha256sum Packages | cut -d' ' -f1) $(stat -c %s Packages) Packages"; }} >Release
-            echo 'deb [trusted=yes] file:/srv/newer ./' >/etc/apt/sources.list.d/newer.list
+            echo 'deb [trusted=yes] file:/srv/newer ./' >sources.list
             apt-get update -q >/dev/null""",
+        )
+
+    def without_package(self, name, package):
+        """Removes the package from the host, and for a while all sources of packages."""
+        settings = "/etc/apt/apt.conf.d/99z-nothing"
+        return self.so(
+            name,
+            f"""set -e; apt-get purge -y -q --autoremove {package}; rm -f /var/cache/apt/archives/*.deb; mkdir -p /srv/lists/partial /srv/lists/cache/archives/partial
+            echo 'Dir::Etc::sourcelist "/dev/null"; Dir::State::lists "/srv/lists"; Dir::Cache "/srv/lists/cache";' >{settings}""",
+            f"rm -r /srv/lists {settings}",
         )
 
     @contextlib.contextmanager

@@ -7,8 +7,10 @@ sys.path.append(str(pathlib.Path(__file__).parent.parent / "integration"))
 
 import pytest
 
-from bed import Bed
+from bed import RELEASE, Bed
 from installation import Packages
+
+collect_ignore = [] if RELEASE == "12" else ["test_replacing_hosts.py"]  # it begins with hosts of Debian 12
 
 
 @pytest.fixture(scope="session")

@@ -13,7 +13,7 @@ import time
 
 import yaml
 
-from bed import NETWORK, REPOSITORY
+from bed import NETWORK, RELEASE, REPOSITORY
 
 BINARY = pathlib.Path(
     os.environ.get("CONFIG_CENTER_BINARY", REPOSITORY / "build" / "release" / "config-center")
@@ -60,7 +60,7 @@ class Packages:
     """A good package in both formats, another good one, one that does not start, and a replacement for Grafana's."""
 
     def __init__(self, folder):
-        built = self._for_debian_12(folder)
+        built = self._for_the_hosts(folder)
         [self.good] = built.glob("*.deb")
         [self.archive] = built.glob("*.tar.gz")
         version = (REPOSITORY / "VERSION").read_text().split()[0]
@@ -84,12 +84,12 @@ class Packages:
         )
 
     @staticmethod
-    def _for_debian_12(folder):
-        """The folder with the output of script/package. A program needs the libraries of the release that built it."""
+    def _for_the_hosts(folder):
+        """The folder with the output of script/package. A package runs on the release that built it, and on later ones."""
         if given := os.environ.get("CONFIG_CENTER_TEST_PACKAGES"):
             return pathlib.Path(given).resolve()
-        assert platform.freedesktop_os_release().get("VERSION_CODENAME") == "bookworm", (
-            "the hosts run Debian 12, and cannot run a program that was built here: run script/package on Debian 12, "
+        assert platform.freedesktop_os_release().get("VERSION_ID") <= RELEASE, (
+            "hosts of Debian 12 cannot run a program that was built here: run script/package on Debian 12, "
             "and name its output folder in CONFIG_CENTER_TEST_PACKAGES"
         )
         done = subprocess.run(

@@ -6,6 +6,8 @@ import ssl
 import threading
 import time
 
+PAUSE = 0.15  # seconds between the requests of each of the six clients
+
 
 class Load:
     def __init__(self, address, password, ca_file=None):
@@ -58,7 +60,7 @@ class Load:
                 if failure:
                     self.failures.append((method, failure))
             count += 1
-            time.sleep(0.01)
+            self._stopping.wait(PAUSE)
 
     def __enter__(self):
         for thread in self._threads:

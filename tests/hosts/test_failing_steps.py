@@ -7,17 +7,13 @@ import time
 
 import pytest
 
-from bed import DEBS
+from bed import DEBS, RELEASE
 from installation import Installation
 
 HOSTS = ["app1", "app2", "app3", "lb1"]
 COMPONENTS = """  load_balancer: {hosts: [lb1]}
   app: {hosts: [app1, app2, app3]}
 """
-
-
-# The tree of the hosts has all packages.
-REMOVE_HAPROXY = "apt-get purge -y -q --autoremove haproxy >/dev/null 2>&1; rm -rf /var/cache/apt/*.bin /var/cache/apt/archives/*.deb; "
 
 
 @pytest.fixture
@@ -35,7 +31,7 @@ def deploy(shop, *words, **more):
 
 def in_the_middle(shop):
     """A running deployment that has written its first file."""
-    deployment = shop.start("deploy", "--package", shop.package)
+    deployment = shop.start("deploy", "--package", shop.package, "--no-check")
     for line in deployment.stdout:
         if line.startswith("done") and "file" in line:
             return deployment
@@ -54,8 +50,8 @@ def assert_as_before(shop):
 
 
 def assert_goes_on(shop):
-    deploy(shop)
-    assert shop.json("verify")["passed"] and shop.to_do() == []
+    assert " 0 failed" in deploy(shop, "--no-check"), "a deployment ends with the verification"
+    assert shop.to_do() == []
 
 
 def test_unknown_host_key(shop):
@@ -83,31 +79,24 @@ def test_host_lost_during_a_deployment(shop):
 
 
 def test_package_that_cannot_be_installed(shop):
-    # All packages are already installed on the hosts. This removes one, and its source.
-    with shop.bed.so(
-        "lb1",
-        REMOVE_HAPROXY + "mv /etc/apt /etc/apt.away; mkdir /etc/apt; rm -rf /var/lib/apt/lists",
-        "rm -r /etc/apt; mv /etc/apt.away /etc/apt; apt-get update -q >/dev/null 2>&1",
-    ):
+    with shop.bed.without_package("lb1", "haproxy"):
         told = deploy(shop, "--no-check", expect=1)
     assert "lb1" in told and "haproxy" in told and "packages" in told
     assert_goes_on(shop)
 
 
 def test_installs_packages_from_files_without_an_archive(shop, tmp_path):
-    deploy(shop)
-    shop("destroy", "--name", "shop")
     files = tmp_path / "debs"
-    files.mkdir()
+    (files / RELEASE).mkdir(parents=True)
+    (files / "11").mkdir()
+    (files / "11" / "haproxy.deb").write_text("for other hosts")
     for each in DEBS.glob("*.deb"):
         if re.match("haproxy|liblua|libopentracing", each.name):
-            shutil.copy(each, files)
+            shutil.copy(each, files / RELEASE)
+    deploy(shop, "--no-check", "--no-verify")  # the nodes get their libraries
+    shop("destroy", "--name", "shop")
     shop.replace("name: shop\n", f"name: shop\npackages: {files}\n")
-    with shop.bed.so(
-        "lb1",
-        REMOVE_HAPROXY + "mv /etc/apt/sources.list /root; rm -rf /var/lib/apt/lists",
-        "mv /root/sources.list /etc/apt; apt-get update -q >/dev/null 2>&1",
-    ):
+    with shop.bed.without_package("lb1", "haproxy"):
         assert ("lb1", "package files") in shop.to_do("--package", shop.package)
         assert_goes_on(shop)
 
@@ -120,6 +109,7 @@ def test_missing_folder_of_packages(shop):
 
 
 def test_firewall_between_two_hosts(shop):
+    shop.replace("name: shop\n", "name: shop\nrequirements: {hardware: {network: {bandwidth: 1}}}\n")
     with shop.bed.so(
         "app2",
         "nft 'table inet wall { chain in { type filter hook input priority 0; tcp dport 7848 drop; }; }'",

@@ -158,6 +158,20 @@ def test_both_packages_contain_the_same_working_program(unpacked, installed):
     assert ".debug_info" not in run("readelf", "-S", installed / PROGRAM)
 
 
+def test_program_needs_only_libraries_that_debian_12_and_13_both_have(unpacked, installed, debian):
+    """tests/hosts runs it on both."""
+    manifest = json.loads((unpacked / "manifest.json").read_text())
+    for root in (unpacked, installed / "usr"):
+        loaded = dict(re.findall(r"(\S+?)[-.0-9]*\.so\S* => (\S+)", run("ldd", root / "bin/config-center")))
+        packed = {name for name, file in loaded.items() if file.startswith(str(root))}
+        assert {"libicuuc", "libicudata", "libre2", "libfmt", "libpqxx"} <= packed
+        assert not {"libc", "libssl", "libcurl", "libpq"} & packed, "they get the security updates of the host"
+        for name in manifest["libraries"]:
+            assert (root / f"share/doc/config-center/libraries/{name}.copyright").exists()
+    required = set(re.findall(r"lib[^ ,]+", run("dpkg-deb", "--field", debian, "Depends")))
+    assert "libpq5" in required and not required & manifest["libraries"].keys()
+
+
 def test_installed_settings_are_valid(installed, tmp_path):
     settings = installed / "etc/config-center/config.yaml"
     variables = {"PATH": os.environ["PATH"], "HOME": str(tmp_path), "DATA_DIR": str(tmp_path / "data")}

@@ -102,8 +102,11 @@ class Measuring {
       listening.emplace_back([&name, &ports, this] { ask(name, listen_script(ports, process_file(name))); });
     }
     in_parallel(names_, names_.size(), [this](const std::string& name) { reach(name); });
-    for (const auto& pairs : rounds_of(names_))
-      in_parallel(pairs, pairs.size(), [this](const auto& pair) { send(pair.first, pair.second); });
+    // It fills the network for a second for each pair of hosts.
+    if (hosts_.topology.requirements.hardware.network.bandwidth > 0) {
+      for (const auto& pairs : rounds_of(names_))
+        in_parallel(pairs, pairs.size(), [this](const auto& pair) { send(pair.first, pair.second); });
+    }
     in_parallel(names_, names_.size(), [this](const std::string& name) {
       ask(name, host_script("network", "stop_listening", {{"process_file", process_file(name)}}));
     });
@@ -205,14 +208,13 @@ std::vector<CheckResult> check_network(const Topology& topology, const Host& hos
     } else if (!reached.empty()) {
       tell(ports, Verdict::pass, fmt::format("reached: {}", reached));
     }
+    if (required == 0) continue;
     const auto found = network.megabits.find({host.name, other.name});
     if (found == network.megabits.end()) {
       not_measured += fmt::format("{}{}", not_measured.empty() ? "" : ", ", other.name);
     } else {
-      tell(
-          fmt::format("bandwidth to {}", other.name),
-          required == 0 || found->second >= required ? Verdict::pass : Verdict::fail,
-          fmt::format("{:.0f} Mbps{}", found->second, required == 0 ? "" : fmt::format(", required {:.4g}", required)));
+      tell(fmt::format("bandwidth to {}", other.name), found->second >= required ? Verdict::pass : Verdict::fail,
+           fmt::format("{:.0f} Mbps, required {:.4g}", found->second, required));
     }
   }
   if (!not_measured.empty()) {

@@ -64,6 +64,7 @@ TEST_F(NetworkCheck, RequiresThePortsOfAllClients) {
 }
 
 TEST_F(NetworkCheck, MeasuresBetweenAllHostsAndStopsItsProcesses) {
+  topology.requirements.hardware.network.bandwidth = 1;
   const Facts facts{.root = true};
   const Network network = measure_network({.topology = topology,
                                            .connect = [](const Host&) { return std::make_unique<FakeHost>("/", true); },

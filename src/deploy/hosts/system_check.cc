@@ -104,7 +104,8 @@ class SystemCheck {
                               fmt::join(own, ", ")));
     }
     if (own.empty() || of_primary.empty()) return tell(check, Verdict::not_tested, "unknown");
-    if (*own.begin() == *of_primary.begin()) return tell(check, Verdict::pass, fmt::format("version {}", *own.begin()));
+    if (*own.begin() == *of_primary.begin())
+      return tell(check, Verdict::pass, fmt::format("has version {}", *own.begin()));
     tell(check, Verdict::fail,
          fmt::format("version {} cannot be a replica of version {} on {}: use config-center scale in, or config-center "
                      "failover database; see \"Replace hosts\" in docs/deploy.md",
@@ -129,7 +130,7 @@ class SystemCheck {
     const std::string newest =
         std::ranges::max(possible_primaries(), {}, [&](const std::string& host) { return redis_on(host); });
     const unsigned long own = redis_on(host_.name);
-    if (own >= redis_on(newest)) return tell(check, Verdict::pass, fmt::format("version {}", own));
+    if (own >= redis_on(newest)) return tell(check, Verdict::pass, fmt::format("has version {}", own));
     // The Sentinels' primary is replaced last, so there is a time when it is older than its replicas.
     const bool is_being_replaced = facts_.redis_runs && !topology_.cache->sentinels.empty();
     tell(check, is_being_replaced ? Verdict::warn : Verdict::fail,

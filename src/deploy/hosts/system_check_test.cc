@@ -71,7 +71,7 @@ TEST_F(SystemCheckTest, RefusesAReplicaWithAnotherVersionOfPostgresql) {
   EXPECT_EQ(find("a", "version of PostgreSQL").verdict, Verdict::pass);
   EXPECT_EQ(find("b", "version of PostgreSQL").verdict, Verdict::fail);
   facts["a"] = debian("13");
-  EXPECT_EQ(find("b", "version of PostgreSQL").message, "version 17");
+  EXPECT_EQ(find("b", "version of PostgreSQL").message, "has version 17");
   facts.erase("a");
   EXPECT_EQ(find("b", "version of PostgreSQL").verdict, Verdict::not_tested);
 }

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Installs Grafana, which is not part of Debian: from a file, or from a repository whose key has a known fingerprint.
-source common.sh
+source apt.sh
 
 grafana_is_installed() {
   [[ "$(dpkg-query -W -f='${db:Status-Abbrev}' grafana 2>/dev/null)" == ii* ]]
@@ -8,15 +8,6 @@ grafana_is_installed() {
 
 check_grafana() {
   grafana_is_installed || pending 'will be installed'
-}
-
-# install_with_apt PACKAGE. $apt_arguments: options of apt-get, separated by blanks.
-install_with_apt() {
-  : "${apt_arguments?}"
-  local options output
-  read -ra options <<<"$apt_arguments"
-  output=$(DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "${options[@]}" "$1" 2>&1) ||
-    die "$(grep -E '^E:|^dpkg: error' <<<"$output" || tail -5 <<<"$output")"
 }
 
 # source_line KEY_FILE. With the fingerprint, APT ignores all other keys in the file.
@@ -70,21 +61,21 @@ install_grafana_from_repository() {
   local key=/etc/apt/keyrings/config-center-grafana.asc list=/etc/apt/sources.list.d/config-center-grafana.list
   if [[ "$repository" == https:* ]] && ! has_ca_certificates; then
     apt-get update -q >/dev/null 2>&1 || true
-    install_with_apt ca-certificates
+    apt_install install ca-certificates
   fi
   try_repository
   install -D -m 0644 "$scratch/key.asc" "$key"
   source_line "$key" | install -D -m 0644 /dev/stdin "$list"
   apt-get update -q >/dev/null 2>&1 || true # another source may fail
-  install_with_apt grafana
+  apt_install install grafana
 }
 
 install_grafana_from_file() {
   : "${file?}"
   trap 'rm -f "$file"' EXIT
-  install_with_apt "$file"
+  apt_install install "$file"
 }
 
 install_grafana_from_package_files() {
-  install_with_apt grafana
+  apt_install install grafana
 }

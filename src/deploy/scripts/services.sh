@@ -83,7 +83,7 @@ start_or_restart() {
   install -d -m 0700 "$kept" "$kept/started" "$run" "$run/was-active"
   is_active || before+=.inactive
   cp "$started" "$before" 2>/dev/null || touch "$before"
-  systemctl enable --quiet "$unit" 2>/dev/null || true
+  systemctl enable --quiet --no-reload "$unit" 2>/dev/null || true
   reset_failed
   # The first start of a node ends only when the other nodes run. So this waits for readiness, and not for systemd.
   systemctl --no-block "$(restart_command "$started")" "$unit"

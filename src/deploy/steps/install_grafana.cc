@@ -13,10 +13,9 @@ namespace {
 constexpr std::string_view kUploadedGrafana = "/var/tmp/config-center-grafana.deb";
 
 ShellVariables grafana_variables(const Topology& topology) {
-  return {{"repository", topology.grafana->repository},
-          {"fingerprint", topology.grafana->key_fingerprint},
-          {"file", std::string(kUploadedGrafana)},
-          {"apt_arguments", apt_arguments(topology)}};
+  return apt_variables(topology) + ShellVariables{{"repository", topology.grafana->repository},
+                                                  {"fingerprint", topology.grafana->key_fingerprint},
+                                                  {"file", std::string(kUploadedGrafana)}};
 }
 
 // Why the operator's files have no Grafana; empty if they have it.

@@ -14,11 +14,6 @@ namespace cc::deploy {
 namespace {
 
 constexpr std::string_view kUploaded = "/var/tmp/config-center-packages.tar";
-// Arguments of apt-get to use only the uploaded packages.
-std::string only_ours() {
-  return fmt::format("-o Dir::Etc::sourcelist={}/sources.list -o Dir::Etc::sourceparts=- -o APT::Get::List-Cleanup=0",
-                     kPackagesFolder);
-}
 
 // Identifies a set of packages by file names and sizes, since the names contain the versions.
 std::string fingerprint(const Path& folder) {
@@ -50,15 +45,6 @@ Step package_files_step(const Topology& topology, const Host& host) {
 
 ShellVariables apt_variables(const Topology& topology) {
   return {{"apt_sources", topology.packages.empty() ? "" : fmt::format("{}/sources.list", kPackagesFolder)}};
-}
-
-std::string apt_arguments(const Topology& topology) {
-  return fmt::format("-o DPkg::Lock::Timeout=120 {}", topology.packages.empty() ? "" : only_ours());
-}
-
-std::string apt_update(const Topology& topology) {
-  if (topology.packages.empty()) return "apt-get update -q >/dev/null 2>&1 || true\n";
-  return fmt::format("apt-get update -q {} >/dev/null\n", only_ours());
 }
 
 }  // namespace cc::deploy

@@ -19,9 +19,4 @@ Step package_files_step(const Topology& topology, const Host& host);
 // The variables that scripts/apt.sh needs. If the topology names package files, APT uses no other sources.
 ShellVariables apt_variables(const Topology& topology);
 
-// Arguments for apt-get: it waits for a running apt. If the topology names package files, it uses no other sources.
-std::string apt_arguments(const Topology& topology);
-// A line of a script that updates APT's package lists.
-std::string apt_update(const Topology& topology);
-
 }  // namespace cc::deploy

@@ -47,6 +47,20 @@ TEST(Topology, HasDefaults) {
   EXPECT_EQ(topology.container.ports.size(), 1u);
 }
 
+TEST(Topology, RefusesRequirementsThatNoSupportedSystemMeets) {
+  const auto requiring = [](std::string_view os, std::string_view postgresql) {
+    return with(
+        fmt::format("requirements: {{software: {{os: {}, dependencies: [{{name: postgresql, version: '{}'}}]}}}}\n", os,
+                    postgresql));
+  };
+  EXPECT_EQ(requiring("{name: debian, version: '13'}", "17"), "it was taken");
+  EXPECT_EQ(requiring("{version: '>=12'}", ">15.4 <16"), "it was taken");
+  EXPECT_THAT(requiring("{name: ubuntu}", "15"), HasSubstr("use debian"));
+  EXPECT_THAT(requiring("{version: '11'}", "15"), HasSubstr("only Debian 12 and 13"));
+  EXPECT_THAT(requiring("{version: '13'}", "15"), HasSubstr("have 17 (Debian 13)"));
+  EXPECT_THAT(requiring("{name: debian}", "16"), HasSubstr("have 15 (Debian 12), 17 (Debian 13)"));
+}
+
 TEST(Topology, AcceptsEveryTemplate) {
   for (const auto& [name, text] : topology_templates()) {
     const auto topology = read_topology(text, name);
