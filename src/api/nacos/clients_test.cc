@@ -1,5 +1,6 @@
 #include "api/nacos/clients.h"
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -357,6 +358,18 @@ TEST_F(NacosClients, AreSentToOtherNodesBeforeShutdown) {
   pass(1s);
   ASSERT_EQ(client.peer->sent.size(), 1U);
   EXPECT_EQ(client.peer->sent.front().type, "ConnectResetRequest");
+}
+
+TEST_F(NacosClients, AreSentAwayFromANodeThatGetsNoChanges) {
+  Connection client = connect();
+  listen(client, "a", "");
+  publish(client, "a", "1");  // while a push is due, the clients are checked often
+  node.group().of_several = true;
+  node.group().pretend = [](consensus::Status& status) { status.catching_up = true; };
+  pass(1s);
+  pass(6s);
+  EXPECT_TRUE(
+      std::ranges::any_of(client.peer->sent, [](const auto& each) { return each.type == "ConnectResetRequest"; }));
 }
 
 TEST(NacosPayload, IgnoresUnknownFields) {
