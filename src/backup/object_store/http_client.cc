@@ -30,6 +30,12 @@ std::chrono::seconds asked_for(const HttpResponse& answer) {
   return seconds ? std::min(std::chrono::seconds(*seconds), kLongestPause) : std::chrono::seconds(0);
 }
 
+// Whether the body is the part that begins at `first`. rclone sends it with status 200.
+bool is_range_from(const HttpResponse& answer, std::uint64_t first) {
+  return answer.status == 206 ||
+         (answer.status == 200 && answer.header("content-range").starts_with(fmt::format("bytes {}-", first)));
+}
+
 std::string without_query(std::string_view url) {
   return std::string(url.substr(0, url.find('?')));  // the query may contain a signature
 }
@@ -184,7 +190,7 @@ Result<HttpResponse> HttpClient::get(const std::function<Result<HttpRequest>(std
     HttpResponse answer;
     const CURLcode code = impl_->attempt(request, answer);
     if (impl_->stopped()) return fail(Code::unavailable, "it was asked to stop");
-    if (answer.status == 206) {
+    if (is_range_from(answer, offset + got)) {
       if (!answer.body.empty()) attempt = 0;  // there was progress, so count the attempts again
       if (!out) out = HttpResponse{.status = answer.status, .headers = answer.headers};
       out->body += answer.body;

@@ -1,6 +1,7 @@
 #include "backup/object_store/s3.h"
 
 #include <algorithm>
+#include <optional>
 
 #include <fmt/format.h>
 #include <pugixml.hpp>
@@ -51,6 +52,17 @@ bool arrived_otherwise(const HttpResponse& answer) {
   return answer.status == 400 &&
          (answer.body.contains("BadDigest") || answer.body.contains("XAmzContentSHA256Mismatch") ||
           answer.body.contains("RequestTimeout"));
+}
+
+// SeaweedFS lists uploads without a time. The name of a backup begins with the time of its creation:
+// "20261128T031500Z-r1042.ccbackup". Nothing if neither is known.
+std::optional<Wall> start_of_upload(std::string_view initiated, std::string_view name) {
+  if (const auto listed = parse_time(initiated)) return *listed;
+  constexpr std::size_t kTimeInName = 16;
+  if (name.size() < kTimeInName) return std::nullopt;
+  const auto named = parse_time(fmt::format("{}-{}-{}:{}:{}", name.substr(0, 4), name.substr(4, 2), name.substr(6, 5),
+                                            name.substr(11, 2), name.substr(13, 3)));
+  return named ? std::optional(*named) : std::nullopt;
 }
 
 class S3 final : public Storage {
@@ -115,14 +127,16 @@ class S3 final : public Storage {
 
   Result<> tidy() override {
     TRY(const HttpResponse answer, send({.query = {{"uploads", ""}, {"prefix", options_.bucket.prefix}}}));
-    if (answer.status == 501) return {};
+    // rclone responds with NoSuchUpload until the bucket has had one.
+    if (answer.status == 501 || (answer.status == 404 && answer.body.contains("NoSuchUpload"))) return {};
     if (!answer.good()) return failed(answer, "list uploads of " + where(""));
     pugi::xml_document document;
     TRY(const pugi::xml_node result, root_of(document, answer, "ListMultipartUploadsResult"));
     for (const pugi::xml_node upload : result.children("Upload")) {
       const std::string key = upload.child_value("Key");
-      const auto begun = parse_time(upload.child_value("Initiated"));
-      if (name_below(options_.bucket, key).empty() || !begun || *begun + kAbandoned > clock_.wall()) continue;
+      const std::string_view name = name_below(options_.bucket, key);
+      const auto begun = start_of_upload(upload.child_value("Initiated"), name);
+      if (name.empty() || !begun || *begun + kAbandoned > clock_.wall()) continue;
       TRYV(abort(key, upload.child_value("UploadId")));
     }
     return {};
@@ -170,8 +184,10 @@ class S3 final : public Storage {
     TRY(const HttpResponse begun, send({.method = "POST", .key = key, .query = {{"uploads", ""}}}));
     if (!begun.good()) return failed(begun, where(name));
     pugi::xml_document document;
-    TRY(const pugi::xml_node result, root_of(document, begun, "InitiateMultipartUploadResult"));
-    const std::string upload = result.child_value("UploadId");
+    document.load_buffer(begun.body.data(), begun.body.size());
+    // Stores differ in the name of the root element.
+    const std::string upload = document.document_element().child_value("UploadId");
+    if (upload.empty()) return not_s3();
     auto done = put_parts(name, upload, from, bytes, progress);
     if (!done) {
       // Uploaded parts cost money until they are deleted. If that fails, tidy() deletes them later.
@@ -184,6 +200,7 @@ class S3 final : public Storage {
   Result<> put_parts(const std::string& name, const std::string& upload, const Path& from, std::uint64_t bytes,
                      const Progress& progress) {
     std::string parts, sums;
+    Md5 whole;
     std::uint64_t count = 0;
     TRYV(in_parts(from, part_size(bytes, kMostParts), [&](std::uint64_t offset, std::string_view part) -> Result<> {
       TRY(const HttpResponse answer,
@@ -195,6 +212,7 @@ class S3 final : public Storage {
       const std::string sum = md5(part);
       if (has_other_sum(answer, to_hex(sum))) return other_sum(name);
       sums += sum;
+      whole.add(part);
       parts += fmt::format("<Part><PartNumber>{}</PartNumber><ETag>{}</ETag></Part>", count, answer.header("etag"));
       if (progress) progress(offset + part.size(), bytes);
       return {};
@@ -207,13 +225,16 @@ class S3 final : public Storage {
     // If the response to the first attempt was lost, the upload no longer exists.
     if (!completed.good() && completed.status != 404) return failed(completed, where(name));
     if (failed_in_body(completed)) return failed(completed, where(name));
-    return must_be_there(name, bytes, fmt::format("{}-{}", md5_hex(sums), count));
+    return must_be_there(name, bytes, fmt::format("{}-{}", md5_hex(sums), count), to_hex(whole.finish()));
   }
 
-  Result<> must_be_there(const std::string& name, std::uint64_t bytes, std::string_view sum) {
+  // Amazon reports the checksum of the parts' checksums, rclone that of the whole content.
+  Result<> must_be_there(const std::string& name, std::uint64_t bytes, std::string_view of_parts,
+                         std::string_view of_whole) {
     TRY(const HttpResponse answer, send({.method = "HEAD", .key = key_of(name)}));
     if (!answer.good()) return failed(answer, where(name));
-    if (answer.header("content-length") == std::to_string(bytes) && !has_other_sum(answer, sum)) return {};
+    const bool differs = has_other_sum(answer, of_parts) && has_other_sum(answer, of_whole);
+    if (answer.header("content-length") == std::to_string(bytes) && !differs) return {};
     TRYV(remove(name));
     return other_sum(name);
   }
@@ -228,6 +249,9 @@ class S3 final : public Storage {
     if (document.load_buffer(answer.body.data(), answer.body.size())) {
       if (const pugi::xml_node root = document.child(name)) return root;
     }
+    return not_s3();
+  }
+  std::unexpected<Error> not_s3() const {
     return fail(Code::unavailable, fmt::format("{}: the server does not support the S3 API", options_.endpoint.url()));
   }
 
