@@ -37,8 +37,8 @@ void CopyMonitor::run(const std::stop_token& stop) {
     const auto looked = look(stop);
     const std::string trouble = looked ? "" : looked.error().message;
     if (stop.stop_requested()) return;
-    if (!looked) primary_.reset();
     report_endpoints(trouble);
+    if (!looked) primary_.reset();
     if (status_.set_read_error(trouble) && !looked)
       kLog.debug("cannot check the edge copy", {{"reason", looked.error()}});
   }
@@ -50,6 +50,7 @@ Result<> CopyMonitor::look(const std::stop_token& stop) {
   // Reads the state first: commits during the check do not make the copy look outdated.
   TRY(const Position state, position_of_state(feed_, until));
   const auto found = look_at_redis(stop);
+  if (!found) primary_.reset();
   if (found && state.cluster_id.empty()) return {};
   const bool foreign = found && *found && (*found)->cluster_id != state.cluster_id;
   if (found && *found && !foreign) {
@@ -60,8 +61,15 @@ Result<> CopyMonitor::look(const std::stop_token& stop) {
   }
   TRY(const milliseconds lag, lag_behind(state, until));
   status_.saw(writes, seen_.revision, state.revision - std::min(state.revision, seen_.revision), lag);
+  const bool stalled =
+      stall_.is_stalled(after(seen_), seen_.cluster_id.empty() || seen_.release < state.release, clock_.now());
   if (!found) return fail(found.error());
-  return foreign ? belongs_to(**found, state.cluster_id, keys_) : Result<>();
+  if (foreign) return belongs_to(**found, state.cluster_id, keys_);
+  // Changes nothing, because the key does not exist. Redis refuses it like any write: without enough replicas, memory
+  // or disk space, or without the permission.
+  TRYV(primary_->redis.ask({"SET", keys_.probe(), "", "XX"}));
+  if (stalled && !status_.read().writing) return fail(Code::unavailable, std::string(state::kStalledProjection));
+  return {};
 }
 
 Result<MaybePosition> CopyMonitor::look_at_redis(const std::stop_token& stop) {

@@ -1,5 +1,5 @@
 // Checks the edge copy every two seconds, on each node, so that each node knows its status, even when no node writes
-// it. Only reads. Has its own thread.
+// it. Changes nothing. Has its own thread.
 #pragma once
 
 #include <optional>
@@ -12,6 +12,7 @@
 #include "redis/primary.h"
 #include "redis/status.h"
 #include "state/feed/projection_feed.h"
+#include "state/feed/projection_stall.h"
 
 namespace cc::redis {
 
@@ -37,6 +38,7 @@ class CopyMonitor {
   std::string address_;  // last known address of the primary
   Position seen_;        // last known position
   Wall nothing_since_;   // start of the time without a complete copy
+  state::ProjectionStall stall_;
   std::jthread thread_;
 };
 

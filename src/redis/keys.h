@@ -17,6 +17,7 @@ struct Keys {
   std::string position() const { return prefix + "position"; }  // absent while the copy is not complete
   std::string count(std::string_view of) const { return fmt::format("{}count:{}", prefix, of); }
   std::string notices(std::string_view list) const { return fmt::format("{}{}", prefix, list); }
+  std::string probe() const { return prefix + "probe"; }      // never exists
   std::string filling() const { return prefix + "filling"; }  // the mark of a full copy in progress
 };
 

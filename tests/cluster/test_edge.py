@@ -103,6 +103,9 @@ def test_every_node_reports_the_status(group, copy, cache):
             f"node {number} knows where it is",
         )
     wait_until(lambda: [told(number)["writing"] for number in (1, 2, 3)].count(True) == 1, "one writes")
+    cache.client().config_set("min-replicas-to-write", 1)
+    for number in (1, 2, 3):
+        wait_until(lambda: "NOREPLICAS" in told(number).get("trouble", ""), f"node {number} knows that writes fail")
     cache.primary.kill()
     group.client(1).publish(KEYS[0], "2")
     for number in (1, 2, 3):

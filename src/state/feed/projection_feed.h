@@ -22,6 +22,11 @@ struct FeedPosition {
   bool operator==(const FeedPosition&) const = default;
 };
 
+// Whether `a` lacks a release or an audit record that `b` has.
+inline bool precedes(const FeedPosition& a, const FeedPosition& b) {
+  return a.release < b.release || a.audit < b.audit;
+}
+
 struct FeedRelease {
   std::uint64_t id = 0;
   ReleasePtr release;  // may be a tombstone
