@@ -53,15 +53,15 @@ class Refused(Exception):
 class Postgres:
     """Its servers are `primary` and `replicas`. With `proxied`, clients (not the replicas) reach each of them through a proxy,
     and its network can be cut. `disk`, like "64m", gives each a small disk, for all that it writes or, with `log_apart`, for all
-    but its log; needs root. Other settings are PostgreSQL's own."""
+    but its log; needs root. `programs`: the folder with the programs of another version than Debian's. Other settings are PostgreSQL's own."""
 
-    def __init__(self, replicas=0, proxied=False, disk=None, log_apart=False, **settings):
+    def __init__(self, replicas=0, proxied=False, disk=None, log_apart=False, programs=None, **settings):
         self._scratch = scratch()
         self._disks = contextlib.ExitStack()
         self.servers = []
         for number in range(1 + replicas):
             server = Server(
-                f"postgres{number}", self._scratch.path / f"postgres{number}", proxied, log_apart, **settings
+                f"postgres{number}", self._scratch.path / f"postgres{number}", proxied, log_apart, programs, **settings
             )
             self.servers.append(server)
             if disk:
@@ -122,6 +122,10 @@ class Postgres:
         server.start()
         self.wait_replicas()
 
+    def prepare_schema(self):
+        """As an administrator of a shared database does: the user owns the schema, and may not create another."""
+        self.sql(f"ALTER DATABASE {DATABASE} OWNER TO postgres; CREATE SCHEMA config_center AUTHORIZATION {ROLE}")
+
     # --- queries ---
 
     def sql(self, text, **more):
@@ -147,8 +151,9 @@ class Postgres:
 class Server(Daemon):
     """One PostgreSQL server. The superuser connects with a socket in its folder, clients with a password."""
 
-    def __init__(self, name, folder, proxied=False, log_apart=False, **settings):
+    def __init__(self, name, folder, proxied=False, log_apart=False, programs=None, **settings):
         super().__init__(name, folder, proxied)
+        self.programs = programs
         give_to_owner(folder)
         self.as_user = as_owner()
         self.disk = folder / "disk"
@@ -167,7 +172,7 @@ class Server(Daemon):
 
     def take_template(self):
         """Copies a new database."""
-        copy(template(), self.data)
+        copy(template(self.programs), self.data)
         if self.log_apart:
             subprocess.run(["mv", str(self.data / "pg_wal"), str(self.log_apart)], check=True)
             (self.data / "pg_wal").symlink_to(self.log_apart)
@@ -191,6 +196,7 @@ class Server(Daemon):
             "-d",
             primary.conninfo(self.name),
             cwd=self.folder,
+            programs=self.programs,
         )
 
     def make_slot(self, name):
@@ -356,7 +362,7 @@ class Server(Daemon):
 
     def _command(self):
         words = [word for name, value in self.settings.items() for word in ("-c", f"{name}={value}")]
-        return [program("postgres"), "-D", str(self.data), *words]
+        return [program("postgres", self.programs), "-D", str(self.data), *words]
 
     def _ready(self):
         """As pg_ctl sees it: by the process that the data folder's lock names, and its state."""
@@ -370,8 +376,10 @@ class Server(Daemon):
 
 
 @functools.cache
-def program(name):
-    """In the newest version that is installed."""
+def program(name, folder=None):
+    """In that folder, or in the newest version that is installed."""
+    if folder:
+        return str(folder / name)
     folders = sorted(pathlib.Path("/usr/lib/postgresql").glob("*/bin/initdb"), key=lambda path: int(path.parts[-3]))
     if not folders:
         cannot("PostgreSQL is not installed: script/bootstrap")
@@ -396,9 +404,9 @@ def as_owner():
     return ["setpriv", f"--reuid={owner().pw_uid}", f"--regid={owner().pw_gid}", "--clear-groups", "--"]
 
 
-def run_as_owner(name, *arguments, cwd):
+def run_as_owner(name, *arguments, cwd, programs=None):
     done = subprocess.run(
-        [*as_owner(), *DIES_WITH_THE_TEST, program(name), *map(str, arguments)],
+        [*as_owner(), *DIES_WITH_THE_TEST, program(name, programs), *map(str, arguments)],
         cwd=cwd,
         env=environment(cwd),
         stdin=subprocess.DEVNULL,
@@ -422,15 +430,15 @@ def scratch():
 
 
 @functools.cache
-def template_folder():
+def template_folder(programs):
     """Until the tests end."""
     return scratch()
 
 
 @functools.cache
-def template():
+def template(programs):
     """The data of a new database with its role. Copying it is faster than creating it."""
-    server = Server("template", template_folder().path / "template")
+    server = Server("template", template_folder(programs).path / "template", programs=programs)
     server.disk.mkdir()
     give_to_owner(server.disk)
     run_as_owner(
@@ -448,6 +456,7 @@ def template():
         "--auth-local=trust",
         "--auth-host=scram-sha-256",
         cwd=server.folder,
+        programs=programs,
     )
     server.start()
     for statement in (

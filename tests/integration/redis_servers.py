@@ -27,7 +27,7 @@ DOWN_AFTER = 1000 * SLOWNESS  # milliseconds
 class Redis:
     """A `primary` and `replicas`, with `sentinels` if requested. With `proxied`, all clients, Sentinels and replicas
     connect through proxies, so the network of each server can be interrupted. All servers are at `host`. Without a
-    `password`, every client is accepted. Other settings are Redis settings."""
+    `password`, every client is accepted. `server_program`: another one than Debian's. Other settings are Redis settings."""
 
     def __init__(
         self,
@@ -37,6 +37,7 @@ class Redis:
         host="127.0.0.1",
         password=PASSWORD,
         sentinel_password=None,
+        server_program=None,
         **settings,
     ):
         self._scratch = Scratch("redis")
@@ -50,6 +51,8 @@ class Redis:
             Sentinel(f"sentinel{number}", self._scratch.path / f"sentinel{number}", self.primary, sentinel_password)
             for number in range(SENTINELS if sentinels else 0)
         ]
+        for each in (*self.servers, *self.sentinels):
+            each.program = server_program
 
     @property
     def replicas(self):
@@ -184,7 +187,7 @@ class Redis:
 
 
 class _Program(Daemon):
-    password = None
+    password = program = None
 
     def client(self, **more):
         """A client for text that reconnects, because Sentinels disconnect the clients of a promoted server."""
@@ -266,7 +269,7 @@ class Server(_Program):
         return seen and {"master": "primary", "slave": "replica"}[seen["role"]]
 
     def _command(self):
-        return [program("redis-server", "valkey-server"), str(self._file)]
+        return [self.program or program("redis-server", "valkey-server"), str(self._file)]
 
 
 class Sentinel(_Program):
@@ -300,7 +303,7 @@ class Sentinel(_Program):
         return self
 
     def _command(self):
-        return [program("redis-server", "valkey-server"), str(self._file), "--sentinel"]
+        return [self.program or program("redis-server", "valkey-server"), str(self._file), "--sentinel"]
 
 
 def program(*names):
