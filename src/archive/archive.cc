@@ -1,7 +1,6 @@
 #include "archive/archive.h"
 
 #include <algorithm>
-#include <atomic>
 #include <limits>
 #include <mutex>
 #include <utility>
@@ -16,6 +15,7 @@
 #include "archive/queries.h"
 #include "archive/servers.h"
 #include "base/crypto/crypto.h"
+#include "state/feed/projection_stall.h"
 #include "state/queries/page.h"
 
 namespace cc::archive {
@@ -45,11 +45,27 @@ std::string_view to_string(Source source) {
 }
 
 struct Archive::Impl {
+  // What the last check of the servers has found in the state of this node.
+  struct Measured {
+    std::string cluster_id;
+    state::FeedPosition needed;  // a server must have it to be queried: this node may have deleted everything up to it
+    std::chrono::milliseconds lag{0};
+    bool stalled = false;
+
+    bool is_ours(const std::optional<Position>& position) const {
+      return position && position->cluster_id == cluster_id;
+    }
+  };
+
   Impl(PoolOptions options, const Path& state_file, EventNotifier& committed, const Clock& clock_)
       : clock(clock_),
         pool(std::move(options), clock_),
         feed(state_file),
-        servers(pool, clock_, [this] { measure_lag(); }),
+        servers(pool, clock_,
+                [this] {
+                  if (const auto done = measure_lag(); !done)
+                    kLog.debug("cannot measure the lag of the archive", {{"reason", done.error()}});
+                }),
         projection(pool, servers, state_file, committed, clock_) {}
 
   Limit limit(const Deadline& until) const {
@@ -60,8 +76,10 @@ struct Archive::Impl {
   // answers.
   template <class T, class Question>
   std::optional<Answer<T>> query(const Deadline& until, const Question& question) {
-    for (const std::size_t server : servers.readers(needed())) {
-      const bool primary = servers.all()[server].primary;
+    const Measured known = measured();
+    for (const std::size_t server : servers.readers(known.needed)) {
+      const ServerState seen = servers.all()[server];
+      if (!known.is_ours(seen.position)) continue;
       auto answer = pool.with(server, limit(until), [&](Connection& connection) -> Result<T> {
         connection.begin("REPEATABLE READ READ ONLY");
         TRY(const auto position, read_position(connection));
@@ -70,7 +88,8 @@ struct Archive::Impl {
         connection.commit();
         return found;
       });
-      if (answer) return Answer<T>{.value = *std::move(answer), .source = primary ? Source::primary : Source::replica};
+      if (answer)
+        return Answer<T>{.value = *std::move(answer), .source = seen.primary ? Source::primary : Source::replica};
       kLog.warn("an archive server failed to answer a query",
                 {{"server", pool.servers()[server].to_string()}, {"reason", answer.error()}});
       if (answer.error().code == Code::unavailable) servers.failed(server, answer.error());
@@ -78,44 +97,83 @@ struct Archive::Impl {
     return std::nullopt;
   }
 
-  // The position that a server must have to be queried: this node may have deleted everything up to it.
-  state::FeedPosition needed() const {
-    const std::lock_guard lock(needed_mutex);
-    return needed_;
+  Measured measured() const {
+    const std::lock_guard lock(measured_mutex);
+    return measured_;
   }
 
   std::optional<state::FeedPosition> archived() const {
+    const Measured known = measured();
     for (const ServerState& server : servers.all()) {
-      if (server.answers && server.primary && server.position) return server.position->at;
+      if (server.answers && server.primary && known.is_ours(server.position)) return server.position->at;
     }
     return std::nullopt;
   }
 
-  // Measures the age of the oldest data that the archive does not have.
-  void measure_lag() {
-    const auto at = archived();
-    if (!at) return;
-    const std::lock_guard lock(reading);
-    const auto batch = feed.read(*at, {.releases = 1, .audits = 1}, {});
-    if (!batch) return;
-    {
-      const std::lock_guard needed_lock(needed_mutex);
-      needed_ = batch->archived;
+  // The position of an archive that ends at `at`. requires: `reading` is locked
+  Result<Position> position_at(const state::FeedPosition& at) const {
+    TRY(const state::FeedBatch missing, feed.read(at, {.releases = 1}, {}));
+    TRY(const state::FeedNewest here, feed.newest({}));
+    Position position{.cluster_id = here.cluster_id, .at = at, .written = at, .revision = here.revision};
+    const auto lacks = [&](Revision revision) {
+      if (revision != 0) position.revision = std::min(position.revision, revision - 1);
+    };
+    if (!missing.releases.empty()) lacks(missing.releases.front().release->revision);
+    for (const AuditRecord& record : missing.audits)
+      lacks(record.revision);
+    return position;
+  }
+
+  // Without the primary there are two other sources of its position: the replicas, and the state, in which the leader
+  // records it. The state is the only one after a restart, or if only this node cannot reach the database.
+  // requires: `reading` is locked
+  Result<> estimate_position(const Measured& before, const Measured& now) {
+    const std::vector<ServerState> all = servers.all();
+    if (std::ranges::any_of(all, [](const ServerState& each) { return each.answers && each.primary; })) return {};
+    const auto is_news = [&](const state::FeedPosition& at) {
+      const auto last = servers.last_position();
+      return !last || precedes(last->at, at);
+    };
+    // An unchanged record may be older than a loss of data that this node has seen.
+    if ((before.cluster_id.empty() || now.needed != before.needed) && is_news(now.needed)) {
+      TRY(const Position recorded, position_at(now.needed));
+      servers.note(recorded);
     }
+    for (const ServerState& replica : all) {
+      if (replica.answers && now.is_ours(replica.position) && is_news(replica.position->at))
+        servers.note(*replica.position);
+    }
+    return {};
+  }
+
+  // Measures the age of the oldest data that the archive does not have, from its last known position.
+  Result<> measure_lag() {
+    const std::lock_guard lock(reading);
+    TRY(const state::FeedNewest here, feed.newest({}));
+    if (here.cluster_id.empty()) return {};
+    Measured now{.cluster_id = here.cluster_id, .needed = here.archived};
+    TRYV(estimate_position(measured(), now));
+    const auto last = servers.last_position();
+    const state::FeedPosition at = now.is_ours(last) ? last->at : state::FeedPosition();
+    TRY(const state::FeedBatch missing, feed.read(at, {.releases = 1, .audits = 1}, {}));
     Wall oldest = Wall::max();
-    if (!batch->releases.empty()) oldest = batch->releases.front().release->time;
-    if (!batch->audits.empty()) oldest = std::min(oldest, batch->audits.front().time);
-    lag = oldest == Wall::max() ? std::chrono::milliseconds(0)
-                                : std::max(clock.wall() - oldest, std::chrono::milliseconds(0));
+    if (!missing.releases.empty()) oldest = missing.releases.front().release->time;
+    if (!missing.audits.empty()) oldest = std::min(oldest, missing.audits.front().time);
+    const bool behind = oldest != Wall::max();
+    if (behind) now.lag = std::max(clock.wall() - oldest, std::chrono::milliseconds(0));
+    now.stalled = stall.is_stalled(at, behind, clock.now());
+    const std::lock_guard measured_lock(measured_mutex);
+    measured_ = std::move(now);
+    return {};
   }
 
   const Clock& clock;
   Pool pool;
-  std::mutex reading;      // locked while the feed is read
-  state::ChangeFeed feed;  // guarded by reading
-  mutable std::mutex needed_mutex;
-  state::FeedPosition needed_;                   // guarded by needed_mutex
-  std::atomic<std::chrono::milliseconds> lag{};  // at the last check of the servers
+  std::mutex reading;            // locked while the feed is read
+  state::ChangeFeed feed;        // guarded by reading
+  state::ProjectionStall stall;  // guarded by reading
+  mutable std::mutex measured_mutex;
+  Measured measured_;  // guarded by measured_mutex
   Servers servers;
   Projection projection;
 };
@@ -164,14 +222,15 @@ ProjectionStatus Archive::status(Revision here) const {
                                 .revision = revision,
                                 .trouble = server.trouble});
     looked = looked || server.answers || !server.trouble.empty();
-    if (!server.answers || !server.primary) continue;
-    has_primary = true;
-    status.revision = std::max(status.revision, revision);
+    has_primary = has_primary || (server.answers && server.primary);
   }
-  if (written.running && written.position) status.revision = written.position->revision;
+  const Impl::Measured measured = impl_->measured();
+  if (const auto last = impl_->servers.last_position(); measured.is_ours(last)) status.revision = last->revision;
+  if (written.running && written.trouble.empty() && written.position) status.revision = written.position->revision;
   if (status.trouble.empty() && looked && !has_primary) status.trouble = "no primary of the archive is reachable";
+  if (status.trouble.empty() && !written.running && measured.stalled) status.trouble = state::kStalledProjection;
   status.lag_revisions = here - std::min(here, status.revision);
-  status.lag = impl_->lag;
+  status.lag = measured.lag;
   return status;
 }
 

@@ -63,10 +63,12 @@ class Archive {
   // Called on the leader, on its own thread: writes the archive until `stop` is requested.
   void write(const std::stop_token& stop);
 
-  // The last known position up to which the archive is complete; nothing while the primary is unreachable.
+  // The last known position up to which the archive is complete. Nothing while the primary is unreachable, or has no
+  // archive of this cluster.
   std::optional<state::FeedPosition> position() const;
 
-  // The status from the view of this node, whose revision is `here`.
+  // The status from the view of this node, whose revision is `here`. While the primary is unreachable, revision and
+  // lag are measured from its last known position.
   ProjectionStatus status(Revision here) const;
 
   // Like state::Queries, including the complete history. `here` provides what is not archived yet. It provides

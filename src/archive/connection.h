@@ -36,9 +36,6 @@ struct Access {
   int connect_timeout = 2;         // seconds
 };
 
-// Connection parameters for libpq and PostgreSQL's programs, without the password.
-std::string libpq_parameters(const Server& server, const Access& access);
-
 // The deadline for operations on a connection. After it, or when they are cancelled, the connection is closed.
 struct Limit {
   Mono until;
@@ -47,15 +44,22 @@ struct Limit {
 
 using Values = std::vector<std::string>;
 
+// Keeps nothing in the session: settings, locks and cursors end with their transaction, and no statement is prepared.
+// So a pooler may run each transaction on another connection to the server.
 class Connection {
  public:
   // Throws an exception after at most two seconds.
   Connection(const Server& server, const Access& access);
 
-  // Runs one statement, in the open transaction or in its own. `values` are $1, $2, …
+  // Runs one statement, in the open transaction or in its own. `values` are $1, $2, … Names without a schema are those
+  // of the schema config_center.
   pqxx::result run(const std::string& sql, const Values& values = {});
-  void begin(const std::string& how = "");  // "REPEATABLE READ READ ONLY"
+  // `how`: "REPEATABLE READ READ ONLY". The server ends the transaction if it is idle for five seconds.
+  void begin(std::string_view how = "READ COMMITTED");
+  // The same without a time limit, for a dump or a restore.
+  void begin_long(std::string_view how = "READ COMMITTED");
   void commit();
+  void rollback();
 
   // For an idle connection: whether the server has closed it or has announced that.
   bool ended() const;
@@ -64,8 +68,12 @@ class Connection {
   Mono opened() const { return opened_; }
 
  private:
+  void begin_with(std::string_view how, std::string_view limits);
+  pqxx::result execute(const std::string& sql, const Values& values);
+
   pqxx::connection connection_;
   std::unique_ptr<pqxx::nontransaction> session_;
+  bool in_transaction_ = false;
   Mono opened_ = std::chrono::steady_clock::now();
 };
 

@@ -4,62 +4,42 @@
 
 #include <fmt/format.h>
 
+#include "archive/dump_rows.h"
 #include "archive/primary.h"
 #include "archive/schema.h"
 #include "base/crypto/crypto.h"
-#include "base/system/process.h"
-#include "base/text/text.h"
 
 namespace cc::archive {
 namespace {
 
-constexpr std::chrono::seconds kQueryTimeout{60};  // for a query; a dump has no limit
-constexpr std::string_view kLockTimeout = "30s";
-constexpr std::size_t kMuchToSay = 400;
-constexpr std::string_view kInstall = "install Debian's postgresql-client, of the server's version or a newer one";
+constexpr std::chrono::seconds kQueryTimeout{60};
+constexpr std::chrono::hours kDumpTimeout{12};  // for the largest archives
 
-Limit soon(const Clock& clock) {
-  return {.until = clock.now() + kQueryTimeout, .cancelled = {}};
+Limit soon(const Clock& clock, std::stop_token stop = {}) {
+  return {.until = clock.now() + kQueryTimeout, .cancelled = std::move(stop)};
 }
 
-// Runs a program of PostgreSQL. The password is passed in a way that other users cannot see.
-Result<ProcessResult> run(const std::vector<std::string>& arguments, const Access* access, const Deadline& until) {
-  // Debian's wrapper uses the newest installed version for a remote server. The connection parameters take precedence.
-  ProcessVariables variables{{"PGHOST", "localhost"}, {"PGOPTIONS", ""}, {"LC_ALL", "C.UTF-8"}};
-  if (access != nullptr && !access->password.empty()) variables["PGPASSWORD"] = access->password;
-  auto finished = run_process(arguments, "", until, variables);
-  if (finished || finished.error().code != Code::not_found) return finished;
-  return fail(Code::not_found,
-              fmt::format("{} is not installed on this machine, but the history in the archive needs it: {}",
-                          arguments.front(), kInstall));
+Limit for_a_dump(const Clock& clock, std::stop_token stop = {}) {
+  return {.until = clock.now() + kDumpTimeout, .cancelled = std::move(stop)};
 }
 
-std::string said(const ProcessResult& finished) {
-  std::string line;
-  for (const std::string_view part : split(trim(finished.errors), '\n')) {
-    if (!line.empty()) line += "; ";
-    line += trim(part);
-    if (line.size() > kMuchToSay) return line.substr(0, kMuchToSay) + "…";
-  }
-  return line.empty() ? fmt::format("exit status {}", finished.status) : line;
-}
-
-bool of_another_version(const ProcessResult& finished) {
-  return finished.errors.contains("version mismatch") || finished.errors.contains("unsupported version");
-}
-
-bool has_archive(Connection& connection) {
-  return connection.run("SELECT to_regclass('config_center.position') IS NOT NULL")[0][0].as<bool>();
+// All tables of the archive, for an SQL statement: "config_center.migration, config_center.position, …".
+std::string all_tables(std::string_view prefix = {}) {
+  std::string list = fmt::format("config_center.{}migration", prefix);
+  for (const std::string_view table : kDataTables)
+    list += fmt::format(", config_center.{}{}", prefix, table);
+  return list;
 }
 
 Result<Extent> extent_at(Connection& connection, const Server& server) {
   Extent out{.server = server.to_string()};
   TRY(const auto position, read_position(connection));
+  if (has_table(connection, "position"))
+    out.has_rows = connection.run("SELECT EXISTS (SELECT FROM release) OR EXISTS (SELECT FROM audit)")[0][0].as<bool>();
   if (!position) return out;
   out.cluster_id = position->cluster_id;
   out.revision = position->revision;
   out.at = position->at;
-  out.has_rows = connection.run("SELECT EXISTS (SELECT FROM release) OR EXISTS (SELECT FROM audit)")[0][0].as<bool>();
   return out;
 }
 
@@ -72,82 +52,65 @@ std::unexpected<Error> archive_exists(const Extent& there) {
           there.server, there.revision));
 }
 
-// Makes the schema name available: drops an empty schema, and renames one with data. Returns the new name.
-Result<std::string> set_aside_schema(Connection& connection, const Server& server, bool replace) {
-  connection.begin();
-  connection.run(fmt::format("SET LOCAL lock_timeout = '{}'", kLockTimeout));
-  std::string aside;
-  if (has_archive(connection)) {
-    connection.run("LOCK TABLE position, release, audit IN ACCESS EXCLUSIVE MODE");
-    TRY(const Extent there, extent_at(connection, server));
-    if (there.has_rows && !replace) {
-      connection.run("ROLLBACK");
-      return archive_exists(there);
-    }
-    if (there.has_rows) {
-      aside = "config_center_before_" + to_hex(random_bytes(4));
-      connection.run("ALTER SCHEMA config_center RENAME TO " + aside);
-    } else {
-      connection.run("DROP SCHEMA config_center CASCADE");
-    }
-  } else {
-    connection.run("DROP SCHEMA IF EXISTS config_center");  // fails if the schema has other objects
+bool may_rename_schema(Connection& connection) {
+  return connection
+      .run(
+          "SELECT has_database_privilege(current_database(), 'CREATE') AND pg_has_role(nspowner, 'USAGE') "
+          "FROM pg_namespace WHERE nspname = 'config_center'")[0][0]
+      .as<bool>();
+}
+
+// Renames the tables of the archive, their partitions and their indexes: all these names are needed again. An index
+// gets a number, because its name would become too long.
+void rename_tables(Connection& connection, const std::string& prefix) {
+  const pqxx::result statements = connection.run(
+      "WITH own AS (SELECT unnest(string_to_array($1, ', '))::regclass::oid AS id "
+      "UNION SELECT inhrelid FROM pg_inherits WHERE inhparent = 'audit'::regclass) "
+      "SELECT format('ALTER TABLE %s RENAME TO %I', oid::regclass, $2::text || relname) "
+      "FROM pg_class JOIN own ON id = oid UNION ALL "
+      "SELECT format('ALTER INDEX %s RENAME TO %I', indexrelid::regclass, $2::text || indexrelid) "
+      "FROM pg_index JOIN own ON id = indrelid",
+      {all_tables(), prefix});
+  for (const auto& statement : statements)
+    connection.run(statement[0].as<std::string>());
+}
+
+// Makes the names of the tables available: drops an archive without rows, and renames any other.
+Result<SetAside> set_aside(Connection& connection, const Server& server, bool replace) {
+  if (!has_table(connection, "position")) return SetAside();
+  connection.run(fmt::format("LOCK TABLE {} IN ACCESS EXCLUSIVE MODE", all_tables()));
+  TRY(const Extent there, extent_at(connection, server));
+  if (!there.has_rows) {
+    connection.run("DROP TABLE " + all_tables());
+    return SetAside();
   }
-  connection.commit();
-  return aside;
-}
-
-// Restores the previous schema.
-Result<> undo_set_aside(Connection& connection, const std::string& aside) {
-  connection.begin();
-  connection.run("DROP SCHEMA IF EXISTS config_center CASCADE");
-  if (!aside.empty()) connection.run(fmt::format("ALTER SCHEMA {} RENAME TO config_center", aside));
-  connection.commit();
-  return {};
-}
-
-// At idle priority, a program on a busy machine may need much longer to connect than a node would wait.
-std::string program_parameters(const Server& server, const Access& access) {
-  return libpq_parameters(server, access) + " connect_timeout=60";
-}
-
-Result<> run_restore(const Primary& primary, const Options& options, const Path& dump, const Deadline& until) {
-  const Access access = access_of(options);
-  TRY(const ProcessResult finished,
-      run({"pg_restore", "--no-password", "--single-transaction", "--exit-on-error", "--no-owner", "--no-privileges",
-           "--no-tablespaces", "--dbname", program_parameters(primary.server(), access), dump.string()},
-          &access, until));
-  if (finished.good()) return {};
-  return fail(of_another_version(finished) ? Code::invalid_argument : Code::unavailable,
-              fmt::format("pg_restore to {}: {}{}", primary.server().to_string(), said(finished),
-                          of_another_version(finished) ? fmt::format(": {}", kInstall) : ""));
-}
-
-Result<Extent> restored_extent(const Primary& primary, const std::string& cluster_id, const Clock& clock) {
-  return primary.with(soon(clock), [&](Connection& connection) -> Result<Extent> {
-    TRYV(schema_version(connection));  // a newer schema cannot be queried
-    TRY(Extent now, extent_at(connection, primary.server()));
-    if (!cluster_id.empty() && now.cluster_id == cluster_id) return now;
-    return fail(Code::conflict,
-                fmt::format("the dump contains the archive of another cluster, \"{}\", but the backup is of "
-                            "{}: it is not used",
-                            now.cluster_id, cluster_id));
-  });
+  if (!replace) return archive_exists(there);
+  const std::string before = "before_" + to_hex(random_bytes(4));
+  if (may_rename_schema(connection)) {
+    const std::string schema = "config_center_" + before;
+    connection.run("ALTER SCHEMA config_center RENAME TO " + schema);
+    return SetAside{.name = schema, .drop = fmt::format("DROP SCHEMA {} CASCADE", schema)};
+  }
+  rename_tables(connection, before + "_");
+  return SetAside{.name = fmt::format("config_center.{}_*", before), .drop = "DROP TABLE " + all_tables(before + "_")};
 }
 
 }  // namespace
 
 Result<Extent> extent_of(const Options& options, const Clock& clock) {
   TRY(const Primary primary, Primary::find(options, clock, soon(clock)));
-  return primary.with(
-      soon(clock), [&](Connection& connection) -> Result<Extent> { return extent_at(connection, primary.server()); });
+  return primary.with(soon(clock), [&](Connection& connection) -> Result<Extent> {
+    connection.begin_long("REPEATABLE READ READ ONLY");  // at idle priority, even this may take some seconds
+    TRY(Extent extent, extent_at(connection, primary.server()));
+    connection.commit();
+    return extent;
+  });
 }
 
 struct ArchiveSnapshot::Impl {
   Primary primary;
-  Access access;
+  const Clock& clock;
   Extent extent;
-  std::string snapshot;
 };
 
 ArchiveSnapshot::ArchiveSnapshot(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
@@ -157,18 +120,21 @@ ArchiveSnapshot& ArchiveSnapshot::operator=(ArchiveSnapshot&&) noexcept = defaul
 
 Result<ArchiveSnapshot> ArchiveSnapshot::hold(const Options& options, const Clock& clock) {
   TRY(Primary primary, Primary::find(options, clock, soon(clock)));
-  auto impl = std::make_unique<Impl>(Impl{.primary = std::move(primary), .access = access_of(options)});
+  auto impl = std::make_unique<Impl>(Impl{.primary = std::move(primary), .clock = clock});
+  const auto no_archive = [&] {
+    return fail(Code::unavailable, fmt::format("the database at {} has no archive yet: no node has created one",
+                                               impl->primary.server().to_string()));
+  };
   TRYV(impl->primary.with(soon(clock), [&](Connection& connection) -> Result<> {
-    connection.run(fmt::format("SET statement_timeout = '{}'", kLockTimeout));
-    connection.run(fmt::format("SET lock_timeout = '{}'", kLockTimeout));
-    connection.run("SET idle_in_transaction_session_timeout = 0");
-    connection.begin("REPEATABLE READ READ ONLY");
+    connection.begin_long();
+    TRY(const std::uint64_t version, schema_version(connection));
+    connection.commit();
+    if (version == 0) return no_archive();
+    connection.begin_long("REPEATABLE READ READ ONLY");
+    // Before the first query takes the snapshot: it would see no rows in tables that a restore creates later.
+    connection.run(fmt::format("LOCK TABLE {} IN ACCESS SHARE MODE", all_tables()));
     TRY(impl->extent, extent_at(connection, impl->primary.server()));
-    if (impl->extent.cluster_id.empty()) {
-      return fail(Code::unavailable,
-                  fmt::format("the database at {} has no archive yet: no node has created one", impl->extent.server));
-    }
-    impl->snapshot = connection.run("SELECT pg_export_snapshot()")[0][0].as<std::string>();
+    if (impl->extent.cluster_id.empty()) return no_archive();
     return {};
   }));
   return ArchiveSnapshot(std::move(impl));
@@ -178,63 +144,55 @@ const Extent& ArchiveSnapshot::extent() const {
   return impl_->extent;
 }
 
-Result<> ArchiveSnapshot::dump(const Path& to, const Deadline& until) const {
-  const Server& server = impl_->primary.server();
-  // The backup itself is compressed. Light compression here saves disk space until then.
-  TRY(const ProcessResult finished,
-      run({"pg_dump", "--no-password", "--format=custom", "--compress=1", "--schema=config_center", "--strict-names",
-           "--no-owner", "--no-privileges", "--no-tablespaces", "--encoding=UTF8",
-           fmt::format("--lock-wait-timeout={}", kLockTimeout), "--snapshot=" + impl_->snapshot,
-           "--file=" + to.string(), "--dbname=" + program_parameters(server, impl_->access)},
-          &impl_->access, until));
-  if (finished.good()) return {};
-  return fail(Code::unavailable, fmt::format("pg_dump of the archive at {}: {}{}", server.to_string(), said(finished),
-                                             of_another_version(finished) ? fmt::format(": {}", kInstall) : ""));
+Result<> ArchiveSnapshot::dump(const Path& to, const std::stop_token& stop) const {
+  return impl_->primary.with(for_a_dump(impl_->clock, stop),
+                             [&](Connection& connection) { return write_rows(connection, to); });
 }
 
-Result<> read_dump(const Path& dump, const Deadline& until) {
-  TRY(const ProcessResult finished, run({"pg_restore", "--file=/dev/null", dump.string()}, nullptr, until));
-  if (finished.good()) return {};
-  if (of_another_version(finished)) {
-    return fail(Code::invalid_argument,
-                fmt::format("cannot read the dump of the archive: {}: {}", said(finished), kInstall));
-  }
-  return fail(Code::corruption,
-              fmt::format("the dump of the archive is damaged; pg_restore reports: {}", said(finished)));
+// Temporary tables need no CREATE on the database, and are not sent to replicas.
+Result<> trial_restore_dump(const Options& options, const Dump& dump, const Clock& clock, const std::stop_token& stop) {
+  TRY(const Primary primary, Primary::find(options, clock, soon(clock, stop)));
+  return primary.with(for_a_dump(clock, stop), [&](Connection& connection) -> Result<> {
+    connection.begin_long();
+    if (!connection.run("SELECT has_database_privilege(current_database(), 'TEMPORARY')")[0][0].as<bool>()) {
+      return fail(Code::permission_denied,
+                  fmt::format("the user may not create temporary tables at {}. Allow it: GRANT TEMPORARY ON DATABASE "
+                              "\"{}\" TO \"{}\"",
+                              primary.server().to_string(), options.database, options.username));
+    }
+    connection.run("SET LOCAL search_path = pg_temp");
+    TRYV(load_rows(connection, dump));
+    connection.rollback();
+    return {};
+  });
 }
 
 Result<Extent> check_restore_dump(const Options& options, bool replace, const Clock& clock) {
-  TRYV(run({"pg_restore", "--version"}, nullptr, {clock, clock.now() + kQueryTimeout}));
   TRY(Extent there, extent_of(options, clock));
   if (there.has_rows && !replace) return archive_exists(there);
   return there;
 }
 
-Result<RestoredDump> restore_dump(const Options& options, const RestoreDumpOptions& how, const Clock& clock,
-                                  const Deadline& until) {
-  TRYV(check_restore_dump(options, how.replace, clock));
+Result<RestoredDump> restore_dump(const Options& options, const Dump& dump, bool replace, const Clock& clock) {
   TRY(const Primary primary, Primary::find(options, clock, soon(clock)));
-  RestoredDump out;
-  TRY(out.set_aside, primary.with(soon(clock), [&](Connection& connection) -> Result<std::string> {
-    connection.run(fmt::format("SET statement_timeout = '{}'", kLockTimeout));
-    connection.run(fmt::format("SET lock_timeout = '{}'", kLockTimeout));
-    // Takes the lock for creating the schema, so that no node creates one at the same time. Held until the connection
-    // ends.
-    connection.run("SELECT pg_advisory_lock(hashtext('config-center archive'))");
-    return set_aside_schema(connection, primary.server(), how.replace);
-  }));
-  const auto restored = run_restore(primary, options, how.dump, until);
-  auto now = restored ? restored_extent(primary, how.cluster_id, clock) : fail(restored.error());
-  if (now) {
-    out.extent = *std::move(now);
+  auto restored = primary.with(for_a_dump(clock), [&](Connection& connection) -> Result<RestoredDump> {
+    RestoredDump out;
+    connection.begin_long();
+    lock_schema(connection);
+    TRY(out.set_aside, set_aside(connection, primary.server(), replace));
+    create_schema(connection);
+    TRYV(load_rows(connection, dump));
+    TRY(out.extent, extent_at(connection, primary.server()));
     return out;
-  }
-  const auto undone =
-      primary.with(soon(clock), [&](Connection& connection) { return undo_set_aside(connection, out.set_aside); });
-  if (undone) return fail(std::move(now).error().with_context("the database is unchanged"));
-  return fail(std::move(now).error().with_context(
-      out.set_aside.empty() ? "the database now has no archive"
-                            : fmt::format("the previous archive is in the schema {} of the database", out.set_aside)));
+  });
+  if (!restored) return fail(std::move(restored).error().with_context("the database is unchanged"));
+  auto committed = primary.with(for_a_dump(clock), [](Connection& connection) -> Result<> {
+    connection.commit();
+    return {};
+  });
+  if (committed) return restored;
+  return fail(std::move(committed).error().with_context(
+      "the history is restored completely or not at all; see config-center archive status"));
 }
 
 }  // namespace cc::archive

@@ -1,12 +1,12 @@
-// Writes the archive to a file with PostgreSQL's pg_dump, and restores it with pg_restore: for backups. Blocks; needs
-// no running node, and can be used while nodes write.
+// Writes the archive to a file, and restores it: for backups. It needs no program of PostgreSQL, and the file is the
+// same for all versions of the server (dump_file.h). Blocks; needs no running node, and can be used while nodes write.
 #pragma once
 
 #include <memory>
+#include <stop_token>
 #include <string>
 
 #include "archive/archive.h"
-#include "base/async/deadline.h"
 #include "base/clock.h"
 #include "base/result.h"
 #include "base/system/file.h"
@@ -28,7 +28,7 @@ Result<Extent> extent_of(const Options& options, const Clock& clock);
 // A snapshot of the archive, held until it is dumped or discarded: later changes are not in the dump.
 class ArchiveSnapshot {
  public:
-  // unavailable if there is no archive.
+  // unavailable if there is no archive, or a newer version has written it. `clock` must outlive the snapshot.
   static Result<ArchiveSnapshot> hold(const Options& options, const Clock& clock);
   ~ArchiveSnapshot();
   ArchiveSnapshot(ArchiveSnapshot&&) noexcept;
@@ -36,9 +36,8 @@ class ArchiveSnapshot {
 
   const Extent& extent() const;
 
-  // Creates the file `to` with the schema config_center and all its data, without owners and grants. not_found, with
-  // advice, if pg_dump is not installed; unavailable if its version does not support the server.
-  Result<> dump(const Path& to, const Deadline& until) const;
+  // Creates the file `to` with all rows of the archive's tables. unavailable once `stop` is requested.
+  Result<> dump(const Path& to, const std::stop_token& stop) const;
 
  private:
   struct Impl;
@@ -46,26 +45,29 @@ class ArchiveSnapshot {
   std::unique_ptr<Impl> impl_;
 };
 
-// Reads a whole dump to verify it. not_found if pg_restore is not installed; corruption if the file is not a dump or
-// is damaged.
-Result<> read_dump(const Path& dump, const Deadline& until);
+struct Dump {
+  Path file;
+  std::string cluster_id;  // the archive in it must belong to this cluster
+};
 
-struct RestoreDumpOptions {
-  Path dump;
-  std::string cluster_id;  // the archive must belong to this cluster
-  bool replace = false;    // an existing archive is renamed, not deleted
+// Restores the dump into temporary tables on the primary, and discards them. It neither changes nor locks the archive.
+// corruption if the dump is damaged; permission_denied without the privilege TEMPORARY on the database.
+Result<> trial_restore_dump(const Options& options, const Dump& dump, const Clock& clock, const std::stop_token& stop);
+
+// A previous archive that a restore has renamed. Both texts are empty if there was none.
+struct SetAside {
+  std::string name;  // a schema, "config_center_before_1a2b3c4d", or tables, "config_center.before_1a2b3c4d_*"
+  std::string drop;  // the SQL statement that deletes it
 };
 struct RestoredDump {
   Extent extent;
-  std::string set_aside;  // the new name of the previous schema; empty if there was none
+  SetAside set_aside;
 };
-// Checks the conditions of restore_dump(): pg_restore, the database, and no existing archive unless `replace` is set
+// Checks the conditions of restore_dump(): the database, and no existing archive unless `replace` is set
 // (already_exists).
 Result<Extent> check_restore_dump(const Options& options, bool replace, const Clock& clock);
-// Restores the archive in one transaction. After an error everything is as before. If this process ends during the
-// restore, the archive is either complete or missing, and a renamed archive keeps its new name. Nodes may be running:
-// they wait, and continue from the restored position.
-Result<RestoredDump> restore_dump(const Options& options, const RestoreDumpOptions& how, const Clock& clock,
-                                  const Deadline& until);
+// Restores the archive in one transaction: completely, or the database is unchanged. With `replace`, an existing
+// archive is renamed, not deleted. Nodes may be running: they wait, and continue from the restored position.
+Result<RestoredDump> restore_dump(const Options& options, const Dump& dump, bool replace, const Clock& clock);
 
 }  // namespace cc::archive

@@ -24,7 +24,10 @@ Result<Primary> Primary::find(const Options& options, const Clock& clock, const 
       out.server_ = server;
       out.connection_ = std::make_unique<Connection>(server, access);
       return out.with(limit, [&](Connection& connection) -> Result<> {
-        if (!connection.run("SELECT pg_is_in_recovery()")[0][0].as<bool>()) return {};
+        connection.begin_long();
+        const bool replica = connection.run("SELECT pg_is_in_recovery()")[0][0].as<bool>();
+        connection.commit();
+        if (!replica) return {};
         return fail(Code::unavailable, server.to_string() + " is a replica");
       });
     });

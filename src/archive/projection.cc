@@ -25,10 +25,6 @@ constexpr std::chrono::seconds kIdle{1};
 constexpr std::chrono::seconds kLookAtLeastEvery{2};
 constexpr milliseconds kFromBatchToBatch{250};
 
-bool precedes(const state::FeedPosition& a, const state::FeedPosition& b) {
-  return a.release < b.release || a.audit < b.audit;
-}
-
 state::FeedPosition newest(const state::FeedPosition& a, const state::FeedPosition& b) {
   return {.release = std::max(a.release, b.release), .audit = std::max(a.audit, b.audit)};
 }
@@ -209,6 +205,7 @@ Result<bool> Projection::check_server(std::size_t server, const Position& positi
 
 void Projection::note(const Position& position) {
   highest_ = newest(highest_, position.at);
+  servers_.note(position);
   const std::lock_guard lock(mutex_);
   status_.position = position;
   status_.trouble.clear();

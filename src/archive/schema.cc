@@ -13,14 +13,6 @@ std::uint64_t number_of(std::string_view file) {
   return parse_uint(file.substr(0, file.find('_')), "the number of a migration").value();
 }
 
-std::uint64_t newest_known() {
-  return number_of(embedded::archive_migrations.back().first);
-}
-
-bool has_table(Connection& connection, const std::string& name) {
-  return connection.run("SELECT to_regclass($1) IS NOT NULL", {"config_center." + name})[0][0].as<bool>();
-}
-
 // The versions before the first release also numbered their schemas from 1, but in a table with another name.
 Result<> refuse_unreleased(Connection& connection) {
   if (!has_table(connection, "schema_version")) return {};
@@ -30,38 +22,80 @@ Result<> refuse_unreleased(Connection& connection) {
 
 }  // namespace
 
+std::uint64_t newest_schema_version() {
+  return number_of(embedded::archive_migrations.back().first);
+}
+
+bool has_table(Connection& connection, const std::string& name) {
+  return connection.run("SELECT to_regclass($1) IS NOT NULL", {"config_center." + name})[0][0].as<bool>();
+}
+
 Result<std::uint64_t> schema_version(Connection& connection) {
   TRYV(refuse_unreleased(connection));
   if (!has_table(connection, "migration")) return 0;
   const auto found = connection.run("SELECT version FROM config_center.migration")[0][0].as<std::uint64_t>();
-  if (found <= newest_known()) return found;
+  TRYV(require_known_schema(found));
+  return found;
+}
+
+Result<> require_known_schema(std::uint64_t version) {
+  if (version <= newest_schema_version()) return {};
   return fail(Code::unavailable, fmt::format("the archive has schema version {}, but this program knows only {}: "
                                              "install the version of config-center that wrote it",
-                                             found, newest_known()));
+                                             version, newest_schema_version()));
 }
 
 Result<bool> needs_migration(Connection& connection) {
   TRY(const std::uint64_t found, schema_version(connection));
-  return found != newest_known();
+  return found != newest_schema_version();
 }
 
 Result<> migrate(Connection& connection) {
   TRY(const std::uint64_t before, schema_version(connection));
-  if (before == newest_known()) return {};
+  if (before == newest_schema_version()) return {};
   connection.begin();
-  connection.run("SELECT pg_advisory_xact_lock(hashtext('config-center archive'))");
+  lock_schema(connection);
   TRY(const std::uint64_t found, schema_version(connection));  // another node may have migrated it meanwhile
-  if (found == 0) {
-    connection.run("CREATE SCHEMA IF NOT EXISTS config_center");
-    connection.run("CREATE TABLE config_center.migration (version bigint NOT NULL)");
-    connection.run("INSERT INTO config_center.migration VALUES (0)");
-  }
-  for (const auto& [name, sql] : embedded::archive_migrations) {
-    if (number_of(name) > found) connection.run(std::string(sql));
-  }
-  connection.run(fmt::format("UPDATE config_center.migration SET version = {}", newest_known()));
+  create_schema(connection);
+  migrate_tables(connection, found, newest_schema_version());
   connection.commit();
   return {};
+}
+
+void lock_schema(Connection& connection) {
+  connection.run("SELECT pg_advisory_xact_lock(hashtext('config-center archive'))");
+}
+
+// CREATE SCHEMA IF NOT EXISTS would need CREATE on the database even if the schema exists.
+void create_schema(Connection& connection) {
+  if (connection.run("SELECT FROM pg_namespace WHERE nspname = 'config_center'").empty())
+    connection.run("CREATE SCHEMA config_center");
+}
+
+void migrate_tables(Connection& connection, std::uint64_t from, std::uint64_t to) {
+  if (from == 0) {
+    connection.run("CREATE TABLE migration (version bigint NOT NULL)");
+    connection.run("INSERT INTO migration VALUES (0)");
+  }
+  for (const auto& [name, sql] : embedded::archive_migrations) {
+    if (number_of(name) > from && number_of(name) <= to) connection.run(std::string(sql));
+  }
+  connection.run(fmt::format("UPDATE migration SET version = {}", to));
+}
+
+std::string partition_name(std::chrono::year_month month) {
+  return fmt::format("audit_{:04}_{:02}", static_cast<int>(month.year()), static_cast<unsigned>(month.month()));
+}
+
+// CREATE TABLE … PARTITION OF would wait for all readers of the table, such as a backup, and block new ones.
+void create_partition(Connection& connection, std::chrono::year_month month) {
+  const auto start = [](std::chrono::year_month of) {
+    return fmt::format("{:04}-{:02}-01 00:00:00+00", static_cast<int>(of.year()), static_cast<unsigned>(of.month()));
+  };
+  const std::string name = partition_name(month);
+  connection.run(fmt::format("CREATE TABLE {} (LIKE audit INCLUDING DEFAULTS INCLUDING CONSTRAINTS)", name));
+  connection.run(fmt::format("ALTER TABLE audit ATTACH PARTITION {} FOR VALUES FROM ('{}') TO ('{}')", name,
+                             start(month), start(month + std::chrono::months(1))));
 }
 
 Result<std::optional<Position>> read_position(Connection& connection) {

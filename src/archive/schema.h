@@ -1,6 +1,7 @@
 // The schema of the archive (sql/archive/), and its position.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -19,6 +20,26 @@ Result<> migrate(Connection& connection);
 Result<bool> needs_migration(Connection& connection);
 // The current version, 0 if there is no schema. Same errors as migrate().
 Result<std::uint64_t> schema_version(Connection& connection);
+
+// The version that migrate() creates.
+std::uint64_t newest_schema_version();
+// unavailable for a newer one.
+Result<> require_known_schema(std::uint64_t version);
+
+// The steps of migrate(), for the open transaction. Tables are those of the first schema of its search_path.
+// Waits until no other transaction creates or replaces the archive, and keeps them waiting.
+void lock_schema(Connection& connection);
+// Creates the schema config_center unless it exists.
+void create_schema(Connection& connection);
+// Changes the tables from one version to a later one. With `from` 0 it creates them.
+void migrate_tables(Connection& connection, std::uint64_t from, std::uint64_t to);
+
+// The partition of the table `audit` for one month in UTC: "audit_2026_11".
+std::string partition_name(std::chrono::year_month month);
+void create_partition(Connection& connection, std::chrono::year_month month);
+
+// Whether the schema config_center has a table with this name.
+bool has_table(Connection& connection, const std::string& name);
 
 struct Position {
   std::string cluster_id;

@@ -35,11 +35,23 @@ std::vector<ServerState> Servers::all() const {
   return states_;
 }
 
+std::optional<Position> Servers::last_position() const {
+  const std::lock_guard lock(mutex_);
+  return last_position_;
+}
+
+void Servers::note(const Position& position) {
+  const std::lock_guard lock(mutex_);
+  last_position_ = position;
+}
+
 ServerState Servers::look(std::size_t server, const std::stop_token& stop) {
   const Limit limit{.until = clock_.now() + kServerTimeout, .cancelled = stop};
   auto found = pool_.with(server, limit, [](Connection& connection) -> Result<ServerState> {
+    connection.begin();  // behind a pooler, only one transaction is sure to reach one server
     const bool replica = connection.run("SELECT pg_is_in_recovery()")[0][0].as<bool>();
     TRY(auto position, read_position(connection));
+    connection.commit();
     return ServerState{.answers = true, .primary = !replica, .position = std::move(position), .trouble = {}};
   });
   const bool none_free = !found && found.error().code == Code::exhausted;
@@ -48,6 +60,7 @@ ServerState Servers::look(std::size_t server, const std::stop_token& stop) {
   const std::lock_guard lock(mutex_);
   if (none_free) return states_[server];
   states_[server] = state;
+  if (state.primary) last_position_ = state.position.value_or(Position());
   return state;
 }
 

@@ -31,6 +31,11 @@ class Servers {
 
   std::vector<ServerState> all() const;
 
+  // The position that the primary had when it last answered, or that of a later note(). Without an archive there, it is
+  // empty. Nothing if neither has happened since the node's start.
+  std::optional<Position> last_position() const;
+  void note(const Position& position);
+
   // Checks now, the last known primary first. unavailable if no server is a primary.
   Result<std::size_t> find_primary(const std::stop_token& stop);
 
@@ -51,8 +56,9 @@ class Servers {
   const Clock& clock_;
   std::function<void()> looked_;
   mutable std::mutex mutex_;
-  std::vector<ServerState> states_;  // guarded by mutex_
-  std::size_t turn_ = 0;             // guarded by mutex_
+  std::vector<ServerState> states_;        // guarded by mutex_
+  std::optional<Position> last_position_;  // guarded by mutex_
+  std::size_t turn_ = 0;                   // guarded by mutex_
   std::jthread thread_;
 };
 

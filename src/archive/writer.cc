@@ -4,8 +4,6 @@
 #include <chrono>
 #include <map>
 
-#include <fmt/format.h>
-
 namespace cc::archive {
 namespace {
 
@@ -195,7 +193,7 @@ std::optional<Position> Writer::write(Connection& connection, const Position& fr
        std::to_string(to.written.release), std::to_string(to.written.audit), std::to_string(from.at.release),
        std::to_string(from.at.audit), from.cluster_id});
   if (moved.affected_rows() != 1) {
-    connection.run("ROLLBACK");
+    connection.rollback();
     return std::nullopt;
   }
   make_partitions(connection, batch.audits);
@@ -214,26 +212,17 @@ std::optional<Position> Writer::write(Connection& connection, const Position& fr
 }
 
 void Writer::make_partitions(Connection& connection, const std::vector<AuditRecord>& audits) {
+  std::set<std::string> created;  // not committed yet
   for (const AuditRecord& record : audits) {
     const std::chrono::year_month_day day(std::chrono::floor<std::chrono::days>(record.time));
     const std::chrono::year_month month = day.year() / day.month();
-    const std::chrono::year_month next = month + std::chrono::months(1);
-    const auto number = [](const std::chrono::year_month& of) {
-      return std::pair(static_cast<int>(of.year()), static_cast<unsigned>(of.month()));
-    };
-    const auto [year, in_year] = number(month);
-    const auto [next_year, in_next_year] = number(next);
-    const std::string name = fmt::format("audit_{:04}_{:02}", year, in_year);
-    if (partitions_.contains(name)) continue;
-    if (connection.run("SELECT to_regclass('config_center." + name + "') IS NULL")[0][0].as<bool>()) {
-      // CREATE TABLE … PARTITION OF would wait for all readers of the table, such as a backup, and block new ones.
-      connection.run(fmt::format("CREATE TABLE {} (LIKE audit INCLUDING DEFAULTS INCLUDING CONSTRAINTS)", name));
-      connection.run(
-          fmt::format("ALTER TABLE audit ATTACH PARTITION {} FOR VALUES FROM "
-                      "('{:04}-{:02}-01 00:00:00+00') TO ('{:04}-{:02}-01 00:00:00+00')",
-                      name, year, in_year, next_year, in_next_year));
+    const std::string name = partition_name(month);
+    if (partitions_.contains(name) || created.contains(name)) continue;
+    if (has_table(connection, name)) {
+      partitions_.insert(name);
     } else {
-      partitions_.insert(name);  // committed earlier
+      create_partition(connection, month);
+      created.insert(name);
     }
   }
 }

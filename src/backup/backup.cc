@@ -394,17 +394,16 @@ Result<std::vector<ReleasePtr>> configs_in(const File& file, std::string_view ke
 }
 
 Result<Manifest> verify(const File& file, std::string_view key, Level level, const Path& scratch,
-                        const Progress& progress, const std::function<Result<>(const Path& dump)>& read_dump,
-                        const std::stop_token& stop) {
+                        const Progress& progress, const CheckDump& check_dump, const std::stop_token& stop) {
   if (level == Level::checksums) return read_all(file, key, leave_out, leave_out, progress);
   TRY(const ScratchFolder beside, ScratchFolder::make(scratch));
   TRY(const Manifest said, manifest_of(file, key));
-  const bool reads_dump = read_dump && said.history && said.history->included();
+  const bool reads_dump = check_dump && said.history && said.history->included();
   TRY(Manifest manifest, extract(file, key, beside.state(), progress, reads_dump ? beside.dump() : Path()));
   TRY(const state::StateSummary contents, state::verify_state(beside.state(), stop));
   if (!(contents == manifest.contents))
     return damaged(file.where(), "the counts in its manifest do not match its state");
-  if (reads_dump) TRYV(read_dump(beside.dump()));
+  if (reads_dump) TRYV(check_dump(manifest, beside.dump()));
   return manifest;
 }
 

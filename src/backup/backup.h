@@ -72,10 +72,11 @@ enum class Level {
   rows,       // also opens the state, reads every row, and verifies the checksum of each content and the counts in the
               // manifest
 };
-// With Level::rows, `read_dump` is called with the dump of the archive, if the backup has one. An error from it is
+using CheckDump = std::function<Result<>(const Manifest& manifest, const Path& dump)>;
+// With Level::rows, `check_dump` is called with the dump of the archive, if the backup has one. An error from it is
 // returned as an error of the backup. Ends early, with `unavailable`, once `stop` or that of the storage is requested.
 Result<Manifest> verify(const File& file, std::string_view key, Level level, const Path& scratch,
-                        const Progress& progress = {}, const std::function<Result<>(const Path& dump)>& read_dump = {},
+                        const Progress& progress = {}, const CheckDump& check_dump = {},
                         const std::stop_token& stop = {});
 
 }  // namespace cc::backup

@@ -254,9 +254,9 @@ TEST_F(BackupTest, RecordsWhyThePositionOfTheArchiveIsUnknown) {
 }
 
 TEST_F(BackupTest, FailsIfItsArchiveCannotBeDumped) {
-  const auto take = [](const Path&, const Path&) { return Result<History>(fail(Code::unavailable, "no pg_dump")); };
+  const auto take = [](const Path&, const Path&) { return Result<History>(fail(Code::unavailable, "no database")); };
   const auto made = create({.state = state_file_, .scratch = scratch_, .history = take}, file_, kKey, Wall());
-  EXPECT_THAT(made.error().message, HasSubstr("no pg_dump"));
+  EXPECT_THAT(made.error().message, HasSubstr("no database"));
   EXPECT_THAT(files(), IsEmpty());
   EXPECT_FALSE(std::filesystem::exists(scratch_));
 }
@@ -265,7 +265,7 @@ TEST_F(BackupTest, ContainsTheDumpOfTheArchive) {
   const std::string dump = random_bytes(300'000);
   ASSERT_TRUE(backed_up_with(kSomewhere, dump));
   std::string read;
-  const auto take = [&](const Path& file) -> Result<> {
+  const auto take = [&](const Manifest&, const Path& file) -> Result<> {
     read = read_file(file).value();
     return {};
   };
@@ -285,7 +285,7 @@ TEST_F(BackupTest, ContainsTheDumpOfTheArchive) {
 
 TEST_F(BackupTest, FailsVerificationIfTheDumpIsInvalid) {
   ASSERT_TRUE(backed_up_with(kSomewhere, "a dump"));
-  const auto refuse = [](const Path&) { return Result<>(fail(Code::corruption, "no dump")); };
+  const auto refuse = [](const Manifest&, const Path&) { return Result<>(fail(Code::corruption, "no dump")); };
   EXPECT_EQ(verify(file_at(file_), kKey, Level::rows, scratch_, {}, refuse).error().message, "no dump");
   EXPECT_TRUE(verify(file_at(file_), kKey, Level::checksums, scratch_, {}, refuse)) << "it is not read";
 }

@@ -6,6 +6,7 @@ import json
 from client import Client, log_in
 from command import Command
 from group import SECRETS
+from node import wait_until
 from publishing import publish
 from restoring import go_back, restore, restore_command, start
 
@@ -95,3 +96,17 @@ def test_restores_a_cluster_to_a_single_node(make_group, tmp_path):
     alone.start()
     assert log_in(alone[1]).read("dev/shop/default/a").body == b"then"
     assert Client(alone[1], admin.token).get("/v1/configs/dev/shop/default/a").status == 401
+
+
+def test_follower_reports_the_backup_in_its_folder_after_a_restart(make_group, tmp_path):
+    """As a leader does that has made it and returns as a follower. Without a backup there is no sample."""
+    group = make_group()
+    leader = group.wait_leader()
+    node = next(group[number] for number in group.nodes if number != leader)
+    assert [name for name in node.metrics() if name.startswith("config_center_backup_last")] == []
+    command = restore_command(group, tmp_path)
+    made = command.json("backup", "create", "--data-dir", node.data)
+    command("backup", "verify", made["name"], "--data-dir", node.data)
+    node.restart()
+    wait_until(lambda: node.metrics().get("config_center_backup_last_bytes") == made["bytes"], "it is reported")
+    assert node.metrics()["config_center_backup_last_success_timestamp_seconds"] > 0

@@ -254,6 +254,36 @@ def test_writes_missing_data_when_the_database_returns(place, tmp_path):
     assert verified(admin, tmp_path)["equal"]
 
 
+def test_measures_the_lag_while_the_database_is_unreachable(place):
+    """From the last known position, which the state has for a restart."""
+    postgres, node, admin = place(**FORGETFUL)
+    publish(admin, 1, 2, 3)
+    revision = archived(admin)["revision"]
+    wait_until_forgotten(admin, 1)  # the state has recorded the position
+    postgres.primary.kill()
+    publish(admin, 4)
+    for restart in (False, True):
+        if restart:
+            node.restart()
+        metrics = wait_until(
+            lambda: (now := node.metrics())["config_center_archive_lag_seconds"] > 0 and now, "the lag is measured"
+        )
+        assert metrics["config_center_archive_up"] == 0
+        assert metrics["config_center_archive_revision"] == revision
+        assert metrics["config_center_archive_lag_revisions"] == 1
+
+
+def test_says_which_privilege_is_missing(make_postgres, make_node):
+    postgres = make_postgres()
+    postgres.sql("ALTER DATABASE config_center OWNER TO postgres")
+    admin = log_in(make_node(**postgres.settings()))
+    wait_until(
+        lambda: "must own the schema config_center" in admin.get("/v1/archive").json().get("trouble", ""), "it says so"
+    )
+    postgres.prepare_schema()
+    archived(admin)
+
+
 def test_finds_a_promoted_replica_without_a_restart(place, tmp_path):
     postgres, node, admin = place(replicas=1)
     publish(admin, 1)
@@ -378,6 +408,8 @@ def test_keeps_the_archive_of_another_cluster(make_postgres, make_node):
     publish(other, 1, 2)
     wait_until(lambda: "archive of another cluster" in other.get("/v1/archive").json().get("trouble", ""), "it says so")
     assert ids(postgres, "release") == [1]
+    assert other.get("/v1/archive").json()["revision"] == 0
+    assert other.get(releases(KEY), expect=200).headers["X-Config-Source"] == "node"
     first.stop()
     assert postgres.rows("SELECT * FROM config_center.position")[0]["cluster_id"] == before[0]["cluster_id"]
 

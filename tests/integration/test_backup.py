@@ -392,7 +392,9 @@ def test_creates_and_verifies_backups_by_schedule(cli, make_node):
         lambda: (all := backups_in(cli, node)) and len(all) == 2 and all[0]["verified"] and all[0], "one was made", 30
     )
     assert newest["configs"] == 5 and newest["trouble"] == ""
-    wait_until(lambda: node.metrics()["config_center_backup_last_bytes"] == newest["size"], "its metrics contain it")
+    wait_until(
+        lambda: node.metrics().get("config_center_backup_last_bytes") == newest["size"], "its metrics contain it"
+    )
     metrics = node.metrics()
     assert metrics["config_center_backup_success_total"] == 1 and metrics["config_center_backup_failures_total"] == 0
     assert (

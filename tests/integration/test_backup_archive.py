@@ -1,8 +1,11 @@
 """Backups and the history in PostgreSQL: what they record about it, what they contain of it, and how it is restored."""
 
+import gzip
+import hashlib
 import json
 import os
-import shutil
+import re
+import subprocess
 
 import pytest
 
@@ -40,25 +43,24 @@ def command_of(tmp_path):
     return make
 
 
-@pytest.fixture
-def programs(tmp_path):
-    """programs(pg_dump="…") → a folder for PATH with these shell scripts. Other programs do not exist in it."""
+def with_changed_dump(backup, change):
+    """Rewrites an unsealed backup with change(lines of the dump), and with right checksums for that."""
+    folder = backup.parent / "unpacked"
+    folder.mkdir()
+    subprocess.run(["tar", "--zstd", "-xf", backup, "-C", folder], check=True)
+    old = (folder / "archive.dump").read_bytes()
+    new = gzip.compress(b"".join(change(gzip.decompress(old).splitlines(keepends=True))))
+    (folder / "archive.dump").write_bytes(new)
+    manifest = (folder / "manifest.json").read_text().replace(sha256(old), sha256(new))
+    manifest = re.sub(r'("dump_bytes": ?)\d+', rf"\g<1>{len(new)}", manifest)
+    content, name, rest = manifest.partition(',"manifest_sha256":"')
+    (folder / "manifest.json").write_text(content + name + sha256(content.encode()) + rest[64:])
+    names = ("manifest.json", "state.db", "archive.dump")
+    subprocess.run(["tar", "--zstd", "-cf", backup, "-C", folder, *names], check=True)
 
-    def make(**scripts):
-        folder = tmp_path / f"programs{len(list(tmp_path.iterdir()))}"
-        folder.mkdir()
-        for name in ("sh", "cat", "head", "stat"):
-            (folder / name).symlink_to(shutil.which(name))
-        for name, script in scripts.items():
-            (folder / name).write_text("#!/bin/sh\n" + script)
-            (folder / name).chmod(0o755)
-        return str(folder)
 
-    return make
-
-
-def real(name):
-    return f'PATH="$PATH:{os.environ["PATH"]}" exec {shutil.which(name)} "$@"\n'
+def sha256(data):
+    return hashlib.sha256(data).hexdigest()
 
 
 def publish_and_forget(admin):
@@ -99,7 +101,7 @@ def test_restores_a_lost_archive_while_the_node_runs(place, command_of, tmp_path
         then.position["audit"],
     )
     assert "included" in cli("backup", "show", tmp_path / "today.ccbackup").stdout
-    assert cli.json("backup", "verify", tmp_path / "today.ccbackup")["unread"] == ""
+    assert cli.json("backup", "verify", tmp_path / "today.ccbackup")["history_restored"]
 
     lose(postgres)
     wait_until(
@@ -266,16 +268,18 @@ def test_rejects_a_dump_of_a_newer_version_and_keeps_the_archive(place, command_
     postgres, node, admin = place()
     publish_and_forget(admin)
     cli = command_of(node)
+    create = ("backup", "create", tmp_path / "newer.tar.zst", "--archive", "included", "--unsealed")
+    node.stop()
     postgres.sql("UPDATE config_center.migration SET version = version + 100")
-    cli("backup", "create", tmp_path / "newer.ccbackup", "--archive", "included")
+    assert "this program knows" in cli(*create, expect=1).stderr
     postgres.sql("UPDATE config_center.migration SET version = version - 100")
-    before = Rows.of(postgres).releases
-    refused = cli("restore", tmp_path / "newer.ccbackup", "--only-archive", "--replace", "--yes", expect=1).stderr
+    cli(*create)
+    with_changed_dump(tmp_path / "newer.tar.zst", lambda lines: [b"schema 101\n", *lines[1:]])
+    before = Rows.of(postgres)
+    refused = cli("restore", tmp_path / "newer.tar.zst", "--only-archive", "--replace", "--yes", expect=1).stderr
     assert "the database is unchanged" in refused and "this program knows" in refused
     assert "install the version of config-center that wrote it" in refused
-    assert schemas(postgres) == ["config_center"] and Rows.of(postgres).releases == before
-    # It may have read the database while that was ahead of the node.
-    wait_until(lambda: len(versions(admin)) == 7, "the archive is asked again")
+    assert schemas(postgres) == ["config_center"] and Rows.of(postgres) == before
 
 
 def test_detects_a_changed_byte_in_the_dump(place, command_of, tmp_path):
@@ -298,82 +302,95 @@ def test_detects_a_changed_byte_in_the_dump(place, command_of, tmp_path):
     assert Rows.of(postgres) == before and schemas(postgres) == ["config_center"]
 
 
-def test_detects_a_dump_that_pg_restore_cannot_read(place, command_of, programs, tmp_path):
-    postgres, node, admin = place()
+def test_backup_is_verified_only_if_its_history_was_restored(place, command_of):
+    postgres, node, admin = place(backup_archive="included")
     cli = command_of(node)
-    archived(admin)
-    broken = command_of(node)
-    broken.variables["PATH"] = programs(
-        pg_dump="for word; do case $word in --file=*) echo nonsense > ${word#--file=};; esac; done\n"
-    )
-    broken("backup", "create", tmp_path / "today.ccbackup", "--archive", "included")
-    assert "is good" in cli("backup", "verify", tmp_path / "today.ccbackup", "--level", "checksums").stdout
-    assert "pg_restore reports" in cli("backup", "verify", tmp_path / "today.ccbackup", expect=1).stderr
-
-
-def test_reports_missing_programs(place, command_of, programs, tmp_path):
-    postgres, node, admin = place()
-    cli, bare = command_of(node), command_of(node)
-    bare.variables["PATH"] = programs()
     publish(admin, 1)
     archived(admin)
-    refused = bare("backup", "create", tmp_path / "today.ccbackup", "--archive", "included", expect=1).stderr
-    assert "pg_dump is not installed on this machine" in refused and "postgresql-client" in refused
-    assert not list(tmp_path.glob("*.ccbackup*"))
-    cli("backup", "create", tmp_path / "today.ccbackup", "--archive", "included")
-    told = bare("backup", "verify", tmp_path / "today.ccbackup")
-    assert "is good" in told.stdout and "was not read: pg_restore is not installed on this machine" in told.stderr
-    refused = bare("restore", tmp_path / "today.ccbackup", "--only-archive", "--replace", "--yes", expect=1).stderr
-    assert "pg_restore is not installed on this machine" in refused and schemas(postgres) == ["config_center"]
-    old = command_of(node)
-    old.variables["PATH"] = programs(
-        pg_dump='echo "pg_dump: error: aborting because of server version mismatch" >&2; exit 1\n'
-    )
-    refused = old("backup", "create", tmp_path / "old.ccbackup", "--archive", "included", expect=1).stderr
-    assert "version mismatch" in refused and "of the server's version or a newer one" in refused
+    node.stop()
+    before = Rows.of(postgres)
+    verify = ("backup", "verify", cli.json("backup", "create")["name"])
+
+    postgres.sql(f"REVOKE TEMPORARY ON DATABASE {DATABASE} FROM PUBLIC, {ROLE}")
+    assert "GRANT TEMPORARY ON DATABASE" in cli(*verify, expect=1).stderr
+    postgres.sql(f"GRANT TEMPORARY ON DATABASE {DATABASE} TO {ROLE}")
+    for level in ("rows", "restored"):
+        refused = command_of(node, database_host="127.0.0.1:1")(*verify, "--level", level, expect=1).stderr
+        assert "is not verified, because the trial restore of its history failed: PostgreSQL at" in refused
+    without = command_of(node, database_host="")
+    assert "--without-archive" in without(*verify, expect=1).stderr
+    assert "does not count as verified" in without(*verify, "--without-archive").stderr
+    assert not cli.json("backup", "list")[0]["verified"]
+
+    assert "the history was restored into temporary tables" in cli(*verify, "--level", "restored").stdout
+    assert cli.json("backup", "list")[0]["verified"]
+    assert Rows.of(postgres) == before and schemas(postgres) == ["config_center"]
 
 
-def test_dump_contains_only_the_archive_and_hides_the_password(place, command_of, programs, tmp_path):
+def test_verification_finds_a_dump_that_cannot_be_restored(place, command_of, tmp_path):
     postgres, node, admin = place()
-    archived(admin)
-    postgres.sql("CREATE TABLE of_somebody_else (a int)")
     cli = command_of(node)
-    cli.variables["PATH"] = programs(
-        pg_dump=f'echo "$@" >> {tmp_path}/arguments\n' + real("pg_dump"),
-        pg_restore=f'echo "$@" >> {tmp_path}/arguments\n' + real("pg_restore"),
-    )
-    cli("backup", "create", tmp_path / "today.tar.zst", "--archive", "included", "--unsealed")
-    cli("restore", tmp_path / "today.tar.zst", "--only-archive", "--replace", "--yes")
-    arguments = (tmp_path / "arguments").read_text()
-    assert "--snapshot" in arguments and "--single-transaction" in arguments
-    assert "pass word" not in arguments and PASSWORD not in arguments
-    os.system(f"cd {tmp_path} && tar --zstd -xf today.tar.zst archive.dump && pg_restore --list archive.dump > list")
-    listed = (tmp_path / "list").read_text()
-    assert "config_center release" in listed and "of_somebody_else" not in listed
+    publish(admin, 1, 2)
+    archived(admin)
+
+    def is_release(line):
+        return b'"content":' in line
+
+    for says, change in {
+        "the table release has 0 rows": lambda lines: [line for line in lines if not is_release(line)],
+        "duplicate key": lambda lines: [line * (2 if is_release(line) else 1) for line in lines],
+        "it is incomplete": lambda lines: lines[:-1],
+    }.items():
+        backup = tmp_path / says / "today.tar.zst"
+        backup.parent.mkdir()
+        cli("backup", "create", backup, "--archive", "included", "--unsealed")
+        with_changed_dump(backup, change)
+        assert "is good" in cli("backup", "verify", backup, "--level", "checksums").stdout
+        assert says in cli("backup", "verify", backup, expect=1).stderr
+
+
+def test_user_that_only_owns_a_prepared_schema_backs_up_and_restores(make_postgres, make_node, command_of, tmp_path):
+    """Without any program of PostgreSQL."""
+    postgres = make_postgres()
+    postgres.prepare_schema()
+    postgres.sql("CREATE TABLE config_center.theirs (a int)")
+    node = make_node(**postgres.settings(), backup_archive="included")
+    admin, cli = log_in(node), command_of(node)
+    cli.variables["PATH"] = str(tmp_path / "nowhere")
+    publish(admin, 'it\'s \\ "quoted"\n\t{} é 配置', key="dev/shop/default/odd name.txt")
+    archived(admin)
+    node.stop()
+    then = Rows.of(postgres)
+    cli("backup", "create", tmp_path / "today.ccbackup")
+    cli("backup", "verify", tmp_path / "today.ccbackup")
+    relations = "SELECT relname FROM pg_class WHERE relnamespace = 'config_center'::regnamespace ORDER BY 1"
+    before = postgres.sql(relations)
+    told = cli("restore", tmp_path / "today.ccbackup", "--only-archive", "--replace", "--yes").stdout
+    assert Rows.of(postgres) == then
+    prefix, drop = re.search(r"the previous data are in (\S+)\*; to delete them: (.*)", told).groups()
+    assert postgres.sql(f"SELECT count(*) FROM {prefix}release") == [("1",)]
+    postgres.sql(drop, as_client=True)
+    assert postgres.sql(relations) == before
 
 
 @pytest.mark.parametrize("empty", (True, False))
-def test_failed_restore_changes_nothing(place, command_of, programs, tmp_path, empty):
+def test_failed_restore_changes_nothing(place, command_of, tmp_path, empty):
     # Versions that the node has deleted and the database has lost do not exist any more.
     postgres, node, admin = place(**{"history_releases": 100, "history_audit": "1d"} if empty else {})
-    cli, cut = command_of(node), command_of(node)
+    cli = command_of(node)
     for number in range(5):
         admin.publish(f"dev/shop/default/{number}", os.urandom(50_000).hex(), format="text")
     archived(admin)
-    cli("backup", "create", tmp_path / "today.ccbackup", "--archive", "included")
+    cli("backup", "create", tmp_path / "today.tar.zst", "--archive", "included", "--unsealed")
+    with_changed_dump(tmp_path / "today.tar.zst", lambda lines: lines[:-1])
     node.stop()
     if empty:
         lose(postgres)
     before = None if empty else Rows.of(postgres)
-    cut.variables["PATH"] = programs(
-        pg_restore='[ "$1" = --version ] && exit 0\n'
-        'for last; do :; done\nhead -c $(($(stat -c %s "$last") - 100000)) "$last" > "$last.cut"\n'
-        'mv() { cat "$1" > "$2"; }; mv "$last.cut" "$last"\n' + real("pg_restore")
-    )
-    arguments = ("restore", tmp_path / "today.ccbackup", "--replace", "--yes")
+    arguments = ("restore", tmp_path / "today.tar.zst", "--replace", "--yes")
     for how in ("--only-archive", "--with-archive"):
-        refused = cut(*arguments, how, expect=1).stderr
-        assert "the database is unchanged: pg_restore to" in refused
+        refused = cli(*arguments, how, expect=1).stderr
+        assert "the database is unchanged: the dump of the archive is damaged" in refused
         assert schemas(postgres) == ([] if empty else ["config_center"])
         assert empty or Rows.of(postgres) == before
         assert not (node.data / "restoring").exists() and not list(node.data.glob("before-restore-*"))
@@ -384,17 +401,18 @@ def test_failed_restore_changes_nothing(place, command_of, programs, tmp_path, e
     Rows.of(postgres).assert_whole()
 
 
-def test_keeps_a_foreign_schema(place, command_of, tmp_path):
+def test_keeps_a_foreign_table_with_the_name_of_an_own_one(place, command_of, tmp_path):
     postgres, node, admin = place()
     cli = command_of(node)
     archived(admin)
     cli("backup", "create", tmp_path / "today.ccbackup", "--archive", "included")
     node.stop()
     lose(postgres)
-    postgres.sql("CREATE SCHEMA config_center CREATE TABLE theirs (a int)")
+    postgres.sql("CREATE SCHEMA config_center CREATE TABLE config (theirs int)")
     postgres.sql(f"ALTER SCHEMA config_center OWNER TO {ROLE}")
-    assert "theirs" in cli("restore", tmp_path / "today.ccbackup", "--only-archive", "--yes", expect=1).stderr
-    assert postgres.sql("SELECT count(*) FROM config_center.theirs") == [("0",)]
+    refused = cli("restore", tmp_path / "today.ccbackup", "--only-archive", "--yes", expect=1).stderr
+    assert 'relation "config" already exists' in refused
+    assert postgres.sql("SELECT count(theirs) FROM config_center.config") == [("0",)]
     with pytest.raises(Refused):
         postgres.sql("SELECT 1 FROM config_center.release")
 

@@ -34,6 +34,7 @@ struct BackupOptions {
   std::string file, where, to;
   bool unsealed = false;
   std::string level = "rows";
+  bool without_archive = false;
   int count = 5;
 };
 
@@ -122,26 +123,30 @@ Result<> verify(Session& session, const BackupOptions& options) {
   TRY(const TempDirectory scratch, TempDirectory::make());
   const Path beside = scratch.path() / "tmp";
   StateProgress progress(translated("verifying"));
-  const auto look = [&] {
-    if (options.level == "restored")
-      return node::trial_restore(settings, one.file, beside, kSystemClock, progress.teller());
-    const auto level = options.level == "rows" ? backup::Level::rows : backup::Level::checksums;
-    return node::verify_backup(one.file, one.key, level, beside, kSystemClock, progress.teller());
-  };
-  TRY(const node::VerifiedBackup verified, look());
-  const backup::Manifest& manifest = verified.manifest;
-  if (!verified.unread.empty())
-    session.notice =
-        translated("warning: the archive's dump has the right checksum, but was not read: {}", verified.unread);
-  if (options.level != "checksums" && is_kept(settings, one.file)) {
+  const bool whole = options.level != "checksums" && !options.without_archive;
+  const auto level = options.level == "checksums" ? backup::Level::checksums : backup::Level::rows;
+  TRY(const backup::Manifest manifest,
+      whole ? node::verify_backup(settings, one.file, one.key, beside, kSystemClock, progress.teller())
+            : backup::verify(one.file, one.key, level, beside, progress.teller()));
+  if (options.level == "restored") {
+    StateProgress restoring(translated("restoring"));
+    TRYV(node::trial_restore(settings, one.file, beside, kSystemClock, restoring.teller()));
+  }
+  const bool has_history = manifest.history && manifest.history->included();
+  const bool counts = level == backup::Level::rows && (whole || !has_history);
+  if (counts && is_kept(settings, one.file)) {
     TRYV(options.level == "rows" ? backup::note_verified(one.file, kSystemClock.wall())
                                  : backup::note_restored(one.file, kSystemClock.wall()));
   }
+  if (has_history && !whole)
+    session.notice = translated("warning: the history was not restored, so the backup does not count as verified");
   boost::json::object told = json_of(manifest);
   told["verified"] = options.level;
-  told["unread"] = verified.unread;
+  if (has_history) told["history_restored"] = whole;
   return session.print(told, [&] {
-    return translated("{} is good: {}\n\n{}", options.file, meaning_of(options.level), text_of(manifest));
+    const std::string history =
+        has_history && whole ? translated("; the history was restored into temporary tables") : "";
+    return translated("{} is good: {}\n\n{}", options.file, meaning_of(options.level) + history, text_of(manifest));
   });
 }
 
@@ -366,15 +371,19 @@ void add_backup(CLI::App& root, Session& session) {
   command = add_command(*group, "verify", "Verify that a backup is complete and can be restored");
   add_file(*command, options);
   command
-      ->add_option(
-          "--level", options->level,
-          "checksums: reads the whole file; rows: also reads all rows of the state, and the dump of the archive with "
-          "pg_restore; restored: also restores a node in a temporary folder, which must start and answer")
+      ->add_option("--level", options->level,
+                   "checksums: reads the whole file; rows: also reads all rows of the state, and restores an included "
+                   "history into "
+                   "temporary tables of the database; restored: also restores a node in a temporary folder, which must "
+                   "start and answer")
       ->check(one_of({"checksums", "rows", "restored"}))
       ->capture_default_str()
       ->type_name("LEVEL");
+  command->add_flag("--without-archive", options->without_archive,
+                    "Do not restore an included history: needs no database, and the backup does not count as verified");
   command->footer(examples({"config-center backup verify today.ccbackup --data-dir ./data",
                             "config-center backup verify today.ccbackup --level checksums",
+                            "config-center backup verify today.ccbackup --without-archive --data-dir ./data",
                             "config-center backup verify today.ccbackup --level restored --data-dir ./data"}));
   on_run(*command, session, [&session, options] { return verify(session, *options); });
 

@@ -58,13 +58,12 @@ std::string note_of(const node::CurrentHistory& now, const backup::Manifest& man
 }
 
 HistoryTold told_of(const node::RestoredHistory& history) {
-  HistoryTold out{.json = {{"where", history.where}, {"revision", history.revision}, {"set_aside", history.set_aside}},
-                  .text = translated("restored the history to the archive at {}, up to revision {}\n", history.where,
-                                     history.revision)};
-  if (!history.set_aside.empty()) {
-    out.text += translated("the previous data are in the schema {0}; to delete them: DROP SCHEMA {0} CASCADE\n",
-                           history.set_aside);
-  }
+  HistoryTold out{
+      .json = {{"where", history.where}, {"revision", history.revision}, {"set_aside", history.set_aside.name}},
+      .text = translated("restored the history to the archive at {}, up to revision {}\n", history.where,
+                         history.revision)};
+  if (const auto& aside = history.set_aside; !aside.name.empty())
+    out.text += translated("the previous data are in {}; to delete them: {}\n", aside.name, aside.drop);
   return out;
 }
 

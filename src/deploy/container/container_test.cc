@@ -71,13 +71,6 @@ TEST(Container, UsesHealthCheckAndBaseImageOfTheTopology) {
   EXPECT_THAT(compose_file(topology), HasSubstr("test: [\"CMD\", \"/app/config-center\", \"health\"]"));
 }
 
-TEST(Container, IncludesThePostgresqlClientIfBackupsNeedIt) {
-  Topology topology = one_node();
-  EXPECT_THAT(dockerfile(topology), Not(HasSubstr("postgresql-client")));
-  topology.app.settings["backup.archive"] = "included";
-  EXPECT_THAT(dockerfile(topology), HasSubstr("--no-install-recommends ca-certificates postgresql-client <"));
-}
-
 TEST(Container, RunsAHealthCheckWithShellSyntaxInAShell) {
   Topology topology = one_node();
   topology.container.health_check.command = "test \"$(date +%u)\" = 7 || /app/config-center health";

@@ -16,8 +16,7 @@
 namespace cc::node {
 namespace {
 
-constexpr std::chrono::hours kDumpTimeout{12};  // for the largest archives
-constexpr std::chrono::seconds kCatchUp{5};     // time for a follower to apply what the leader has archived
+constexpr std::chrono::seconds kCatchUp{5};  // time for a follower to apply what the leader has archived
 constexpr std::chrono::milliseconds kLook{50};
 
 backup::History said_of(const Settings& settings) {
@@ -39,10 +38,6 @@ void note(backup::History& history, const archive::Extent& extent) {
   history.last_audit = extent.at.audit;
 }
 
-bool lacks(const state::FeedPosition& one, const state::FeedPosition& other) {
-  return one.release < other.release || one.audit < other.audit;
-}
-
 Result<backup::History> look(const Settings& settings, const Path& copy, const Clock& clock) {
   backup::History out = said_of(settings);
   TRY(const auto here, state::ChangeFeed(copy).newest({}));
@@ -59,7 +54,7 @@ void await_state(const state::ChangeFeed& feed, const state::FeedPosition& archi
   const Deadline until(clock, clock.now() + kCatchUp, stop);
   while (!until.passed()) {
     const auto here = feed.newest(until);
-    if (!here || !lacks(here->at, archived)) return;
+    if (!here || !precedes(here->at, archived)) return;
     interruptible_sleep(kLook, stop);
   }
 }
@@ -90,15 +85,14 @@ Result<TakeHistory> history_to_back_up(const Settings& settings, const Path& sta
       [settings, options, held, stop, &clock](const Path& copy, const Path& dump) -> Result<backup::History> {
         TRY(const auto here, state::ChangeFeed(copy).newest({}));
         // Nodes delete history that is archived. They may have deleted changes since then that this dump would lack.
-        if (lacks(held->extent().at, here.archived)) {
+        if (precedes(held->extent().at, here.archived)) {
           auto again = archive::ArchiveSnapshot::hold(options, clock);
           if (!again) return without(std::move(again).error());
           *held = *std::move(again);
         }
         if (std::string why = no_archive_of(here.cluster_id, held->extent()); !why.empty())
           return without({Code::conflict, std::move(why)});
-        if (auto dumped = held->dump(dump, {clock, clock.now() + kDumpTimeout, stop}); !dumped)
-          return without(std::move(dumped).error());
+        if (auto dumped = held->dump(dump, stop); !dumped) return without(std::move(dumped).error());
         backup::History out = said_of(settings);
         note(out, held->extent());
         return out;
@@ -130,19 +124,22 @@ Result<backup::Source> source_of(const Settings& settings, const Path& state, co
                         .stop = stop};
 }
 
-Result<VerifiedBackup> verify_backup(const backup::File& file, std::string_view key, backup::Level level,
-                                     const Path& scratch, const Clock& clock, const backup::Progress& progress,
-                                     const std::stop_token& stop) {
-  VerifiedBackup out;
-  const auto read = [&](const Path& dump) -> Result<> {
-    auto done = archive::read_dump(dump, {clock, clock.now() + kDumpTimeout, stop});
-    const bool cannot = !done && (done.error().code == Code::not_found || done.error().code == Code::invalid_argument);
-    if (done || !cannot) return done;
-    out.unread = std::move(done).error().message;
-    return {};
+Result<backup::Manifest> verify_backup(const Settings& settings, const backup::File& file, std::string_view key,
+                                       const Path& scratch, const Clock& clock, const backup::Progress& progress,
+                                       const std::stop_token& stop) {
+  const auto restore = [&](const backup::Manifest& manifest, const Path& dump) -> Result<> {
+    Result<> done = fail(Code::invalid_argument,
+                         "database.host is not set. Use the settings of the nodes (--config), or check only the state "
+                         "with --without-archive");
+    if (!settings.database.host.empty()) {
+      done = archive::trial_restore_dump(
+          archive_options(settings), {.file = dump, .cluster_id = manifest.contents.position.cluster_id}, clock, stop);
+    }
+    if (done) return done;
+    return fail(std::move(done).error().with_context(
+        fmt::format("{} is not verified, because the trial restore of its history failed", file.where())));
   };
-  TRY(out.manifest, backup::verify(file, key, level, scratch, progress, read, stop));
-  return out;
+  return backup::verify(file, key, backup::Level::rows, scratch, progress, restore, stop);
 }
 
 CurrentHistory current_history(const Settings& settings, const std::string& cluster_id, const Clock& clock) {
@@ -174,10 +171,10 @@ Result<RestoredHistory> restore_history_dump(const Settings& settings, const bac
                                              const Path& dump, bool replace, const Clock& clock) {
   TRY(const auto done,
       archive::restore_dump(archive_options(settings),
-                            {.dump = dump, .cluster_id = manifest.contents.position.cluster_id, .replace = replace},
-                            clock, {clock, clock.now() + kDumpTimeout}));
-  kBackupLog.info("restored the history into the archive",
-                  {{"server", done.extent.server}, {"revision", done.extent.revision}, {"set_aside", done.set_aside}});
+                            {.file = dump, .cluster_id = manifest.contents.position.cluster_id}, replace, clock));
+  kBackupLog.info(
+      "restored the history into the archive",
+      {{"server", done.extent.server}, {"revision", done.extent.revision}, {"set_aside", done.set_aside.name}});
   return RestoredHistory{
       .where = where_of(done.extent, settings), .revision = done.extent.revision, .set_aside = done.set_aside};
 }

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "archive/archive.h"
+#include "archive/dump.h"
 #include "backup/backup.h"
 #include "base/clock.h"
 #include "base/result.h"
@@ -24,16 +25,11 @@ archive::Options archive_options(const Settings& settings);
 Result<backup::Source> source_of(const Settings& settings, const Path& state, const Clock& clock,
                                  const std::stop_token& stop = {});
 
-// The result of a verification.
-struct VerifiedBackup {
-  backup::Manifest manifest;
-  std::string unread;  // why the dump of the archive was not verified; "" if it was verified
-};
-// As backup::verify(). With Level::rows, pg_restore also reads the dump of the archive, if the backup has one and
-// pg_restore is installed.
-Result<VerifiedBackup> verify_backup(const backup::File& file, std::string_view key, backup::Level level,
-                                     const Path& scratch, const Clock& clock, const backup::Progress& progress = {},
-                                     const std::stop_token& stop = {});
+// As backup::verify() with Level::rows. If the backup includes the history, it is restored into temporary tables of the
+// database in the settings: without that database, the backup is not verified.
+Result<backup::Manifest> verify_backup(const Settings& settings, const backup::File& file, std::string_view key,
+                                       const Path& scratch, const Clock& clock, const backup::Progress& progress = {},
+                                       const std::stop_token& stop = {});
 
 // The current position of the archive that belongs to a backup of this cluster.
 struct CurrentHistory {
@@ -48,7 +44,7 @@ CurrentHistory current_history(const Settings& settings, const std::string& clus
 struct RestoredHistory {
   std::string where;
   Revision revision = 0;
-  std::string set_aside;  // the schema to which the previous history was moved; "" if there was none
+  archive::SetAside set_aside;  // the previous history
 };
 // The errors that restore_history_dump() and restore_history() would return before they change anything.
 Result<> check_history_restore(const Settings& settings, const backup::Manifest& manifest, bool replace,

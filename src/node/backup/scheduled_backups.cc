@@ -21,6 +21,7 @@ namespace {
 
 constexpr std::chrono::milliseconds kFirstRetry = std::chrono::seconds(30);
 constexpr std::chrono::milliseconds kLastRetry = std::chrono::minutes(15);
+constexpr std::chrono::milliseconds kListEvery = std::chrono::minutes(15);
 
 std::string in_environment(const char* name) {
   const char* value = std::getenv(name);
@@ -91,7 +92,18 @@ backup::Age age_by(const Path& state) {
 }
 
 ScheduledBackups::ScheduledBackups(const Settings& settings, const Path& state, const Clock& clock)
-    : settings_(settings), state_(state), clock_(clock) {}
+    : settings_(settings),
+      state_(state),
+      clock_(clock),
+      lister_([this](const std::stop_token& stop) { list_regularly(stop); }) {}
+
+// A backup in a local folder is known only to the node that has made it, which may no longer be the leader.
+void ScheduledBackups::list_regularly(const std::stop_token& stop) {
+  const auto storage = open_storage(settings_, clock_, stop);
+  if (!storage) return;  // run() logs it
+  while (!stop.stop_requested())
+    interruptible_sleep(look(*storage) ? kListEvery : kFirstRetry, stop);
+}
 
 ScheduledBackups::Status ScheduledBackups::status() const {
   const std::lock_guard lock(mutex_);
@@ -102,6 +114,7 @@ ScheduledBackups::Status ScheduledBackups::status() const {
 // in the future, which were made while the clock was ahead: they would delay the next backup and the alert for
 // missing backups.
 Result<std::vector<backup::StoredBackup>> ScheduledBackups::look(const Storage& storage) {
+  const std::uint64_t number = ++looks_begun_;
   const Wall now = clock_.wall();
   TRY(auto all, own_backups(storage, settings_.security.encryption_key, state_, now));
   const auto newest = [&](auto time_of) {
@@ -114,6 +127,8 @@ Result<std::vector<backup::StoredBackup>> ScheduledBackups::look(const Storage& 
   };
   const auto best = std::ranges::find_if(all, &backup::StoredBackup::good);
   const std::lock_guard lock(mutex_);
+  if (number < look_in_status_) return all;  // the other thread has a newer list
+  look_in_status_ = number;
   status_.success = newest([](const backup::StoredBackup& each) { return std::optional(each.manifest->time); });
   status_.verified = newest([](const backup::StoredBackup& each) { return each.verified; });
   status_.bytes = best != all.end() ? best->bytes : 0;
@@ -183,10 +198,7 @@ Result<> ScheduledBackups::make(const Storage& storage, const std::stop_token& s
     remove_unless_verified(storage, before);
   if (const auto& of = made.manifest.history; of && !of->trouble.empty())
     kBackupLog.warn("cannot read the position of the archive for a backup", {{"reason", of->trouble}});
-  TRY(const VerifiedBackup verified,
-      verify_backup(made.file, key, backup::Level::rows, settings_.temp_dir, clock_, {}, stop));
-  if (!verified.unread.empty())
-    kBackupLog.warn("cannot verify the dump of the archive in a backup", {{"reason", verified.unread}});
+  TRYV(verify_backup(settings_, made.file, key, settings_.temp_dir, clock_, {}, stop));
   TRYV(backup::note_verified(made.file, clock_.wall()));
   unverified_.clear();
   const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(clock_.now() - began);

@@ -1,11 +1,13 @@
 // Scheduled backups: the leader runs them as backup.schedule says, and reports their status.
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <mutex>
 #include <optional>
 #include <stop_token>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "backup/backup_catalog.h"
@@ -31,11 +33,12 @@ backup::Age age_by(const Path& state);
 
 class ScheduledBackups {
  public:
+  // Starts a thread that reads the status from the storage: now, and then every 15 minutes.
   ScheduledBackups(const Settings& settings, const Path& state, const Clock& clock);
 
-  // A job of the leader. Creates the scheduled backups, verifies every row, regularly starts a node that is restored
-  // from one, and deletes backups by the retention settings. Several missed backups are made up for by one. A backup
-  // that becomes due while another is running is skipped and logged. Failures are retried.
+  // A job of the leader. Creates the scheduled backups, verifies them (verify_backup()), regularly starts a node that
+  // is restored from one, and deletes backups by the retention settings. Several missed backups are made up for by one.
+  // A backup that becomes due while another is running is skipped and logged. Failures are retried.
   void run(const std::stop_token& stop);
 
   // Counts since the node's start, and figures of the backups in the storage. Thread-safe.
@@ -49,6 +52,7 @@ class ScheduledBackups {
 
  private:
   using Storage = std::shared_ptr<backup::Storage>;
+  void list_regularly(const std::stop_token& stop);
   Result<> make(const Storage& storage, const std::stop_token& stop);
   Result<std::vector<backup::StoredBackup>> look(const Storage& storage);
   void trial_restore_if_due(const std::vector<backup::StoredBackup>& all, const std::stop_token& stop);
@@ -60,7 +64,10 @@ class ScheduledBackups {
   const Clock& clock_;
   std::string unverified_;  // name of the latest backup, if its verification has failed; only for run()
   mutable std::mutex mutex_;
-  Status status_;  // guarded by mutex_
+  Status status_;                     // guarded by mutex_
+  std::uint64_t look_in_status_ = 0;  // guarded by mutex_
+  std::atomic<std::uint64_t> looks_begun_ = 0;
+  std::jthread lister_;
 };
 
 }  // namespace cc::node

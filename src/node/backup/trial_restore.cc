@@ -92,11 +92,8 @@ Result<> start_on(const Settings& settings, const backup::Manifest& manifest, co
 
 }  // namespace
 
-Result<VerifiedBackup> trial_restore(const Settings& settings, const backup::File& backup, const Path& scratch,
-                                     const Clock& clock, const backup::Progress& progress,
-                                     const std::stop_token& stop) {
-  TRY(const std::string key, key_of_backup(settings, backup));
-  TRY(VerifiedBackup verified, verify_backup(backup, key, backup::Level::rows, scratch, clock, progress, stop));
+Result<> trial_restore(const Settings& settings, const backup::File& backup, const Path& scratch, const Clock& clock,
+                       const backup::Progress& progress, const std::stop_token& stop) {
   TRY(const backup::ScratchFolder beside, backup::ScratchFolder::make(scratch));
   TRY(const Settings alone, settings_of_scratch(settings, beside.path() / "node"));
   kBackupLog.info("trial restore of a backup started", {{"file", backup.where()}});
@@ -104,10 +101,11 @@ Result<VerifiedBackup> trial_restore(const Settings& settings, const backup::Fil
     return fail(std::move(error).with_context(fmt::format("a node restored from {}", backup.where())));
   };
   const Restore how{.backup = backup, .seen = state::RestoreOptions::Seen::nothing_newer, .stop = stop};
-  if (auto restored = restore_data(alone, how, clock, progress); !restored) return wrong(std::move(restored).error());
-  if (auto answered = start_on(alone, verified.manifest, clock, stop); !answered)
+  auto restored = restore_data(alone, how, clock, progress);
+  if (!restored) return wrong(std::move(restored).error());
+  if (auto answered = start_on(alone, restored->manifest, clock, stop); !answered)
     return wrong(std::move(answered).error());
-  return verified;
+  return {};
 }
 
 }  // namespace cc::node

@@ -8,16 +8,14 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "base/system/file.h"
-#include "node/backup/postgres_history_backup.h"
 #include "node/settings/settings.h"
 
 namespace cc::node {
 
-// Includes verify_backup(). `scratch`: a folder on a disk with room for three copies of the state. The node needs as
-// much memory as any other. It connects to no other node, database or cache, and listens on this machine only.
-// unavailable once `stop` is requested.
-Result<VerifiedBackup> trial_restore(const Settings& settings, const backup::File& backup, const Path& scratch,
-                                     const Clock& clock, const backup::Progress& progress = {},
-                                     const std::stop_token& stop = {});
+// requires: verify_backup() has succeeded. `scratch`: a folder on a disk with room for three copies of the state. The
+// node needs as much memory as any other. It connects to no other node, database or cache, and listens on this machine
+// only. unavailable once `stop` is requested.
+Result<> trial_restore(const Settings& settings, const backup::File& backup, const Path& scratch, const Clock& clock,
+                       const backup::Progress& progress = {}, const std::stop_token& stop = {});
 
 }  // namespace cc::node

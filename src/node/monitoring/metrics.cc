@@ -211,11 +211,12 @@ void add_backups(monitor::Exposition& page, const ScheduledBackups::Status& stat
   const auto add = [&](std::string_view what, double value) {
     page.add(fmt::format("config_center_backup_{}", what), value);
   };
-  add("last_success_timestamp_seconds", seconds_of(status.success));
-  add("last_attempt_timestamp_seconds", seconds_of(status.attempt));
-  add("last_verified_timestamp_seconds", seconds_of(status.verified));
-  add("last_bytes", static_cast<double>(status.bytes));
-  add("last_duration_seconds", std::chrono::duration<double>(status.took).count());
+  // No sample for what has not happened: 0 would be a backup of 1970.
+  if (status.success) add("last_success_timestamp_seconds", seconds_of(status.success));
+  if (status.attempt) add("last_attempt_timestamp_seconds", seconds_of(status.attempt));
+  if (status.verified) add("last_verified_timestamp_seconds", seconds_of(status.verified));
+  if (status.bytes != 0) add("last_bytes", static_cast<double>(status.bytes));
+  if (status.successes != 0) add("last_duration_seconds", std::chrono::duration<double>(status.took).count());
   add("success_total", static_cast<double>(status.successes));
   add("failures_total", static_cast<double>(status.failures));
 }

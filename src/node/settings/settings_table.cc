@@ -378,7 +378,7 @@ std::vector<Setting> make_table() {
              AT(backup.priority), {"idle", "normal"}),
       one_of("backup.archive", "referenced",
              "history in the archive: referenced, backups only contain its location and position; included, backups "
-             "contain it as a dump by pg_dump (Debian's postgresql-client)",
+             "contain all its rows",
              AT(backup.archive), {"referenced", "included"}),
       plain("backup.verify.restored_every", "0s",
             "interval between trial restores on the leader, each of which starts a temporary node from a backup: 7d "
