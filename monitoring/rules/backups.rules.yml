@@ -10,8 +10,8 @@ groups:
       - alert: ConfigCenterBackupTooOld
         # Without any backup, measured from the start of the oldest node.
         expr: >-
-          time() - (max by (job) (config_center_backup_last_success_timestamp_seconds) > 0
-            or min by (job) (process_start_time_seconds and on (job, instance) config_center_backup_last_success_timestamp_seconds))
+          time() - (max by (job) (config_center_backup_last_success_timestamp_seconds)
+            or min by (job) (process_start_time_seconds and on (job, instance) config_center_backup_success_total))
             > scalar(schedule:config_center_backup_interval_seconds:max) + 2 * 3600
         for: 30m
         labels:
@@ -23,7 +23,8 @@ groups:
 
       - alert: ConfigCenterBackupFails
         expr: >-
-          sum by (job) (increase(config_center_backup_failures_total[1d])) > 0 and max by (job) (config_center_backup_last_attempt_timestamp_seconds) > max by (job) (config_center_backup_last_success_timestamp_seconds)
+          sum by (job) (increase(config_center_backup_failures_total[1d])) > 0 and max by (job) (config_center_backup_last_attempt_timestamp_seconds)
+            unless max by (job) (config_center_backup_last_success_timestamp_seconds) >= max by (job) (config_center_backup_last_attempt_timestamp_seconds)
         for: 15m
         labels:
           severity: warning
@@ -34,8 +35,8 @@ groups:
 
       - alert: ConfigCenterBackupNotVerified
         expr: >-
-          time() - (max by (job) (config_center_backup_last_verified_timestamp_seconds) > 0
-            or min by (job) (process_start_time_seconds and on (job, instance) config_center_backup_last_verified_timestamp_seconds))
+          time() - (max by (job) (config_center_backup_last_verified_timestamp_seconds)
+            or min by (job) (process_start_time_seconds and on (job, instance) config_center_backup_success_total))
             > scalar(schedule:config_center_backup_interval_seconds:max) + 7 * 86400
         for: 1h
         labels:

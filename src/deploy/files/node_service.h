@@ -27,11 +27,6 @@ ShellVariables node_variables();
 // once.
 std::string leader_check_script(const NodeService& app);
 
-// The package with pg_dump and pg_restore, for backups that include the archive; and whether the node creates such
-// backups.
-inline constexpr std::string_view kDumpPackage = "postgresql-client";
-bool backs_up_archive(const NodeService& app, std::string_view host);
-
 // The text of topology.yaml with *** in place of the secrets that it contains: settings of the nodes, and variables of
 // containers.
 std::string without_secrets(std::string text, const Topology& topology);

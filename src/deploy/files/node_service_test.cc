@@ -3,13 +3,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "deploy/steps/install.h"
 #include "deploy/test_installation.h"
 
 namespace cc::deploy {
 namespace {
 
-using testing::Contains;
 using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::Not;
@@ -138,17 +136,6 @@ TEST(NodeService, ConnectsToThePrimaryOfTheCacheWithoutSentinels) {
   EXPECT_THAT(text, HasSubstr("cache:\n  host: 10.0.0.41\n"));
   EXPECT_THAT(text, Not(HasSubstr("sentinel")));
   EXPECT_FALSE(has_file(node_files_on(topology, "app1"), "/etc/config-center/secrets/cache.sentinel_password"));
-}
-
-TEST(NodeService, NeedsThePostgresqlClientForBackupsOfTheArchive) {
-  Topology topology = whole_topology();
-  EXPECT_THAT(packages_of(topology, topology.host("app1")), Not(Contains(kDumpPackage)));
-  topology.app.settings = {{"backup.archive", "included"}};
-  topology.app.host_settings = {{"app2", {{"backup.archive", "referenced"}}}};
-  EXPECT_THAT(settings_on(topology, "app1"), HasSubstr("backup:\n  archive: included\n"));
-  EXPECT_THAT(packages_of(topology, topology.host("app1")), Contains(kDumpPackage));
-  EXPECT_THAT(packages_of(topology, topology.host("app2")), Not(Contains(kDumpPackage)));
-  EXPECT_THAT(packages_of(topology, topology.host("db1")), Not(Contains(kDumpPackage)));
 }
 
 TEST(NodeService, QuotesYamlValues) {

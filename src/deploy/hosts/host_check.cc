@@ -125,8 +125,6 @@ class HostCheck {
     const auto& required = topology_.requirements.software.dependencies;
     for (const auto& dependency : required)
       package(dependency.name, dependency.version);
-    const bool named = std::ranges::find(required, kDumpPackage, &Requirements::Dependency::name) != required.end();
-    if (!named && backs_up_archive(topology_.app, host_.name)) package(std::string(kDumpPackage), {});
   }
 
   void rights() {

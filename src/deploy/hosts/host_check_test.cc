@@ -96,16 +96,6 @@ TEST_F(HostCheckTest, ComparesSoftwareWithVersionRanges) {
   EXPECT_EQ(verdict("systemd"), Verdict::fail);
 }
 
-TEST_F(HostCheckTest, ReportsMissingProgramsForBackupsOfTheArchive) {
-  EXPECT_EQ(find("postgresql-client").check, "nothing was told");
-  EXPECT_THAT(facts_script(topology, topology.hosts[0]), Not(HasSubstr("postgresql-client")));
-  topology.app.settings["backup.archive"] = "included";
-  EXPECT_THAT(facts_script(topology, topology.hosts[0]), HasSubstr("package 'postgresql-client'\n"));
-  EXPECT_EQ(verdict("postgresql-client"), Verdict::fail);
-  facts.installable["postgresql-client"] = "15+248";
-  EXPECT_EQ(verdict("postgresql-client"), Verdict::pass);
-}
-
 TEST_F(HostCheckTest, RejectsAUsedPortUnlessTheInstallationUsesIt) {
   EXPECT_EQ(verdict("port 8848"), Verdict::pass);
   EXPECT_EQ(verdict("port 7848"), Verdict::fail);

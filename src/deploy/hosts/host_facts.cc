@@ -146,7 +146,6 @@ std::string facts_script(const Topology& topology, const Host& host) {
   std::string script(kAsk);
   for (const auto& dependency : topology.requirements.software.dependencies)
     script += fmt::format("package '{}'\n", dependency.name);
-  if (backs_up_archive(topology.app, host.name)) script += fmt::format("package '{}'\n", kDumpPackage);
   script += fmt::format("data='{}'\n{}", topology.app.data_dir, kMeasure);
   // The average of five pings, with a timeout of one second each.
   for (const Host& other : topology.hosts) {

@@ -15,10 +15,10 @@ take_upload() {
   rm -f "$uploaded"
 }
 
-# Prints the description as JSON. Deletes a backup that is not valid.
+# verify_backup [OPTION]: prints the description as JSON. Deletes a backup that is not valid.
 verify_backup() {
   : "${binary?}" "${file?}"
-  as_node "$binary" backup verify "$file" -o json && return 0
+  as_node "$binary" backup verify "$file" "$@" -o json && return 0
   rm -f "$file"
   return 1
 }
@@ -82,7 +82,7 @@ receive_backup() {
 
 receive_and_verify_backup() {
   receive_backup
-  verify_backup
+  verify_backup --without-archive # only the state is restored, perhaps while the database is down
 }
 
 show_changes() {

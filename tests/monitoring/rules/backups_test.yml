@@ -6,7 +6,7 @@ tests:
     interval: 10m
     input_series:
       - {series: 'config_center_backup_last_success_timestamp_seconds{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '3600x175'}
-      - {series: 'config_center_backup_last_success_timestamp_seconds{job="config-center", instance="10.0.0.22:8849", host="app2"}', values: '0x175'}
+      - {series: 'config_center_backup_success_total{job="config-center", instance="10.0.0.22:8849", host="app2"}', values: '0x175'}
     alert_rule_test:
       - eval_time: 29h
         alertname: ConfigCenterBackupTooOld
@@ -20,13 +20,13 @@ tests:
     interval: 10m
     input_series:
       - {series: 'config_center_backup_last_success_timestamp_seconds{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '3600x144 90000x175'}
-      - {series: 'config_center_backup_last_success_timestamp_seconds{job="config-center", instance="10.0.0.22:8849", host="app2"}', values: '0x175'}
+      - {series: 'config_center_backup_success_total{job="config-center", instance="10.0.0.22:8849", host="app2"}', values: '0x175'}
     alert_rule_test:
       - {eval_time: 29h, alertname: ConfigCenterBackupTooOld, exp_alerts: []}
   - name: 'ConfigCenterBackupTooOld is silent: none yet, of a node that was started three hours ago'
     interval: 10m
     input_series:
-      - {series: 'config_center_backup_last_success_timestamp_seconds{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x175'}
+      - {series: 'config_center_backup_success_total{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x175'}
       - {series: 'process_start_time_seconds{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '93600x175'}
     alert_rule_test:
       - {eval_time: 29h, alertname: ConfigCenterBackupTooOld, exp_alerts: []}
@@ -34,8 +34,8 @@ tests:
     interval: 10m
     input_series:
       - {series: 'config_center_backup_failures_total{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x6 1x13'}
-      - {series: 'config_center_backup_last_attempt_timestamp_seconds{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x6 3600x13'}
-      - {series: 'config_center_backup_last_success_timestamp_seconds{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x13'}
+      - {series: 'config_center_backup_last_attempt_timestamp_seconds{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '_x7 3600x13'}
+      - {series: 'config_center_backup_success_total{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x13'}
     alert_rule_test:
       - eval_time: 2h
         alertname: ConfigCenterBackupFails
@@ -49,14 +49,14 @@ tests:
     interval: 10m
     input_series:
       - {series: 'config_center_backup_failures_total{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x6 1x13'}
-      - {series: 'config_center_backup_last_attempt_timestamp_seconds{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x6 3600x3 5400x13'}
-      - {series: 'config_center_backup_last_success_timestamp_seconds{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x9 5400x13'}
+      - {series: 'config_center_backup_last_attempt_timestamp_seconds{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '_x7 3600x3 5400x13'}
+      - {series: 'config_center_backup_last_success_timestamp_seconds{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '_x10 5400x13'}
     alert_rule_test:
       - {eval_time: 2h, alertname: ConfigCenterBackupFails, exp_alerts: []}
   - name: 'ConfigCenterBackupNotVerified fires: none for nine days'
     interval: 10m
     input_series:
-      - {series: 'config_center_backup_last_verified_timestamp_seconds{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x1297'}
+      - {series: 'config_center_backup_success_total{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x1297'}
       - {series: 'process_start_time_seconds{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x1297'}
     alert_rule_test:
       - eval_time: 216h

@@ -6,8 +6,8 @@ groups:
       - alert: ConfigCenterBackupTooOld
         # Without any backup, measured from the start of the nodes.
         expr: >-
-          time() - (max by (job) (config_center_backup_last_success_timestamp_seconds) > 0
-            or max by (job) (process_start_time_seconds and on (job, instance) config_center_backup_last_success_timestamp_seconds))
+          time() - (max by (job) (config_center_backup_last_success_timestamp_seconds)
+            or max by (job) (process_start_time_seconds and on (job, instance) config_center_backup_success_total))
             > 26 * 3600
         for: 30m
         labels:
@@ -19,7 +19,8 @@ groups:
 
       - alert: ConfigCenterBackupFails
         expr: >-
-          sum by (job) (increase(config_center_backup_failures_total[1d])) > 0 and max by (job) (config_center_backup_last_attempt_timestamp_seconds) > max by (job) (config_center_backup_last_success_timestamp_seconds)
+          sum by (job) (increase(config_center_backup_failures_total[1d])) > 0 and max by (job) (config_center_backup_last_attempt_timestamp_seconds)
+            unless max by (job) (config_center_backup_last_success_timestamp_seconds) >= max by (job) (config_center_backup_last_attempt_timestamp_seconds)
         for: 15m
         labels:
           severity: warning
@@ -30,8 +31,8 @@ groups:
 
       - alert: ConfigCenterBackupNotVerified
         expr: >-
-          time() - (max by (job) (config_center_backup_last_verified_timestamp_seconds) > 0
-            or max by (job) (process_start_time_seconds and on (job, instance) config_center_backup_last_verified_timestamp_seconds))
+          time() - (max by (job) (config_center_backup_last_verified_timestamp_seconds)
+            or max by (job) (process_start_time_seconds and on (job, instance) config_center_backup_success_total))
             > 8 * 86400
         for: 1h
         labels:
