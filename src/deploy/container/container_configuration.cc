@@ -9,6 +9,7 @@
 #include "deploy/files/haproxy_config.h"
 #include "deploy/files/monitoring.h"
 #include "deploy/files/server_settings.h"
+#include "deploy/topology/ports.h"
 
 namespace cc::deploy {
 namespace {
@@ -47,15 +48,24 @@ frontend statistics
 std::string haproxy(const Topology& topology, const Services& services) {
   const Tls& tls = topology.security.tls;
   Balancing balancing{.server_defaults = "resolvers names init-addr last,libc,none", .is_first = true};
-  if (tls.serves_plain_http()) {
-    balancing.http_bind = fmt::format("bind :{}", topology.app.port);
-  } else {
-    balancing.https_bind = fmt::format("bind :{} ssl crt {} alpn http/1.1", topology.app.port, kContainerCertificate);
-  }
+  const auto bind = [&](Port port, bool is_grpc) {
+    if (tls.serves_plain_http()) return fmt::format("bind :{}", port);
+    return fmt::format("bind :{} {}", port, tls_bind_arguments(fmt::format("crt {}", kContainerCertificate), is_grpc));
+  };
+  (tls.serves_plain_http() ? balancing.http_bind : balancing.https_bind) = bind(topology.app.port, false);
   if (tls.enabled) balancing.server_defaults += fmt::format(" ssl verify required ca-file {}", kContainerCertificate);
-  for (const ContainerService& node : services.nodes)
-    balancing.servers += fmt::format("    server {0} {0}:{1}{2}\n", node.name, topology.app.port,
-                                     tls.enabled ? " verifyhost " + node.name : "");
+  for (const ContainerService& node : services.nodes) {
+    balancing.nodes.push_back({.name = node.name,
+                               .address = node.name,
+                               .port = topology.app.port,
+                               .certificate_name = tls.enabled ? node.name : ""});
+  }
+  for (const ProtocolPort& each : protocol_ports(topology.app)) {
+    balancing.protocols.push_back({.name = each.name,
+                                   .is_grpc = each.is_grpc,
+                                   .binds = {bind(each.port, each.is_grpc)},
+                                   .node_ports = std::vector<Port>(services.nodes.size(), each.port)});
+  }
   return fmt::format(kHaproxy, fmt::arg("tls_options", tls.enabled ? balancing_tls_options() : ""),
                      fmt::arg("balancing", balancing_text(balancing)));
 }
@@ -254,6 +264,15 @@ std::string prometheus(const Topology& topology, const Services& services) {
   return out;
 }
 
+// The address of the API on the machine that runs the containers.
+std::string published_url(const Topology& topology) {
+  const auto& ports = topology.container.ports;
+  const auto api = std::ranges::find(ports, topology.app.port, &Container::PublishedPort::container_port);
+  return fmt::format("{}://{}:{}", topology.security.tls.enabled ? "https" : "http",
+                     public_name(topology).value_or("localhost"),
+                     api == ports.end() ? topology.app.port : api->host_port);
+}
+
 constexpr std::string_view kBoardsFolder = "boards";  // next to Grafana's provisioning files
 
 }  // namespace
@@ -285,7 +304,8 @@ RenderedFiles configuration_files(const Topology& topology) {
   const Monitoring& monitoring = topology.monitoring;
   if (topology.prometheus) {
     add("prometheus/prometheus.yml", prometheus(topology, services));
-    for (NamedText& rules : rule_texts(monitoring))
+    for (NamedText& rules :
+         rule_texts(monitoring, {.url = published_url(topology), .backup_interval = backup_interval(topology.app)}))
       add("prometheus/rules/" + rules.name, std::move(rules.text));
   }
   // Without receivers in the topology, the operator writes this file.
@@ -302,12 +322,19 @@ RenderedFiles configuration_files(const Topology& topology) {
   return out;
 }
 
-RenderedFiles container_files(const Topology& topology, std::string_view version) {
+RenderedFiles container_files(const Topology& topology, std::string_view version, const LocalFiles& local) {
   RenderedFiles out{{.path = "Dockerfile", .content = dockerfile(topology)},
                     {.path = "compose.yaml", .content = compose_file(topology)},
                     {.path = ".env", .content = environment_file(topology, version), .once = true}};
   for (RenderedFile& file : configuration_files(topology))
     out.push_back(std::move(file));
+  // The containers run as another user.
+  for (NodeFile& file : container_node_files(topology.app, local)) {
+    out.push_back({.path = fmt::format("{}/{}", kNodeFilesFolder, file.name),
+                   .content = std::move(file.content),
+                   .mode = 0444,
+                   .secret = true});
+  }
   return out;
 }
 
