@@ -330,8 +330,10 @@ std::vector<Setting> make_table() {
             AT(monitoring.tls)),
       plain("monitoring.metrics_path", "/metrics", "path of the metrics", AT(monitoring.metrics_path)),
       plain("monitoring.alert_rules", "",
-            "file with alert rules that this node evaluates, and webhooks to notify: docs/monitoring.md",
+            "alert rules that this node evaluates, as a list or as the name of a file: docs/monitoring.md",
             AT(monitoring.alert_rules)),
+      secret("monitoring.alert_webhooks", "URLs to which the alerts of monitoring.alert_rules are sent",
+             AT(monitoring.alert_webhooks)),
 
       plain("notifications.enabled", "true", "send notifications about changes to subscribers: docs/notifications.md",
             AT(notifications.enabled)),
@@ -378,7 +380,7 @@ std::vector<Setting> make_table() {
              AT(backup.priority), {"idle", "normal"}),
       one_of("backup.archive", "referenced",
              "history in the archive: referenced, backups only contain its location and position; included, backups "
-             "contain it as a dump by pg_dump (Debian's postgresql-client)",
+             "contain all its rows",
              AT(backup.archive), {"referenced", "included"}),
       plain("backup.verify.restored_every", "0s",
             "interval between trial restores on the leader, each of which starts a temporary node from a backup: 7d "
