@@ -67,6 +67,7 @@ struct Prepared {
   ::dup2(nothing, STDIN_FILENO);
   ::dup2(prepared.log, STDOUT_FILENO);
   ::dup2(prepared.log, STDERR_FILENO);
+  ::close_range(STDERR_FILENO + 1, ~0U, 0);  // connections of other threads
   ::signal(SIGPIPE, SIG_DFL);
   sigset_t none;
   ::sigemptyset(&none);
