@@ -6,7 +6,7 @@
 #   CC_LAYER_<folder>    folders of src/ it may use
 #   CC_EXTERNAL_<folder> third-party header prefixes that only the folders naming them may include
 
-set(CC_FOLDERS base proto model lint schema state consensus view sealing identity archive redis backup notifications service http grpc monitor api node deploy playground agent importers cli)
+set(CC_FOLDERS base proto model lint schema state consensus view sealing identity archive redis backup notifications service http grpc monitor api node deploy playground drill agent importers cli)
 
 set(CC_LAYER_base "")
 set(CC_LAYER_proto "")
@@ -30,9 +30,10 @@ set(CC_LAYER_api base model state consensus view sealing identity archive redis 
 set(CC_LAYER_node base proto model state consensus view sealing identity archive redis backup notifications service http grpc monitor api)
 set(CC_LAYER_deploy base model backup monitor)
 set(CC_LAYER_playground base model deploy)
+set(CC_LAYER_drill base model identity http deploy playground)
 set(CC_LAYER_agent base model http)
 set(CC_LAYER_importers base model http)
-set(CC_LAYER_cli base model lint schema backup identity http monitor node deploy playground agent importers)
+set(CC_LAYER_cli base model lint schema backup identity http monitor node deploy playground drill agent importers)
 
 set(CC_EXTERNAL_base spdlog/ sodium openssl/ boost/asio/ssl archive.h archive_entry.h boost/process zlib unicode/)
 set(CC_EXTERNAL_model yaml-cpp/ toml++/ pugixml absl/)

@@ -18,6 +18,7 @@ jobs:
         include:
           # The hosts have Debian 12, and the program needs the libraries that it was built with.
           - { release: 12, command: script/test --deploy }
+          - { release: 12, command: script/test --drill }
           - { release: 13, command: script/test --fresh 12 }
           - { release: 13, command: script/test --fresh 13 }
           - { release: 12, command: script/test --under-load }

@@ -52,6 +52,7 @@ constexpr Command kCommands[] = {
     {"backup", add_backup},
     {"restore", add_restore},
     {"playground", add_playground},
+    {"drill", add_drill},
     {"topology", add_topology},
     {"check", add_check_environment},
     {"plan", add_plan},

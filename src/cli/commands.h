@@ -65,6 +65,7 @@ void add_backup(CLI::App& root, Session& session);
 void add_restore(CLI::App& root, Session& session);
 
 void add_playground(CLI::App& root, Session& session);
+void add_drill(CLI::App& root, Session& session);
 void add_container(CLI::App& root, Session& session);
 void add_monitoring(CLI::App& root, Session& session);
 void add_monitoring_check(CLI::App& group, Session& session);

@@ -259,6 +259,36 @@ def test_data_that_cannot_be_restored_is_kept(shop, packages):
     assert shop.request("GET", path)[1] == b"stays"
 
 
+def test_drill_passes_changes_no_data_and_is_repaired_without_the_operator(shop):
+    def revision():
+        return json.loads(shop.request("GET", "/v1/cluster?consistency=strong")[1])["revision"]
+
+    shorten = """cp -a /etc/prometheus /run/prometheus.before
+        sed -i -E 's/^( *for:) .*/\\1 15s/; s/^( *(scrape|evaluation)_interval:) .*/\\1 5s/' /etc/prometheus/{prometheus.yml,rules/*}
+        systemctl reload prometheus"""
+    restore = (
+        "cp -a /run/prometheus.before/. /etc/prometheus; rm -r /run/prometheus.before; systemctl reload prometheus"
+    )
+    replica = shop.component("database")["replicas"][0]
+    with shop.bed.so("monitor1", shorten, restore):
+        before = revision()
+        report = shop.json("drill", "--yes", "leader", f"database/{replica}", "database-password")
+        print(json.dumps(report), flush=True)
+        assert [(each["passed"], each["reads"]["failed"]) for each in report["faults"]] == [(True, 0)] * 3
+        assert revision() == before
+
+        drill = shop.start("drill", "--yes", "node")
+        assert any("alert: ConfigCenterNodeDown" in line for line in drill.stdout)
+        drill.kill()
+        assert "drill" in shop("drill", "--yes", "node", expect=1) and "drill" in shop("deployment", "unlock", "--yes")
+        assert "nothing was broken" in shop("drill", "--yes", "leader", expect=1)
+        for host in shop.nodes():  # instead of waiting until the lease ends
+            shop.bed.run(host, "touch --no-create --date '-3 minutes' /run/config-center-drill/lease")
+        for host in shop.nodes():
+            shop.bed.run(host, "until systemctl is-active --quiet config-center; do sleep 0.2; done")
+    assert shop.json("verify")["passed"] and shop.to_do() == []
+
+
 def test_virtual_address_moves_when_a_load_balancer_fails(shop, load):
     holder = "lb1" if VIRTUAL in shop.bed.run("lb1", "ip -o addr") else "lb2"
     shop.bed("crash", holder)

@@ -21,6 +21,24 @@ def test_playground_rejects_an_even_number_of_nodes(command):
     assert "odd number" in command("playground", "--nodes", "2", expect=2).stderr
 
 
+# --- drill; more in tests/drill ---
+
+
+def test_drill_lists_its_faults_and_refuses_unknown_ones(command):
+    faults = json.loads(command("drill", "--list", "-o", "json").stdout)["faults"]
+    assert [each["name"] for each in faults if each["outage"]] == ["all-nodes", "all-load-balancers"]
+    assert "PostgresNoPrimary" in command("drill", "--list", "database/postgres1").stdout
+    assert "there are: node, leader" in command("drill", "leeder", expect=2).stderr
+
+
+def test_drill_of_an_installation_needs_confirmation_and_names_outages(command, tmp_path):
+    file = tmp_path / "topology.yaml"
+    file.write_text((pathlib.Path(__file__).parents[2] / "examples/topologies/full.yaml").read_text())
+    usual = command("drill", "-t", file, expect=2).stderr
+    assert "add --yes" in usual and "reads continue" in usual and "all-nodes" not in usual
+    assert "NEITHER READ NOR PUBLISH during all-nodes" in command("drill", "-t", file, "all-nodes", expect=2).stderr
+
+
 # --- containers ---
 
 

@@ -3,7 +3,6 @@
 
 #include <chrono>
 #include <cstdio>
-#include <filesystem>
 #include <optional>
 
 #include <CLI/CLI.hpp>
@@ -12,6 +11,7 @@
 
 #include "base/text/text.h"
 #include "cli/commands.h"
+#include "cli/deployment/playground_site.h"
 #include "cli/deployment/status_screen.h"
 #include "cli/option_checks.h"
 #include "cli/session.h"
@@ -29,73 +29,6 @@ namespace pg = playground;
 
 constexpr auto kStep = 100ms;
 constexpr unsigned kMostNodes = 9;
-
-struct PlaygroundOptions {
-  std::optional<unsigned> nodes;
-  std::optional<pg::Port> port_base;
-  std::string folder;  // empty: a temporary folder
-  bool full = false, install = false;
-};
-
-// The layout of an existing playground cannot change, because its servers have stored it.
-Result<pg::Layout> layout_of(const PlaygroundOptions& options, const pg::Folder& folder) {
-  TRY(const auto kept, pg::read_layout(folder.path()));
-  if (kept) {
-    const bool other_ports =
-        options.port_base && kept->ports.at(pg::port_names(kept->nodes, kept->full).front()) != *options.port_base;
-    if ((options.nodes && *options.nodes != kept->nodes) || (options.full && !kept->full) || other_ports) {
-      return wrong_usage(translated_plural(
-          kept->nodes,
-          "{} already contains a playground of {} node with other options: omit --nodes, --full and --port-base, or "
-          "choose another folder",
-          "{} already contains a playground of {} nodes with other options: omit --nodes, --full and --port-base, or "
-          "choose another folder",
-          folder.path().string(), kept->nodes));
-    }
-    TRYV(pg::must_be_free(kept->ports));
-    return *kept;
-  }
-  pg::Layout layout{.nodes = options.nodes.value_or(3), .full = options.full};
-  TRY(layout.ports, pg::choose_ports(pg::port_names(layout.nodes, layout.full), options.port_base));
-  TRYV(pg::keep_layout(folder.path(), layout));
-  return layout;
-}
-
-Result<pg::Programs> programs_for(const PlaygroundOptions& options) {
-  pg::Programs programs = pg::find_programs();
-  if (options.install) {
-    const Waiting waiting(translated("installing packages"));
-    TRYV(pg::install(programs));
-    programs = pg::find_programs();
-  }
-  return programs;
-}
-
-Result<pg::Site> site_of(const PlaygroundOptions& options, const pg::Folder& folder) {
-  TRY(pg::Programs programs, programs_for(options));
-  TRY(pg::Layout layout, layout_of(options, folder));
-  std::optional<pg::User> database_user;
-  if (layout.full) {
-    TRYV(pg::check_installed(programs));
-    TRY(database_user, pg::database_user(folder.path()));
-  }
-  TRY(deploy::Secrets secrets, deploy::keep_secrets(folder.path() / "secrets"));
-  deploy::OneCertificate certificate;
-  if (layout.full) {
-    TRY(certificate, deploy::keep_one_certificate(folder.path() / "secrets/tls", "playground",
-                                                  {"localhost", "127.0.0.1", "::1"}, SystemClock().wall()));
-  }
-  std::error_code error;
-  const Path binary = std::filesystem::read_symlink("/proc/self/exe", error);
-  if (error) return fail(Code::internal, translated("cannot find the path of this program: {}", error.message()));
-  return pg::Site{.folder = folder.path(),
-                  .layout = std::move(layout),
-                  .secrets = std::move(secrets),
-                  .programs = std::move(programs),
-                  .binary = binary.string(),
-                  .database_user = database_user,
-                  .certificate = std::move(certificate)};
-}
 
 // --- addresses ---
 
@@ -249,7 +182,7 @@ Result<> run_playground(Session& session, const PlaygroundOptions& options) {
   const SystemClock clock;
   TRY(const pg::Folder folder,
       options.folder.empty() ? pg::Folder::make_temporary() : pg::Folder::keep(options.folder));
-  TRY(const pg::Site site, site_of(options, folder));
+  TRY(const pg::Site site, playground_site(options, folder));
   const pg::ComponentGroup part = pg::all_of(site);
   TRYV(pg::write(part, folder.logs()));
   Result<> done;
