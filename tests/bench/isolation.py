@@ -135,7 +135,7 @@ def measure_isolation(folder, options):
     quiet = statistics.median(read_milliseconds(node, reader) for _ in range(options.rounds))
     bars = []
     for name, request in expensive_requests().items():
-        begun, answered = multiprocessing.Barrier(CONNECTIONS + 1), multiprocessing.Value("i", 0)
+        begun, answered = multiprocessing.Barrier(CONNECTIONS + 1), multiprocessing.RawValue("i", 0)
         senders = [
             multiprocessing.Process(target=send_repeatedly, args=(node.port, costly, request, begun, answered))
             for _ in range(CONNECTIONS)
