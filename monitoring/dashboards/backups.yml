@@ -3,9 +3,9 @@ description: Age, verification and size of backups. Nodes without scheduled back
 jobs: config_center_info
 panels:
   - title: Latest backup succeeded
-    description: "0 after a failure until the next success; unknown before the first backup"
+    description: "0 after a failed backup or trial restore, until the next success; unknown before the first backup"
     type: gauge
-    query: '0 * (sum(increase(config_center_backup_failures_total{$on}[1d])) > 0 and max(config_center_backup_last_attempt_timestamp_seconds{$on}) unless max(config_center_backup_last_success_timestamp_seconds{$on}) >= max(config_center_backup_last_attempt_timestamp_seconds{$on})) or 1 + 0 * (max(config_center_backup_last_success_timestamp_seconds{$on}) > 0)'
+    query: '0 * (sum(increase(config_center_backup_failures_total{$on}[1d])) > 0 and max(config_center_backup_last_attempt_timestamp_seconds{$on}) unless max(config_center_backup_last_success_timestamp_seconds{$on}) >= max(config_center_backup_last_attempt_timestamp_seconds{$on})) or 0 * (max(config_center_backup_last_restore_failure_timestamp_seconds{$on}) >= max(config_center_backup_last_success_timestamp_seconds{$on})) or 1 + 0 * (max(config_center_backup_last_success_timestamp_seconds{$on}) > 0)'
     unit: percentunit
     max: 1
     warning: 1

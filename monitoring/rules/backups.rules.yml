@@ -33,6 +33,18 @@ groups:
           description: "Failed backups within a day: {{ $value | humanize }}. Check the free space at the destination, and the permission to write there."
           runbook_url: /docs/runbooks.html#configcenterbackupfails
 
+      - alert: ConfigCenterBackupNotRestorable
+        expr: >-
+          max by (job) (config_center_backup_last_restore_failure_timestamp_seconds)
+            >= max by (job) (config_center_backup_last_success_timestamp_seconds)
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The trial restore of the last backup failed"
+          description: "The log of the leader shows the reason: journalctl -u config-center"
+          runbook_url: /docs/runbooks.html#configcenterbackupnotrestorable
+
       - alert: ConfigCenterBackupNotVerified
         expr: >-
           time() - (max by (job) (config_center_backup_last_verified_timestamp_seconds)

@@ -125,6 +125,8 @@ constexpr auto kCatalog = std::to_array<MetricInfo>({
      "Start of the last backup of this node, Unix time; no sample before the first one since its start"},
     {"config_center_backup_last_verified_timestamp_seconds", gauge, "seconds", "", backup,
      "When a backup was last read back and found to be sound, Unix time; no sample if the node knows none"},
+    {"config_center_backup_last_restore_failure_timestamp_seconds", gauge, "seconds", "", backup,
+     "When a trial restore last failed on this node, Unix time; no sample if none has since its start"},
     {"config_center_backup_last_bytes", gauge, "bytes", "", backup, "Size of the last backup that succeeded"},
     {"config_center_backup_last_duration_seconds", gauge, "seconds", "", backup,
      "How long the last backup that succeeded took"},

@@ -23,6 +23,7 @@ SILENT = {
     "config_center_backup_last_success_timestamp_seconds": "the playground makes no backups",
     "config_center_backup_last_attempt_timestamp_seconds": "the playground makes no backups",
     "config_center_backup_last_verified_timestamp_seconds": "the playground makes no backups",
+    "config_center_backup_last_restore_failure_timestamp_seconds": "the playground makes no backups",
     "config_center_backup_failures_total": "the playground makes no backups",
     "config_center_backup_success_total": "the playground makes no backups",
     "config_center_backup_last_bytes": "the playground makes no backups",

@@ -17,7 +17,6 @@ constexpr std::array<std::string_view, 11> kSecretSettings = {"backup.storage.cr
                                                               "cache.sentinel_password",
                                                               "database.password",
                                                               "monitoring.alert_webhooks",
-                                                              "monitoring.alert_webhooks",
                                                               "notifications.mail.password",
                                                               "raft.secret",
                                                               "security.encryption_key",

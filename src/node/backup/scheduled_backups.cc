@@ -153,6 +153,7 @@ void ScheduledBackups::trial_restore_if_due(const std::vector<backup::StoredBack
                      {{"file", newest->file.where()}, {"reason", done ? noted.error() : done.error()}});
     const std::lock_guard lock(mutex_);
     ++status_.failures;
+    status_.restore_failure = clock_.wall();
     return;
   }
   kBackupLog.info("trial restore of a backup succeeded", {{"file", newest->file.where()}});

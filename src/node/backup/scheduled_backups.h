@@ -44,6 +44,7 @@ class ScheduledBackups {
   // Counts since the node's start, and figures of the backups in the storage. Thread-safe.
   struct Status {
     std::optional<Wall> success, attempt, verified;  // time of the last one
+    std::optional<Wall> restore_failure;             // time of the last failed trial restore
     std::uint64_t bytes = 0;                         // size of the last verified backup
     std::chrono::milliseconds took{};
     std::uint64_t successes = 0, failures = 0;

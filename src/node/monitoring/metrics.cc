@@ -215,6 +215,7 @@ void add_backups(monitor::Exposition& page, const ScheduledBackups::Status& stat
   if (status.success) add("last_success_timestamp_seconds", seconds_of(status.success));
   if (status.attempt) add("last_attempt_timestamp_seconds", seconds_of(status.attempt));
   if (status.verified) add("last_verified_timestamp_seconds", seconds_of(status.verified));
+  if (status.restore_failure) add("last_restore_failure_timestamp_seconds", seconds_of(status.restore_failure));
   if (status.bytes != 0) add("last_bytes", static_cast<double>(status.bytes));
   if (status.successes != 0) add("last_duration_seconds", std::chrono::duration<double>(status.took).count());
   add("success_total", static_cast<double>(status.successes));

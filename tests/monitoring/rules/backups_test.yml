@@ -53,6 +53,21 @@ tests:
       - {series: 'config_center_backup_last_success_timestamp_seconds{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '_x10 5400x13'}
     alert_rule_test:
       - {eval_time: 2h, alertname: ConfigCenterBackupFails, exp_alerts: []}
+  - name: 'ConfigCenterBackupNotRestorable fires after a failed trial restore, until there is a newer backup'
+    interval: 10m
+    input_series:
+      - {series: 'config_center_backup_last_restore_failure_timestamp_seconds{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '100x6'}
+      - {series: 'config_center_backup_last_success_timestamp_seconds{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '90x3 2400x3'}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: ConfigCenterBackupNotRestorable
+        exp_alerts:
+          - exp_labels: {job: 'config-center', severity: 'critical'}
+            exp_annotations:
+              summary: 'The trial restore of the last backup failed'
+              description: 'The log of the leader shows the reason: journalctl -u config-center'
+              runbook_url: '/docs/runbooks.html#configcenterbackupnotrestorable'
+      - {eval_time: 50m, alertname: ConfigCenterBackupNotRestorable, exp_alerts: []}
   - name: 'ConfigCenterBackupNotVerified fires: none for nine days'
     interval: 10m
     input_series:
