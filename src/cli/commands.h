@@ -14,6 +14,7 @@ void add_serve(CLI::App& root, Session& session);
 void add_config(CLI::App& root, Session& session);
 void add_version(CLI::App& root, Session& session);
 void add_health(CLI::App& root, Session& session);
+void add_probe(CLI::App& root, Session& session);
 
 void add_login(CLI::App& root, Session& session);
 void add_logout(CLI::App& root, Session& session);
@@ -67,6 +68,7 @@ void add_playground(CLI::App& root, Session& session);
 void add_container(CLI::App& root, Session& session);
 void add_monitoring(CLI::App& root, Session& session);
 void add_monitoring_check(CLI::App& group, Session& session);
+void add_monitoring_query(CLI::App& group, Session& session);
 void add_monitoring_routes(CLI::App& group, Session& session);
 void add_monitoring_test_alert(CLI::App& group, Session& session);
 void add_topology(CLI::App& root, Session& session);

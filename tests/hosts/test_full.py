@@ -4,14 +4,22 @@ The tests share the installation. Each one finds and leaves it working, with thr
 the hosts of the nodes and the primaries may change, so a test asks for them. After a failed test the installation is
 deployed again on new hosts."""
 
+import base64
+import functools
+import json
+import ssl
 import stat
 import subprocess
 import time
+import urllib.request
 
 import pytest
 
+from bed import NETWORK
 from installation import VIRTUAL, Installation
 from load import Load
+from nacos_follower import NacosFollower
+from runbook_operator import Operator
 
 HOSTS = ["lb1", "lb2", "app1", "app2", "app3", "app4", "app5", "db1", "db2", "db3", "cache1", "cache2", "monitor1"]
 COMPONENTS = f"""  load_balancer: {{hosts: [lb1, lb2], virtual_address: {VIRTUAL}/24, interface: eth0, router_id: 61}}
@@ -67,6 +75,15 @@ def test_plan_is_empty_and_a_second_deployment_changes_nothing(shop):
 def test_it_works(shop):
     assert shop.json("verify")["passed"]
     assert all(service["ready"] for service in shop.json("status")["services"])
+
+
+def test_verify_needs_no_approval_and_changes_nothing(shop):
+    revision, _ = shop.request("PUT", "/v1/environments/dev", b'{"approvals": 1}')
+    try:
+        assert shop.json("verify")["passed"]
+        assert json.loads(shop.request("GET", "/v1/cluster?consistency=strong")[1])["revision"] == revision
+    finally:
+        shop.request("PUT", "/v1/environments/dev", b'{"approvals": 0}')
 
 
 def test_only_the_operator_can_read_secrets(shop):
@@ -165,6 +182,20 @@ def test_upgrade_fails_no_request(shop, packages, load):
         print(f"upgrade of three nodes: {time.monotonic() - began:.1f} s", flush=True)
     assert clients.failures == [] and clients.count > 100
     assert shop.json("verify")["passed"]
+
+
+def test_upgrade_under_a_client_of_nacos_loses_no_change(shop, packages, tmp_path):
+    password = (shop.folder / "secrets" / "admin").read_text().strip()
+    token = shop.log_in()
+
+    def request(method, path, body):
+        return shop.request(method, path + ("?consistency=strong" if method == "GET" else ""), body, token=token)[1]
+
+    with NacosFollower(tmp_path, "3.2.1", f"https://{VIRTUAL}:443", password, shop.ca_file, request) as follower:
+        upgrade(shop, packages)
+    assert follower.count > 10
+    records = json.loads(shop.request("GET", "/v1/audit?action=config.publish")[1])["items"]
+    assert {record["address"] for record in records if record["target"].endswith("/echo")} == {f"{NETWORK}.1"}
 
 
 def test_failed_upgrade_is_rolled_back_and_fails_no_request(shop, packages, load):
@@ -321,6 +352,42 @@ def test_fails_over_when_the_primary_of_the_database_is_lost(shop, load):
 def test_switches_the_primary_of_the_cache(shop):
     shop("failover", "cache", "--yes")
     assert shop.json("verify")["passed"]
+
+
+def test_each_alert_links_to_its_runbook_also_while_the_nodes_are_down(shop):
+    login = base64.b64encode(b"admin:" + (shop.folder / "secrets/monitoring").read_bytes().strip()).decode()
+
+    @functools.cache
+    def page(url):
+        request = urllib.request.Request(url, headers={} if VIRTUAL in url else {"Authorization": f"Basic {login}"})
+        direct = urllib.request.ProxyHandler({})
+        tls = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=shop.ca_file))
+        with urllib.request.build_opener(direct, tls).open(request, timeout=30) as answer:
+            return answer.read().decode()
+
+    groups = json.loads(page(f"https://{shop.bed.address('monitor1')}:9090/api/v1/rules?type=alert"))["data"]["groups"]
+    alerts = [rule for group in groups for rule in group["rules"]]
+    assert len(alerts) > 70
+
+    def assert_opens(annotation):
+        for alert in alerts:
+            url, anchor = alert["annotations"][annotation].split("#")
+            assert f'<h2 id="{anchor}">{alert["name"]}<' in page(url), alert["name"]
+
+    assert_opens("runbook_url")
+    shop("stop", "--component", "app", "--yes")
+    assert_opens("runbook_copy_url")
+    shop("start")
+    assert shop.json("verify")["passed"]
+
+
+def test_every_command_of_the_runbooks_runs(shop, packages):
+    installed = packages.good if packages.other_than(shop.release()) == packages.other else packages.other
+    operator = Operator(shop, installed, spare_hosts(shop)[0])
+    with operator.busy_installation():
+        errors = operator.run_all()
+        assert not errors, "\n\n".join(errors)
+    assert shop.to_do() == []
 
 
 def test_removes_and_deploys_again_with_the_other_package_format(shop, packages):

@@ -125,8 +125,6 @@ class HostCheck {
     const auto& required = topology_.requirements.software.dependencies;
     for (const auto& dependency : required)
       package(dependency.name, dependency.version);
-    const bool named = std::ranges::find(required, kDumpPackage, &Requirements::Dependency::name) != required.end();
-    if (!named && backs_up_archive(topology_.app, host_.name)) package(std::string(kDumpPackage), {});
   }
 
   void rights() {
@@ -162,7 +160,7 @@ class HostCheck {
   }
 
   void ports() {
-    for (const auto& [port, whose, unused] : ports_of(topology_, host_.name)) {
+    for (const auto& [port, whose, place, for_clients] : ports_of(topology_, host_.name)) {
       if (!facts_.taken.contains(port)) {
         tell(fmt::format("port {}", port), Verdict::pass, fmt::format("free, for {}", whose));
       } else if (facts_.installed) {
