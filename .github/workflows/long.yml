@@ -19,6 +19,7 @@ jobs:
           # Packages are built on Debian 12, for hosts of both releases.
           - { release: 12, command: script/test --deploy 12 }
           - { release: 12, command: script/test --deploy 13 }
+          - { release: 12, command: script/test --drill }
           - { release: 13, command: script/test --fresh 12 }
           - { release: 13, command: script/test --fresh 13 }
           - { release: 12, command: script/test --under-load }

@@ -114,12 +114,6 @@ bool speaks_tls(const Topology& topology, const Cache& cache) {
   return topology.security.tls.enabled && cache.tls;
 }
 
-std::string redis_command(const Topology& topology, const Secrets& secrets, Port port) {
-  return fmt::format("REDISCLI_AUTH={} redis-cli{} -p {}", secrets.cache,
-                     speaks_tls(topology, *topology.cache) ? fmt::format(" --tls --cacert {}", kInstalledCaFile) : "",
-                     port);
-}
-
 ShellVariables redis_variables(const Topology& topology, const Secrets& secrets, Port port) {
   return {{"redis_password", secrets.cache},
           {"redis_port", std::to_string(port)},

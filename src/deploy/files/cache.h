@@ -20,9 +20,6 @@ std::vector<std::string> hosts_of(const Cache& cache);  // the primary first; wi
 // Whether Redis and the Sentinels accept only TLS.
 bool speaks_tls(const Topology& topology, const Cache& cache);
 
-// The beginning of a command for a host of the installation: "redis-cli" with password and port. The caller adds the
-// Redis command.
-std::string redis_command(const Topology& topology, const Secrets& secrets, Port port);
 // The variables that `redis_cli` of scripts/redis.sh needs for the server or sentinel on this port.
 ShellVariables redis_variables(const Topology& topology, const Secrets& secrets, Port port);
 

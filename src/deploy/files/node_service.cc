@@ -384,10 +384,6 @@ std::string members_of(const Topology& topology) {
   return all;
 }
 
-bool backs_up_archive(const NodeService& app, std::string_view host) {
-  return is_among(host, app.hosts) && given_settings(app, host)["backup.archive"] == "included";
-}
-
 RenderedFiles app_files(const Topology& topology, const Secrets& secrets, const Host& host) {
   if (!is_among(host.name, topology.app.hosts)) return {};
   RenderedFiles files;
