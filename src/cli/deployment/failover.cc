@@ -30,7 +30,7 @@ deploy::DesiredState next_state(const Installation& installation, const deploy::
 Result<> move_database(Session& session, const FailoverOptions& options, const Installation& before) {
   if (!before.topology.database) return wrong_usage(translated("the topology deploys no database"));
   TRYV(must_be_hosts(before.topology, options.move_to));
-  if (const std::string& primary = before.topology.database->primary; is_among(primary, options.move_to))
+  if (const std::string& primary = before.topology.database->primary; deploy::is_among(primary, options.move_to))
     return wrong_usage(translated("{} is the primary now: move the database to other hosts", primary));
   if (const auto last = before.records.last_good(); !last) return fail(last.error());
   TRY(const std::string text, deploy::with_database_on(before.text, before.topology, options.move_to));

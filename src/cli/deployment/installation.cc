@@ -257,7 +257,7 @@ Result<> must_keep_the_archive(const Installation& installation) {
     if (record.state.empty() && record.operation != kMoveOfDatabase) continue;
     const Path file = installation.records.topology_of(record.number);
     const auto before = deploy::read_topology(read_file(file).value_or(""), file.string());
-    if (!before || !before->database || is_among(database->primary, deploy::hosts_of(*before->database))) break;
+    if (!before || !before->database || deploy::is_among(database->primary, deploy::hosts_of(*before->database))) break;
     return fail(
         Code::conflict,
         translated("{0} does not have the archive, which is on {1}. Leave {1} as the primary in the topology, and run: "

@@ -125,7 +125,8 @@ Stages database_move(const DesiredState& after, const Topology& before) {
 
 Stages after_database_move(const DesiredState& after) {
   Stages stages = stages_of(after);
-  std::ranges::stable_partition(stages, [](const Stage& stage) { return stage.name != kRemovedServicesStage; });
+  const auto removal = std::ranges::find(stages, kRemovedServicesStage, &Stage::name);
+  std::rotate(removal, removal + 1, stages.end());
   return stages;
 }
 
