@@ -112,8 +112,8 @@ struct Archive::Impl {
 
   // The position of an archive that ends at `at`. requires: `reading` is locked
   Result<Position> position_at(const state::FeedPosition& at) const {
-    TRY(const state::FeedBatch missing, feed.read(at, {.releases = 1}, {}));
     TRY(const state::FeedNewest here, feed.newest({}));
+    TRY(const state::FeedBatch missing, feed.read(at, {.releases = 1}, {}));
     Position position{.cluster_id = here.cluster_id, .at = at, .written = at, .revision = here.revision};
     const auto lacks = [&](Revision revision) {
       if (revision != 0) position.revision = std::min(position.revision, revision - 1);

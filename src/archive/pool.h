@@ -5,6 +5,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -85,12 +86,17 @@ class Pool::Lease {
 template <class Body>
 auto Pool::with(std::size_t server, const Limit& limit, const Body& body)
     -> decltype(body(std::declval<Connection&>())) {
-  return guarded(servers()[server].to_string(), [&]() -> decltype(body(std::declval<Connection&>())) {
+  const std::string where = servers()[server].to_string();
+  auto result = guarded(where, [&]() -> decltype(body(std::declval<Connection&>())) {
     Lease lease = take(server, limit);
     auto answer = body(*lease);
     if (answer) lease.set_reusable();
     return answer;
   });
+  // libpq would blame the server for the connection that the watchdog has closed.
+  if (!result && result.error().code == Code::unavailable && clock_.now() >= limit.until)
+    result.error().message = "PostgreSQL at " + where + " does not answer in time";
+  return result;
 }
 
 }  // namespace cc::archive

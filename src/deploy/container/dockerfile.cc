@@ -5,7 +5,6 @@
 #include "base/text/text.h"
 #include "deploy/container/container.h"
 #include "deploy/container/container_services.h"
-#include "deploy/files/node_service.h"
 
 namespace cc::deploy {
 namespace {

@@ -6,7 +6,6 @@
 #include <fmt/ranges.h>
 
 #include "deploy/files/cache.h"
-#include "deploy/files/node_service.h"
 #include "deploy/steps/shell_script.h"
 #include "deploy/topology/ports.h"
 

@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "deploy/files/node_service.h"
 
 namespace cc::deploy {
 namespace {
