@@ -296,7 +296,7 @@ monitoring:
   EXPECT_EQ(monitoring.targets.at(0).labels.at("team"), "shop");
   EXPECT_EQ(monitoring.rules.at(0).duration, "10m");
   EXPECT_EQ(monitoring.routes.at(0).routes.at(0).group_by.at(0), "host");
-  EXPECT_EQ(monitoring.dashboards.at(0).refresh, "1m");
+  EXPECT_EQ(monitoring.dashboards.at(0).refresh, std::chrono::minutes(1));
 }
 
 TEST(Topology, ReportsErrorsInItsMonitoringSection) {
