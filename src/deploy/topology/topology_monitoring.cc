@@ -31,12 +31,12 @@ Result<Type> type_of(std::string_view text) {
 // A duration as Prometheus and Alertmanager read it: whole numbers with units, from the largest, such as "1h30m".
 std::optional<std::chrono::milliseconds> prometheus_duration(std::string_view text) {
   using namespace std::chrono_literals;
-  constexpr std::array<std::pair<std::string_view, std::chrono::milliseconds>, 7> kUnits{
+  constexpr std::array<std::pair<std::string_view, std::chrono::milliseconds>, 7> kTimeUnits{
       {{"y", 365 * 24h}, {"w", 7 * 24h}, {"d", 24h}, {"h", 1h}, {"m", 1min}, {"s", 1s}, {"ms", 1ms}}};
   if (text.empty()) return {};
   std::chrono::milliseconds sum{0};
   if (text == "0") return sum;
-  for (const auto& [name, unit] : kUnits) {
+  for (const auto& [name, unit] : kTimeUnits) {
     constexpr std::string_view kDigits = "0123456789";
     constexpr std::size_t kMostDigits = 8;  // the sum cannot overflow
     const std::size_t digits = text.find_first_not_of(kDigits);
