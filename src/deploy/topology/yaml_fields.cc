@@ -1,6 +1,5 @@
 #include "deploy/topology/yaml_fields.h"
 
-#include <algorithm>
 #include <charconv>
 #include <optional>
 
@@ -89,10 +88,8 @@ std::string YamlFields::yaml(std::string_view name) {
   return node.IsDefined() ? YAML::Dump(node) : "";
 }
 
-bool YamlFields::has(std::string_view name) const {
-  return std::ranges::any_of(mapping_, [&](const auto& each) {
-    return each.first.IsScalar() && each.first.Scalar() == name && !each.second.IsNull();
-  });
+bool YamlFields::has(std::string_view name) {
+  return member(name).IsDefined();
 }
 
 void YamlFields::wrong(std::string_view name, std::string_view message) {
@@ -101,7 +98,6 @@ void YamlFields::wrong(std::string_view name, std::string_view message) {
 
 void YamlFields::require(std::string_view name, std::string_view example) {
   if (has(name)) return;
-  asked_.emplace(name);
   errors_.add_at(place_of(name), fmt::format("{} is missing; example: {}", place_of(name), example));
 }
 

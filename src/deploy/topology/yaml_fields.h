@@ -68,7 +68,7 @@ class YamlFields {
   // Returns the member's value as YAML text.
   std::string yaml(std::string_view name);
 
-  bool has(std::string_view name) const;
+  bool has(std::string_view name);  // also makes the key a known one
   void require(std::string_view name, std::string_view example);
   // Call the function for the nested mappings, or not at all if there are none.
   bool section(std::string_view name, const std::function<void(YamlFields&)>& read_it);
