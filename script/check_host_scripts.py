@@ -43,6 +43,15 @@ def needs_of(name, functions, callers=()):
     return needs - set(own)
 
 
+def variables_in(text, providers):
+    """The variables that this C++ code sets, also through the functions that it calls."""
+    names = set(VARIABLE.findall(text))
+    for name, body in providers.items():
+        if f"{name}(" in text:
+            names |= variables_in(body, {other: each for other, each in providers.items() if other != name})
+    return names
+
+
 def main():
     problems = set()
     scripts = {file.stem: functions_of(file, problems) for file in SCRIPTS.glob("*.sh")}
@@ -54,9 +63,9 @@ def main():
     providers = {}
     for text in sources.values():
         for found in PROVIDER.finditer(text):
-            providers.setdefault(found[1], set()).update(VARIABLE.findall(found[0]))
+            providers[found[1]] = providers.get(found[1], "") + found[0]
     for path, text in sources.items():
-        given = set(VARIABLE.findall(text)).union(*(names for each, names in providers.items() if f"{each}(" in text))
+        given = variables_in(text, providers)
         for file, function in CALL.findall(text):
             if function not in scripts.get(file, {}):
                 problems.add(f"{path}: there is no function {function} in {file}.sh")
@@ -66,7 +75,7 @@ def main():
         # The files for containers do not run on hosts.
         if str(path).startswith(("src/deploy/", "src/cli/deployment/", "src/drill/")) and "container" not in str(path):
             for number, line in enumerate((ROOT / path).read_text().splitlines(), 1):
-                if SHELL.search(line.split("// ")[0]) and not path.name.startswith(("shell_script", "connection")):
+                if SHELL.search(line.split("// ")[0]) and path.name != "shell_script.cc":
                     problems.add(f"{path}:{number}: shell belongs in src/deploy/scripts")
     in_cpp = set(re.findall(r'"(\w+)"', "".join(sources.values())))
     in_shell = {word for each in scripts.values() for body in each.values() for word in re.findall(r"\w+", body)}

@@ -356,11 +356,6 @@ std::string without_secrets(std::string text, const Topology& topology) {
   return text;
 }
 
-std::string as_node() {
-  return fmt::format("cd /\nas_node() {{ local binary=$1; shift; runuser -u {} -- \"$binary\" \"$@\" --config {}; }}\n",
-                     kServiceUser, kServiceSettings);
-}
-
 ShellVariables node_variables() {
   return {{"binary", std::string(kBinary)},
           {"node_unit", std::string(kServiceUnit)},

@@ -31,8 +31,4 @@ std::string leader_check_script(const NodeService& app);
 // containers.
 std::string without_secrets(std::string text, const Topology& topology);
 
-// A shell function: "as_node BINARY ARGUMENTS" runs a command as the node's user, with its settings, in any working
-// directory.
-std::string as_node();
-
 }  // namespace cc::deploy

@@ -200,8 +200,8 @@ namespace {
 
 CheckResult judge(Connection& connection, const Probe& probe, const Clock& clock) {
   CheckResult finding{.host = probe.host, .check = probe.name, .message = {}};
-  const auto ran =
-      connection.run(as_root(fmt::format("(\n{}\n) 2>&1\n", probe.script)), {clock, clock.now() + kComponentTimeout});
+  const auto ran = connection.run(as_root(host_script("steps", "run_probe", {{"probe", probe.script}})),
+                                  {clock, clock.now() + kComponentTimeout});
   if (!ran) {
     finding.verdict = Verdict::not_tested;
     finding.message = ran.error().message;

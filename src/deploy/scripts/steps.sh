@@ -32,6 +32,12 @@ run_action() {
   return 1
 }
 
+# A test of `verify`, which ends at the first command that fails.
+run_probe() {
+  : "${probe?}"
+  (eval "$probe") 2>&1
+}
+
 print_file() {
   : "${file?}"
   cat "$file"

@@ -63,12 +63,12 @@ run_with_updates() {
 }
 
 # A check of the installation's health between two hosts, as a step. $probe: its script.
-check_probe() {
+check_gate() {
   : "${probe?}"
   (eval "$probe") >/dev/null 2>&1 || pending 'will be checked'
 }
 
-run_probe() {
+pass_gate() {
   : "${probe?}"
   (eval "$probe") >&2
 }

@@ -39,8 +39,8 @@ Stage gate(const Topology& topology, const Secrets& secrets, const std::string& 
   for (const Probe& probe : health_gates(topology, secrets)) {
     stage.steps.push_back({.host = probe.host,
                            .name = probe.name,
-                           .check = host_script("updates", "check_probe", {{"probe", probe.script}}),
-                           .action = host_script("updates", "run_probe", {{"probe", probe.script}}),
+                           .check = host_script("updates", "check_gate", {{"probe", probe.script}}),
+                           .action = host_script("updates", "pass_gate", {{"probe", probe.script}}),
                            .undo = ""});
   }
   return stage;
