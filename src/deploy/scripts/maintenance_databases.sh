@@ -116,10 +116,10 @@ maintain_archive() {
   incomplete=$(incomplete_indexes)
   bloated=$(bloated_indexes)
   partition=$(missing_partition)
+  [[ -z "$partition" ]] || create_partition
   for each in $tables; do archive_sql "VACUUM (ANALYZE, SKIP_LOCKED) $each"; done
   for each in $incomplete; do archive_sql "DROP INDEX CONCURRENTLY IF EXISTS $each"; done
   for each in $bloated; do archive_sql "REINDEX INDEX CONCURRENTLY $each"; done
-  [[ -z "$partition" ]] || create_partition
   archive_sql 'SELECT pg_stat_force_next_flush()' >/dev/null
   sleep 1
 }
