@@ -32,6 +32,7 @@ restore_original_files() {
       original=$kept/runs/$number$file
       if [[ -e "$original.written" || -e "$original" ]]; then break; fi
     done
+    [[ -d "${file%/*}" ]] || continue # such as that of an earlier PostgreSQL
     if [[ -e "$original" ]]; then cp -p "$original" "$file"; else rm -f "$file"; fi
   done <"$kept/written"
   systemctl daemon-reload
