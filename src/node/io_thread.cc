@@ -1,5 +1,7 @@
 #include "node/io_thread.h"
 
+#include <pthread.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -247,7 +249,10 @@ void IoThread::run() {
     server->start();
   if (metrics_server_) metrics_server_->start();
   if (nacos_server_) nacos_server_->start();
-  thread_ = std::thread([this] { io_.run(); });
+  thread_ = std::thread([this] {
+    ::pthread_setname_np(::pthread_self(), server_->port() == 0 ? "cc-background" : "cc-io");
+    io_.run();
+  });
 }
 
 void IoThread::post_message(MessagePtr message, std::function<void()> taken) {

@@ -1,0 +1,51 @@
+"""Expensive requests take their time from other threads than those that answer reads."""
+
+import collections
+import pathlib
+
+import pytest
+
+from client import log_in
+from expensive_requests import FOLDER, create_application, expensive_requests, responses_to
+from node import Node
+
+# Nearly all the work of these is the small part that every request has, and that stays on the I/O thread.
+CHEAP = {"instances", "Consul, a large value"}
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory):
+    node = Node(tmp_path_factory.mktemp("shared"), server_workers=1, protocols_nacos="true").start()
+    yield node
+    node.stop()
+    node.check_log()
+
+
+@pytest.fixture(scope="module")
+def access_key(admin):
+    return create_application(admin)
+
+
+def processor_time(node):
+    """Nanoseconds by name of the thread."""
+    used = collections.Counter()
+    for thread in pathlib.Path(f"/proc/{node.process.pid}/task").iterdir():
+        used[(thread / "comm").read_text().strip()] += int((thread / "schedstat").read_text().split()[0])
+    return used
+
+
+# CI runs this file without a SANITIZER, which would make it take minutes.
+@pytest.mark.parametrize("name", sorted(expensive_requests().keys() - CHEAP))
+def test_io_thread_does_little_of_the_work(node, access_key, name):
+    responses = responses_to(expensive_requests()[name], node.port, access_key)
+    before = processor_time(node)
+    while (used := processor_time(node) - before).total() < 50e6:
+        next(responses)
+    assert 0 < used["cc-io"] < used.total() / 3, used
+
+
+def test_request_that_moves_to_a_background_thread_counts_once_for_the_rate_limit(make_node):
+    node = make_node(limits_requests_per_user=1)  # a burst of two
+    admin = log_in(node, checked=False)
+    admin.publish(FOLDER + "large.txt", "x" * 100_000)
+    assert admin.get(f"/v1/kv/{FOLDER}large.txt").status == 200
