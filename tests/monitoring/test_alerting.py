@@ -118,10 +118,11 @@ def test_a_node_that_dies_is_told_of_and_that_it_is_back(play, make_stack, endpo
         lambda: b'"value"' in fetch(f"{stack.prometheus.url}/api/v1/query", query='sum(up{job="config-center"}) == 3'),
         "all are up",
     )
-    table = stack.command("monitoring", "query", 'up{job="config-center"}')
+    query = ("monitoring", "query", "--prometheus", stack.prometheus.url)
+    table = stack.command(*query, 'up{job="config-center"}')
     assert ["app2", 'up{job="config-center"}', "1"] in [line.split() for line in table.splitlines()]
-    assert "no series" in stack.command("monitoring", "query", "up > 1")
-    assert "parse error" in stack.command("monitoring", "query", "up >", expect=1)
+    assert "no series" in stack.command(*query, "up > 1")
+    assert "parse error" in stack.command(*query, "up >", expect=1)
     endpoint.wait_at("/watchdog", is_of("Watchdog"), "the watchdog alert arrives")
     assert {body["commonLabels"]["alertname"] for body in endpoint.at("/operators")} <= rules.SLOW
 

@@ -72,7 +72,12 @@ Result<std::optional<monitor::AlertRules>> alert_rules_of(const Settings& settin
   auto content = is_list ? Result<std::string>(given) : read_file(given);
   if (!content) return fail(Code::invalid_argument, fmt::format("monitoring.alert_rules: {}", content.error().message));
   auto rules = monitor::parse_alert_rules(*content);
-  if (!rules) return fail(std::move(rules).error().with_context(origin));
+  if (!rules) {
+    // A list was joined into one line, which is not the line in the settings file.
+    constexpr std::string_view kFirstLine = "line 1: ";
+    if (is_list && rules.error().message.starts_with(kFirstLine)) rules.error().message.erase(0, kFirstLine.size());
+    return fail(std::move(rules).error().with_context(origin));
+  }
   std::string addresses = settings.monitoring.alert_webhooks;
   std::ranges::replace(addresses, ',', '\n');
   if (!rules->webhooks_file.empty()) {
