@@ -52,6 +52,22 @@ inhibit_rules:
   - source_matchers: ['alertname="HostDown"']
     target_matchers: ['alertname!="HostDown"']
     equal: [installation, host]
+  # Send the cause, and not its consequences.
+  - source_matchers: ['alertname="PostgresNoPrimary"']
+    target_matchers: ['alertname=~"ConfigCenterArchive(Down|Behind)"']
+    equal: [installation]
+  - source_matchers: ['alertname="ConfigCenterArchiveDown"']
+    target_matchers: ['alertname="ConfigCenterArchiveBehind"']
+    equal: [installation]
+  - source_matchers: ['alertname="RedisNoPrimary"']
+    target_matchers: ['alertname=~"ConfigCenterEdgeCopy(Down|Behind)"']
+    equal: [installation]
+  - source_matchers: ['alertname="ConfigCenterEdgeCopyDown"']
+    target_matchers: ['alertname="ConfigCenterEdgeCopyBehind"']
+    equal: [installation]
+  - source_matchers: ['alertname="LoadBalancersDown"']
+    target_matchers: ['alertname="VirtualAddressNowhere"']
+    equal: [installation]
   # Do not send a warning while a critical alert with the same name and host is active.
   - source_matchers: ['severity="critical"']
     target_matchers: ['severity="warning"']
@@ -73,7 +89,7 @@ receivers:
     slack_configs:
       - send_resolved: true
         title: "{{ .Status | toUpper }} ({{ .CommonLabels.severity }}): {{ .CommonLabels.alertname }}, {{ .CommonLabels.installation }}"
-        text: "{{ range .Alerts }}{{ .Annotations.summary }}\n{{ .Annotations.description }}\n{{ .Annotations.runbook }}\n{{ end }}"
+        text: "{{ range .Alerts }}{{ .Annotations.summary }}\n{{ .Annotations.description }}\n{{ with .Annotations.runbook_url }}Runbook: {{ . }}\n{{ end }}{{ with .Annotations.runbook_copy_url }}If the nodes are down: {{ . }}\n{{ end }}{{ end }}"
         api_url_file: /etc/prometheus/slack_url
         channel: "#operators"
   - name: on-call
@@ -82,7 +98,8 @@ receivers:
         severity: "{{ if eq .CommonLabels.severity \"critical\" }}critical{{ else }}warning{{ end }}"
         description: "{{ (index .Alerts 0).Annotations.summary }}{{ if gt (len .Alerts) 1 }} (and more: {{ len .Alerts }} in all){{ end }}"
         details:
-          runbook: "{{ .CommonAnnotations.runbook }}"
+          runbook: "{{ (index .Alerts 0).Annotations.runbook_url }}"
+          runbook_copy: "{{ (index .Alerts 0).Annotations.runbook_copy_url }}"
         routing_key_file: /etc/prometheus/pagerduty_key
   - name: watchdog
     webhook_configs:

@@ -1,5 +1,5 @@
 # Alerting rules for the requests of clients. Written by config-center deploy: add your own rules in
-# /etc/prometheus/custom.d. Each alert has its page in docs/runbooks.
+# /etc/prometheus/custom.d.
 groups:
   - name: config-center-clients
     rules:
@@ -14,7 +14,8 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the requests to {{ $labels.host }} fail"
           description: "They get a status of 5xx. For the routes, see config_center_http_requests_total; for the reason: journalctl -u config-center"
-          runbook: docs/runbooks/ConfigCenterErrors.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcentererrors"
+          runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#configcentererrors"
 
       - alert: ConfigCenterSlowRequests
         expr: >-
@@ -26,7 +27,8 @@ groups:
         annotations:
           summary: "Requests to {{ $labels.host }} take {{ $value | humanizeDuration }}"
           description: "This is the 99th percentile, without long polls and logins."
-          runbook: docs/runbooks/ConfigCenterSlowRequests.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterslowrequests"
+          runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#configcenterslowrequests"
 
       - alert: ConfigCenterWatchersLate
         expr: instance:config_center_watch_delay_seconds:p99_rate5m > 1
@@ -36,7 +38,8 @@ groups:
         annotations:
           summary: "Watchers on {{ $labels.host }} are notified {{ $value | humanizeDuration }} late"
           description: "This is the time from a commit until the last watcher has its response. There are too many watchers on this node, or its CPUs are busy."
-          runbook: docs/runbooks/ConfigCenterWatchersLate.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterwatcherslate"
+          runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#configcenterwatcherslate"
 
       - alert: ConfigCenterConnectionsNearLimit
         expr: config_center_http_connections / config_center_http_connections_max > 0.8
@@ -46,7 +49,8 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the connections of {{ $labels.host }} are in use"
           description: "Connections above server.max_connections get 503. Raise it, add nodes, or find the clients that open so many connections."
-          runbook: docs/runbooks/ConfigCenterConnectionsNearLimit.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterconnectionsnearlimit"
+          runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#configcenterconnectionsnearlimit"
 
       - alert: ConfigCenterFailedLogins
         expr: sum by (job) (increase(config_center_logins_total{outcome!="done"}[10m])) > 50
@@ -56,7 +60,8 @@ groups:
         annotations:
           summary: "{{ $value | humanize }} logins failed in ten minutes"
           description: "Possible causes are guessed passwords, or a program with an old secret. For users and addresses: config-center audit --action login"
-          runbook: docs/runbooks/ConfigCenterFailedLogins.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterfailedlogins"
+          runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#configcenterfailedlogins"
 
       - alert: ConfigCenterPermissionDenials
         expr: sum by (job) (increase(config_center_permission_denials_total[10m])) > 100
@@ -66,7 +71,8 @@ groups:
         annotations:
           summary: "{{ $value | humanize }} requests were refused for lack of permission in ten minutes"
           description: "A user tries forbidden actions, or a program needs another role. For details: config-center audit --outcome permission_denied"
-          runbook: docs/runbooks/ConfigCenterPermissionDenials.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterpermissiondenials"
+          runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#configcenterpermissiondenials"
 
       - alert: ConfigCenterUnusualDeletes
         expr: >-
@@ -79,7 +85,8 @@ groups:
         annotations:
           summary: "{{ $value | humanize }} configs were deleted in {{ $labels.environment }} within an hour"
           description: "This is more than ten times the usual number. For the user: config-center audit --action config.delete. Deleted configs can be rolled back."
-          runbook: docs/runbooks/ConfigCenterUnusualDeletes.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterunusualdeletes"
+          runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#configcenterunusualdeletes"
 
       - alert: ConfigCenterNotificationsFail
         expr: max by (job) (config_center_notifications_failing_receivers) > 0
@@ -89,4 +96,5 @@ groups:
         annotations:
           summary: "Receivers that do not accept notifications: {{ $value }}"
           description: "Messages are retried, and marked as failed after notifications.give_up_after. For receivers and reasons: config-center notify list"
-          runbook: docs/runbooks/ConfigCenterNotificationsFail.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenternotificationsfail"
+          runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#configcenternotificationsfail"

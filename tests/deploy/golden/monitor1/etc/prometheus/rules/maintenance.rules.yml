@@ -1,5 +1,5 @@
 # Alerting rules for maintenance. Written by config-center deploy: add your own rules in
-# /etc/prometheus/custom.d. Each alert has its page in docs/runbooks.
+# /etc/prometheus/custom.d.
 groups:
   - name: maintenance
     rules:
@@ -13,7 +13,8 @@ groups:
         annotations:
           summary: "The maintenance of the data folder on {{ $labels.host }} has failed"
           description: "Possible causes include a damaged index. The log of the node shows the reason."
-          runbook: docs/runbooks/ConfigCenterMaintenanceFails.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcentermaintenancefails"
+          runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#configcentermaintenancefails"
 
       - alert: ConfigCenterHostNotMaintained
         # Only hosts that have had maintenance before.
@@ -25,4 +26,5 @@ groups:
         annotations:
           summary: "The last maintenance of {{ $labels.host }} was {{ $value | humanizeDuration }} ago"
           description: "Its security updates are not installed, and old files are not deleted."
-          runbook: docs/runbooks/ConfigCenterHostNotMaintained.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterhostnotmaintained"
+          runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#configcenterhostnotmaintained"

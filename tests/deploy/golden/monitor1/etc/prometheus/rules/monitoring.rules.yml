@@ -1,5 +1,5 @@
 # Alerting rules for the monitoring itself. Written by config-center deploy: add your own rules in
-# /etc/prometheus/custom.d. Each alert has its page in docs/runbooks.
+# /etc/prometheus/custom.d.
 groups:
   - name: monitoring
     rules:
@@ -11,18 +11,22 @@ groups:
         annotations:
           summary: "Alerting works (test)"
           description: "This alert always fires. Send it to a service that notifies you if it stops: then Prometheus, Alertmanager or the delivery has failed."
-          runbook: docs/runbooks/Watchdog.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#watchdog"
+          runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#watchdog"
 
       - alert: ComponentDown
+        # The `up` of a Sentinel is that of a Redis exporter, which has its own alert.
         expr: >-
-          up{job!~"config-center|node"} == 0 or pg_up == 0 or redis_up == 0 or (up{job="node"} == 0 and on (host) max by (host) (up) == 1)
+          up{job!~"config-center|node|sentinel"} == 0 or pg_up == 0 or redis_up == 0
+            or (up{job="node"} == 0 and on (host) up{job!="sentinel"} == 1)
         for: 2m
         labels:
           severity: warning
         annotations:
           summary: "{{ $labels.job }} on {{ $labels.host }} is down"
           description: "{{ $labels.instance }} has not responded for two minutes, or the program that it monitors is down."
-          runbook: docs/runbooks/ComponentDown.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#componentdown"
+          runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#componentdown"
 
       - alert: PrometheusReloadFailed
         expr: prometheus_config_last_reload_successful == 0
@@ -32,7 +36,8 @@ groups:
         annotations:
           summary: "Prometheus has refused its new configuration"
           description: "It continues with the previous one. For the error: promtool check config /etc/prometheus/prometheus.yml"
-          runbook: docs/runbooks/PrometheusReloadFailed.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#prometheusreloadfailed"
+          runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#prometheusreloadfailed"
 
       - alert: PrometheusRulesFail
         expr: >-
@@ -43,7 +48,8 @@ groups:
         annotations:
           summary: "Prometheus on {{ $labels.host }} cannot evaluate rules of {{ $labels.rule_group }}"
           description: "Their alerts cannot fire. The page /rules of Prometheus shows the error. To check your own file: promtool check rules"
-          runbook: docs/runbooks/PrometheusRulesFail.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#prometheusrulesfail"
+          runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#prometheusrulesfail"
 
       - alert: PrometheusNoAlertmanager
         expr: prometheus_notifications_alertmanagers_discovered < 1
@@ -53,7 +59,8 @@ groups:
         annotations:
           summary: "Prometheus has no Alertmanager"
           description: "No alerts are sent. Check components.alertmanager in topology.yaml, and whether it is deployed."
-          runbook: docs/runbooks/PrometheusNoAlertmanager.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#prometheusnoalertmanager"
+          runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#prometheusnoalertmanager"
 
       - alert: PrometheusNotificationsDropped
         expr: sum by (job, host, instance) (increase(prometheus_notifications_dropped_total[10m])) > 0
@@ -63,7 +70,8 @@ groups:
         annotations:
           summary: "Prometheus on {{ $labels.host }} has dropped {{ $value | humanize }} alerts"
           description: "Alertmanager does not respond, or is too slow. These alerts were not sent."
-          runbook: docs/runbooks/PrometheusNotificationsDropped.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#prometheusnotificationsdropped"
+          runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#prometheusnotificationsdropped"
 
       - alert: AlertmanagerReloadFailed
         expr: alertmanager_config_last_reload_successful == 0
@@ -73,7 +81,8 @@ groups:
         annotations:
           summary: "Alertmanager has refused its new configuration"
           description: "It continues with the previous one. For the error: amtool check-config /etc/prometheus/alertmanager.yml"
-          runbook: docs/runbooks/AlertmanagerReloadFailed.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#alertmanagerreloadfailed"
+          runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#alertmanagerreloadfailed"
 
       - alert: AlertmanagerNotificationsFail
         expr: >-
@@ -84,4 +93,5 @@ groups:
         annotations:
           summary: "Alertmanager on {{ $labels.host }} cannot send notifications with {{ $labels.integration }}"
           description: "{{ $value | humanize }} notifications failed in 15 minutes. For the reason: journalctl -u prometheus-alertmanager"
-          runbook: docs/runbooks/AlertmanagerNotificationsFail.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#alertmanagernotificationsfail"
+          runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#alertmanagernotificationsfail"

@@ -1,5 +1,5 @@
 # Alerting rules for the nodes and their Raft group. Written by config-center deploy: add your own rules in
-# /etc/prometheus/custom.d. Each alert has its page in docs/runbooks.
+# /etc/prometheus/custom.d.
 groups:
   - name: config-center
     rules:
@@ -11,7 +11,8 @@ groups:
         annotations:
           summary: "The node on {{ $labels.host }} is down"
           description: "Prometheus has not reached {{ $labels.instance }} for a minute. On the host: journalctl -u config-center"
-          runbook: docs/runbooks/ConfigCenterNodeDown.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenternodedown"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenternodedown"
 
       - alert: ConfigCenterNotMonitored
         expr: absent(up{job="config-center"})
@@ -21,7 +22,8 @@ groups:
         annotations:
           summary: "No node is monitored"
           description: "Prometheus has no targets in the job config-center, so no other alert of the nodes can fire. Check its targets and /etc/prometheus/targets."
-          runbook: docs/runbooks/ConfigCenterNotMonitored.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenternotmonitored"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenternotmonitored"
 
       - alert: ConfigCenterNoLeader
         expr: config_center_raft_has_leader == 0
@@ -31,7 +33,8 @@ groups:
         annotations:
           summary: "The node on {{ $labels.host }} has no leader"
           description: "It refuses changes, and its configs can be outdated. Check that more than half of the nodes are running and connected: config-center cluster status"
-          runbook: docs/runbooks/ConfigCenterNoLeader.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenternoleader"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenternoleader"
 
       - alert: ConfigCenterTwoLeaders
         expr: sum by (job) (config_center_raft_role{role="leader"}) > 1
@@ -41,20 +44,23 @@ groups:
         annotations:
           summary: "{{ $value }} nodes are leaders"
           description: "Only one of them can have a majority. This also happens if nodes of two clusters are in the same job. Check each node: config-center cluster status"
-          runbook: docs/runbooks/ConfigCenterTwoLeaders.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcentertwoleaders"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcentertwoleaders"
 
       - alert: ConfigCenterQuorumAtRisk
+        # Without the labels of the leader: it is healthy, and a new leader must not restart the waiting time.
         expr: >-
-          config_center_raft_voters_reachable
+          max by (job) (config_center_raft_voters_reachable
               <= ignoring (membership) floor(config_center_raft_members{membership="voter"} / 2) + 1
-            and ignoring (membership) config_center_raft_members{membership="voter"} > 2
+            and ignoring (membership) config_center_raft_members{membership="voter"} > 2)
         for: 2m
         labels:
           severity: critical
         annotations:
           summary: "If one more node fails, changes are impossible"
-          description: "The leader on {{ $labels.host }} reaches {{ $value }} voters, including itself, which is the smallest majority. Restart the other nodes: config-center cluster status"
-          runbook: docs/runbooks/ConfigCenterQuorumAtRisk.md
+          description: "The leader reaches {{ $value }} voters, including itself, which is the smallest majority. Restart the other nodes: config-center cluster status"
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterquorumatrisk"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenterquorumatrisk"
 
       - alert: ConfigCenterLeaderChangesOften
         expr: >-
@@ -65,17 +71,20 @@ groups:
         annotations:
           summary: "There were {{ $value }} elections in 15 minutes"
           description: "Each election stops changes for about a second. The network between the nodes, their disks or their CPUs are too slow for raft.election_timeout."
-          runbook: docs/runbooks/ConfigCenterLeaderChangesOften.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterleaderchangesoften"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenterleaderchangesoften"
 
       - alert: ConfigCenterStale
-        expr: config_center_stale == 1
+        # A node without a leader has an alert of its own.
+        expr: config_center_stale == 1 unless config_center_raft_has_leader == 0
         for: 1m
         labels:
           severity: warning
         annotations:
           summary: "The node on {{ $labels.host }} can serve outdated configs"
           description: "It has no contact with a leader, or needs long to fetch what it has missed. Other nodes can have acknowledged newer changes."
-          runbook: docs/runbooks/ConfigCenterStale.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterstale"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenterstale"
 
       - alert: ConfigCenterClockWrong
         expr: config_center_clock_ahead_seconds != 0
@@ -85,27 +94,34 @@ groups:
         annotations:
           summary: "The clock of {{ $labels.host }} is wrong"
           description: "It differs by {{ $value | humanizeDuration }} from those of the other nodes. Synchronise it: timedatectl"
-          runbook: docs/runbooks/ConfigCenterClockWrong.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterclockwrong"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenterclockwrong"
 
       - alert: ConfigCenterPeerUnreachable
-        expr: config_center_raft_peer_reachable == 0
+        # A node that is down has an alert of its own.
+        expr: >-
+          max by (job, peer) (config_center_raft_peer_reachable) == 0
+            unless on (job, peer) label_replace(
+              last_over_time(config_center_info[1d]) and on (job, instance) up == 0, "peer", "$1", "node_id", "(.*)")
         for: 2m
         labels:
           severity: warning
         annotations:
           summary: "The leader does not reach node {{ $labels.peer }}"
-          description: "The leader on {{ $labels.host }} has had no response for two minutes. If that node is running, check the network between them."
-          runbook: docs/runbooks/ConfigCenterPeerUnreachable.md
+          description: "The leader has had no response for two minutes. If that node is running, check the network between them."
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterpeerunreachable"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenterpeerunreachable"
 
       - alert: ConfigCenterFollowerBehind
-        expr: config_center_raft_peer_lag > 1000 and config_center_raft_peer_reachable == 1
+        expr: max by (job, peer) (config_center_raft_peer_lag > 1000 and config_center_raft_peer_reachable == 1)
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: "Node {{ $labels.peer }} is {{ $value }} entries behind"
           description: "It is reachable, but does not catch up. Its disk or CPU is too slow, or it is receiving a snapshot."
-          runbook: docs/runbooks/ConfigCenterFollowerBehind.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterfollowerbehind"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenterfollowerbehind"
 
       - alert: ConfigCenterCommitSlow
         expr: instance:config_center_commit_duration_seconds:p99_rate5m > 0.5
@@ -115,7 +131,8 @@ groups:
         annotations:
           summary: "Changes on {{ $labels.host }} take {{ $value | humanizeDuration }}"
           description: "This is the 99th percentile of the time from the proposal until the change is served. Check the disks and the network between the nodes."
-          runbook: docs/runbooks/ConfigCenterCommitSlow.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcentercommitslow"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcentercommitslow"
 
       - alert: ConfigCenterLogWriteSlow
         expr: instance:config_center_log_write_duration_seconds:p99_rate5m > 0.1
@@ -125,7 +142,8 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.host }} takes {{ $value | humanizeDuration }} to write the log"
           description: "This is the 99th percentile. A slow disk of the leader delays all changes."
-          runbook: docs/runbooks/ConfigCenterLogWriteSlow.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterlogwriteslow"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenterlogwriteslow"
 
       - alert: ConfigCenterLogTrouble
         expr: config_center_log_trouble == 1
@@ -135,7 +153,8 @@ groups:
         annotations:
           summary: "The node on {{ $labels.host }} cannot write its log"
           description: "Its disk is full or broken. The node continues to serve reads, and retries. On the host: journalctl -u config-center"
-          runbook: docs/runbooks/ConfigCenterLogTrouble.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterlogtrouble"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenterlogtrouble"
 
       - alert: ConfigCenterStateReplaced
         expr: time() - (config_center_state_replaced_timestamp_seconds > 0) < 3600
@@ -145,7 +164,8 @@ groups:
         annotations:
           summary: "The node on {{ $labels.host }} had a damaged or differing state"
           description: "It stopped serving that state, and fetches another one by itself. The reason is in damaged-state/reason in its data folder."
-          runbook: docs/runbooks/ConfigCenterStateReplaced.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterstatereplaced"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenterstatereplaced"
 
       - alert: ConfigCenterNodesDiffer
         expr: config_center_state_differing_nodes > 0
@@ -155,7 +175,8 @@ groups:
         annotations:
           summary: "The node on {{ $labels.host }} has other results than another node"
           description: "The difference was not repaired. Clients may get different answers from the nodes."
-          runbook: docs/runbooks/ConfigCenterNodesDiffer.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenternodesdiffer"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenternodesdiffer"
 
       - alert: ConfigCenterDiskLow
         expr: config_center_disk_free_bytes < 2 * config_center_disk_free_min_bytes
@@ -165,7 +186,8 @@ groups:
         annotations:
           summary: "The node on {{ $labels.host }} will soon refuse changes"
           description: "{{ $value | humanize1024 }}B are free on the disk with its data. Below server.min_free_disk, the node refuses changes."
-          runbook: docs/runbooks/ConfigCenterDiskLow.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterdisklow"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenterdisklow"
 
       - alert: ConfigCenterRestarts
         expr: changes(process_start_time_seconds{job="config-center"}[30m]) > 2
@@ -175,7 +197,8 @@ groups:
         annotations:
           summary: "The node on {{ $labels.host }} has started {{ $value }} times in half an hour"
           description: "It crashes, or another program restarts it. On the host: journalctl -u config-center"
-          runbook: docs/runbooks/ConfigCenterRestarts.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterrestarts"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenterrestarts"
 
       - alert: ConfigCenterFileDescriptorsNearLimit
         expr: process_open_fds{job="config-center"} / process_max_fds{job="config-center"} > 0.8
@@ -185,7 +208,8 @@ groups:
         annotations:
           summary: "The node on {{ $labels.host }} uses {{ $value | humanizePercentage }} of its file descriptors"
           description: "Each connection uses one. At the limit, new connections are refused: raise LimitNOFILE, or find the clients that open so many connections."
-          runbook: docs/runbooks/ConfigCenterFileDescriptorsNearLimit.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterfiledescriptorsnearlimit"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenterfiledescriptorsnearlimit"
 
       - alert: ConfigCenterVersionsDiffer
         expr: count by (job) (count by (job, version) (config_center_info)) > 1
@@ -195,7 +219,8 @@ groups:
         annotations:
           summary: "Nodes run {{ $value }} different versions"
           description: "An upgrade is incomplete, or one node was not upgraded: config-center status -t topology.yaml"
-          runbook: docs/runbooks/ConfigCenterVersionsDiffer.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterversionsdiffer"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenterversionsdiffer"
 
       - alert: ConfigCenterCertificateExpiring
         expr: config_center_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
@@ -205,4 +230,5 @@ groups:
         annotations:
           summary: "A certificate on {{ $labels.host }} expires in {{ $value | humanizeDuration }}"
           description: "It is used for {{ $labels.use }}. Replace its file, then: systemctl reload config-center"
-          runbook: docs/runbooks/ConfigCenterCertificateExpiring.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcentercertificateexpiring"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcentercertificateexpiring"

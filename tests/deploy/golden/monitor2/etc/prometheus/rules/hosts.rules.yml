@@ -1,17 +1,19 @@
 # Alerting rules for the hosts. Written by config-center deploy: add your own rules in
-# /etc/prometheus/custom.d. Each alert has its page in docs/runbooks.
+# /etc/prometheus/custom.d.
 groups:
   - name: hosts
     rules:
       - alert: HostDown
-        expr: max by (host) (up) == 0 and on (host) up{job="node"}
+        # A Sentinel can be queried through the exporter of another host, so its `up` says nothing about its own host.
+        expr: max by (host) (up{job!="sentinel"}) == 0 and on (host) up{job="node"}
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: "The host {{ $labels.host }} is down"
           description: "No program on it has responded to Prometheus for a minute. Check the machine and its network."
-          runbook: docs/runbooks/HostDown.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#hostdown"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#hostdown"
 
       - alert: DiskNearlyFull
         expr: >-
@@ -22,7 +24,8 @@ groups:
         annotations:
           summary: "{{ $labels.mountpoint }} on {{ $labels.host }} is nearly full"
           description: "{{ $value | humanizePercentage }} of it is free. A node refuses changes below server.min_free_disk; PostgreSQL and Redis stop."
-          runbook: docs/runbooks/DiskNearlyFull.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#disknearlyfull"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#disknearlyfull"
 
       - alert: DiskFillingUp
         expr: >-
@@ -34,7 +37,8 @@ groups:
         annotations:
           summary: "{{ $labels.mountpoint }} on {{ $labels.host }} will be full within a day"
           description: "This assumes the growth of the last six hours. For large folders: du -xh --max-depth=2 {{ $labels.mountpoint }} | sort -h | tail"
-          runbook: docs/runbooks/DiskFillingUp.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#diskfillingup"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#diskfillingup"
 
       - alert: DiskOutOfFiles
         expr: >-
@@ -45,18 +49,21 @@ groups:
         annotations:
           summary: "{{ $labels.mountpoint }} on {{ $labels.host }} is running out of inodes"
           description: "{{ $value | humanizePercentage }} of its inodes are free. A program creates very many small files."
-          runbook: docs/runbooks/DiskOutOfFiles.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#diskoutoffiles"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#diskoutoffiles"
 
       - alert: DiskReadOnly
         expr: >-
-          node_filesystem_readonly{fstype!~"tmpfs|ramfs|overlay|squashfs|iso9660|fuse.*"} == 1 and node_filesystem_readonly{fstype!~"tmpfs|ramfs|overlay|squashfs|iso9660|fuse.*"} offset 10m == 0
+          node_filesystem_readonly{fstype!~"tmpfs|ramfs|overlay|squashfs|iso9660|fuse.*"} == 1
+            and min_over_time(node_filesystem_readonly[1d]) == 0
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: "{{ $labels.mountpoint }} on {{ $labels.host }} has become read-only"
           description: "The system does this when a disk fails. On the host: dmesg | tail -50"
-          runbook: docs/runbooks/DiskReadOnly.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#diskreadonly"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#diskreadonly"
 
       - alert: HostMemoryLow
         expr: instance:node_memory_used:ratio > 0.9
@@ -66,7 +73,8 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the memory of {{ $labels.host }} is in use"
           description: "When no memory is left, the system kills a process. For the largest ones: ps aux --sort=-rss | head"
-          runbook: docs/runbooks/HostMemoryLow.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#hostmemorylow"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#hostmemorylow"
 
       - alert: HostBusy
         expr: instance:node_cpu_busy:ratio_rate5m > 0.9
@@ -76,7 +84,8 @@ groups:
         annotations:
           summary: "The CPUs of {{ $labels.host }} are {{ $value | humanizePercentage }} busy"
           description: "Requests, elections and writes are delayed. For the process: top"
-          runbook: docs/runbooks/HostBusy.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#hostbusy"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#hostbusy"
 
       - alert: HostFileDescriptorsNearLimit
         expr: node_filefd_allocated / node_filefd_maximum > 0.8
@@ -85,8 +94,9 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.host }} uses {{ $value | humanizePercentage }} of its file descriptors"
-          description: "At the limit, no program on it can open files or connections. For the processes: lsof -n | cut -d' ' -f1 | sort | uniq -c | sort -n | tail"
-          runbook: docs/runbooks/HostFileDescriptorsNearLimit.md
+          description: "At the limit, no program on it can open files or connections. Find the process with the most files, and restart it."
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#hostfiledescriptorsnearlimit"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#hostfiledescriptorsnearlimit"
 
       - alert: HostClockSkewed
         expr: abs(node_time_seconds - timestamp(node_time_seconds)) > 2
@@ -96,7 +106,8 @@ groups:
         annotations:
           summary: "The clock of {{ $labels.host }} is {{ $value | humanizeDuration }} off"
           description: "This is the difference from the clock of Prometheus. Tokens expire at wrong times, and the audit log contains wrong times. On the host: timedatectl"
-          runbook: docs/runbooks/HostClockSkewed.md
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#hostclockskewed"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#hostclockskewed"
 
       - alert: HostClockNotSynchronised
         expr: min_over_time(node_timex_sync_status[15m]) == 0 and node_timex_maxerror_seconds >= 16
@@ -105,5 +116,6 @@ groups:
           severity: warning
         annotations:
           summary: "The clock of {{ $labels.host }} is not synchronised"
-          description: "It will drift. On the host: timedatectl; systemctl status chrony systemd-timesyncd"
-          runbook: docs/runbooks/HostClockNotSynchronised.md
+          description: "It will drift. On the host: timedatectl"
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#hostclocknotsynchronised"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#hostclocknotsynchronised"

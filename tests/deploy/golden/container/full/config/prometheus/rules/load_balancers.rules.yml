@@ -1,5 +1,5 @@
 # Alerting rules for the load balancers. Written by config-center deploy: add your own rules in
-# /etc/prometheus/custom.d. Each alert has its page in docs/runbooks.
+# /etc/prometheus/custom.d.
 groups:
   - name: load-balancers
     rules:
@@ -11,27 +11,30 @@ groups:
         annotations:
           summary: "No load balancer is running"
           description: "Clients cannot use the virtual address. On the hosts: journalctl -u haproxy -u keepalived"
-          runbook: docs/runbooks/LoadBalancersDown.md
+          runbook_url: "https://localhost:8848/docs/runbooks.html#loadbalancersdown"
 
       - alert: LoadBalancerNoNodes
-        expr: haproxy_backend_active_servers{proxy="nodes"} == 0
+        expr: count by (job) (haproxy_backend_active_servers{proxy="nodes"} == 0)
         for: 30s
         labels:
           severity: critical
         annotations:
-          summary: "The load balancer on {{ $labels.host }} reaches no node"
-          description: "Clients get 503. Check /readyz of the nodes, and the network between them and the load balancer."
-          runbook: docs/runbooks/LoadBalancerNoNodes.md
+          summary: "Load balancers that reach no node: {{ $value }}"
+          description: "Their clients get 503. Check /readyz of the nodes, and the network between them and the load balancers."
+          runbook_url: "https://localhost:8848/docs/runbooks.html#loadbalancernonodes"
 
       - alert: LoadBalancerNodeDown
-        expr: haproxy_server_status{proxy="nodes", state="DOWN"} == 1
+        # A node that is down has an alert of its own.
+        expr: >-
+          count by (job, server) (haproxy_server_status{proxy="nodes", state="DOWN"} == 1)
+            unless on (server) label_replace(up{job="config-center"} == 0, "server", "$1", "host", "(.*)")
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "The load balancer on {{ $labels.host }} does not reach {{ $labels.server }}"
-          description: "It sends no requests to this node. If the node is running, its /readyz shows the reason."
-          runbook: docs/runbooks/LoadBalancerNodeDown.md
+          summary: "The node {{ $labels.server }} gets no requests"
+          description: "Load balancers for which it is not ready: {{ $value }}. If the node is running, its /readyz shows the reason."
+          runbook_url: "https://localhost:8848/docs/runbooks.html#loadbalancernodedown"
 
       - alert: LoadBalancerConnectionsNearLimit
         expr: haproxy_process_current_connections / haproxy_process_max_connections > 0.8
@@ -41,7 +44,7 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the connections of the load balancer on {{ $labels.host }} are in use"
           description: "At the limit, new clients wait for a free connection. Each watcher uses one."
-          runbook: docs/runbooks/LoadBalancerConnectionsNearLimit.md
+          runbook_url: "https://localhost:8848/docs/runbooks.html#loadbalancerconnectionsnearlimit"
 
       - alert: VirtualAddressNowhere
         expr: sum by (job, address) (config_center_virtual_address_held) == 0
@@ -51,7 +54,7 @@ groups:
         annotations:
           summary: "No load balancer has the address {{ $labels.address }}"
           description: "Clients cannot use it. On the hosts: journalctl -u keepalived"
-          runbook: docs/runbooks/VirtualAddressNowhere.md
+          runbook_url: "https://localhost:8848/docs/runbooks.html#virtualaddressnowhere"
 
       - alert: VirtualAddressTwice
         expr: sum by (job, address) (config_center_virtual_address_held) > 1
@@ -61,7 +64,7 @@ groups:
         annotations:
           summary: "{{ $value }} load balancers have the address {{ $labels.address }}"
           description: "They do not receive each other's messages, so clients reach one or the other. Check that the network permits IP protocol 112."
-          runbook: docs/runbooks/VirtualAddressTwice.md
+          runbook_url: "https://localhost:8848/docs/runbooks.html#virtualaddresstwice"
 
       - alert: VirtualAddressNotWatched
         expr: time() - node_textfile_mtime_seconds{file=~".*/config-center.prom"} > 60
@@ -71,4 +74,4 @@ groups:
         annotations:
           summary: "On {{ $labels.host }}, keepalived is down"
           description: "It has not checked HAProxy for a minute, so it cannot move the virtual address. On the host: journalctl -u keepalived"
-          runbook: docs/runbooks/VirtualAddressNotWatched.md
+          runbook_url: "https://localhost:8848/docs/runbooks.html#virtualaddressnotwatched"

@@ -1,6 +1,6 @@
 # Alerting rules for the objectives: 99.9 % of the requests without a server error, and 99 % within 250 ms, over 30 days.
 # Each alert checks a long window, and also a short one, so that it ends soon after its cause. Written by config-center deploy: add your own rules in
-# /etc/prometheus/custom.d. Each alert has its page in docs/runbooks.
+# /etc/prometheus/custom.d.
 groups:
   - name: config-center-slo
     rules:
@@ -17,7 +17,7 @@ groups:
         annotations:
           summary: "The monthly error budget for failed requests will be used up within days"
           description: "{{ $value | humanizePercentage }} of the requests get a status of 5xx; the objective is 0.1 %."
-          runbook: docs/runbooks/ConfigCenterAvailabilityBurnsFast.md
+          runbook_url: "https://localhost:8848/docs/runbooks.html#configcenteravailabilityburnsfast"
 
       - alert: ConfigCenterAvailabilityBurnsSlowly
         expr: >-
@@ -32,7 +32,7 @@ groups:
         annotations:
           summary: "More requests fail than the objective allows"
           description: "{{ $value | humanizePercentage }} of the requests get a status of 5xx; the objective is 0.1 %."
-          runbook: docs/runbooks/ConfigCenterAvailabilityBurnsSlowly.md
+          runbook_url: "https://localhost:8848/docs/runbooks.html#configcenteravailabilityburnsslowly"
 
       - alert: ConfigCenterLatencyBurnsFast
         expr: >-
@@ -47,7 +47,7 @@ groups:
         annotations:
           summary: "The monthly error budget for slow requests will be used up within days"
           description: "{{ $value | humanizePercentage }} of the requests take longer than 250 ms; the objective is 1 %."
-          runbook: docs/runbooks/ConfigCenterLatencyBurnsFast.md
+          runbook_url: "https://localhost:8848/docs/runbooks.html#configcenterlatencyburnsfast"
 
       - alert: ConfigCenterLatencyBurnsSlowly
         expr: >-
@@ -62,4 +62,4 @@ groups:
         annotations:
           summary: "More requests are slow than the objective allows"
           description: "{{ $value | humanizePercentage }} of the requests take longer than 250 ms; the objective is 1 %."
-          runbook: docs/runbooks/ConfigCenterLatencyBurnsSlowly.md
+          runbook_url: "https://localhost:8848/docs/runbooks.html#configcenterlatencyburnsslowly"
