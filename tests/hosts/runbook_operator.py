@@ -37,7 +37,7 @@ def wait_until(condition, what):
 
 class Operator:
     def __init__(self, shop, package, spare):
-        """`package`: the installed one. `spare`: a host without a node."""
+        """`package`: the installed one. `spare`: two hosts without a node."""
         self.shop, self.spare = shop, spare
         self.values = {"PACKAGE": package, "CONFIG": CONFIG, "VERSION": 1, "USER": "lilei", "SUBSCRIPTION": "team"}
         self.values |= {"RECEIVER": "operators", "SLOT": "other", "NUMBER": 1}
@@ -75,7 +75,7 @@ class Operator:
     def filled(self, command):
         """With the hosts, addresses and names of this installation instead of the examples."""
         database, bed = self.shop.component("database"), self.shop.bed
-        hosts = dict(zip(("app1", "app2", "app3"), self.nodes)) | {"app4": self.spare}
+        hosts = dict(zip(("app1", "app2", "app3"), self.nodes)) | dict(zip(("app4", "app5"), self.spare))
         hosts |= {"db1": database["primary"], "db2": database["replicas"][0]}
         addresses = {f"10.0.0.2{number}": bed.address(hosts[f"app{number}"]) for number in (1, 2, 3)}
         values = self.values | hosts | addresses | {"10.0.0.10": VIRTUAL, "10.0.0.31": bed.address(hosts["db1"])}
@@ -195,7 +195,7 @@ class Operator:
 
     def _and_scale_in(self, command):
         self.run(command)
-        self.shop("scale", "in", "--host", self.spare, "--yes")
+        self.shop("scale", "in", "--host", ",".join(self.spare), "--yes")
 
     def _and_scale_out(self, command):
         replica = self.filled("db2")

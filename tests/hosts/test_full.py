@@ -414,7 +414,7 @@ def test_each_alert_links_to_its_runbook_also_while_the_nodes_are_down(shop):
 
 def test_every_command_of_the_runbooks_runs(shop, packages):
     installed = packages.good if packages.other_than(shop.release()) == packages.other else packages.other
-    operator = Operator(shop, installed, spare_hosts(shop)[0])
+    operator = Operator(shop, installed, spare_hosts(shop))
     with operator.busy_installation():
         errors = operator.run_all()
         assert not errors, "\n\n".join(errors)

@@ -120,7 +120,7 @@ def test_queries_in_runbooks_use_only_exported_metrics():
 def commands_in(text):
     """The words after config-center, without those for other programs."""
     for command in runbooks.commands_in(text):
-        for found in re.finditer(r"(?:^|/bin/)config-center (.*?)(?= -- | \| | '|$)", command):
+        for found in re.finditer(r"(?:^|/bin/|&& )config-center (.*?)(?= -- | && | \| | '|$)", command):
             yield found[1]
 
 
