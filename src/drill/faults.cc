@@ -107,7 +107,7 @@ void add_wrong_settings(Faults& faults, const Parts& parts, const std::string& n
   // A node judges its disk only by this limit. No disk has that much free space.
   add({.name = "full-disk",
        .variables = {{"CONFIG_CENTER_SERVER_MIN_FREE_DISK", "1048576GiB"}},
-       .required = {{"ConfigCenterDiskLow", {{"host", node}}}}});
+       .required = {{"ConfigCenterDiskLow", {{"host", node}}}, {"ConfigCenterLogTrouble", {{"host", node}}}}});
   // The real storage is not opened, so its backups are not touched.
   add({.name = "backup",
        .variables = {{"CONFIG_CENTER_BACKUP_SCHEDULE_ENABLED", "true"},

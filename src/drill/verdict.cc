@@ -11,8 +11,8 @@
 namespace cc::drill {
 namespace {
 
-// These alerts do not blame a part. They sum up requests, elections or restarts of the last minutes or hours, so a
-// drill causes them rightly, and they last longer than a fault.
+// These alerts sum up requests, load, elections or restarts of the last minutes or hours. A drill can cause them
+// rightly, and they last longer than a fault.
 constexpr std::string_view kSymptoms[] = {"ConfigCenterAvailabilityBurnsFast",
                                           "ConfigCenterAvailabilityBurnsSlowly",
                                           "ConfigCenterCommitSlow",
@@ -23,7 +23,9 @@ constexpr std::string_view kSymptoms[] = {"ConfigCenterAvailabilityBurnsFast",
                                           "ConfigCenterLogWriteSlow",
                                           "ConfigCenterRestarts",
                                           "ConfigCenterSlowRequests",
-                                          "ConfigCenterWatchersLate"};
+                                          "ConfigCenterWatchersLate",
+                                          "DiskFillingUp",
+                                          "HostBusy"};
 
 // The warnings that mean a loss of redundancy. With one of them, the next fault could cause an outage.
 constexpr std::string_view kDegraded[] = {"ComponentDown",
@@ -42,10 +44,6 @@ constexpr std::string_view kDegraded[] = {"ComponentDown",
 
 bool is_listed(const Alert& alert, std::span<const std::string_view> names) {
   return std::ranges::find(names, std::string_view(alert.name)) != names.end();
-}
-
-bool is_judged(const Alert& alert) {
-  return !alert.custom && !is_listed(alert, kSymptoms);
 }
 
 bool matches_any(const Alert& alert, const std::vector<AlertPattern>& patterns) {
@@ -71,6 +69,10 @@ std::string Alert::text() const {
     if (const auto found = labels.find(std::string(label)); found != labels.end()) subject.push_back(found->second);
   }
   return subject.empty() ? name : fmt::format("{} ({})", name, fmt::join(subject, ", "));
+}
+
+bool is_judged(const Alert& alert) {
+  return !alert.custom && !is_listed(alert, kSymptoms);
 }
 
 bool means_unhealthy(const Alert& alert) {

@@ -25,6 +25,8 @@ struct Alert {
   std::string text() const;  // "ComponentDown (postgres, db2)"
 };
 
+// Whether the alert can fail a drill. Those of the operator cannot, nor those that sum up the last minutes or hours.
+bool is_judged(const Alert& alert);
 // Whether the alert means that a part is not working, or not back yet. No fault is started while there is one.
 bool means_unhealthy(const Alert& alert);
 

@@ -38,7 +38,8 @@ boost::json::object result_json(const drill::FaultReport& one) {
   for (const drill::FiredAlert& each : seen.alerts) {
     alerts.push_back({{"name", each.alert.name},
                       {"labels", boost::json::value_from(each.alert.labels)},
-                      {"after_seconds", in_seconds(each.after)}});
+                      {"after_seconds", in_seconds(each.after)},
+                      {"judged", drill::is_judged(each.alert)}});
   }
   for (const drill::Problem& each : one.problems)
     problems.push_back({{"type", drill::to_string(each.type)}, {"detail", each.detail}});
@@ -147,7 +148,8 @@ std::string description_of(const drill::Problem& problem) {
 }
 
 std::string alert_text(const drill::FiredAlert& fired) {
-  return fmt::format("{} {:.0f} s", fired.alert.text(), in_seconds(fired.after));
+  return fmt::format("{} {:.0f} s", fired.alert.text(), in_seconds(fired.after)) +
+         (drill::is_judged(fired.alert) ? "" : translated(", not judged"));
 }
 
 boost::json::value faults_json(const std::vector<drill::Fault>& faults) {
