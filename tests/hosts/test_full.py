@@ -79,10 +79,14 @@ def test_it_works(shop):
 
 
 def test_verify_needs_no_approval_and_changes_nothing(shop):
-    revision, _ = shop.request("PUT", "/v1/environments/dev", b'{"approvals": 1}')
+    def revision():
+        return json.loads(shop.request("GET", "/v1/cluster?consistency=strong")[1])["revision"]
+
+    shop.request("PUT", "/v1/environments/dev", b'{"approvals": 1}')
     try:
+        before = revision()
         assert shop.json("verify")["passed"]
-        assert json.loads(shop.request("GET", "/v1/cluster?consistency=strong")[1])["revision"] == revision
+        assert revision() == before
     finally:
         shop.request("PUT", "/v1/environments/dev", b'{"approvals": 0}')
 
