@@ -45,9 +45,9 @@ TEST(CacheMemory, IsRaisedInRunningServersWithSentinels) {
     topology.cache->max_memory = memory;
     return cache_limits_stage(topology, test_secrets(), {}).steps.at(0).check;
   };
-  EXPECT_THAT(check("600mb"), HasSubstr(" -lt 629145600 ]"));
-  EXPECT_THAT(check("2G"), HasSubstr(" -lt 2000000000 ]"));
-  EXPECT_THAT(check("1048576"), HasSubstr(" -lt 1048576 ]"));
+  EXPECT_THAT(check("600mb"), HasSubstr("\nlimit='629145600'\n"));
+  EXPECT_THAT(check("2G"), HasSubstr("\nlimit='2000000000'\n"));
+  EXPECT_THAT(check("1048576"), HasSubstr("\nlimit='1048576'\n"));
   topology.cache->sentinels.clear();
   EXPECT_TRUE(cache_limits_stage(topology, test_secrets(), {}).steps.empty()) << "the file is written again";
 }
