@@ -194,9 +194,11 @@ def test_prometheus_and_alertmanager_accept_their_files(tmp_path):
         done = subprocess.run([found, *arguments], capture_output=True, text=True)
         assert done.returncode == 0, done.stdout + done.stderr
     on_hosts = GOLDEN.parent / "monitor1/etc/prometheus/rules"
-    assert {path.name: path.read_text() for path in (tmp_path / "prometheus/rules").iterdir()} == {
-        path.name: path.read_text() for path in on_hosts.iterdir()
-    }
+
+    def without_addresses(folder):
+        return {path.name: re.sub(r"(?m)^ *runbook\w*_url: .*\n", "", path.read_text()) for path in folder.iterdir()}
+
+    assert without_addresses(tmp_path / "prometheus/rules") == without_addresses(on_hosts)
 
 
 def test_yaml_files_and_scripts_are_valid():

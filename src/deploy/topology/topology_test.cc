@@ -107,6 +107,7 @@ void collect_keys(YAML::Node node, const std::string& above, std::set<std::strin
   if (!node.IsMap()) return;
   for (const auto& member : node) {
     keys.insert(general_place(above + member.first.Scalar()));
+    if (member.first.Scalar() == "panels") continue;  // monitor/dashboard.h reads them
     collect_keys(member.second, above + member.first.Scalar() + ".", keys);
   }
   node[std::string(kUnknownKey)] = "1";
