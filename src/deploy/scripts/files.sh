@@ -23,6 +23,12 @@ checksum() {
   printf %s "$content" | sha256sum | cut -d' ' -f1
 }
 
+# Starts no process, because a plan compares hundreds of files. `read` succeeds only if it finds a NUL byte.
+has_content() {
+  local found
+  ! IFS= read -r -d '' found <"$file" && [[ "$found" == "$content" ]]
+}
+
 reload_units() {
   if [[ "$file" == /etc/systemd/* ]]; then systemctl daemon-reload; fi
 }
@@ -38,7 +44,7 @@ check_created() {
 check_file() {
   : "${file?}" "${content?}" "${mode?}" "${owner?}" "${masks?}" "${kept?}" "${status_if_changed_by_hand?}"
   [[ -f "$file" ]] || pending 'is new'
-  [[ "$(sha256sum <"$file")" != "$(checksum)  -" || "$(stat -c '%a %U' "$file")" != "$mode $owner" ]] || return 0
+  if has_content && [[ "$(stat -c '%a %U' "$file")" == "$mode $owner" ]]; then return 0; fi
   local status=1
   if written_checksum >/dev/null && ! written_checksum | sha256sum -c --status 2>/dev/null; then
     echo 'was changed by hand:'

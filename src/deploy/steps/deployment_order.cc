@@ -20,7 +20,7 @@ namespace cc::deploy {
 namespace {
 
 Stage configure_stage(const DesiredState& desired) {
-  Stage stage{.name = "configure"};
+  Stage stage{.name = "configure", .is_local = true};
   for (const Host& host : desired.topology.hosts) {
     for (RenderedFile& file : files_of(desired.topology, desired.secrets, host)) {
       // The new release validates the file, because it will read it.

@@ -124,8 +124,11 @@ class StageExecutor {
 
   bool failed() const { return failed_; }
 
-  void run(const Stage& stage) {
+  // `planned`: the outcomes of the plan.
+  void run(const Stage& stage, const std::vector<Outcome>& planned) {
     std::vector<OfHost> hosts = by_host(steps_of(stage));
+    if (stage.is_local)
+      std::erase_if(hosts, [&](const OfHost& host) { return is_still_done(stage, host.host, planned); });
     if (stage.one_host_after_the_other) {
       if (!stage.comes_last.empty()) put_last(hosts, stage.comes_last);
       for (const OfHost& host : hosts)
@@ -150,6 +153,14 @@ class StageExecutor {
   std::vector<Outcome> take() { return std::move(outcomes_); }
 
  private:
+  bool is_still_done(const Stage& stage, const std::string& host, const std::vector<Outcome>& planned) {
+    const std::lock_guard lock(mutex_);
+    return std::ranges::none_of(done_, [&](const Planned& each) { return each.step->host == host; }) &&
+           std::ranges::none_of(planned, [&](const Outcome& each) {
+             return each.stage == stage.name && each.host == host && each.state != State::unchanged;
+           });
+  }
+
   void note(Outcome outcome) {
     const std::lock_guard lock(mutex_);
     tell_(outcome);
@@ -321,7 +332,7 @@ Result<ExecutionResult> carry_out(const Hosts& hosts, const Stages& stages, bool
   }
   StageExecutor running(hosts, stop, tell);
   for (const Stage& stage : stages) {
-    running.run(stage);
+    running.run(stage, found);
     if (running.failed()) break;
   }
   if (running.failed() && undo) running.undo();

@@ -78,6 +78,18 @@ TEST_F(ExecutorTest, PlanNamesAllUnreachableHosts) {
   EXPECT_THAT(found.error().message, HasSubstr("\n  c cannot"));
 }
 
+TEST_F(ExecutorTest, RepeatsLocalChecksOnlyOnHostsThatItHasChanged) {
+  const auto counted = [](const std::string& host) {
+    return Step{.host = host, .name = "counted", .check = "printf x >>checks", .action = "", .undo = ""};
+  };
+  EXPECT_TRUE(carry({{.name = "first", .steps = {make("a", "one")}},
+                     {.name = "second", .steps = {counted("a"), counted("b"), make("c", "two")}, .is_local = true}})
+                  .good);
+  EXPECT_EQ(read_file(folder_of("a") / "checks").value(), "xx");
+  EXPECT_EQ(read_file(folder_of("b") / "checks").value(), "x");
+  EXPECT_TRUE(has("c", "two"));
+}
+
 TEST_F(ExecutorTest, ReportsAHostWithoutSystemdOnce) {
   std::error_code error;
   if (std::filesystem::exists("/run/systemd/system", error)) GTEST_SKIP() << "this machine has systemd";

@@ -65,7 +65,7 @@ std::vector<std::string> packages_of(const Topology& topology, const Host& host)
 }
 
 Stage install_stage(const Topology& topology) {
-  Stage stage{.name = "install"};
+  Stage stage{.name = "install", .is_local = true};
   for (const Host& host : topology.hosts) {
     if (!topology.packages.empty()) stage.steps.push_back(package_files_step(topology, host));
     if (!packages_of(topology, host).empty()) stage.steps.push_back(packages_step(topology, host));

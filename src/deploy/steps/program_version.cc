@@ -93,7 +93,7 @@ Release release_on_hosts(const std::string& name) {
 }
 
 Stage release_stage(const Topology& topology, const Release& release) {
-  Stage stage{.name = "package"};
+  Stage stage{.name = "package", .is_local = true};
   const std::string there = fmt::format("/var/tmp/config-center-{}{}", release.name, release.form());
   const ShellVariables variables =
       apt_variables(topology) + ShellVariables{{"service_folder", std::string(kServiceFolder)},

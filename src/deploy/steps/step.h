@@ -57,6 +57,9 @@ struct Stage {
   std::string comes_last = {};
   // Runs locally after all steps are done, or were done already.
   std::function<Result<>()> afterwards = {};
+  // Steps on other hosts cannot change the results of its checks. So they are not repeated after the plan, unless a
+  // step has run on the same host.
+  bool is_local = false;
 };
 using Stages = std::vector<Stage>;
 
