@@ -1,7 +1,7 @@
 # Integration tests and fuzz targets. Unit tests are beside their source.
 #
 # The label `program` marks tests that need the release build: `script/test program` builds and runs only these, and
-# `script/test sanitized` the others.
+# `script/test sanitized` the others, except those with the label `clients`: `script/test --clients`.
 add_test(NAME layers COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/script/check_layers.py)
 add_test(NAME docs COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/script/check_docs.py)
 add_test(NAME host_scripts COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/script/check_host_scripts.py)
@@ -36,7 +36,7 @@ set_tests_properties(integration/kill integration/recovery integration/wrong_clo
 set_tests_properties(integration/readme integration/servers integration/three_nodes integration/transfer
   integration/secrets integration/startup integration/cli integration/notifications PROPERTIES COST 100)
 # Public clients of other products. They take long to start, and a sanitizer finds nothing more in a node with them.
-set_tests_properties(integration/protocol_clients integration/nacos_clients integration/connect integration/sso PROPERTIES LABELS "clients;program" COST 900)
+set_tests_properties(integration/protocol_clients integration/nacos_clients integration/connect integration/sso PROPERTIES LABELS clients COST 900)
 
 # The web console, in a real browser against real nodes.
 if(CC_CONSOLE)
@@ -64,7 +64,7 @@ set_tests_properties(cluster/linearizability PROPERTIES LABELS "cluster;program"
 get_property(tests DIRECTORY PROPERTY TESTS)
 list(FILTER tests INCLUDE REGEX ^cluster/)
 set_tests_properties(${tests} PROPERTIES COST 500)
-set_tests_properties(cluster/protocol_clients_failover PROPERTIES LABELS "clients;program")
+set_tests_properties(cluster/protocol_clients_failover PROPERTIES LABELS clients)
 
 # The log writes to a disk in another way than to memory (O_DIRECT). script/test puts the files of all others in memory.
 set_tests_properties(integration/kill integration/recovery cluster/alone cluster/leader_dies cluster/linearizability

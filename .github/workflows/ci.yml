@@ -16,12 +16,13 @@ concurrency:
 
 jobs:
   ci:
-    name: Debian ${{ matrix.release }}
+    name: ${{ matrix.command }} on Debian ${{ matrix.release }}
     strategy:
       fail-fast: false
       matrix:
         release: [12, 13]
+        command: [.ci/run, script/test --clients]
     uses: ./.github/workflows/debian.yml
     with:
       release: ${{ matrix.release }}
-      command: .ci/run
+      command: ${{ matrix.command }}
