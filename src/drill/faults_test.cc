@@ -54,7 +54,7 @@ TEST(FaultList, FollowsTheLeader) {
 
 TEST(FaultList, NamesOnlyAlertsThatHaveARule) {
   std::string rules;
-  for (const deploy::NamedText& file : deploy::rule_texts({}))
+  for (const deploy::NamedText& file : deploy::rule_texts({}, {}))
     rules += file.text;
   for (const Fault& fault : playground_faults()) {
     EXPECT_FALSE(fault.required.empty()) << fault.name;
