@@ -159,7 +159,7 @@ def test_every_secret_setting_of_a_node_is_marked_as_secret():
     secret = {
         each["name"] for each in json.loads(output_of(BINARY, "config", "reference", "-o", "json")) if each["secret"]
     }
-    source = (pasted.ROOT / "src/deploy/files/node_service.cc").read_text()
+    source = (pasted.ROOT / "src/deploy/files/node_files.cc").read_text()
     known = set(re.findall(r'"([\w.]+)"', re.search(r"kSecretSettings = \{(.*?)\};", source, re.S)[1]))
     assert known == secret
 
