@@ -56,7 +56,9 @@ def with_changed_dump(backup, change):
     content, name, rest = manifest.partition(',"manifest_sha256":"')
     (folder / "manifest.json").write_text(content + name + sha256(content.encode()) + rest[64:])
     names = ("manifest.json", "state.db", "archive.dump")
-    subprocess.run(["tar", "--zstd", "-cf", backup, "-C", folder, *names], check=True)
+    checksum_frame = backup.read_bytes()[-40:-32]
+    packed = subprocess.check_output(["tar", "--zstd", "-c", "-C", folder, *names])
+    backup.write_bytes(packed + checksum_frame + hashlib.sha256(packed).digest())
 
 
 def sha256(data):
