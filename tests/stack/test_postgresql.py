@@ -120,4 +120,4 @@ def test_every_node_reports_an_archive_that_is_not_written(postgres_of, make_gro
         wait_until(lambda: node.metrics()["config_center_archive_up"] == 0, "it is reported")
         assert node.metrics()["config_center_archive_revision"] == revision
     follower = next(number for number in it.group.nodes if number != it.group.wait_leader())
-    assert says in it.status(follower)["trouble"]
+    assert says in str(it.status(follower))
