@@ -107,6 +107,7 @@ void collect_keys(YAML::Node node, const std::string& above, std::set<std::strin
   if (!node.IsMap()) return;
   for (const auto& member : node) {
     keys.insert(general_place(above + member.first.Scalar()));
+    if (member.first.Scalar() == "panels") continue;  // monitor/dashboard.h reads them
     collect_keys(member.second, above + member.first.Scalar() + ".", keys);
   }
   node[std::string(kUnknownKey)] = "1";
@@ -121,6 +122,7 @@ TEST(Topology, HasEveryKeyInTheFullTemplate) {
   for (const std::string_view line : split(errors, '\n')) {
     if (!line.contains(kBefore)) continue;
     ASSERT_THAT(std::string(line), HasSubstr(std::string(kUnknownKey))) << "the template has a wrong key";
+    if (!line.contains(kAfter)) continue;  // a panel, whose keys are those of a dashboard template
     const std::size_t begin = line.find(kBefore) + kBefore.size();
     const std::string above(line.substr(begin, line.find(kUnknownKey) - begin));
     if (above == "components.app.host_settings.") continue;  // the names of hosts
