@@ -36,7 +36,7 @@ start_lease() {
   : "${unit?}" "${lease?}"
   [[ ! -e "$drill_folder" ]] || die "the fault of an earlier drill is not repaired yet: wait $lease s"
   install -d -m 0700 "$drill_folder"
-  touch "$drill_folder/lease"
+  echo "$unit" >"$drill_folder/lease"
   {
     declare -p unit lease drill_folder
     declare -f drop_in_file reset_failed undo_fault repair_when_lease_ends
@@ -81,6 +81,8 @@ restart_with_environment() {
 repair() {
   : "${unit?}"
   [[ -e "$drill_folder" ]] || return 0
+  # The fault of an earlier drill in another service is repaired when its lease ends.
+  [[ ! -s "$drill_folder/lease" || "$(cat "$drill_folder/lease")" == "$unit" ]] || return 0
   undo_fault
   systemctl stop "$drill_unit" 2>/dev/null || true
 }
