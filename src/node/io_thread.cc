@@ -178,7 +178,8 @@ Result<std::uint16_t> IoThread::listen(std::uint16_t port, IoThread& background)
   return server_->port();
 }
 
-Result<> IoThread::serve_in_background() {
+Result<> IoThread::serve_in_background(unsigned threads) {
+  context_.watch_memory.most *= threads;  // all their HTTP clients with many keys wait here
   return create_api_servers(std::nullopt);
 }
 

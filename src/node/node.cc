@@ -270,7 +270,8 @@ Result<> Node::Impl::listen() {
                         .notifications = notifications->options()});
   const unsigned in_background = std::max(settings.server.workers / kThreadsForOneBackground, 1u);
   for (unsigned i = 0; i < in_background; ++i)
-    TRYV(threads.emplace_back(std::make_unique<IoThread>(*shared))->serve_in_background());
+    TRYV(threads.emplace_back(std::make_unique<IoThread>(*shared))
+             ->serve_in_background(settings.server.workers / in_background));
   for (unsigned i = 0; i < settings.server.workers; ++i) {
     auto& thread = threads.emplace_back(std::make_unique<IoThread>(*shared));
     TRY(port, thread->listen(i == 0 ? settings.server.port : port, *threads[i % in_background]));
@@ -370,6 +371,7 @@ void Node::Impl::broadcast(const MessagePtr& message, std::move_only_function<vo
   struct Barrier {
     std::atomic<std::size_t> missing;
     std::move_only_function<void()> then;
+    std::atomic<bool> is_posted{false};
   };
   if (!message->cluster_id.empty() && cluster_id().empty()) {
     const std::lock_guard lock(cluster_mutex);
@@ -385,11 +387,17 @@ void Node::Impl::broadcast(const MessagePtr& message, std::move_only_function<vo
   for (const std::string& user : message->unlocked_users)
     lockout.unlock(user);
   auto barrier = std::make_shared<Barrier>(threads.size(), std::move(then));
-  for (const auto& thread : threads) {
-    thread->post_message(message, [barrier] {
+  // A connection that moves between two threads must never see an older revision. Each thread handles its queue in
+  // order, so it is enough that all have the message before a background thread continues.
+  for (std::size_t i = 0; i < threads.size(); ++i) {
+    const bool in_background = i < threads.size() - settings.server.workers;
+    threads[i]->post_message(message, [barrier, in_background] {
+      if (in_background) barrier->is_posted.wait(false);
       if (--barrier->missing == 0 && barrier->then) barrier->then();
     });
   }
+  barrier->is_posted = true;
+  barrier->is_posted.notify_all();
 }
 
 // A job of the leader.

@@ -126,8 +126,9 @@ restore_data() {
   rm -f "$file" ${since:+"$since"}
 }
 
+# The node's user can write the names that are used here, so the data is moved with its permissions, not with root's.
 undo_restore() {
-  : "${node_unit?}" "${data:?}" "${run?}"
+  : "${node_user?}" "${node_unit?}" "${data:?}" "${run?}"
   local aside each
   aside=$(cat "$run/aside" 2>/dev/null) || true
   # The restore was decided, but has not moved all data yet: see node/backup/restore.cc.
@@ -138,10 +139,10 @@ undo_restore() {
     if [[ -e "$aside/state.db" ]]; then rm -f "$data/state.db-wal" "$data/state.db-shm"; fi
     for each in "$aside"/*; do
       [[ -e "$each" ]] || continue
-      rm -rf "${data:?}/${each##*/}"
-      mv "$each" "$data/"
+      runuser -u "$node_user" -- rm -rf "${data:?}/${each##*/}"
+      runuser -u "$node_user" -- mv "$each" "$data/"
     done
-    rmdir "$aside"
+    runuser -u "$node_user" -- rmdir "$aside"
   fi
   rm -f "$run/aside"
 }

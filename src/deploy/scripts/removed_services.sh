@@ -52,5 +52,8 @@ stop_removed_node() {
   [[ -n "$(removed_units)" ]] || return 0
   systemctl disable --now --quiet "$node_unit"
   rm -f "$kept/started/$node_unit"
-  if [[ -e "$data" ]]; then mv "$data" "$data.left-$(date +%s)"; fi
+  if [[ -e "$data" ]]; then
+    touch "$data" # cleaning.sh counts its age from now on
+    mv "$data" "$data.left-$(date +%s)"
+  fi
 }
