@@ -22,6 +22,8 @@ from nacos_follower import NacosFollower
 from nacos_grpc import NacosGrpc
 from node import BINARY, wait_until
 from ports import Ports
+from public_clients import TESTS, go, python
+from test_protocol_clients import hears_a_change
 
 NODES = {"app1": "127.0.0.21", "app2": "127.0.0.22", "app3": "127.0.0.23"}
 ANN, BOB = "127.0.0.7", "127.0.0.8"
@@ -111,6 +113,12 @@ class Site:
         page = self._get("127.0.0.1", self.stats_port, "/metrics")
         return len(re.findall(r'haproxy_server_status{proxy="nacos",.*state="UP"} 1', page)) == len(NODES)
 
+    def restart_nodes(self):
+        for node in self.nodes:
+            node.stop()
+            node.start()
+            wait_until(self.sees_all_nodes, "HAProxy has the node again")
+
     def connect(self, port, source, alpn):
         plain = socket.create_connection(("127.0.0.1", port), timeout=60, source_address=(source, 0))
         if not self.tls:
@@ -149,14 +157,30 @@ def test_nacos_client_misses_no_change_while_nodes_restart_and_haproxy_reloads(s
         return site.request(method, path + ("?consistency=strong" if method == "GET" else ""), body)
 
     with NacosFollower(tmp_path, version, site.url, site.password, site.ca_file, request) as follower:
-        for node in site.nodes:
-            node.stop()
-            node.start()
-            wait_until(site.sees_all_nodes, "HAProxy has the node again")
+        site.restart_nodes()
         before = set(site.haproxy.processes()) - {site.haproxy.process.pid}
         site.haproxy.process.send_signal(signal.SIGUSR2)
         wait_until(lambda: not before & set(site.haproxy.processes()), "the old process of HAProxy has ended")
     assert follower.count > 10
+
+
+@pytest.mark.parametrize("site", ["plain"], indirect=True)
+@pytest.mark.parametrize("language", ["go", "python"])
+def test_other_nacos_clients_still_listen_after_all_nodes_have_restarted(site, tmp_path, language):
+    clients, config = TESTS / "nacos_clients", f"/v1/configs/dev/{language}/default/app.yaml"
+    if language == "go":
+        go(clients, tmp_path / "client")
+        command = [tmp_path / "client", "127.0.0.1", str(site.port)]
+    else:
+        interpreter = python(tmp_path, "-c", clients / "constraints.txt", "nacos-sdk-python==3.2.0")
+        command = [interpreter, clients / "grpc_client.py", f"127.0.0.1:{site.port}"]
+    site.request("PUT", config, "greeting: 你好\r\n".encode())
+
+    def change():
+        site.restart_nodes()
+        site.request("PUT", config, "greeting: bye\n")
+
+    hears_a_change([*command, language, "admin", site.password], tmp_path, change)
 
 
 def test_nacos_connections_have_the_addresses_of_their_clients(site):
