@@ -31,7 +31,7 @@ struct DrillOptions {
   std::string topology;  // empty: a playground
   bool list = false, with_outages = false, markdown = false;
   PlaygroundOptions playground{.nodes = kDrillNodes, .full = true};
-  std::string alert_wait = "12s", rules;
+  std::string alert_wait = "20s", rules;
 };
 
 // Which node is the leader is only known when a fault begins.
@@ -85,8 +85,8 @@ Result<> drill_and_report(Session& session, const DrillOptions& options, drill::
 Result<> drill_playground(Session& session, const DrillOptions& options) {
   const auto wait = parse_duration(options.alert_wait);
   if (!wait) return wrong_usage(wait.error());
-  if (*wait < 10s)
-    return wrong_usage(translated("--alert-wait must be at least 10s: a failover of Redis takes that long"));
+  if (*wait < 15s)
+    return wrong_usage(translated("--alert-wait must be at least 15s: a failover of Redis can take that long"));
   TRY(const auto faults, chosen_faults(options, drill::parts_of_playground(kDrillNodes)));
   if (options.list) return session.print(faults_json(faults), [&] { return faults_text(faults); });
   const std::string& kept = options.playground.folder;
