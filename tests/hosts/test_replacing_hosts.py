@@ -81,8 +81,8 @@ def test_a_replica_with_a_newer_postgresql_is_refused_before_any_change(shop):
     assert shop.bed.run("db2", "ls /var/lib/config-center-deployment", expect=2) == ""
 
     before = shop.file.read_text()
-    shop.replace("primary: db1, replicas: [db2]", "primary: lb2, replicas: []")
-    assert "--move-to lb2" in shop("deploy", expect=1), "the archive would be empty"
+    shop.replace("primary: db1, replicas: [db2]", "primary: db2, replicas: []")
+    assert "--move-to db2" in shop("deploy", expect=1), "the archive would be empty"
     shop.file.write_text(before)
 
     shop("scale", "in", "--component", "database", "--host", "db2", "--yes")

@@ -14,7 +14,6 @@
 #include "cli/signals.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "deploy/files/database.h"
 #include "deploy/hosts/external_servers.h"
 #include "deploy/steps/failover.h"
 
@@ -246,7 +245,7 @@ deploy::Stages stages_of(const Installation& installation, const deploy::Release
                             .work = work});
 }
 
-// The nodes would use an empty database, and lack the history that only the archive has.
+// With another primary, the nodes could use an empty database, and lack the history that only the archive has.
 Result<> must_keep_the_archive(const Installation& installation) {
   const auto& database = installation.topology.database;
   if (!database) return {};
@@ -257,12 +256,12 @@ Result<> must_keep_the_archive(const Installation& installation) {
     if (record.state.empty() && record.operation != kMoveOfDatabase) continue;
     const Path file = installation.records.topology_of(record.number);
     const auto before = deploy::read_topology(read_file(file).value_or(""), file.string());
-    if (!before || !before->database || deploy::is_among(database->primary, deploy::hosts_of(*before->database))) break;
-    return fail(
-        Code::conflict,
-        translated("{0} does not have the archive, which is on {1}. Leave {1} as the primary in the topology, and run: "
-                   "config-center failover database --move-to {0}. To start with an empty archive, use --no-check",
-                   database->primary, before->database->primary));
+    if (!before || !before->database || database->primary == before->database->primary) break;
+    return fail(Code::conflict,
+                translated("the primary of the database is {1}, and {0} may not have the archive. Leave {1} in the "
+                           "topology, and run config-center failover database with --to {0} for a replica, or else "
+                           "with --move-to {0}. To deploy anyway, use --no-check",
+                           database->primary, before->database->primary));
   }
   return {};
 }
