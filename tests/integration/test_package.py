@@ -164,7 +164,7 @@ def test_program_needs_only_libraries_that_debian_12_and_13_both_have(unpacked, 
     for root in (unpacked, installed / "usr"):
         loaded = dict(re.findall(r"(\S+?)[-.0-9]*\.so\S* => (\S+)", run("ldd", root / "bin/config-center")))
         packed = {name for name, file in loaded.items() if file.startswith(str(root))}
-        assert {"libicuuc", "libicudata", "libre2", "libfmt", "libpqxx"} <= packed
+        assert {"libicuuc", "libicudata", "libyaml-cpp", "libfmt", "libpqxx"} <= packed
         assert not {"libc", "libssl", "libcurl", "libpq"} & packed, "they get the security updates of the host"
         for name in manifest["libraries"]:
             assert (root / f"share/doc/config-center/libraries/{name}.copyright").exists()
