@@ -386,13 +386,14 @@ void Node::Impl::broadcast(const MessagePtr& message, std::move_only_function<vo
     lockout.mark_known(login.user, login.address);
   for (const std::string& user : message->unlocked_users)
     lockout.unlock(user);
-  auto barrier = std::make_shared<Barrier>(threads.size(), std::move(then));
-  // A connection that moves between two threads must never see an older revision. Each thread handles its queue in
-  // order, so it is enough that all have the message before a background thread continues.
-  for (std::size_t i = 0; i < threads.size(); ++i) {
-    const bool in_background = i < threads.size() - settings.server.workers;
-    threads[i]->post_message(message, [barrier, in_background] {
-      if (in_background) barrier->is_posted.wait(false);
+  auto barrier = std::make_shared<Barrier>(settings.server.workers, std::move(then));
+  // A commit does not wait for the background threads, which may be busy. Each thread handles its queue in order, so
+  // they still handle the message before any request that arrives or resumes later. They continue only when all threads
+  // have it: a connection that returns from there must not see an older revision.
+  for (const auto& thread : std::span(threads).first(threads.size() - settings.server.workers))
+    thread->post_message(message, [barrier] { barrier->is_posted.wait(false); });
+  for (const auto& thread : std::span(threads).last(settings.server.workers)) {
+    thread->post_message(message, [barrier] {
       if (--barrier->missing == 0 && barrier->then) barrier->then();
     });
   }
