@@ -270,7 +270,8 @@ Result<> Node::Impl::listen() {
                         .notifications = notifications->options()});
   const unsigned in_background = std::max(settings.server.workers / kThreadsForOneBackground, 1u);
   for (unsigned i = 0; i < in_background; ++i)
-    TRYV(threads.emplace_back(std::make_unique<IoThread>(*shared))->serve_in_background());
+    TRYV(threads.emplace_back(std::make_unique<IoThread>(*shared))
+             ->serve_in_background(settings.server.workers / in_background));
   for (unsigned i = 0; i < settings.server.workers; ++i) {
     auto& thread = threads.emplace_back(std::make_unique<IoThread>(*shared));
     TRY(port, thread->listen(i == 0 ? settings.server.port : port, *threads[i % in_background]));
@@ -370,6 +371,7 @@ void Node::Impl::broadcast(const MessagePtr& message, std::move_only_function<vo
   struct Barrier {
     std::atomic<std::size_t> missing;
     std::move_only_function<void()> then;
+    std::atomic<bool> is_posted{false};
   };
   if (!message->cluster_id.empty() && cluster_id().empty()) {
     const std::lock_guard lock(cluster_mutex);
@@ -384,12 +386,19 @@ void Node::Impl::broadcast(const MessagePtr& message, std::move_only_function<vo
     lockout.mark_known(login.user, login.address);
   for (const std::string& user : message->unlocked_users)
     lockout.unlock(user);
-  auto barrier = std::make_shared<Barrier>(threads.size(), std::move(then));
-  for (const auto& thread : threads) {
+  auto barrier = std::make_shared<Barrier>(settings.server.workers, std::move(then));
+  // A commit does not wait for the background threads, which may be busy. Each thread handles its queue in order, so
+  // they still handle the message before any request that arrives or resumes later. They continue only when all threads
+  // have it: a connection that returns from there must not see an older revision.
+  for (const auto& thread : std::span(threads).first(threads.size() - settings.server.workers))
+    thread->post_message(message, [barrier] { barrier->is_posted.wait(false); });
+  for (const auto& thread : std::span(threads).last(settings.server.workers)) {
     thread->post_message(message, [barrier] {
       if (--barrier->missing == 0 && barrier->then) barrier->then();
     });
   }
+  barrier->is_posted = true;
+  barrier->is_posted.notify_all();
 }
 
 // A job of the leader.
