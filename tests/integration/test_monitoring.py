@@ -96,6 +96,11 @@ def test_routes_shows_receivers_and_their_types(command, tmp_path):
     assert "apt-get install prometheus-alertmanager" in done.stderr
 
 
+def test_query_names_the_prometheus_that_it_cannot_reach(command):
+    done = command("monitoring", "query", "up", "--prometheus", "http://127.0.0.1:1", expect=1)
+    assert "http://127.0.0.1:1" in done.stderr
+
+
 def test_test_alert_needs_an_alertmanager(command):
     assert "127.0.0.1:" in command("monitoring", "test-alert", "operators", expect=1).stderr
 
