@@ -128,8 +128,8 @@ Result<> diagnose(Session& session, const HostsOptions& options) {
   std::erase_if(stamp, [](char c) { return c == '-' || c == ':'; });
   const std::string name = fmt::format("diagnosis-{}-{}", installation.topology.name, stamp);
   const Path target = options.output.empty() ? Path(name + ".tar.gz") : Path(options.output);
-  std::error_code error;
-  const Path work = std::filesystem::temp_directory_path(error) / name;
+  TRY(const TempDirectory temporary, TempDirectory::make());
+  const Path work = temporary.path() / name;
   TRYV(make_directories(work, 0700));
   const auto with_records = [&]() -> Result<> {
     TRY(const auto records, installation.records.all());
@@ -155,9 +155,7 @@ Result<> diagnose(Session& session, const HostsOptions& options) {
       return fail(Code::internal, translated("cannot write {}: {}", target.string(), trim(packed.errors)));
     return {};
   };
-  const auto done = with_records();
-  std::filesystem::remove_all(work, error);
-  if (!done) return done;
+  TRYV(with_records());
   return session.print({{"file", target.string()}, {"hosts", hosts.size()}}, [&] {
     return translated_plural(
         hosts.size(), "wrote {}: logs, settings without secrets, versions and metrics of {} host\n",
