@@ -197,7 +197,7 @@ Stages stages_of(const DesiredState& desired) {
       append(stages, {cache_limits_stage(topology, desired.secrets, desired.run),
                       cache_priority_stage(topology, desired.secrets)});
     if (nodes && desired.data) {
-      append(stages, std::move(restore));  // all nodes are members of a new cluster, so none has to join
+      append(stages, std::exchange(restore, {}));  // all nodes are members of a new cluster, so none has to join
     } else if (nodes) {
       stages.push_back(joining_stage(topology));
     }
