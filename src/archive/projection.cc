@@ -128,6 +128,12 @@ Result<> Projection::write_all(const std::stop_token& stop) {
 
 Result<Position> Projection::begin(Connection& connection) {
   TRY(const auto here, feed_.newest({}));
+  // A former leader that hangs while it sends a large statement locks the position forever: PostgreSQL does not count
+  // its session as idle, so no time limit ends it.
+  connection.run(
+      "SELECT pg_terminate_backend(pid) FROM pg_stat_activity JOIN pg_locks USING (pid) "
+      "WHERE relation = 'position'::regclass AND mode = 'RowExclusiveLock' AND datname = current_database() "
+      "AND usename = current_user AND wait_event = 'ClientRead' AND state_change < now() - interval '10 seconds'");
   connection.run("INSERT INTO position (cluster_id) VALUES ($1) ON CONFLICT DO NOTHING", {here.cluster_id});
   TRY(const auto position, read_position(connection));
   if (!position) return fail(Code::internal, "the archive has no position although it was written");

@@ -7,6 +7,7 @@ import pytest
 
 from archived import FORGETFUL
 from node import wait_until
+from postgres import ROLE
 
 
 def test_leader_fails_during_a_batch(archived):
@@ -52,6 +53,16 @@ def test_paused_leader_writes_nothing_twice(archived):
             it.wait_caught_up()
             it.group[leader].resume()
             it.group.wait_caught_up()
+            it.wait_caught_up()
+    it.check()
+
+
+def test_ends_the_session_of_a_writer_that_hangs_without_a_time_limit(archived):
+    it = archived()
+    with it.load():
+        it.wait_caught_up()
+        with it.postgres.primary.holding("UPDATE config_center.position SET written = now()", user=ROLE):
+            it.goes_on()
             it.wait_caught_up()
     it.check()
 

@@ -320,7 +320,7 @@ class Server(Daemon):
         return [json.loads(row) for (row,) in self.sql(f"SELECT row_to_json(q) FROM ({query}) q", **more)]
 
     @contextlib.contextmanager
-    def holding(self, statement):
+    def holding(self, statement, user="postgres"):
         """Holds the locks of the statement in an open transaction, which is rolled back at the end."""
         with subprocess.Popen(
             [
@@ -332,7 +332,7 @@ class Server(Daemon):
                 "-p",
                 str(self.own_port),
                 "-U",
-                "postgres",
+                user,
                 "-d",
                 DATABASE,
             ],

@@ -82,6 +82,12 @@ def prometheus(play):
         full.command("get", "dev/shop/default/application.yaml")
     found = Prometheus(full.told["prometheus"])
     wait_until(found.are_all_up, "Prometheus reaches all", 60)
+
+    def reads_have_a_rate():  # it counts only requests after the first sample of their series
+        full.command("get", "dev/shop/default/application.yaml")
+        return found.query('rate(config_center_http_requests_total{route=~"/v1/configs/.*"}[5m]) > 0')
+
+    wait_until(reads_have_a_rate, "Prometheus sees reads", 60)
     wait_until(lambda: found.query("min(count_over_time(up[5m])) >= 4"), "each was asked four times", 60)
     for _ in range(2):  # the next one may have begun before
         before = found.evaluations()
@@ -114,7 +120,7 @@ def test_rules_work_with_the_real_prometheus(prometheus):
 
     silent = {title for _, title, target in TARGETS if not prometheus.query(worked_out(target["expr"]))}
     silent.discard("Active alerts")  # some may, of this machine: see below
-    assert silent == SILENT_PANELS.keys()
+    assert silent ^ SILENT_PANELS.keys() == set(), "these show nothing, or are listed as silent and are not"
 
     # Only alerts about this machine and the speed of its disk and processors may fire or be pending, and the one that
     # always fires.
