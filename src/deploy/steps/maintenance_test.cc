@@ -32,7 +32,7 @@ TEST(Updates, UpdateReplicasBeforePrimariesAndWaitForEach) {
               ElementsAre("updates of lb1", "after lb1", "updates of monitor1", "after monitor1", "updates of db2",
                           "after db2", "updates of nodes", "after the nodes", "updates of db1", "after db1"));
   EXPECT_TRUE(stages[6].one_host_after_the_other);
-  EXPECT_THAT(stages[6].comes_last, HasSubstr("leader"));
+  EXPECT_THAT(stages[6].comes_last, HasSubstr("\nis_leader </dev/null\n"));
   EXPECT_TRUE(
       std::ranges::any_of(stages[5].steps, [](const Step& step) { return step.name == "replication of PostgreSQL"; }));
 }
