@@ -5,7 +5,6 @@
 
 #include <fmt/format.h>
 
-#include "base/system/host_port.h"
 #include "base/text/text.h"
 #include "deploy/files/cache.h"
 #include "deploy/files/database.h"
@@ -65,9 +64,7 @@ Result<std::string> output_of(const deploy::Hosts& hosts, const std::string& hos
 
 Access access_to(const deploy::Topology& topology, const deploy::Secrets& secrets, const Path& ca_file) {
   const auto url_of = [&](const auto& server) -> std::string {
-    if (!server) return "";
-    return fmt::format("{}://{}", deploy::monitoring_scheme(topology),
-                       host_and_port(topology.host(server->host).address, server->port));
+    return server ? deploy::monitoring_url(topology, server->host, server->port) : "";
   };
   const bool tls = topology.security.tls.enabled;
   const std::string authority = tls ? ca_file.string() : "";

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
-#include "base/system/host_port.h"
 #include "cli/deployment/topology_file.h"
 #include "cli/translated.h"
 #include "deploy/files/monitoring_tls.h"
@@ -12,8 +11,7 @@ namespace cc::cli {
 
 Result<MonitoringServer> monitoring_server(const std::string& file, const deploy::Topology& topology,
                                            const std::string& host, deploy::Port port) {
-  MonitoringServer server{.url = fmt::format("{}://{}", deploy::monitoring_scheme(topology),
-                                             host_and_port(topology.host(host).address, port))};
+  MonitoringServer server{.url = deploy::monitoring_url(topology, host, port)};
   if (!topology.security.tls.enabled) return server;
   TRY(const deploy::Secrets secrets, keep_secrets_of(Path(file).parent_path(), topology));
   server.password = secrets.monitoring;

@@ -1,6 +1,5 @@
 #include <fmt/format.h>
 
-#include "base/system/host_port.h"
 #include "base/text/text.h"
 #include "deploy/files/file_text.h"
 #include "deploy/files/listen_address.h"
@@ -35,9 +34,7 @@ std::string source_tls(std::string_view authority, std::string_view password) {
 
 template <class Component>
 std::string url_of(const Topology& topology, const std::optional<Component>& component) {
-  if (!component) return "";
-  return fmt::format("{}://{}", monitoring_scheme(topology),
-                     host_and_port(topology.host(component->host).address, component->port));
+  return component ? monitoring_url(topology, component->host, component->port) : "";
 }
 
 // "Shop, by team" → "shop--by-team"

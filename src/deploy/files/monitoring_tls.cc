@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/system/host_port.h"
 #include "deploy/files/file_text.h"
 #include "deploy/files/password_hash.h"
 #include "deploy/files/tls_files.h"
@@ -71,6 +72,10 @@ std::string scrape_tls(const Topology& topology, std::string_view indent, bool l
 
 std::string_view monitoring_scheme(const Topology& topology) {
   return topology.security.tls.enabled ? "https" : "http";
+}
+
+std::string monitoring_url(const Topology& topology, const std::string& host, Port port) {
+  return fmt::format("{}://{}", monitoring_scheme(topology), host_and_port(topology.host(host).address, port));
 }
 
 }  // namespace cc::deploy

@@ -28,4 +28,7 @@ std::string scrape_tls(const Topology& topology, std::string_view indent, bool l
 // "http" or "https".
 std::string_view monitoring_scheme(const Topology& topology);
 
+// The URL of Prometheus or Alertmanager on the host with this name, without a path.
+std::string monitoring_url(const Topology& topology, const std::string& host, Port port);
+
 }  // namespace cc::deploy

@@ -197,8 +197,7 @@ std::string installation_url(const Topology& topology) {
 // Prometheus serves the folder of --web.user-assets at /user. It is running whenever it sends an alert.
 RuleSettings rule_settings(const Topology& topology, const Host& host) {
   return {.url = installation_url(topology),
-          .runbook_copy = fmt::format("{}://{}/user/runbooks.html", monitoring_scheme(topology),
-                                      host_and_port(host.address, topology.prometheus->port)),
+          .runbook_copy = monitoring_url(topology, host.name, topology.prometheus->port) + "/user/runbooks.html",
           .backup_interval = backup_interval(topology.app)};
 }
 
