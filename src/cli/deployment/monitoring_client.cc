@@ -13,7 +13,7 @@ Result<MonitoringServer> monitoring_server(const std::string& file, const deploy
                                            const std::string& host, deploy::Port port) {
   MonitoringServer server{.url = deploy::monitoring_url(topology, host, port)};
   if (!topology.security.tls.enabled) return server;
-  TRY(const deploy::Secrets secrets, deploy::keep_secrets(secrets_folder(file, topology)));
+  TRY(const deploy::Secrets secrets, keep_secrets_of(Path(file).parent_path(), topology));
   server.password = secrets.monitoring;
   server.ca_file = (secrets_folder(file, topology) / "tls/ca.pem").string();
   return server;
