@@ -1,6 +1,5 @@
 """The programs that script/bootstrap stack installs, and the servers among them that other tests do not have."""
 
-import pathlib
 import shutil
 import socket
 
@@ -9,22 +8,11 @@ import botocore.session
 import pytest
 from botocore.config import Config
 
+from conda_packages import programs_of
 from daemon import Daemon
 from object_stores import BUCKET
 from postgres import DATABASE, PASSWORD, ROLE, as_owner, scratch
 from scratch import Scratch
-
-FOLDER = pathlib.Path("/usr/local/lib/config-center-stack")
-
-
-def programs_of(package):
-    """The folder with the programs of a package in packages.txt."""
-    lines = pathlib.Path(__file__).with_name("packages.txt").read_text().splitlines()
-    [pinned] = [line for line in lines if line.startswith(f"{package}=")]
-    folder = FOLDER / pinned.replace("=", "-") / "bin"
-    if not folder.is_dir():
-        pytest.fail(f"{pinned} is not installed: script/bootstrap stack")
-    return folder
 
 
 class _Server(Daemon):

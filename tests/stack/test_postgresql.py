@@ -7,9 +7,10 @@ from archive_rows import Rows
 from archived import FORGETFUL, Archived
 from client import log_in
 from command import Command
+from conda_packages import programs_of
 from node import wait_until
 from postgres import ROLE
-from stack import PgBouncer, programs_of
+from stack import PgBouncer
 
 KEY = "dev/shop/default/application.yaml"
 

@@ -2,9 +2,9 @@
 
 import pytest
 
+from conda_packages import programs_of
 from edged import COUNTING, Edged
 from node import wait_until
-from stack import programs_of
 
 
 @pytest.fixture(params=["redis-server", "valkey-server"])

@@ -1,0 +1,21 @@
+"""The programs that script/bootstrap installs from conda-forge."""
+
+import pathlib
+
+import pytest
+
+FOLDER = pathlib.Path("/usr/local/lib/config-center-stack")
+
+
+def programs_of(package):
+    """The folder with the programs of a package in a file tests/*/packages.txt."""
+    [(suite, pinned)] = [
+        (file.parent.name, line)
+        for file in pathlib.Path(__file__).parent.parent.glob("*/packages.txt")
+        for line in file.read_text().splitlines()
+        if line.startswith(f"{package}=")
+    ]
+    folder = FOLDER / pinned.replace("=", "-") / "bin"
+    if not folder.is_dir():
+        pytest.fail(f"{pinned} is not installed: script/bootstrap {suite}")
+    return folder
