@@ -17,8 +17,11 @@ using GroupGrants = std::map<std::string, std::vector<Grant>, std::less<>>;  // 
 
 // "GROUP=ROLE[@ENVIRONMENT[/APPLICATION]]", separated by commas; * stands for all. A group may occur several times:
 //   platform=admin, shop-team=publisher@dev/shop, shop-team=viewer@*/shop
-// invalid_argument names the invalid part.
+// A group with commas is in double quotation marks: "CN=ops,OU=groups"=admin. invalid_argument names the invalid part.
 Result<GroupGrants> parse_group_grants(std::string_view text);
+
+// The claim with this name, or else with this path: "realm_access.roles". Null if there is none.
+const boost::json::value* find_claim(const boost::json::object& claims, std::string_view name);
 
 // invalid_argument if the provider only says where to ask for the groups of the user, as Microsoft Entra ID does for
 // users in more than 200 groups. Without their groups, they would lose all roles. `name`: the claim with the groups.

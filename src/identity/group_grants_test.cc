@@ -20,6 +20,27 @@ TEST(GroupGrants, ParseRolesAndPlaces) {
   EXPECT_THAT(parse_group_grants(" ").value(), testing::IsEmpty());
 }
 
+TEST(GroupGrants, ParseGroupsWithCommasInQuotationMarks) {
+  const GroupGrants grants =
+      parse_group_grants(R"(shop=viewer,, "CN=admin,OU=groups"=viewer@dev,"a, b" = admin,)").value_or(GroupGrants{});
+  EXPECT_EQ(grants.size(), 3);
+  EXPECT_THAT(grants.at("CN=admin,OU=groups"), ElementsAre(Grant{Role::viewer, {"dev", "", ""}}));
+  EXPECT_THAT(grants.at("a, b"), ElementsAre(Grant{Role::admin, {}}));
+  EXPECT_THAT(parse_group_grants("CN=ops,OU=groups=admin").error().message, HasSubstr("in quotation marks"));
+  for (const char* text : {R"("a,b=admin)", R"("a"b=admin)", R"(""=admin)", R"("=admin)", R"("a=admin")"})
+    EXPECT_FALSE(parse_group_grants(text)) << text;
+}
+
+TEST(GroupGrants, FindAClaimByItsNameOrItsPath) {
+  const boost::json::object claims =
+      boost::json::parse(R"({"https://example.com/roles":1,"realm":{"roles":2},"client":{"a.b":{"roles":3}}})")
+          .as_object();
+  EXPECT_EQ(*find_claim(claims, "https://example.com/roles"), 1);
+  EXPECT_EQ(*find_claim(claims, "realm.roles"), 2);
+  EXPECT_EQ(*find_claim(claims, "client.a.b.roles"), 3);
+  EXPECT_EQ(find_claim(claims, "realm.roles.more"), nullptr);
+}
+
 TEST(GroupGrants, NameTheInvalidPart) {
   EXPECT_THAT(parse_group_grants("platform").error().message, HasSubstr("\"platform\" is not GROUP=ROLE"));
   EXPECT_THAT(parse_group_grants("platform=boss").error().message, HasSubstr("boss"));

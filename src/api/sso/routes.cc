@@ -9,6 +9,7 @@
 #include "api/native/handler.h"
 #include "api/session_cookie.h"
 #include "api/sso/login_state.h"
+#include "base/log.h"
 #include "base/text/text.h"
 #include "service/access/sso.h"
 #include "service/on_worker.h"
@@ -88,7 +89,7 @@ Task<Result<http::Response>> leave(const SignOn& at, service::Context& context, 
 
 std::vector<std::string> texts_in(const json::object& claims, std::string_view name) {
   std::vector<std::string> out;
-  const json::value* const value = claims.if_contains(name);
+  const json::value* const value = identity::find_claim(claims, name);
   if (value != nullptr && value->is_string()) out.emplace_back(value->get_string());
   if (value != nullptr && value->is_array()) {
     for (const json::value& each : value->get_array()) {
@@ -110,6 +111,11 @@ Result<service::SsoIdentity> identity_in(const json::object& claims, const SignO
                                 .name = first_text(claims, at.options.user_claim),
                                 .display_name = first_text(claims, "name"),
                                 .groups = texts_in(claims, at.options.groups_claim)};
+  // Not an error: some providers leave the claim out for a user without groups.
+  if (!at.options.grants.empty() && identity::find_claim(claims, at.options.groups_claim) == nullptr) {
+    Logger("sso").warn("the provider returns no groups for a user; check the setting sso.groups_claim",
+                       {{"user", identity.name}, {"claim", at.options.groups_claim}});
+  }
   if (!identity.name.empty()) return identity;
   return fail(
       Code::invalid_argument,
