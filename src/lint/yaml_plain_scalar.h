@@ -14,4 +14,7 @@ bool may_differ(std::string_view text) noexcept;
 // `420`, `"0644"`, `true`, "a date" or "refused". Two parsers that read the same value return the same text.
 std::string read_plain(const ClientParser& reader, std::string_view text);
 
+// Whether read_plain() gives the same for both parsers, for every text.
+bool read_plain_alike(const ClientParser& one, const ClientParser& other);
+
 }  // namespace cc::lint

@@ -44,6 +44,11 @@ class Members {
   std::vector<std::string_view> names_;
 };
 
+bool has_unknown_value(const TreeNode& node) {
+  if (node.kind == TreeKind::text) return is_unknown(node.text);
+  return std::ranges::any_of(node.items, [](const auto& item) { return has_unknown_value(*item.second); });
+}
+
 class Evaluator : ViolationReport {
  public:
   Evaluator(const DocumentTree& tree, bool quotes_values, Budget& budget)
@@ -78,6 +83,13 @@ class Evaluator : ViolationReport {
     const bool done = check(schema, instance);
     found_ = before;
     return done;
+  }
+
+  // Like satisfies(), but nullopt if the value satisfies the schema only because it contains unknown values.
+  std::optional<bool> verdict(const Subschema& schema, const Instance& instance) {
+    const std::size_t unknown = unknown_;
+    if (!satisfies(schema, instance)) return false;
+    return unknown_ == unknown ? std::optional(true) : std::nullopt;
   }
 
   void spend_text(std::string_view text) { spend(1 + text.size() / kBytesOfAStep); }
@@ -165,6 +177,11 @@ class Evaluator : ViolationReport {
     spend_text(value);
     spend(schema.values.size());
     if (std::ranges::any_of(schema.values, [&](const auto& one) { return one.first == value; })) return true;
+    const auto is_same_kind = [&](const auto& one) { return one.first.front() == value.front(); };
+    if (std::ranges::any_of(schema.values, is_same_kind) && has_unknown_value(*instance.node)) {
+      ++unknown_;
+      return true;
+    }
     return tells() && tell_wrong_value(instance, "must be " + describe_values(schema.values), 0);
   }
 
@@ -260,12 +277,16 @@ class Evaluator : ViolationReport {
   }
 
   bool check_contains(const Subschema& schema, const Instance& instance) {
-    std::uint64_t count = 0;
+    std::uint64_t count = 0, possible = 0;
     for (const auto& [unused, item] : instance.node->items) {
-      if (satisfies(*schema.contains, {.node = item.get(), .key_place = instance.key_place})) ++count;
+      const std::optional<bool> matches =
+          verdict(*schema.contains, {.node = item.get(), .key_place = instance.key_place});
+      if (matches == true) ++count;
+      if (matches != false) ++possible;
     }
     const std::uint64_t least = schema.min_contains.value_or(1);
-    if (count >= least && count <= schema.max_contains.value_or(count)) return true;
+    if (possible >= least && count <= schema.max_contains.value_or(count)) return true;
+    if (possible < least) count = possible;
     return tells() && tell(instance.key_place,
                            fmt::format("{} must have {} {} {} that match contains in its schema, not {}", path(),
                                        count < least ? "at least" : "at most",
@@ -391,12 +412,15 @@ class Evaluator : ViolationReport {
     return all([&] { return schema.any_of.empty() || check_any_of(schema.any_of, instance); },
                [&] { return schema.one_of.empty() || check_one_of(schema.one_of, instance); },
                [&] { return schema.must_not == nullptr || check_not(*schema.must_not, instance); },
-               [&] {
-                 if (schema.condition == nullptr) return true;
-                 const Subschema* const next =
-                     satisfies(*schema.condition, instance) ? schema.then_schema : schema.else_schema;
-                 return next == nullptr || check(*next, instance);
-               });
+               [&] { return schema.condition == nullptr || check_branch(schema, instance); });
+  }
+
+  // If the condition depends on an unknown value, neither branch applies.
+  bool check_branch(const Subschema& schema, const Instance& instance) {
+    const std::optional<bool> holds = verdict(*schema.condition, instance);
+    if (!holds) return true;
+    const Subschema* const next = *holds ? schema.then_schema : schema.else_schema;
+    return next == nullptr || check(*next, instance);
   }
 
   bool check_any_of(const std::vector<const Subschema*>& all_schemas, const Instance& instance) {
@@ -423,8 +447,7 @@ class Evaluator : ViolationReport {
   }
 
   bool check_not(const Subschema& schema, const Instance& instance) {
-    const std::size_t unknown = unknown_;
-    if (!satisfies(schema, instance) || unknown_ != unknown) return true;
+    if (verdict(schema, instance) != true) return true;
     if (!tells()) return false;
     if (schema.has_values && !schema.values.empty())
       return tell(place_of(instance), fmt::format("{} may not be {}", path(), describe_values(schema.values)));

@@ -13,6 +13,7 @@
 #include "model/keys/document_tree.h"
 #include "schema/canonical.h"
 #include "schema/describe.h"
+#include "schema/readings.h"
 #include "schema/schema.h"
 #include "schema/subschema.h"
 
@@ -157,8 +158,12 @@ class Proposal {
 Result<std::string> propose(std::span<const Sample> samples) {
   Shape shape;
   Proposal proposal;
-  for (const Sample& sample : samples)
-    proposal.add(read_tree(sample.format, sample.content), shape);
+  for (const Sample& sample : samples) {
+    for_each_reading(sample.format, sample.content, sample.readers, [&](const DocumentTree& tree) {
+      proposal.add(tree, shape);
+      return true;
+    });
+  }
   if (shape.objects == 0) {
     return fail(Code::invalid_argument, "these configs have no keys: use configs in YAML, JSON, TOML or properties");
   }

@@ -12,9 +12,18 @@ namespace {
 
 constexpr std::int64_t kMostMemory = 1 << 20;  // memory for one expression
 
-// Patterns of JSON Schema use the syntax of JavaScript: \uXXXX is \x{XXXX} in RE2.
+// The size of "(?<name>" at the start of the text; 0 if it is not there.
+std::size_t size_of_group_name(std::string_view text) {
+  if (!text.starts_with("(?<")) return 0;
+  const std::size_t end = text.find_first_of("=!()[]\\>", 3);
+  return end != std::string_view::npos && end > 3 && text[end] == '>' ? end + 1 : 0;
+}
+
+// Patterns of JSON Schema use the syntax of JavaScript: \uXXXX is \x{XXXX} in RE2. Groups lose their names, which
+// only back references need.
 std::string as_re2(std::string_view text) {
   std::string out;
+  bool is_in_class = false;
   for (std::size_t at = 0; at < text.size(); ++at) {
     const std::string_view rest = text.substr(at);
     if (rest.starts_with("\\u") && rest.size() >= 6 &&
@@ -24,7 +33,11 @@ std::string as_re2(std::string_view text) {
     } else if (text[at] == '\\' && rest.size() > 1) {
       out.append(rest.substr(0, 2));
       ++at;
+    } else if (const std::size_t size = is_in_class ? 0 : size_of_group_name(rest); size > 0) {
+      out += "(?:";
+      at += size - 1;
     } else {
+      if (text[at] == '[' || text[at] == ']') is_in_class = text[at] == '[';
       out += text[at];
     }
   }

@@ -9,6 +9,7 @@
 #include "base/text/text.h"
 #include "lint/check.h"
 #include "schema/evaluate.h"
+#include "schema/readings.h"
 
 namespace cc::schema {
 namespace {
@@ -66,6 +67,17 @@ std::vector<lint::Problem> problems_of_violations(std::vector<Violation> violati
   return problems;
 }
 
+// The problems that `check` finds for the first reader that has any.
+std::vector<lint::Problem> problems_of_readings(Format format, std::string_view content,
+                                                const lint::ClientParsers& readers, const auto& check) {
+  std::vector<lint::Problem> problems;
+  for_each_reading(format, content, readers, [&](const DocumentTree& tree) {
+    problems = check(tree);
+    return problems.empty();
+  });
+  return problems;
+}
+
 }  // namespace
 
 bool has_schema(Format format) noexcept {
@@ -85,30 +97,34 @@ Result<Schema> Schema::parse(std::string_view text) {
   return Schema(std::move(all));
 }
 
-std::vector<lint::Problem> Schema::check(Format format, std::string_view content, bool quotes_values) const {
+std::vector<lint::Problem> Schema::check(Format format, std::string_view content, bool quotes_values,
+                                         const lint::ClientParsers& readers) const {
   if (!has_schema(format)) return {};
   Budget budget;
-  return problems_of_violations(evaluate(*all_, read_tree(format, content), quotes_values, budget), format, content,
-                                quotes_values);
+  return problems_of_readings(format, content, readers, [&](const DocumentTree& tree) {
+    return problems_of_violations(evaluate(*all_, tree, quotes_values, budget), format, content, quotes_values);
+  });
 }
 
 std::vector<lint::Problem> Schema::check_all(std::span<const std::string_view> texts, Format format,
-                                             std::string_view content, bool quotes_values, Budget& budget) {
-  std::vector<lint::Problem> problems;
-  if (texts.empty() || !has_schema(format)) return problems;
-  const DocumentTree tree = read_tree(format, content);
-  for (const std::string_view text : texts) {
-    const auto parsed = parse(text);
-    if (!parsed) continue;
-    budget.steps += steps_to_compile(text, *parsed->all_);
-    if (tree.documents.size() > 1) budget.steps += content.size() / kBytesMergedInAStep;
-    add_problems(problems, problems_of_violations(evaluate(*parsed->all_, tree, quotes_values, budget), format, content,
-                                                  quotes_values));
-    // In both cases there is a problem, so the other schemas cannot change the verdict.
-    if (budget.steps > kMostSteps || problems.size() >= kMostProblemsOfAll) break;
-  }
-  if (problems.size() > kMostProblemsOfAll) problems.resize(kMostProblemsOfAll);
-  return problems;
+                                             std::string_view content, bool quotes_values, Budget& budget,
+                                             const lint::ClientParsers& readers) {
+  if (texts.empty() || !has_schema(format)) return {};
+  return problems_of_readings(format, content, readers, [&](const DocumentTree& tree) {
+    std::vector<lint::Problem> problems;
+    for (const std::string_view text : texts) {
+      const auto parsed = parse(text);
+      if (!parsed) continue;
+      budget.steps += steps_to_compile(text, *parsed->all_);
+      if (tree.documents.size() > 1) budget.steps += content.size() / kBytesMergedInAStep;
+      add_problems(problems, problems_of_violations(evaluate(*parsed->all_, tree, quotes_values, budget), format,
+                                                    content, quotes_values));
+      // In both cases there is a problem, so the other schemas cannot change the verdict.
+      if (budget.steps > kMostSteps || problems.size() >= kMostProblemsOfAll) break;
+    }
+    if (problems.size() > kMostProblemsOfAll) problems.resize(kMostProblemsOfAll);
+    return problems;
+  });
 }
 
 void add_problems(std::vector<lint::Problem>& to, std::vector<lint::Problem> more) {

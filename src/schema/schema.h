@@ -16,6 +16,7 @@
 
 #include "base/async/deadline.h"
 #include "base/result.h"
+#include "lint/client_parser.h"
 #include "lint/problem.h"
 #include "model/types.h"
 
@@ -45,12 +46,15 @@ class Schema {
   static Result<Schema> parse(std::string_view text);
 
   // Returns at most 100 errors in the order of the text. `quotes_values`: messages can contain values of the content.
+  // YAML must be valid as each of `readers` reads it; without a reader of YAML, as Spring Boot does.
   // Takes at most half a second. requires: `content` passes check_format()
-  std::vector<lint::Problem> check(Format format, std::string_view content, bool quotes_values = true) const;
+  std::vector<lint::Problem> check(Format format, std::string_view content, bool quotes_values = true,
+                                   const lint::ClientParsers& readers = {}) const;
 
   // The same for several schemas, with one budget. Ignores texts that parse() refuses: a newer version has saved them.
   static std::vector<lint::Problem> check_all(std::span<const std::string_view> texts, Format format,
-                                              std::string_view content, bool quotes_values, Budget& budget);
+                                              std::string_view content, bool quotes_values, Budget& budget,
+                                              const lint::ClientParsers& readers = {});
 
  private:
   explicit Schema(std::deque<Subschema> all);

@@ -105,6 +105,50 @@ TEST(Schema, IgnoresPlaceholders) {
   EXPECT_THAT(problems(R"({"properties": {"key": {"minLength": 200}}})", "key: SEALED(AAAA)\n"), IsEmpty());
 }
 
+TEST(Schema, AppliesNoBranchIfAPlaceholderDecidesTheCondition) {
+  constexpr std::string_view kTls = R"({"if": {"properties": {"tls": {"const": true}}, "required": ["tls", "port"]},
+                                        "then": {"required": ["cert"]}, "else": {"required": ["plain"]}})";
+  EXPECT_THAT(problems(kTls, "port: 1\ntls: ${TLS:false}\n"), IsEmpty());
+  EXPECT_THAT(problems(kTls, "port: ${PORT}\ntls: true\n"), ElementsAre("1:1: cert is missing"));
+  EXPECT_THAT(problems(kTls, "tls: ${TLS:false}\n"), ElementsAre("1:1: plain is missing")) << "false without a port";
+}
+
+TEST(Schema, IgnoresPlaceholdersInListsThatAreComparedOrCounted) {
+  constexpr std::string_view kOneLeader = R"({"contains": {"const": "leader"}, "maxContains": 1})";
+  EXPECT_THAT(problems(kOneLeader, "- leader\n- ${ROLE}\n"), IsEmpty());
+  EXPECT_THAT(problems(kOneLeader, "- ${ROLE}\n"), IsEmpty());
+  EXPECT_EQ(problems(kOneLeader, "- leader\n- ${ROLE}\n- leader\n").size(), 1);
+  EXPECT_THAT(problems(R"({"const": [1, 2]})", "- 1\n- ${B}\n"), IsEmpty());
+  EXPECT_EQ(problems(R"({"enum": [1, 2]})", "- ${B}\n").size(), 1) << "a list is no number";
+}
+
+TEST(Schema, AcceptsNamedGroupsInPatterns) {
+  constexpr std::string_view kVersion = R"x({"pattern": "^(?<major>[0-9]+)[.](?<$minor>[0-9]+)[(?<a>]?$"})x";
+  EXPECT_THAT(problems(kVersion, "'1.2'"), IsEmpty());
+  EXPECT_THAT(problems(kVersion, "1.2a"), IsEmpty()) << "between brackets it is no group";
+  EXPECT_EQ(problems(kVersion, "one").size(), 1);
+  for (const char* schema : {R"x({"pattern": "(?<=a>)b"})x", R"x({"pattern": "(?<a>b)\\k<a>"})x"})
+    EXPECT_FALSE(Schema::parse(schema)) << schema;
+}
+
+TEST(Schema, ReadsYamlAsEachReaderOfTheApplication) {
+  const auto read_by = [](std::initializer_list<std::string_view> names, std::string_view content) {
+    lint::ClientParsers readers;
+    for (const std::string_view name : names)
+      readers.push_back(*lint::client_parser(name));
+    return problems(R"({"properties": {"on": {"type": "string"}, "mode": {"const": 644}, "tls": {"type": "boolean"}},
+                        "additionalProperties": false})",
+                    content, Format::yaml, true, readers);
+  };
+  EXPECT_THAT(read_by({"js-yaml"}, "on: off\nmode: 0644\ntls: true\n"), IsEmpty());
+  EXPECT_THAT(read_by({"js-yaml"}, "on: 2026-12-24\n"), IsEmpty());
+  EXPECT_EQ(read_by({"js-yaml"}, "tls: off\n").size(), 1);
+  EXPECT_THAT(read_by({"go-yaml@2"}, "tls: y\n"), IsEmpty());
+  EXPECT_THAT(read_by({"js-yaml", "pyyaml"}, "mode: 0644\n"), ElementsAre("1:7: mode must be 644, not 420"));
+  EXPECT_THAT(read_by({}, "tls: off\n"), IsEmpty());
+  EXPECT_THAT(read_by({"jackson"}, "tls: off\n"), IsEmpty()) << "it reads no YAML";
+}
+
 TEST(Schema, DoesNotQuoteValuesOfSecretConfigs) {
   const std::string_view content = "server:\n  port: secret\n  hosts: [SECRET]\n";
   for (const std::string& problem : problems(kServer, content, Format::yaml, false)) {

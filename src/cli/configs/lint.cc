@@ -64,9 +64,9 @@ constexpr std::string_view kMask = "***";
 
 // Adds violations of the schema, unless the parser already rejects the file.
 void check_schema(const schema::Schema& schema, Format format, std::string_view content,
-                  std::vector<lint::Problem>& problems) {
+                  const lint::ClientParsers& readers, std::vector<lint::Problem>& problems) {
   if (std::ranges::find(problems, lint::kSyntax, &lint::Problem::code) != problems.end()) return;
-  schema::add_problems(problems, schema.check(format, content));
+  schema::add_problems(problems, schema.check(format, content, true, readers));
 }
 
 Result<LintedFile> lint_file(const LintOptions& options, const std::string& name, const lint::ClientParsers& chosen,
@@ -91,7 +91,8 @@ Result<LintedFile> lint_file(const LintOptions& options, const std::string& name
   } else {
     file.problems = lint::check(format, content, chosen);
   }
-  if (schema != nullptr) check_schema(*schema, format, content, file.problems);
+  if (schema != nullptr)
+    check_schema(*schema, format, content, options.readers.empty() ? lint::ClientParsers() : chosen, file.problems);
   file.verdict = lint::verdict_of(file.problems);
   return file;
 }

@@ -12,13 +12,13 @@ std::size_t size_of_mark(std::string_view content) {
 
 }  // namespace
 
-DocumentTree read_tree(Format format, std::string_view content) {
+DocumentTree read_tree(Format format, std::string_view content, const PlainReader& read_plain) {
   content.remove_prefix(size_of_mark(content));
   DocumentTree tree{.documents = {}, .only_texts = format == Format::properties};
   const auto add = [&](TreePtr root) {
     if (root) tree.documents.push_back(std::move(root));
   };
-  if (format == Format::yaml) tree.documents = yaml_trees(content);
+  if (format == Format::yaml) tree.documents = yaml_trees(content, read_plain);
   if (format == Format::json) add(json_tree(content, true));
   if (format == Format::toml) add(toml_tree(content));
   if (format == Format::properties) {

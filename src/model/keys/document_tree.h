@@ -16,8 +16,8 @@ struct DocumentTree {
   std::vector<TreePtr> documents;  // without empty documents of YAML
   bool only_texts = false;         // properties: all values are strings, and `a.b=1` is {a: {b: "1"}}
 };
-// Returns no documents for text and xml. requires: `content` passes check_format()
-DocumentTree read_tree(Format format, std::string_view content);
+// Returns no documents for text and xml. `read_plain` is for YAML. requires: `content` passes check_format()
+DocumentTree read_tree(Format format, std::string_view content, const PlainReader& read_plain = plain_node);
 
 // The offset in `content` at which a node of its tree begins.
 std::size_t offset_of(Format format, std::string_view content, std::uint64_t place);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -31,6 +32,8 @@ TreePtr value_node(std::string text, std::uint64_t place = 0);
 TreePtr null_node(std::uint64_t place = 0);
 // An unquoted scalar of YAML 1.1: a number, true, false, null or text.
 TreePtr plain_node(std::string_view text, std::uint64_t place = 0);
+// A function like plain_node(), for the rules of another parser.
+using PlainReader = std::function<TreePtr(std::string_view text, std::uint64_t place)>;
 // Convert the values of !!int and !!float. nullopt if the text is not such a number.
 std::optional<std::string> yaml_int(std::string_view text);
 std::optional<std::string> yaml_float(std::string_view text);
@@ -38,7 +41,8 @@ std::optional<std::string> yaml_float(std::string_view text);
 std::string java_double(double value);
 
 // Each function takes content that passes check_format(), without its byte order mark.
-std::vector<TreePtr> yaml_trees(std::string_view content);              // without empty documents
+std::vector<TreePtr> yaml_trees(std::string_view content,
+                                const PlainReader& read_plain = plain_node);  // without empty documents
 TreePtr json_tree(std::string_view content, bool with_places = false);  // positions need a second pass over the text
 TreePtr toml_tree(std::string_view content);
 // `offsets`, if not null, receives the start of the line of each key, in the order of the keys. Once the keys

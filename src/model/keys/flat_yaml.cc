@@ -20,7 +20,6 @@ std::uint64_t place_of(const YAML::Mark& mark) {
 }
 
 TreePtr tagged_node(std::string_view tag, const std::string& text, std::uint64_t place) {
-  if (tag == "?") return plain_node(text, place);
   if (!tag.starts_with(kYamlTag)) return text_node(text, place);
   tag.remove_prefix(kYamlTag.size());
   std::optional<std::string> number;
@@ -32,6 +31,8 @@ TreePtr tagged_node(std::string_view tag, const std::string& text, std::uint64_t
 
 class TreeBuilder : public YAML::EventHandler {
  public:
+  explicit TreeBuilder(const PlainReader& read_plain) : read_plain_(read_plain) {}
+
   std::vector<TreePtr> documents;
 
   void OnDocumentStart(const YAML::Mark&) override {
@@ -47,7 +48,7 @@ class TreeBuilder : public YAML::EventHandler {
     const std::string text = scalar_text(told);
     const bool merges = tag == "?" && text == "<<" && !open_.empty() && open_.back().is_key_next();
     if (merges) open_.back().merge = true;
-    add(anchor, tagged_node(tag, text, place_of(mark)));
+    add(anchor, tag == "?" ? read_plain_(text, place_of(mark)) : tagged_node(tag, text, place_of(mark)));
   }
   void OnAlias(const YAML::Mark&, YAML::anchor_t anchor) override {
     const auto found = anchors_.find(anchor);
@@ -130,6 +131,7 @@ class TreeBuilder : public YAML::EventHandler {
     add(closed.anchor, std::make_shared<const TreeNode>(std::move(closed.node)));
   }
 
+  const PlainReader& read_plain_;
   std::vector<Open> open_;
   std::map<YAML::anchor_t, TreePtr> anchors_;
   TreePtr root_;
@@ -137,8 +139,8 @@ class TreeBuilder : public YAML::EventHandler {
 
 }  // namespace
 
-std::vector<TreePtr> yaml_trees(std::string_view content) {
-  TreeBuilder builder;
+std::vector<TreePtr> yaml_trees(std::string_view content, const PlainReader& read_plain) {
+  TreeBuilder builder(read_plain);
   std::istringstream stream{for_yaml_parser(content)};
   YAML::Parser parser(stream);
   while (parser.HandleNextDocument(builder)) {

@@ -123,7 +123,7 @@ std::vector<lint::Problem> violations_in_format(const ContentPolicy& policy, For
   texts.reserve(policy.schemas.size());
   for (const state::Schema* each : policy.schemas)
     texts.emplace_back(each->content);
-  return schema::Schema::check_all(texts, format, content, !policy.secret, budget);
+  return schema::Schema::check_all(texts, format, content, !policy.secret, budget, policy.readers);
 }
 
 // The problems of parsers. What the environment refuses for the common parsers is refused for every application: its
@@ -184,11 +184,15 @@ std::vector<lint::Problem> schema_problems_in(const ContentPolicy& policy, Forma
 
 }  // namespace
 
+lint::ClientParsers readers_of(const identity::ContentRules& rules, const std::string& application) {
+  const auto readers = rules.readers.find(application);
+  return readers == rules.readers.end() ? lint::ClientParsers() : parse_all(readers->second);
+}
+
 ContentPolicy content_policy(const Context& context, const ConfigKey& key, bool secret) {
   const identity::ContentRules& rules = context.directory->content_rules();
-  ContentPolicy policy{.key = key, .secret = secret, .readers = {}, .seen = {}, .refused = {}};
-  if (const auto readers = rules.readers.find(key.application); readers != rules.readers.end())
-    policy.readers = parse_all(readers->second);
+  ContentPolicy policy{
+      .key = key, .secret = secret, .readers = readers_of(rules, key.application), .seen = {}, .refused = {}};
   if (policy.readers.empty() && context.instances != nullptr)
     policy.seen = parse_all(context.instances->readers(key.environment, key.application, context.clock.wall()));
   if (const auto refused = rules.refused_warnings.find(key.environment); refused != rules.refused_warnings.end())

@@ -28,6 +28,9 @@ struct ContentPolicy {
 };
 ContentPolicy content_policy(const Context& context, const ConfigKey& key, bool secret);
 
+// The parsers that are set for an application.
+lint::ClientParsers readers_of(const identity::ContentRules& rules, const std::string& application);
+
 // The following functions block. Where a schema or refused warnings apply, they also check the content in the format in
 // which applications read it: that of the config's name, otherwise that of the published release. Content that is
 // invalid in that format is refused. All schemas of a config share one schema::Budget, which ends at `until`.

@@ -52,6 +52,17 @@ TEST(ContentPolicy, SchemasApplyToOldVersionsAndEndAtTheDeadline) {
   EXPECT_EQ(late.error().code, Code::timeout);
 }
 
+TEST(ContentPolicy, SchemasUseTheReadersThatAreSetAndNotThoseThatANodeHasSeen) {
+  state::Schema text;
+  text.content = R"({"properties": {"mode": {"type": "string"}}})";
+  ContentPolicy rules{.key = ConfigKey::parse("prod/shop/default/a.yaml").value(),
+                      .seen = {*lint::client_parser("js-yaml")},
+                      .schemas = {&text}};
+  EXPECT_FALSE(warnings_in(rules, Format::yaml, "mode: off\n"));
+  rules.readers = rules.seen;
+  EXPECT_TRUE(warnings_in(rules, Format::yaml, "mode: off\n"));
+}
+
 TEST(ContentPolicy, ErrorsAfterManyWarningsAreFound) {
   std::string content;
   for (int i = 0; i < 200; ++i)

@@ -16,6 +16,7 @@
 #include "schema/schema.h"
 #include "service/admin_helpers.h"
 #include "service/authorization.h"
+#include "service/checks/lint_and_schema_policy.h"
 #include "service/configs/command_conversion.h"
 #include "service/configs/readable_configs.h"
 #include "service/on_worker.h"
@@ -56,18 +57,20 @@ std::vector<view::PackedPtr> published_configs(const Context& context, const Cal
 }
 
 // Like a publish, it checks the content in the format of its name, too.
-std::vector<lint::Problem> problems_of_release(const schema::Schema& schema, const Release& release) {
+std::vector<lint::Problem> problems_of_release(const schema::Schema& schema, const Release& release,
+                                               const identity::ContentRules& rules) {
+  const lint::ClientParsers readers = readers_of(rules, release.key.application);
   if (const Format named = format_of_name(release.key.name); named != release.format && schema::has_schema(named)) {
     if (!check_format(named, release.content)) return lint::check(named, release.content);  // the syntax error
-    std::vector<lint::Problem> problems = schema.check(named, release.content, !release.secret);
+    std::vector<lint::Problem> problems = schema.check(named, release.content, !release.secret, readers);
     if (!problems.empty()) return problems;
   }
-  return schema.check(release.format, release.content, !release.secret);
+  return schema.check(release.format, release.content, !release.secret, readers);
 }
 
 // Blocks until all are checked, or the time is over.
 Result<> check_published(const schema::Schema& schema, const std::vector<view::PackedPtr>& configs,
-                         const Deadline& until, SavedSchema& into) {
+                         const identity::ContentRules& rules, const Deadline& until, SavedSchema& into) {
   for (const view::PackedPtr& each : configs) {
     if (until.passed()) {
       return fail(Code::timeout,
@@ -78,7 +81,7 @@ Result<> check_published(const schema::Schema& schema, const std::vector<view::P
     const ReleasePtr release = each->unpack();
     if (!schema::has_schema(release->format) && !schema::has_schema(format_of_name(release->key.name))) continue;
     ++into.checked;
-    std::vector<lint::Problem> problems = problems_of_release(schema, *release);
+    std::vector<lint::Problem> problems = problems_of_release(schema, *release, rules);
     if (problems.empty() || ++into.unsatisfied > kMostConfigsTold) continue;
     if (problems.size() > kMostProblemsTold) problems.resize(kMostProblemsTold);
     into.configs.push_back({.key = release->key_text, .version = release->version, .problems = std::move(problems)});
@@ -104,10 +107,11 @@ Task<Result<SavedSchema>> put_schema(Context& context, const Call& call, NewSche
                    "XML configs cannot have a JSON Schema: schemas are available for YAML, JSON, TOML and properties");
   SavedSchema saved{.pattern = pattern};
   const auto configs = published_configs(context, call, pattern);
+  const auto directory = context.directory;  // the context is not for workers
   CO_TRYV(co_await on_worker(context, call, Work::parse, [&](const Deadline& until) -> Result<> {
     TRY(const schema::Schema parsed, schema::Schema::parse(wanted.content));
     saved.warnings = schema::ignored_keywords(wanted.content);
-    return check_published(parsed, configs, until, saved);
+    return check_published(parsed, configs, directory->content_rules(), until, saved);
   }));
   log::Command command;
   log::PutSchema& putting = *command.mutable_put_schema();
@@ -189,12 +193,15 @@ Task<Result<std::string>> generate_schema(Context& context, const Call& call, st
     co_return fail(Code::invalid_argument, fmt::format("{} configs were given; a schema is proposed from {} at most",
                                                        configs.size(), kMostSamples));
   }
+  const auto directory = context.directory;  // the context is not for workers
   co_return co_await on_worker(context, call, Work::parse, [&](const Deadline&) -> Result<std::string> {
     std::vector<ReleasePtr> releases;
     std::vector<schema::Sample> samples;
     for (const view::PackedPtr& each : configs) {
-      releases.push_back(each->unpack());
-      samples.push_back({.format = releases.back()->format, .content = releases.back()->content});
+      const Release& release = *releases.emplace_back(each->unpack());
+      samples.push_back({.format = release.format,
+                         .content = release.content,
+                         .readers = readers_of(directory->content_rules(), release.key.application)});
     }
     return schema::propose(samples);
   });
