@@ -44,7 +44,7 @@ std::string variable_name(std::string_view key) {
 Variables variables_of(const FlatKeys& keys, std::string_view prefix) {
   Variables variables;
   std::map<std::string, std::string_view> key_of;
-  for (const auto& [key, value] : keys) {
+  for (const auto& [key, value, type] : keys) {
     const std::string name = std::string(prefix) + variable_name(key);
     if (name.empty()) continue;
     if (name.starts_with("LD_")) {

@@ -77,7 +77,7 @@ class TemplateContext final : public mustache::basic_context<std::string> {
  public:
   TemplateContext(const FlatKeys& keys, const std::map<std::string, std::string_view>& contents, data tree)
       : keys_(keys), tree_(std::move(tree)) {
-    for (const auto& [key, value] : keys)
+    for (const auto& [key, value, type] : keys)
       whole_names_.emplace(key, value);
     for (const auto& [key, content] : contents)
       whole_names_.emplace(key, std::string(content));
@@ -135,7 +135,7 @@ class TemplateContext final : public mustache::basic_context<std::string> {
     auto& made = lists_[std::string(pattern)];
     if (made) return made.get();
     mustache::list list;
-    for (const auto& [key, value] : keys_) {
+    for (const auto& [key, value, type] : keys_) {
       if (!key.starts_with(start)) continue;
       data one(data::type::object);
       one.set("key", std::string(key.substr(start.size())));

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <array>
-#include <iterator>
+#include <span>
 #include <utility>
 
 #include <boost/json.hpp>
@@ -80,11 +80,17 @@ bool is_conditional(const PropertySource& source) {
   return !source.document->on_profile.empty();
 }
 
-json::object source_json(const std::string& name, const PropertySources& documents) {
-  json::object keys;
-  for (const auto& [key, value] : service::merged_keys(documents))
-    keys.emplace(key, value);
-  return {{"name", name}, {"source", std::move(keys)}};
+// Numbers keep their digits, also those that no type of the JSON library can hold.
+void append_source(std::string& list, std::string_view name, std::span<const PropertySource> documents) {
+  const auto text = [](std::string_view of) { return json::serialize(json::string_view(of)); };
+  list += fmt::format(R"({}{{"name":{},"source":{{)", list.empty() ? "" : ",", text(name));
+  bool first = true;
+  for (const auto& [key, value, type] : service::merged_keys(documents)) {
+    if (!std::exchange(first, false)) list += ',';
+    list.append(text(key)).append(":");
+    list += type == ValueType::number || type == ValueType::boolean ? value : text(value);
+  }
+  list += "}}";
 }
 
 // When an application is refreshed, Spring Cloud replaces the sources with the same names, and keeps those that the
@@ -93,43 +99,47 @@ json::object source_json(const std::string& name, const PropertySources& documen
 //
 // Documents for some profiles, and those that follow them, are sources of their own: a client asks once without and
 // once with its profiles, and of two sources with the same name it uses only one.
-json::array sources_json(const PropertySources& sources, const std::vector<std::string>& configs) {
-  json::array list;
-  list.reserve(configs.size());
-  for (const std::string& config : configs) {
-    PropertySources documents;  // the last one of the config first
-    std::ranges::copy_if(sources, std::back_inserter(documents), [&config](const PropertySource& source) {
-      return source.config->release->key_text == config;
-    });
-    const auto last_conditional = std::ranges::find_if(documents.rbegin(), documents.rend(), is_conditional).base();
-    for (auto document = documents.begin(); document != last_conditional; ++document) {
-      const auto number = document->document - document->config->documents.data();
-      list.push_back(source_json(fmt::format("{} (document #{})", config, number), {*document}));
+std::string sources_json(const service::SourcesAndConfigs& found) {
+  const std::span<const PropertySource> sources = found.sources;
+  std::string list;
+  std::size_t next = 0;
+  for (const ConfigPlace& config : found.configs) {
+    std::size_t first = config.end;
+    while (first > next && sources[first - 1].config->release->key_text == config.key &&
+           !is_conditional(sources[first - 1]))
+      --first;
+    for (; next < first; ++next) {
+      const PropertySource& one = sources[next];
+      const auto number = one.document - one.config->documents.data();
+      append_source(list, fmt::format("{} (document #{})", one.config->release->key_text, number),
+                    sources.subspan(next, 1));
     }
-    list.push_back(source_json(config, PropertySources(last_conditional, documents.end())));
+    append_source(list, config.key, sources.subspan(first, config.end - first));
+    next = config.end;
   }
-  return list;
+  return "[" + list + "]";
 }
 
 Task<Result<http::Response>> read_environment(service::Context& context, http::Request& request,
                                               const SourcesRequest& asked) {
   CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
-  CO_TRY(const PropertySources sources, co_await service::find_sources(context, call, asked));
+  CO_TRY(const service::SourcesAndConfigs found, co_await service::find_sources_and_configs(context, call, asked));
+  const PropertySources& sources = found.sources;
   note_readers(context, request, call, sources);
   const auto text_or_null = [](std::string text) { return text.empty() ? json::value() : json::value(text); };
   const Revision revision = service::revision_of(sources);
-  const std::vector<std::string> configs = service::source_configs(context, call, asked);
   const std::string_view type = request.header("Accept").contains(kVersionedJson) ? kVersionedJson : kPlainJson;
   const auto build = [&]() -> Result<http::Response> {
     const json::object body{{"name", fmt::format("{}", fmt::join(asked.applications, ","))},
                             {"profiles", json::array{json::value(fmt::format("{}", fmt::join(asked.profiles, ",")))}},
                             {"label", text_or_null(asked.cluster)},
                             {"version", text_or_null(revision == 0 ? "" : std::to_string(revision))},
-                            {"state", nullptr},
-                            {"propertySources", sources_json(sources, configs)}};
+                            {"state", nullptr}};
+    std::string text = json::serialize(body);
+    text.insert(text.size() - 1, R"(,"propertySources":)" + sources_json(found));
     http::Response response(200);
     response.header("Content-Type", type);
-    response.body(json::serialize(body));
+    response.body(std::move(text));
     return response;
   };
   co_return co_await build_response(context, call, request, service::bytes_to_merge(sources, false), build);

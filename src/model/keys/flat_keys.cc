@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <numeric>
+#include <optional>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "base/text/text.h"
 #include "model/keys/flat_tree.h"
+#include "model/quote.h"
 
 namespace cc {
 namespace {
@@ -43,6 +45,19 @@ Error too_many_flat_keys() {
           .message = fmt::format(
               "the keys and values of this config have more than {} MiB; use shorter keys, or fewer aliases",
               kLargestFlatKeys >> 20)};
+}
+
+ValueType value_type_of(const TreeNode& node) {
+  if (node.kind == TreeKind::null) return ValueType::null;
+  if (node.kind == TreeKind::list) return ValueType::empty_list;
+  if (node.kind == TreeKind::map) return ValueType::empty_map;
+  if (node.kind == TreeKind::text) return ValueType::text;
+  if (node.text == "true" || node.text == "false") return ValueType::boolean;
+  // Infinity, NaN, and numbers in other bases that are too long to be converted.
+  const bool is_text =
+      node.text.find_first_not_of("0123456789-.E") != std::string::npos ||
+      (node.text.size() > 1 && !node.text.contains('.') && (node.text.starts_with('0') || node.text.starts_with("-0")));
+  return is_text ? ValueType::text : ValueType::number;
 }
 
 // Flattens the documents of one config. The limit is for all of them together.
@@ -87,7 +102,7 @@ class Flattener {
     if (is_collection && !node.items.empty()) {
       add_items(node);
     } else if (node.kind != TreeKind::map || in_list) {
-      keys_.push_back({path_, node.text});
+      keys_.push_back({path_, node.text, value_type_of(node)});
     }
   }
 
@@ -109,6 +124,7 @@ void remove_repeated(FlatKeys& keys) {
       continue;
     }
     keys[order[first]].value = std::move(keys[order[i]].value);
+    keys[order[first]].type = keys[order[i]].type;
     repeated[order[i]] = any = true;
   }
   if (!any) return;
@@ -130,17 +146,31 @@ std::string bound_name(std::string_view name) {
   return out;
 }
 
+bool is_directive(std::string_view key) {
+  const std::string_view name = key.substr(0, key.find('['));
+  return name == "spring.profiles.include" || name == "spring.config.import" || name == "spring.profiles.group" ||
+         name.starts_with("spring.profiles.group.");
+}
+
 FlatDocument document_of(FlatKeys keys) {
   remove_repeated(keys);
   FlatDocument document{.keys = std::move(keys)};
+  std::vector<std::string> by_old_key;
+  const auto add_expressions = [](std::vector<std::string>& expressions, std::string_view list) {
+    if (trim(list).empty()) return;
+    for (const std::string_view expression : split(list, ','))
+      expressions.emplace_back(trim(expression));
+  };
   for (const FlatKey& one : document.keys) {
+    if (is_directive(one.key)) document.directives.push_back(one);
+    if (is_old_profile_key(one.key)) add_expressions(by_old_key, one.value);
     if (!one.key.starts_with(kActivate)) continue;
     const std::string name = bound_name(std::string_view(one.key).substr(kActivate.size()));
     if (name == "oncloudplatform") document.never = true;
-    if (name != "onprofile") continue;
-    for (const std::string_view expression : split(one.value, ','))
-      document.on_profile.emplace_back(trim(expression));
+    if (name == "onprofile") add_expressions(document.on_profile, one.value);
   }
+  document.has_old_profile_key = document.on_profile.empty() && !by_old_key.empty();
+  if (document.has_old_profile_key) document.on_profile = std::move(by_old_key);
   return document;
 }
 
@@ -150,10 +180,11 @@ class ProfileExpression {
  public:
   ProfileExpression(std::string_view text, std::span<const std::string> active) : rest_(text), active_(active) {}
 
-  // Returns false if the expression is invalid.
-  bool is_true() {
+  // Returns nullopt if the expression is invalid.
+  std::optional<bool> evaluate() {
     const bool value = any_or_all(0);
-    return value && !broken_ && peek() == '\0';
+    if (broken_ || peek() != '\0') return std::nullopt;
+    return value;
   }
 
  private:
@@ -232,10 +263,26 @@ Result<FlatDocuments> flatten(Format format, std::string_view content) {
   return documents;
 }
 
+bool is_old_profile_key(std::string_view key) {
+  constexpr std::string_view kItem = "spring.profiles[";
+  if (!key.starts_with(kItem)) return key == "spring.profiles";
+  return key.ends_with(']') && key.find_first_not_of("0123456789", kItem.size()) == key.size() - 1;
+}
+
+Result<> check_profile_expressions(const FlatDocument& document) {
+  for (const std::string& expression : document.on_profile) {
+    if (ProfileExpression(expression, {}).evaluate().has_value()) continue;
+    return fail(
+        Code::invalid_argument,
+        fmt::format("{} is not a valid profile expression. Write it like `!dev & (eu | us)`", quote(expression)));
+  }
+  return {};
+}
+
 bool applies(const FlatDocument& document, std::span<const std::string> profiles) {
   if (document.never) return false;
   return document.on_profile.empty() || std::ranges::any_of(document.on_profile, [&](const std::string& expression) {
-           return ProfileExpression(expression, profiles).is_true();
+           return ProfileExpression(expression, profiles).evaluate().value_or(false);
          });
 }
 
@@ -243,7 +290,7 @@ void merge(FlatKeys& keys, std::span<const FlatDocument> documents, std::span<co
   const bool is_first = keys.empty();
   std::size_t merged = 0;
   for (const FlatDocument& document : documents) {
-    if (!applies(document, profiles)) continue;
+    if (!document.has_old_profile_key && !applies(document, profiles)) continue;
     keys.insert(keys.end(), document.keys.begin(), document.keys.end());
     ++merged;
   }

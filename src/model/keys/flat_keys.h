@@ -18,9 +18,21 @@
 
 namespace cc {
 
+// How a value is written in its document. Spring Boot reads the last three as an empty text.
+enum class ValueType {
+  text,     // also all values of properties, and numbers that JSON does not have, such as Infinity
+  number,   // the value is a valid number of JSON
+  boolean,  // "true" or "false"
+  null,
+  empty_list,
+  empty_map,
+};
+
 struct FlatKey {
   std::string key, value;
-  bool operator==(const FlatKey&) const = default;
+  ValueType type = ValueType::text;
+  // Does not compare the types: `7` equals `"7"`.
+  bool operator==(const FlatKey& other) const { return key == other.key && value == other.value; }
 };
 using FlatKeys = std::vector<FlatKey>;  // each key once, in the order of the document
 
@@ -28,9 +40,12 @@ using FlatKeys = std::vector<FlatKey>;  // each key once, in the order of the do
 struct FlatDocument {
   FlatKeys keys;
   // The expressions of spring.config.activate.on-profile: the document applies only if one of them is true, such as
-  // "dev" or "!dev & (eu | us)". Empty for always.
+  // "dev" or "!dev & (eu | us)". Empty for always. Also those of `spring.profiles`, its name before Spring Boot 2.4.
   std::vector<std::string> on_profile{};
-  bool never = false;  // it requires a cloud platform, which the server does not know
+  bool never = false;                // it requires a cloud platform, which the server does not know
+  bool has_old_profile_key = false;  // `spring.profiles`
+  // The keys that add other configs: spring.profiles.include, spring.profiles.group.* and spring.config.import.
+  FlatKeys directives{};
 };
 using FlatDocuments = std::vector<FlatDocument>;
 
@@ -43,9 +58,14 @@ constexpr bool has_flat_keys(Format format) noexcept {
 // Returns exhausted if the keys are larger than kLargestFlatKeys. requires: `content` passes check_format()
 Result<FlatDocuments> flatten(Format format, std::string_view content);
 
+// Whether this is `spring.profiles`, or an item of that list.
+bool is_old_profile_key(std::string_view key);
+// Returns invalid_argument if one of `on_profile` is not a valid expression.
+Result<> check_profile_expressions(const FlatDocument& document);
 // `profiles`: the active profiles; {"default"} if the application sets none.
 bool applies(const FlatDocument& document, std::span<const std::string> profiles);
-// Adds the keys of the documents that apply. The value added last wins; a key keeps its position.
+// Adds the keys of the documents that apply. The value added last wins; a key keeps its position. For protocols
+// other than Spring's: `spring.profiles` is a key like any other.
 void merge(FlatKeys& keys, std::span<const FlatDocument> documents, std::span<const std::string> profiles);
 
 }  // namespace cc

@@ -44,7 +44,7 @@ TEST(FlatKeysTest, MatchThoseOfSpringBoot) {
     boost::json::array documents;
     for (const FlatDocument& document : flatten(format, content).value()) {
       boost::json::object keys;
-      for (const auto& [key, value] : document.keys)
+      for (const auto& [key, value, type] : document.keys)
         keys.emplace(key, value);
       documents.emplace_back(std::move(keys));
     }

@@ -12,6 +12,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/text/text.h"
 #include "model/keys/flat_tree.h"
 
 namespace cc {
@@ -22,15 +23,12 @@ constexpr std::size_t kCostOfOne = 64;  // cost of a placeholder, as the number 
 
 class PlaceholderResolver {
  public:
-  explicit PlaceholderResolver(const FlatKeys& keys) {
-    for (const auto& [key, value] : keys)
-      values_.emplace(key, value);
-  }
+  PlaceholderResolver(FindKey find_key, std::size_t most) : find_key_(std::move(find_key)), most_(most) {}
 
   std::string resolve(std::string_view text) {
     std::string out;
     size_ += text.size();  // all of it can be a part of the result: also unknown placeholders, and default values
-    while (!text.empty() && size_ <= kLargestFlatKeys) {
+    while (!text.empty() && size_ <= most_) {
       const std::size_t start = std::min(text.find("${"), text.size());
       out += text.substr(0, start);
       size_ += kCostOfOne;
@@ -56,7 +54,7 @@ class PlaceholderResolver {
     return value;
   }
 
-  bool is_too_large() const { return size_ > kLargestFlatKeys; }
+  bool is_too_large() const { return size_ > most_; }
 
  private:
   // The offset of the brace that closes the placeholder at the start of the text.
@@ -89,15 +87,13 @@ class PlaceholderResolver {
   }
 
   std::optional<std::string> find(std::string_view name) {
-    const auto at = values_.find(name);
-    if (at == values_.end() || std::ranges::find(resolving_, at->first) != resolving_.end()) return std::nullopt;
-    resolving_.push_back(at->first);
-    std::string value = resolve(at->second);
-    resolving_.pop_back();
-    return value;
+    const FlatKey* const one = find_key_(name);
+    if (one == nullptr || std::ranges::find(resolving_, one->key) != resolving_.end()) return std::nullopt;
+    return resolve_value(*one);
   }
 
-  std::map<std::string_view, std::string_view> values_;
+  FindKey find_key_;
+  std::size_t most_;
   std::vector<std::string_view> resolving_;
   std::size_t size_ = 0;
 };
@@ -238,17 +234,32 @@ void append_yaml(std::string& out, const NestedNode& node, std::size_t depth) {
 }  // namespace
 
 Result<FlatKeys> resolve_placeholders(const FlatKeys& keys) {
-  PlaceholderResolver resolver(keys);
+  std::map<std::string_view, const FlatKey*> by_name;
+  for (const FlatKey& one : keys)
+    by_name.emplace(one.key, &one);
+  const auto find = [&by_name](std::string_view key) {
+    const auto at = by_name.find(key);
+    return at == by_name.end() ? nullptr : at->second;
+  };
+  PlaceholderResolver resolver(find, kLargestFlatKeys);
   FlatKeys out;
   out.reserve(keys.size());
   for (const FlatKey& one : keys) {
-    out.push_back({one.key, resolver.resolve_value(one)});
+    out.push_back({one.key, resolver.resolve_value(one), one.type});
     if (resolver.is_too_large()) {
       return fail(Code::exhausted, fmt::format("the values have more than {} MiB with their placeholders replaced",
                                                kLargestFlatKeys >> 20));
     }
   }
   return out;
+}
+
+Result<std::string> resolve_placeholders_in(std::string_view text, const FindKey& find, std::size_t most) {
+  PlaceholderResolver resolver(find, most);
+  std::string out = resolver.resolve(text);
+  if (!resolver.is_too_large()) return out;
+  return fail(Code::exhausted,
+              fmt::format("the text has more than {} with its placeholders replaced", format_size(most)));
 }
 
 TreePtr nested_tree(const FlatKeys& keys, std::span<const std::size_t> offsets) {
@@ -264,7 +275,7 @@ TreePtr nested_tree(const FlatKeys& keys, std::span<const std::size_t> offsets) 
 
 std::string flat_json(const FlatKeys& keys) {
   std::string out = "{";
-  for (const auto& [key, value] : keys) {
+  for (const auto& [key, value, type] : keys) {
     if (out.size() > 1) out += ',';
     out.append(boost::json::serialize(boost::json::string_view(key))).append(":");
     out += boost::json::serialize(boost::json::string_view(value));

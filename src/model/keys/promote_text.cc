@@ -130,7 +130,7 @@ class MergedText {
   // Refuses to lose environment-specific keys: they would be lost if the source does not have their document.
   Result<> check_lost_document(const FlatDocument& document) const {
     if (!rules_.chosen.empty()) return {};
-    for (const auto& [key, value] : document.keys) {
+    for (const auto& [key, value, type] : document.keys) {
       if (!rules_.stays(key, value)) continue;
       return fail(Code::invalid_argument,
                   fmt::format("{} belongs to its environment, and stands there in a document that the source lacks "

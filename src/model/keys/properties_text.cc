@@ -43,7 +43,7 @@ std::string property_line(std::string_view key, std::string_view value) {
 
 std::string properties_text(const FlatKeys& keys) {
   std::string out;
-  for (const auto& [key, value] : keys) {
+  for (const auto& [key, value, type] : keys) {
     append_escaped(out, key, true);
     out += '=';
     append_escaped(out, value, false);

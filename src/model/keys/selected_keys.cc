@@ -29,7 +29,7 @@ bool ends_with_index(std::string_view key) {
 SelectedKeys::SelectedKeys(const FlatKeys& keys, const Rule& rule) {
   std::vector<bool> selected;
   selected.reserve(keys.size());
-  for (const auto& [key, value] : keys) {
+  for (const auto& [key, value, type] : keys) {
     selected.push_back(rule(key, value));
     note(key, value, selected.back());
   }

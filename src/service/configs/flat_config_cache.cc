@@ -19,7 +19,7 @@ constexpr std::size_t kLargeToFlatten = 16u << 10;
 std::size_t size_of(const FlatConfig& config) {
   std::size_t bytes = sizeof(FlatConfig) + config.release->content.size();
   for (const FlatDocument& document : config.documents) {
-    for (const auto& [key, value] : document.keys)
+    for (const auto& [key, value, type] : document.keys)
       bytes += sizeof(FlatKey) + key.size() + value.size();
   }
   return bytes;

@@ -202,7 +202,7 @@ Result<> PromotionPlanner::check_other_format(const Release& source, const Targe
     const auto documents = has_flat_keys(format) ? flatten(format, content) : Result<FlatDocuments>();
     if (!documents) continue;
     for (const FlatDocument& document : *documents) {
-      for (const auto& [key, value] : document.keys)
+      for (const auto& [key, value, type] : document.keys)
         if (stays.empty() && rules.stays(key, value)) stays = key;
     }
   }

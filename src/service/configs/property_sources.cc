@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <array>
-#include <iterator>
+#include <map>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -21,67 +21,56 @@ namespace {
 constexpr std::size_t kMostNames = 100;         // maximum number of applications, profiles and configs in one request
 constexpr std::size_t kMostCombinations = 250;  // of these names; each is looked up in all formats
 
-// In Spring Boot's order of precedence.
-constexpr std::array<std::string_view, 5> kFlatEndings{".properties", ".yml", ".yaml", ".json", ".toml"};
-
-// Highest precedence first; with the shared application, if the caller may read it.
-std::vector<std::string> applications_of(const Context& context, const Call& call, const SourcesRequest& request) {
-  std::vector<std::string> applications(request.applications.rbegin(), request.applications.rend());
-  const std::string& shared = context.directory->policy().shared_application;
-  if (!shared.empty() && std::ranges::find(applications, shared) == applications.end() &&
-      call.caller->may(Permission::read, request.environment, shared))
-    applications.push_back(shared);
-  return applications;
-}
-
-// Config names without extension, highest precedence first: "application-dev", "application".
-std::vector<std::string> stems_of(const SourcesRequest& request) {
-  std::vector<std::string> stems;
-  for (auto profile = request.profiles.rbegin(); profile != request.profiles.rend(); ++profile) {
-    for (auto config = request.configs.rbegin(); config != request.configs.rend(); ++config)
-      stems.push_back(fmt::format("{}-{}", *config, *profile));
-  }
-  stems.insert(stems.end(), request.configs.rbegin(), request.configs.rend());
-  return stems;
-}
-
-// A config of the cluster replaces the config with the same name in `default`.
-std::vector<ReleasePtr> find_formats(const Context& context, const Call& call, const SourcesRequest& request,
-                                     const std::string& application, const std::string& stem) {
+// With the shared application, if the caller may read it.
+SourceQuery source_query_of(const Context& context, const Call& call, const SourcesRequest& request) {
   const std::array<std::string_view, 1> cluster_asked{request.cluster};
-  std::vector<ReleasePtr> found;
-  for (const std::string& cluster : clusters_to_search(cluster_asked)) {
-    for (const std::string_view ending : kFlatEndings) {
-      const std::string name = stem + std::string(ending);
-      if (std::ranges::any_of(found, [&](const ReleasePtr& other) { return other->key_text.ends_with("/" + name); }))
-        continue;
-      ReleasePtr release = find_config(context.view, request.environment, application, cluster, name, call.instance);
-      if (release && has_flat_keys(release->format)) found.push_back(std::move(release));
-    }
+  const std::vector<std::string> clusters = clusters_to_search(cluster_asked);
+  const auto folders_of = [&](const std::string& application) {
+    ConfigFolders folders;
+    for (const std::string& cluster : clusters)
+      folders.push_back(fmt::format("{}/{}/{}/", request.environment, application, cluster));
+    return folders;
+  };
+  SourceQuery query{.profiles = request.profiles, .configs = request.configs};
+  const std::string& shared = context.directory->policy().shared_application;
+  if (!shared.empty() && call.caller->may(Permission::read, request.environment, shared))
+    query.shared = folders_of(shared);
+  for (const std::string& application : request.applications) {
+    if (application != shared) query.applications.push_back(folders_of(application));
   }
-  return found;
+  return query;
 }
 
-// "hosts" for "hosts[1].name"; "" when the key is not in a list.
-std::string_view list_of_key(std::string_view key) {
-  for (std::size_t at = key.find('['); at != std::string_view::npos; at = key.find('[', at + 1)) {
-    const std::size_t end = key.find_first_not_of("0123456789", at + 1);
-    if (end != std::string_view::npos && end != at + 1 && key[end] == ']') return key.substr(0, at);
+// The release that the calling instance gets; null if there is none, or if it has no keys.
+ReleasePtr find_source_release(const Context& context, const Call& call, std::string_view key) {
+  const KeyParts parts = parts_of(key);
+  ReleasePtr release =
+      find_config(context.view, parts.environment, parts.application, parts.cluster, parts.name, call.instance);
+  return release && has_flat_keys(release->format) ? release : nullptr;
+}
+
+using LoadedConfigs = std::map<std::string, FlatConfigPtr, std::less<>>;
+
+SourcesAndConfigs sources_of_selection(const Context& context, SourceSelection selection, const LoadedConfigs& loaded) {
+  SourcesAndConfigs found;
+  for (SelectedDocument& one : selection.documents) {
+    found.sources.push_back({.config = loaded.at(one.config), .document = one.document, .name = source_name(one)});
   }
-  return {};
+  std::erase_if(selection.configs,
+                [&](const ConfigPlace& place) { return context.view.look_up(place.key) == nullptr; });
+  found.configs = std::move(selection.configs);
+  return found;
 }
 
 }  // namespace
 
 std::vector<std::string> source_names_in(std::string_view list) {
-  const std::vector<std::string_view> given = split(list, ',');
   std::set<std::string_view> known;
   std::vector<std::string> names;
-  for (auto each = given.rbegin(); each != given.rend(); ++each) {
-    const std::string_view name = trim(*each);
+  for (const std::string_view each : split(list, ',')) {
+    const std::string_view name = trim(each);
     if (!name.empty() && known.insert(name).second) names.emplace_back(name);
   }
-  std::ranges::reverse(names);
   return names;
 }
 
@@ -107,44 +96,39 @@ Result<> authorise_sources(Context& context, const Call& call, const SourcesRequ
   return {};
 }
 
-Task<Result<PropertySources>> find_sources(Context& context, const Call& call, const SourcesRequest& request) {
-  const std::vector<std::string> applications = applications_of(context, call, request);
-  PropertySources sources;
-  for (const std::string& stem : stems_of(request)) {
-    for (const std::string& application : applications) {
-      for (ReleasePtr& found : find_formats(context, call, request, application, stem)) {
-        CO_TRY(const ReleasePtr release, reveal(context, call, std::move(found)));
-        context.gray_reads.note(context.log, context.clock, *release);
-        CO_TRY(const FlatConfigPtr config, co_await context.flat.get(context, call, release));
-        const FlatDocuments& documents = config->documents;
-        for (std::size_t i = documents.size(); i-- > 0;) {
-          if (!applies(documents[i], request.profiles)) continue;
-          const std::string number = documents.size() == 1 ? "" : fmt::format(" (document #{})", i);
-          sources.push_back({.config = config, .document = &documents[i], .name = release->key_text + number});
-        }
-      }
+// A config can name further ones, and parsing may need a worker. So the selection is repeated until it asks for no
+// config that is not loaded.
+Task<Result<SourcesAndConfigs>> find_sources_and_configs(Context& context, const Call& call,
+                                                         const SourcesRequest& request) {
+  const SourceQuery query = source_query_of(context, call, request);
+  LoadedConfigs loaded;
+  const FlatDocuments not_loaded;
+  for (;;) {
+    std::map<std::string, ReleasePtr> missing;
+    auto selection = select_sources(query, [&](const std::string& key) -> const FlatDocuments* {
+      if (const auto known = loaded.find(key); known != loaded.end()) return &known->second->documents;
+      ReleasePtr release = find_source_release(context, call, key);
+      if (!release) return nullptr;
+      missing.emplace(key, std::move(release));
+      return &not_loaded;
+    });
+    if (missing.empty()) {
+      if (!selection) co_return fail(std::move(selection).error());
+      if (!selection->documents.empty()) context.reads->add(request.environment);
+      co_return sources_of_selection(context, *std::move(selection), loaded);
+    }
+    for (auto& [key, found] : missing) {
+      CO_TRY(const ReleasePtr release, reveal(context, call, std::move(found)));
+      context.gray_reads.note(context.log, context.clock, *release);
+      CO_TRY(FlatConfigPtr config, co_await context.flat.get(context, call, release));
+      loaded.emplace(key, std::move(config));
     }
   }
-  if (!sources.empty()) context.reads->add(request.environment);
-  co_return sources;
 }
 
-std::vector<std::string> source_configs(const Context& context, const Call& call, const SourcesRequest& request) {
-  const std::array<std::string_view, 1> cluster_asked{request.cluster};
-  const std::vector<std::string> applications = applications_of(context, call, request);
-  const std::vector<std::string> clusters = clusters_to_search(cluster_asked);
-  std::vector<std::string> configs;
-  for (const std::string& stem : stems_of(request)) {
-    for (const std::string& application : applications) {
-      for (const std::string& cluster : clusters) {
-        for (const std::string_view ending : kFlatEndings) {
-          std::string key = fmt::format("{}/{}/{}/{}{}", request.environment, application, cluster, stem, ending);
-          if (context.view.look_up(key) != nullptr) configs.push_back(std::move(key));
-        }
-      }
-    }
-  }
-  return configs;
+Task<Result<PropertySources>> find_sources(Context& context, const Call& call, const SourcesRequest& request) {
+  CO_TRY(SourcesAndConfigs found, co_await find_sources_and_configs(context, call, request));
+  co_return std::move(found.sources);
 }
 
 std::uint64_t bytes_to_merge(const PropertySources& sources, bool resolves) {
@@ -164,25 +148,12 @@ std::uint64_t bytes_to_merge(const PropertySources& sources, bool resolves) {
   return bytes;
 }
 
-FlatKeys merged_keys(const PropertySources& sources) {
-  std::set<std::string_view> known, lists;
-  std::vector<FlatKeys> parts;
-  for (const PropertySource& source : sources) {
-    FlatKeys& part = parts.emplace_back();
-    std::vector<std::string_view> here;
-    for (const FlatKey& one : source.document->keys) {
-      const std::string_view list = list_of_key(one.key);
-      const bool hidden = list.empty() ? lists.contains(one.key) : lists.contains(list) || known.contains(list);
-      if (hidden || !known.insert(one.key).second) continue;
-      if (!list.empty()) here.push_back(list);
-      part.push_back(one);
-    }
-    lists.insert(here.begin(), here.end());
-  }
-  FlatKeys keys;
-  for (auto part = parts.rbegin(); part != parts.rend(); ++part)
-    std::ranges::move(*part, std::back_inserter(keys));
-  return keys;
+FlatKeys merged_keys(std::span<const PropertySource> sources) {
+  std::vector<const FlatDocument*> documents;
+  documents.reserve(sources.size());
+  for (const PropertySource& source : sources)
+    documents.push_back(source.document);
+  return merge_documents(documents);
 }
 
 Revision revision_of(const PropertySources& sources) {

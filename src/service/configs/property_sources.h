@@ -1,13 +1,9 @@
-// Merges the configs of an application into one list of keys and values, in Spring Boot's order of precedence. For the
-// config `application` and the profile `dev`:
-//
-//   application-dev of the application, application-dev of the shared one, application, application of the shared one,
-//
-// Each in all formats that have keys, from the application's cluster or otherwise from `default`. The first source that
-// has a key wins.
+// The configs of an application in Spring Boot's order of precedence (model/keys/source_selection.h), as the caller may
+// read them: from the application's cluster or otherwise from `default`.
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,6 +11,7 @@
 #include "base/async/task.h"
 #include "base/result.h"
 #include "model/keys/flat_keys.h"
+#include "model/keys/source_selection.h"
 #include "service/context.h"
 
 namespace cc::service {
@@ -31,7 +28,7 @@ struct SourcesRequest {
   std::vector<std::string> configs{"application"};  // without profile and extension; the last one wins
 };
 
-// The names in "dev, eu". A repeated name counts once, at its last place.
+// The names in "dev, eu". A repeated name counts once, at its first place.
 std::vector<std::string> source_names_in(std::string_view list);
 
 // One document of a config.
@@ -50,15 +47,20 @@ Result<> authorise_sources(Context& context, const Call& call, const SourcesRequ
 // requires: authorise_sources()
 Task<Result<PropertySources>> find_sources(Context& context, const Call& call, const SourcesRequest& request);
 
-// The keys of all configs that `request` can refer to, in order of precedence: also those that find_sources() leaves
-// out because they were deleted, have no keys, are for other profiles, or are replaced by a config of the cluster.
-// requires: authorise_sources()
-std::vector<std::string> source_configs(const Context& context, const Call& call, const SourcesRequest& request);
+struct SourcesAndConfigs {
+  PropertySources sources;
+  // All configs that the request can refer to, in order of precedence: also those without a source, because they were
+  // deleted, have no keys, are for other profiles, or are replaced by a config of the cluster.
+  std::vector<ConfigPlace> configs;
+};
+// Like find_sources().
+Task<Result<SourcesAndConfigs>> find_sources_and_configs(Context& context, const Call& call,
+                                                         const SourcesRequest& request);
 
 // The work of merging the sources, for run_response_work(). `resolves`: placeholders will be replaced.
 std::uint64_t bytes_to_merge(const PropertySources& sources, bool resolves);
-// Each key once. A list is taken completely from the first source that has items of it.
-FlatKeys merged_keys(const PropertySources& sources);
+// See merge_documents().
+FlatKeys merged_keys(std::span<const PropertySource> sources);
 // The newest revision among them; 0 when there is none.
 Revision revision_of(const PropertySources& sources);
 

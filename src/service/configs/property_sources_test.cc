@@ -61,9 +61,12 @@ TEST_F(PropertySourcesTest, ListConfigsThatHaveNoSource) {
   const ConfigKey deleted = ConfigKey::parse("dev/shop/default/application-dev.yml").value();
   ASSERT_TRUE(node.run(delete_config(node.context(), node.admin(), deleted, "", {})));
   EXPECT_THAT(names(sources(request)), IsEmpty());
-  EXPECT_THAT(source_configs(node.context(), node.admin(), request),
-              ElementsAre("dev/shop/default/application-dev.yml", "dev/shop/north/application.yml",
-                          "dev/shop/default/application.yml"));
+  const auto found = node.run(find_sources_and_configs(node.context(), node.admin(), request)).value();
+  std::vector<std::string> configs;
+  for (const ConfigPlace& config : found.configs)
+    configs.push_back(config.key);
+  EXPECT_THAT(configs, ElementsAre("dev/shop/default/application-dev.yml", "dev/shop/north/application.yml",
+                                   "dev/shop/default/application.yml"));
 }
 
 TEST_F(PropertySourcesTest, MergeListsAsAWhole) {
@@ -88,9 +91,9 @@ TEST_F(PropertySourcesTest, ValidateNames) {
             Code::invalid_argument);
 }
 
-TEST(SourceNames, CountOnceAtTheirLastPlace) {
+TEST(SourceNames, CountOnceAtTheirFirstPlace) {
   EXPECT_THAT(source_names_in("eu, dev,,eu,dev ,a"), ElementsAre("eu", "dev", "a"));
-  EXPECT_THAT(source_names_in("a,b,a"), ElementsAre("b", "a"));
+  EXPECT_THAT(source_names_in("a,b,a"), ElementsAre("a", "b"));
 }
 
 // --- flat keys of one config ---

@@ -24,7 +24,7 @@ Result<http::Response> merged_response(const service::PropertySources& sources, 
   for (const service::PropertySource& source : sources)
     names.emplace_back(source.name);
   json::object values;
-  for (const auto& [key, value] : keys)
+  for (const auto& [key, value, type] : keys)
     values.emplace(key, value);
   const bool secret = std::ranges::any_of(sources, [](const auto& source) {
     return source.config->release->secret || source.config->release->shows_values;
