@@ -267,7 +267,7 @@ CREATE TABLE access_key (
   id TEXT PRIMARY KEY,
   secret_hash TEXT NOT NULL,
   description TEXT NOT NULL,
-  application TEXT NOT NULL,
+  applications TEXT NOT NULL,          -- one per line; '': all
   environment TEXT NOT NULL,           -- '': all
   addresses TEXT NOT NULL,             -- one range per line
   expires INTEGER,
@@ -276,7 +276,8 @@ CREATE TABLE access_key (
   created INTEGER NOT NULL,
   revision INTEGER NOT NULL,
   sealed BLOB NOT NULL DEFAULT x'',    -- the key itself, encrypted with security.encryption_key
-  role TEXT NOT NULL DEFAULT 'viewer'  -- 'viewer' can read, 'publisher' can also publish
+  role TEXT NOT NULL,                  -- 'viewer' can read, 'publisher' can also publish
+  secrets INTEGER NOT NULL             -- reads secret configs
 ) STRICT, WITHOUT ROWID;
 
 -- Only a limited number is stored for each user; above it, all tokens of the user end.

@@ -41,8 +41,11 @@ state::LaterAccess read_access(const json::object& object) {
                                                        .application = text_of(grant, "application"),
                                                        .department = text_of(grant, "department")});
   }
-  for (const json::value& each : object.at("keys").as_array())
-    access.keys[text_of(each.as_object(), "id")] = base64_member(each.as_object(), "sealed");
+  for (const json::value& each : object.at("keys").as_array()) {
+    const json::object& key = each.as_object();
+    access.keys[text_of(key, "id")] = {.sealed = base64_member(key, "sealed"),
+                                       .applications = text_of(key, "applications")};
+  }
   for (const json::value& each : object.at("subscriptions").as_array())
     access.subscriptions.insert(std::string(each.as_string()));
   for (const json::value& each : object.at("withdrawn").as_array())
@@ -70,8 +73,8 @@ json::object access_json(const state::LaterAccess& access) {
                                   {"application", grant.application},
                                   {"department", grant.department}});
   }
-  for (const auto& [id, sealed] : access.keys)
-    keys.push_back(json::object{{"id", id}, {"sealed", to_base64(sealed)}});
+  for (const auto& [id, key] : access.keys)
+    keys.push_back(json::object{{"id", id}, {"sealed", to_base64(key.sealed)}, {"applications", key.applications}});
   json::object out;
   out["users"] = std::move(users);
   out["grants"] = std::move(grants);

@@ -69,13 +69,25 @@ Role least_role(Permission permission) {
   return Role::admin;
 }
 
-// Keys of applications may see the secret configs that they read; keys of pipelines may not. Anonymous callers see
-// none.
 Permission needed_by(const Caller& caller, Permission permission) {
-  if (permission != Permission::reveal || caller.kind != Caller::Kind::access_key) return permission;
-  const bool is_application =
-      std::ranges::all_of(caller.grants, [](const Grant& grant) { return grant.role == Role::viewer; });
-  return is_application ? Permission::read : permission;
+  return permission == Permission::reveal && caller.reveals_what_it_reads ? Permission::read : permission;
+}
+
+// Why an access key lacks a permission, and which credential has it.
+std::string advice_for_key(const Caller& key, Permission permission) {
+  if (!key.grants.empty() && key.grants.front().role != Role::viewer) {
+    const Role role = key.grants.front().role;
+    const auto others = std::ranges::count(key.grants, role, &Grant::role) - 1;
+    return fmt::format("it has the role {} in {}{}", to_string(role), key.grants.front().scope.to_string(),
+                       others == 0 ? "" : fmt::format(" and {} more", others));
+  }
+  if (permission == Permission::reveal && !key.reveals_what_it_reads)
+    return "it was created with --no-secrets; create a key without this option";
+  if (permission == Permission::read || permission == Permission::reveal) {
+    return "a key reads the applications it was made for, and the shared one; create one for several applications (key "
+           "create APP APP), or for a whole environment (key create --environment ENV --role viewer)";
+  }
+  return "it can only read and watch; create a key with a role (key create --role) for a pipeline, or log in as a user";
 }
 
 }  // namespace
@@ -118,19 +130,10 @@ Result<> Caller::require(Permission permission, std::string_view environment, st
                 fmt::format("login required to {}: log in, or send an access key as \"Authorization: Bearer ck_…\"",
                             phrase(permission)));
   }
-  const bool is_pipeline = std::ranges::any_of(grants, [](const Grant& grant) { return grant.role != Role::viewer; });
-  if (kind == Kind::access_key && is_pipeline) {
-    return fail(Code::permission_denied,
-                fmt::format("the access key {} may not {}{}: it has the role {} in {}",
-                            std::string_view(name).substr(name.find(':') + 1), phrase(permission), place,
-                            to_string(grants.front().role), grants.front().scope.to_string()));
-  }
   if (kind == Kind::access_key) {
     return fail(Code::permission_denied,
-                fmt::format("the access key {} may not {}{}: a key reads and watches the application it was made for, "
-                            "and the shared one; make one with a role (key create --role) for a pipeline, or log in as "
-                            "a user",
-                            std::string_view(name).substr(name.find(':') + 1), phrase(permission), place));
+                fmt::format("the access key {} may not {}{}: {}", std::string_view(name).substr(name.find(':') + 1),
+                            phrase(permission), place, advice_for_key(*this, permission)));
   }
   return fail(Code::permission_denied,
               fmt::format("{} may not {}{}; an administrator can grant the role {}{}", name, phrase(permission), place,

@@ -18,12 +18,13 @@ using Departments = std::unordered_map<std::string, std::string>;  // applicatio
 struct Caller {
   enum class Kind { anonymous, user, access_key, system } kind = Kind::anonymous;
   std::string name;           // user name; "key:<id>" of an access key; "anonymous"; "system"
-  std::vector<Grant> grants;  // for an access key: viewer of its application and the shared one (in its environment)
+  std::vector<Grant> grants;  // for an access key: its role in each scope, then viewer of the shared application
   std::string token_id;       // id of the JWT, for revoking it
   Wall expires{};             // expiry of the credential; the caller must not be used after it
   Wall renewable_until{};     // of a token: Claims::renewable_until
   std::shared_ptr<const Departments> departments;
-  bool anonymous_may_read = false;  // setting security.anonymous_read; not for secret configs
+  bool anonymous_may_read = false;     // setting security.anonymous_read; not for secret configs
+  bool reveals_what_it_reads = false;  // AccessKey::secrets
 
   // Whether the caller has the permission there. Empty environment or application: not for a specific one.
   bool may(Permission permission, std::string_view environment = {}, std::string_view application = {}) const;

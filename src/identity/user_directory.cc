@@ -33,7 +33,8 @@ UserDirectory::UserDirectory(Content content, Policy policy)
     user_by_name_.emplace(content_.users[i].name, i);
   for (std::size_t i = 0; i < content_.keys.size(); ++i) {
     key_by_hash_.emplace(content_.keys[i].secret_hash, i);
-    keys_by_application_.emplace(content_.keys[i].application, i);
+    for (Scope& scope : scopes_of_key(content_.keys[i].environment, content_.keys[i].applications))
+      keys_by_application_.emplace(std::move(scope.application), i);
   }
   anonymous_ = std::make_shared<const Caller>(Caller{
       .name = "anonymous", .departments = content_.departments, .anonymous_may_read = policy_.anonymous_may_read});
@@ -79,18 +80,22 @@ CallerPtr UserDirectory::caller_of_key(const std::string& hash, std::string_view
 }
 
 Caller UserDirectory::caller_of(const AccessKey& key) const {
-  const auto grant = [&key](Role role, const std::string& application) {
-    return Grant{.role = role, .scope = {.environment = key.environment, .application = application, .department = {}}};
-  };
-  std::vector<Grant> grants{grant(key.role, key.application)};
-  if (!policy_.shared_application.empty()) grants.push_back(grant(Role::viewer, policy_.shared_application));
+  std::vector<Grant> grants;
+  for (Scope& scope : scopes_of_key(key.environment, key.applications))
+    grants.push_back({.role = key.role, .scope = std::move(scope)});
+  if (!policy_.shared_application.empty()) {
+    grants.push_back(
+        {.role = Role::viewer,
+         .scope = {.environment = key.environment, .application = policy_.shared_application, .department = {}}});
+  }
   return {.kind = Caller::Kind::access_key,
           .name = "key:" + key.id,
           .grants = std::move(grants),
           .token_id = {},
           .expires = key.expires.value_or(Wall{}),
           .departments = content_.departments,
-          .anonymous_may_read = policy_.anonymous_may_read};
+          .anonymous_may_read = policy_.anonymous_may_read,
+          .reveals_what_it_reads = key.role == Role::viewer && key.secrets};
 }
 
 CallerPtr UserDirectory::caller_of_token(const Claims& claims, Wall now, const RevokedTokens& revoked_since) const {

@@ -35,7 +35,7 @@ class DirectoryTest : public testing::Test {
     AccessKey& made = content.keys.emplace_back();
     made.id = key.id;
     made.secret_hash = key.secret_hash;
-    made.application = "shop";
+    made.applications = {"shop"};
     return made;
   }
   void expect_refused(const std::string& authorization, std::string_view address = "10.0.0.1",
@@ -207,6 +207,9 @@ TEST_F(DirectoryTest, ShowsSecretConfigsToKeysOfApplicationsButNotOfPipelines) {
     return directory().authenticate("Bearer " + key.text, "", kAsked).value()->may(Permission::reveal, "prod", "shop");
   };
   EXPECT_TRUE(may_reveal());
+  made.secrets = false;
+  EXPECT_FALSE(may_reveal());
+  made.secrets = true;
   made.role = Role::publisher;
   EXPECT_FALSE(may_reveal());
 }

@@ -98,4 +98,13 @@ std::string Scope::to_string() const {
   return text.empty() ? "everywhere" : text;
 }
 
+std::vector<Scope> scopes_of_key(const std::string& environment, const std::vector<std::string>& applications) {
+  if (applications.empty()) return {Scope{.environment = environment, .application = {}, .department = {}}};
+  std::vector<Scope> scopes;
+  scopes.reserve(applications.size());
+  for (const std::string& application : applications)
+    scopes.push_back({.environment = environment, .application = application, .department = {}});
+  return scopes;
+}
+
 }  // namespace cc

@@ -70,17 +70,16 @@ struct User {
   std::string sso_account{};  // identifies the account at the provider of single sign-on; empty: none
 };
 
-// A credential for programs. With the role viewer, the usual case: reads and watches one application (in all
-// environments, or one), including its secret configs. With another role: has the permissions of that role in its
-// scope, and sees what such users see; for pipelines.
+// A credential for programs. With the role viewer, the usual case: reads and watches its applications and the shared
+// one. With another role: has the permissions of that role in its scope, and sees what such users see; for pipelines.
 struct AccessKey {
   std::string id;           // public part, "ck_…"
   std::string secret_hash;  // SHA-256 hex of the whole key text
   std::string sealed;       // the text, encrypted (identity/token.h)
   std::string description;
-  std::string application;             // empty for all; never empty for a viewer
-  std::string environment;             // empty for all
-  std::vector<std::string> addresses;  // CIDR ranges or single addresses; empty for any
+  std::vector<std::string> applications;  // sorted; empty for all, and then there is an environment
+  std::string environment;                // empty for all
+  std::vector<std::string> addresses;     // CIDR ranges or single addresses; empty for any
   std::optional<Wall> expires;
   bool revoked = false;
   std::string created_by;
@@ -88,6 +87,10 @@ struct AccessKey {
   Revision revision = 0;
   Role role = Role::viewer;
   bool paused = false;  // not valid at the moment: it is for a pipeline, and its creator may not create it now
+  bool secrets = true;  // reads secret configs and encrypted values; only with the role viewer
 };
+
+// The scopes of an access key: one for each application, or one for all of them.
+std::vector<Scope> scopes_of_key(const std::string& environment, const std::vector<std::string>& applications);
 
 }  // namespace cc

@@ -1,5 +1,7 @@
 #include "api/apollo/authentication.h"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include <fmt/format.h>
@@ -48,13 +50,16 @@ Result<service::SessionPtr> session_of_client(service::Context& context, const h
     return std::move(call.session);
   }
   const Wall now = context.clock.wall();
-  const auto keys = context.directory->valid_keys(environment, application, now);
+  auto keys = context.directory->valid_keys(environment, application, now);
+  // Only keys that name the application demand a signature: one for the whole environment must not lock out all
+  // anonymous clients. If a login is required anyway, the refusal must not tell whether the application has keys.
+  const bool is_open = keys.empty() && context.directory->policy().anonymous_may_read;
+  std::ranges::copy(context.directory->valid_keys(environment, "", now), std::back_inserter(keys));
   Result<service::SessionPtr> session;
-  // If a login is required anyway, the refusal must not tell whether the application has keys.
-  if (keys.empty() && context.directory->policy().anonymous_may_read) {
-    TRY(session, open_session(context, request, {}, now));
-  } else if (const AccessKey* signer = find_signer(context, request, keys, now)) {
+  if (const AccessKey* signer = find_signer(context, request, keys, now)) {
     session = context.sessions.open(context.directory, *signer, request.remote_address, now);
+  } else if (is_open) {
+    TRY(session, open_session(context, request, {}, now));
   } else {
     session = nullptr;
   }

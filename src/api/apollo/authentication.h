@@ -10,10 +10,10 @@
 
 namespace cc::api::apollo {
 
-// Checks the signature. With security.anonymous_read, and no access keys of the application in the environment, the
-// caller is anonymous. An access key as "Authorization: Bearer" is accepted, too. Returns unauthenticated, with an
-// audit record, when the signature is missing or wrong; exhausted when the client sends too many requests. Call it once
-// for each request.
+// Checks the signature. With security.anonymous_read, and no access key that names the application, a caller
+// without a valid signature is anonymous. An access key as "Authorization: Bearer" is accepted, too. Returns
+// unauthenticated, with an audit record, when the signature is missing or wrong; exhausted when the client sends too
+// many requests. Call it once for each request.
 Result<service::SessionPtr> session_of_client(service::Context& context, const http::Request& request,
                                               std::string_view environment, std::string_view application);
 

@@ -18,8 +18,9 @@ namespace {
 namespace json = boost::json;
 
 struct KeyOptions {
-  std::string id, application, environment, description, expires, role;
-  std::vector<std::string> addresses;
+  std::string id, environment, description, expires, role;
+  std::vector<std::string> applications, addresses;
+  bool no_secrets = false;
   Page page;
 };
 
@@ -28,21 +29,28 @@ std::string access_key_state(const json::value& key) {
   return member_text(key, "paused") == "true" ? translated_word("dependent", "paused") : translated("valid");
 }
 
+// The items of a list in an access key, separated by commas.
+std::string access_key_list(const json::value& key, std::string_view member) {
+  std::string text;
+  if (const auto* all = key.as_object().if_contains(member); all && all->is_array()) {
+    for (const json::value& item : all->get_array())
+      text += (text.empty() ? "" : ",") + std::string(item.as_string());
+  }
+  return text;
+}
+
 Result<> list_keys(Session& session, const KeyOptions& options) {
   TRY(const json::array keys, session.list("/v1/keys", {}, options.page));
   return session.print(keys, [&] {
-    Table table(columns(
-        {"ID", "APPLICATION", "ENVIRONMENT", "ROLE", "ADDRESSES", "STATE", "EXPIRES", "CREATED BY", "DESCRIPTION"}));
+    Table table(columns({"ID", "APPLICATIONS", "ENVIRONMENT", "ROLE", "SECRETS", "ADDRESSES", "STATE", "EXPIRES",
+                         "CREATED BY", "DESCRIPTION"}));
     for (const json::value& each : keys) {
-      std::string addresses;
-      if (const auto* all = each.as_object().if_contains("addresses"); all && all->is_array()) {
-        for (const json::value& address : all->get_array())
-          addresses += (addresses.empty() ? "" : ",") + std::string(address.as_string());
-      }
+      const std::string addresses = access_key_list(each, "addresses");
       const std::string environment = member_text(each, "environment"), expires = member_text(each, "expires_at");
-      const std::string application = member_text(each, "application");
+      const std::string application = access_key_list(each, "applications");
       table.add({member_text(each, "id"), application.empty() ? translated("all") : application,
                  environment.empty() ? translated("all") : environment, member_text(each, "role"),
+                 member_text(each, "secrets") == "true" ? translated("yes") : translated("no"),
                  addresses.empty() ? translated("any") : addresses, access_key_state(each),
                  expires.empty() ? translated("never") : time_text(expires), member_text(each, "created_by"),
                  member_text(each, "description")});
@@ -62,11 +70,13 @@ Result<std::string> expiry(const std::string& text) {
 }
 
 Result<> create_key(Session& session, const KeyOptions& options) {
-  if (options.application.empty() && (options.role.empty() || options.role == "viewer"))
-    return wrong_usage(translated("give the application that the key can read; only keys with --role work without it"));
-  if (options.application.empty() && options.environment.empty())
+  if (options.applications.empty() && options.role.empty())
+    return wrong_usage(
+        translated("give the applications that the key can read, or for all of them: --environment ENV --role viewer"));
+  if (options.applications.empty() && options.environment.empty())
     return wrong_usage(translated("give the scope of the role: --environment ENV, an application, or both"));
-  json::object body = {{"application", options.application}};
+  json::object body = {{"applications", json::array(options.applications.begin(), options.applications.end())}};
+  if (options.no_secrets) body["secrets"] = false;
   if (!options.role.empty()) body["role"] = options.role;
   if (!options.environment.empty()) body["environment"] = options.environment;
   if (!options.description.empty()) body["description"] = options.description;
@@ -74,19 +84,19 @@ Result<> create_key(Session& session, const KeyOptions& options) {
   if (!options.expires.empty()) {
     TRY(body["expires_at"], expiry(options.expires));
   }
-  const bool for_all = options.application.empty();
+  const bool for_all = options.applications.empty();
+  const std::string applications = access_key_list(body, "applications");
   http::ClientRequest request = json_request("POST", "/v1/keys", body);
   if (session.dry_run) {
-    return session.print_checked(std::move(request),
-                                 for_all ? translated("create an access key for all applications")
-                                         : translated("create an access key for {}", options.application));
+    return session.print_checked(std::move(request), for_all ? translated("create an access key for all applications")
+                                                             : translated("create an access key for {}", applications));
   }
   TRY(const json::value key, session.call_json(std::move(request)));
   return session.print(key, [&] {
     const bool for_pipeline = !options.role.empty() && options.role != "viewer";
     const std::string id = member_text(key, "id");
     return (for_all ? translated("created the access key {} for all applications\n", id)
-                    : translated("created the access key {} for {}\n", id, options.application)) +
+                    : translated("created the access key {} for {}\n", id, applications)) +
            fmt::format("\n  {}\n\n", member_text(key, "key")) +
            (for_pipeline ? translated("It is shown only once; set it in the pipeline as CONFIG_CENTER_TOKEN, or send "
                                       "it as a bearer token.\n")
@@ -119,14 +129,16 @@ void add_key(CLI::App& root, Session& session) {
   command->footer(examples({"config-center key list"}));
   on_run(*command, session, [&session, options] { return list_keys(session, *options); });
 
-  command = add_command(*group, "create", "Create an access key for an application; it is shown only once");
-  command->add_option("application", options->application, "Application of the key; with --role, default: all")
+  command =
+      add_command(*group, "create", "Create an access key for applications or an environment; it is shown only once");
+  command->add_option("application", options->applications, "Applications of the key; with --role, default: all")
       ->type_name("APP");
   command
       ->add_option("--role", options->role, "Role of the key, for pipelines. Default: the key can only read and watch")
       ->type_name("ROLE")
       ->check(one_of({"viewer", "developer", "publisher", "operator"}));
   command->add_option("--environment", options->environment, "Only in this environment")->type_name("ENV");
+  command->add_flag("--no-secrets", options->no_secrets, "The key cannot read secret configs and encrypted values");
   command->add_option("--description", options->description, "Description of the access key")->type_name("TEXT");
   command->add_option("--address", options->addresses, "Only from this address or range; may be repeated")
       ->allow_extra_args(false)
@@ -134,6 +146,8 @@ void add_key(CLI::App& root, Session& session) {
   command->add_option("--expires", options->expires, "Expiry time, or a duration: 2026-12-31, 90d")->type_name("TIME");
   add_dry_run(*command, session);
   command->footer(examples({"config-center key create shop --environment prod --expires 90d",
+                            "config-center key create shop DEFAULT_GROUP SENTINEL_GROUP --environment prod",
+                            "config-center key create --environment prod --role viewer --no-secrets",
                             "config-center key create shop --address 10.0.0.0/8 --address 192.168.1.7",
                             "config-center key create shop --environment prod --role publisher    for a pipeline"}));
   on_run(*command, session, [&session, options] { return create_key(session, *options); });

@@ -19,12 +19,18 @@
 namespace cc::service {
 namespace {
 
-constexpr std::size_t kMostAddresses = 100;
+constexpr std::size_t kMostAddresses = 100, kMostKeyApplications = 100;
 
 const AccessKey* find_key(const Context& context, std::string_view id) {
   const auto& keys = context.directory->keys();
   const auto at = std::ranges::find(keys, id, &AccessKey::id);
   return at == keys.end() ? nullptr : &*at;
+}
+
+bool may_manage_key(const identity::Caller& caller, const AccessKey& key) {
+  return std::ranges::all_of(scopes_of_key(key.environment, key.applications), [&](const Scope& scope) {
+    return caller.may(Permission::manage_keys, scope.environment, scope.application);
+  });
 }
 
 Result<> check(const KeyRequest& request, const Limits& limits, Wall now) {
@@ -33,10 +39,17 @@ Result<> check(const KeyRequest& request, const Limits& limits, Wall now) {
   if (request.role == Role::emergency)
     return fail(Code::invalid_argument,
                 "an access key cannot have the role emergency: only users can make emergency changes");
-  if (request.role != Role::viewer && request.application.empty() && request.environment.empty())
+  if (request.role != Role::viewer && request.secrets.value_or(false))
+    return fail(Code::invalid_argument, "only a key with the role viewer can read secret configs: omit secrets");
+  if (request.applications.empty() && request.environment.empty())
     return fail(Code::invalid_argument, "give the scope of the role: an environment, an application, or both");
-  if (request.role == Role::viewer || !request.application.empty())
-    TRYV(check_new_name(request.application, "application", limits.name));
+  if (request.applications.size() > kMostKeyApplications) {
+    return fail(Code::invalid_argument,
+                fmt::format("a key is for at most {} applications; create one for the whole environment instead",
+                            kMostKeyApplications));
+  }
+  for (const std::string& application : request.applications)
+    TRYV(check_new_name(application, "application", limits.name));
   if (!request.environment.empty()) TRYV(check_new_name(request.environment, "environment", limits.name));
   TRYV(check_text(limits, request.description, "description"));
   if (request.addresses.size() > kMostAddresses)
@@ -49,15 +62,13 @@ Result<> check(const KeyRequest& request, const Limits& limits, Wall now) {
 }
 
 // The caller needs all permissions of the role that the key gets.
-Result<> authorise_role(Context& context, const Call& call, const KeyRequest& request) {
-  const Scope scope{.environment = request.environment, .application = request.application, .department = {}};
+Result<> authorise_role(Context& context, const Call& call, Role role, const Scope& scope) {
   for (const Permission permission : kPermissions) {
-    if (!allows(request.role, permission) || call.caller->may_throughout(permission, scope)) continue;
-    TRYV(authorise(context, call, permission, "key.create", request.application, request.environment,
-                   request.application));
+    if (!allows(role, permission) || call.caller->may_throughout(permission, scope)) continue;
+    TRYV(authorise(context, call, permission, "key.create", scope.application, scope.environment, scope.application));
     return fail(Code::permission_denied,
                 fmt::format("a key with the role {} in {} can only be created by a user who has this role there",
-                            to_string(request.role), scope.to_string()));
+                            to_string(role), scope.to_string()));
   }
   return {};
 }
@@ -69,16 +80,21 @@ Result<state::Page<AccessKey>> list_keys(Context& context, const Call& call, con
     TRYV(authorise(context, call, Permission::manage_keys, "key.list", ""));
   return page_by_name(
       context.directory->keys(), page, [](const AccessKey& key) -> const std::string& { return key.id; },
-      [&](const AccessKey& key) {
-        return call.caller->may(Permission::manage_keys, key.environment, key.application);
-      });
+      [&](const AccessKey& key) { return may_manage_key(*call.caller, key); });
 }
 
 Task<Result<CreatedKey>> create_key(Context& context, const Call& call, KeyRequest request) {
-  CO_TRYV(authorise(context, call, Permission::manage_keys, "key.create", request.application, request.environment,
-                    request.application));
+  std::ranges::sort(request.applications);
+  request.applications.erase(std::ranges::unique(request.applications).begin(), request.applications.end());
+  const std::vector<Scope> scopes = scopes_of_key(request.environment, request.applications);
+  for (const Scope& scope : scopes) {
+    CO_TRYV(authorise(context, call, Permission::manage_keys, "key.create", scope.application, scope.environment,
+                      scope.application));
+  }
   CO_TRYV(check(request, context.limits, context.clock.wall()));
-  if (request.role != Role::viewer) CO_TRYV(authorise_role(context, call, request));
+  for (const Scope& scope : scopes) {
+    if (request.role != Role::viewer) CO_TRYV(authorise_role(context, call, request.role, scope));
+  }
   CO_TRY(const std::string secret, co_await secret_for_access_keys(context, call));
   const auto made = identity::make_access_key(secret);
   log::Command command;
@@ -87,7 +103,9 @@ Task<Result<CreatedKey>> create_key(Context& context, const Call& call, KeyReque
   what.set_secret_hash(made.secret_hash);
   what.set_sealed(made.sealed);
   what.set_description(request.description);
-  what.set_application(request.application);
+  for (const std::string& application : request.applications)
+    what.add_applications(application);
+  what.set_without_secrets(request.role == Role::viewer && !request.secrets.value_or(true));
   what.set_environment(request.environment);
   if (request.role != Role::viewer) what.set_role(std::string(to_string(request.role)));
   for (const std::string& range : request.addresses)
@@ -110,7 +128,7 @@ Task<Result<CreatedKey>> create_key(Context& context, const Call& call, KeyReque
 Task<Result<RevokedKey>> revoke_key(Context& context, const Call& call, std::string id) {
   const AccessKey* key = find_key(context, id);
   // The refusal is the same as for a key that does not exist, and does not name its application.
-  if (key == nullptr || !call.caller->may(Permission::manage_keys, key->environment, key->application))
+  if (key == nullptr || !may_manage_key(*call.caller, *key))
     CO_TRYV(authorise(context, call, Permission::manage_keys, "key.revoke", id));
   if (key == nullptr) {
     co_return fail(Code::not_found,

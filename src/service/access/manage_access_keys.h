@@ -1,5 +1,5 @@
-// Access keys: for programs that read and watch one application, and for CI pipelines, which have a role. All functions
-// require the permission `manage_keys` in that scope.
+// Access keys: for programs that read and watch configs, and for CI pipelines, which have a role. All functions require
+// the permission `manage_keys` for every application of the key.
 #pragma once
 
 #include <optional>
@@ -20,10 +20,12 @@ namespace cc::service {
 Result<state::Page<AccessKey>> list_keys(Context& context, const Call& call, const state::PageRequest& page);
 
 struct KeyRequest {
-  std::string application, environment, description;  // environment "": all environments
-  std::vector<std::string> addresses;                 // address ranges; none: any address
+  std::vector<std::string> applications;  // none: all applications of the environment
+  std::string environment, description;   // environment "": all environments
+  std::vector<std::string> addresses;     // address ranges; none: any address
   std::optional<Wall> expires;
-  Role role = Role::viewer;  // with any role except viewer, the application may be empty: all applications
+  Role role = Role::viewer;
+  std::optional<bool> secrets{};  // whether it reads secret configs; by default a viewer does, and other roles cannot
 };
 struct CreatedKey {
   AccessKey key;

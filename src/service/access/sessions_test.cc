@@ -49,7 +49,7 @@ TEST(Sessions, RejectAKeyFromAnotherAddressAlsoFromTheCache) {
   auto& create = *command.mutable_create_access_key();
   create.set_id(key.id);
   create.set_secret_hash(key.secret_hash);
-  create.set_application("shop");
+  create.add_applications("shop");
   create.add_addresses("10.0.0.0/24");
   log::Command application;
   application.mutable_put_application()->set_name("shop");

@@ -321,8 +321,14 @@ Result<> apply(ApplyContext& context, const log::DeleteApplication& what) {
                  context.revision(), what.name());
   const int grants = context.db.run("DELETE FROM role_grant WHERE application = ?", what.name());
   const int keys =
-      context.db.run("UPDATE access_key SET revoked = 1, revision = ? WHERE application = ? AND revoked = 0",
+      context.db.run("UPDATE access_key SET revoked = 1, revision = ? WHERE applications = ? AND revoked = 0",
                      context.revision(), what.name());
+  // A key for several applications keeps the others. Its list cannot become empty: such a key was just revoked.
+  context.db.run(
+      "UPDATE access_key SET revision = ?1, applications = trim(replace(char(10) || applications || char(10), char(10) "
+      "|| ?2 || char(10), char(10)), char(10)) WHERE revoked = 0 AND instr(char(10) || applications || char(10), "
+      "char(10) || ?2 || char(10)) > 0",
+      context.revision(), what.name());
   context.cursor.changes.identity = true;
   context.audit_change(describe(*before), describe_withdrawn(grants, keys));
   end_subscriptions(context, "", what.name());

@@ -60,7 +60,7 @@ class ApplyEnvironments : public StateTest {
   log::Command create_key(const std::string& id, const std::string& application, const std::string& environment = "") {
     auto command = commands.make();
     command.mutable_create_access_key()->set_id(id);
-    command.mutable_create_access_key()->set_application(application);
+    command.mutable_create_access_key()->add_applications(application);
     command.mutable_create_access_key()->set_environment(environment);
     return command;
   }
@@ -236,6 +236,23 @@ TEST_F(ApplyEnvironments, DeleteGrantsWithTheirApplication) {
   EXPECT_TRUE(identity.keys.at(0).revoked);
   EXPECT_FALSE(identity.keys.at(1).revoked);
   EXPECT_EQ(audit({.action = "application.delete"}).at(0).after, R"({"removed_grants":2,"revoked_keys":1})");
+}
+
+TEST_F(ApplyEnvironments, TakeADeletedApplicationFromItsKeysAndRevokeThemWithTheLast) {
+  log::Command several = create_key("ck_1", "my-shop");
+  several.mutable_create_access_key()->add_applications("shop");
+  several.mutable_create_access_key()->add_applications("shop2");
+  done(several);
+  const auto key_after_deleting = [&](const std::string& application) {
+    done(put_application(application, ""));
+    done(delete_application(application));
+    return state->identity().value().keys.at(0);
+  };
+  EXPECT_THAT(key_after_deleting("shop").applications, ElementsAre("my-shop", "shop2"));
+  EXPECT_FALSE(key_after_deleting("my-shop").revoked);
+  const AccessKey key = key_after_deleting("shop2");
+  EXPECT_TRUE(key.revoked);
+  EXPECT_THAT(key.applications, ElementsAre("shop2")) << "no application would mean all of them";
 }
 
 TEST_F(ApplyEnvironments, DeleteGrantsWithTheirEnvironment) {

@@ -83,11 +83,11 @@ std::string describe(const Grant& grant) {
                     {"department", grant.scope.department}});
 }
 
-std::string lines(const google::protobuf::RepeatedPtrField<std::string>& addresses) {
+std::string lines(const google::protobuf::RepeatedPtrField<std::string>& items) {
   std::string text;
-  for (const std::string& address : addresses) {
+  for (const std::string& item : items) {
     if (!text.empty()) text += '\n';
-    text += address;
+    text += item;
   }
   return text;
 }
@@ -242,14 +242,17 @@ Result<> apply(ApplyContext& context, const log::CreateAccessKey& what) {
   if (!what.environment().empty()) TRYV(require_environment(context, what.environment()));
   std::optional<std::int64_t> expires;
   if (what.expires_ms() != 0) expires = what.expires_ms();
-  context.db.run("INSERT INTO access_key VALUES (?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ?, ?, ?)", what.id(), what.secret_hash(),
-                 what.description(), what.application(), what.environment(), lines(what.addresses()), expires,
-                 context.command.actor(), context.command.time_ms(), context.revision(), Blob{what.sealed()},
-                 what.role().empty() ? std::string("viewer") : what.role());
+  const bool secrets = what.role().empty() && !what.without_secrets();
+  context.db.run("INSERT INTO access_key VALUES (?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ?, ?, ?, ?)", what.id(),
+                 what.secret_hash(), what.description(), lines(what.applications()), what.environment(),
+                 lines(what.addresses()), expires, context.command.actor(), context.command.time_ms(),
+                 context.revision(), Blob{what.sealed()}, what.role().empty() ? std::string("viewer") : what.role(),
+                 secrets);
   context.cursor.changes.identity = true;
   context.outcome.set_created(true);
   context.outcome.set_id(what.id());
-  boost::json::object made{{"application", what.application()},
+  boost::json::object made{{"applications", boost::json::array(what.applications().begin(), what.applications().end())},
+                           {"secrets", secrets},
                            {"environment", what.environment()},
                            {"description", what.description()},
                            {"addresses", boost::json::array(what.addresses().begin(), what.addresses().end())},

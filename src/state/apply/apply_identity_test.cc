@@ -184,7 +184,7 @@ class Keys : public StateTest {
     what.set_id(id);
     what.set_secret_hash("hash-of-" + id);
     what.set_description("for the pods");
-    what.set_application("shop");
+    what.add_applications("shop");
     what.set_environment("prod");
     what.add_addresses("10.0.0.0/8");
     what.add_addresses("fd00::/8");
@@ -205,7 +205,8 @@ TEST_F(Keys, AreCreatedWithTheirLimits) {
   EXPECT_EQ(key.id, "ck_1");
   EXPECT_EQ(key.secret_hash, "hash-of-ck_1");
   EXPECT_EQ(key.description, "for the pods");
-  EXPECT_EQ(key.application, "shop");
+  EXPECT_THAT(key.applications, ElementsAre("shop"));
+  EXPECT_TRUE(key.secrets);
   EXPECT_EQ(key.environment, "prod");
   EXPECT_THAT(key.addresses, ElementsAre("10.0.0.0/8", "fd00::/8"));
   EXPECT_EQ(key.expires->time_since_epoch().count(), kStart + 1'000'000);
@@ -218,7 +219,7 @@ TEST_F(Keys, AreCreatedWithTheirLimits) {
 TEST_F(Keys, CanBeUnlimited) {
   auto command = commands.make();
   command.mutable_create_access_key()->set_id("ck_2");
-  command.mutable_create_access_key()->set_application("shop");
+  command.mutable_create_access_key()->add_applications("shop");
   done(command);
   const AccessKey key = state->identity().value().keys.at(0);
   EXPECT_THAT(key.addresses, IsEmpty());

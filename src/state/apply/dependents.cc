@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "state/apply/change_request_rows.h"
+#include "state/queries/read_access_keys.h"
 #include "state/queries/read_grants.h"
 #include "state/queries/read_subscriptions.h"
 
@@ -60,19 +61,21 @@ void list_automatic_changes(ApplyContext& context, const std::string& actor, con
 }
 
 struct CreatedAccessKey {
-  std::string id, environment, application;
+  std::string id;
+  std::vector<Scope> scopes;
   bool for_pipeline = false;
 };
 
 std::vector<CreatedAccessKey> find_keys_created_by(ApplyContext& context, const std::string& user) {
   std::vector<CreatedAccessKey> keys;
   Rows rows = context.db.query(
-      "SELECT id, environment, application, role <> 'viewer' FROM access_key WHERE created_by = ? AND revoked = 0 AND "
+      "SELECT id, environment, applications, role <> 'viewer' FROM access_key WHERE created_by = ? AND revoked = 0 AND "
       "(expires IS NULL OR expires > ?) ORDER BY id",
       user, context.command.time_ms());
   while (rows.next()) {
-    keys.push_back(
-        {.id = rows.text(0), .environment = rows.text(1), .application = rows.text(2), .for_pipeline = rows.flag(3)});
+    keys.push_back({.id = rows.text(0),
+                    .scopes = scopes_of_key(rows.text(1), items_of_key_column(rows.view(2))),
+                    .for_pipeline = rows.flag(3)});
   }
   return keys;
 }
@@ -80,11 +83,15 @@ std::vector<CreatedAccessKey> find_keys_created_by(ApplyContext& context, const 
 void list_created_keys(ApplyContext& context, const std::string& user, const PermissionLoss& loss) {
   std::vector<CreatedAccessKey> keys = find_keys_created_by(context, user);
   std::erase_if(keys, [&](const CreatedAccessKey& key) {
-    return !loss.includes(Permission::manage_keys, key.environment, key.application);
+    return std::ranges::none_of(key.scopes, [&](const Scope& scope) {
+      return loss.includes(Permission::manage_keys, scope.environment, scope.application);
+    });
   });
   for (const CreatedAccessKey& key : keys) {
-    list_dependent(context, "access_key", key.id, dependent_scope(key.environment, key.application),
-                   key.for_pipeline ? loss.pipeline_keys : "kept");
+    std::string scopes;
+    for (const Scope& scope : key.scopes)
+      scopes += (scopes.empty() ? "" : ",") + dependent_scope(scope.environment, scope.application);
+    list_dependent(context, "access_key", key.id, scopes, key.for_pipeline ? loss.pipeline_keys : "kept");
   }
   for (const CreatedAccessKey& key : keys) {
     if (key.for_pipeline) list_automatic_changes(context, "key:" + key.id, {.schedules = loss.schedules});

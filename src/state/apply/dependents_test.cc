@@ -31,7 +31,7 @@ class Dependents : public ChangeRequests {
     auto& what = *command.mutable_create_access_key();
     what.set_id(id);
     what.set_secret_hash("hash of " + id);
-    what.set_application("shop");
+    what.add_applications("shop");
     what.set_role(role);
     return command;
   }

@@ -52,7 +52,7 @@ TEST_F(IdempotencyTest, RemainRejectedAfterTheReasonIsGone) {
 TEST_F(IdempotencyTest, AreRecognisedDespiteDifferentHashesAndIds) {
   auto command = commands.make();
   command.mutable_create_access_key()->set_id("ck_1");
-  command.mutable_create_access_key()->set_application("shop");
+  command.mutable_create_access_key()->add_applications("shop");
   done(command);
   command.mutable_create_access_key()->set_id("ck_2");
   EXPECT_TRUE(run(command).repeated_request());

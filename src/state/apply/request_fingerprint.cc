@@ -71,7 +71,8 @@ std::string target_of(const log::Command& command) {
       return fmt::format("{}/{}/{}", command.change_grant().user(), command.change_grant().role(),
                          command.change_grant().revoke());
     case log::Command::kCreateAccessKey:
-      return command.create_access_key().application();
+      return command.create_access_key().applications().empty() ? std::string()
+                                                                : command.create_access_key().applications(0);
     case log::Command::kRevokeAccessKey:
       return command.revoke_access_key().id();
     case log::Command::kRevokeToken:
@@ -201,7 +202,10 @@ void add(Fields& to, const log::PutChangeRequest& what) {
 }
 
 void add(Fields& to, const log::CreateAccessKey& what) {
-  to.add(what.application()).add(what.environment()).add(what.description());
+  to.add(static_cast<std::uint64_t>(what.applications_size()));
+  for (const std::string& application : what.applications())
+    to.add(application);
+  to.add(what.environment()).add(what.description()).add(std::uint64_t{what.without_secrets()});
   to.add(static_cast<std::uint64_t>(what.expires_ms()));
   for (const std::string& range : what.addresses())
     to.add(range);

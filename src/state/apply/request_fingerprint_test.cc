@@ -108,12 +108,14 @@ TEST(Fingerprint, OfIdentitiesExcludesHashesAndIds) {
                  [](auto& c) { c.mutable_change_grant()->mutable_scope()->set_environment("dev"); },
                  [](auto& c) { c.mutable_change_grant()->mutable_scope()->set_application("dev"); },
                  [](auto& c) { c.mutable_change_grant()->mutable_scope()->set_department("dev"); }});
-  command.mutable_create_access_key()->set_application("shop");
+  command.mutable_create_access_key()->add_applications("shop");
   expect_the_same(command, {[](auto& c) { c.mutable_create_access_key()->set_id("ck_2"); },
                             [](auto& c) { c.mutable_create_access_key()->set_secret_hash("x"); }});
   expect_others(command, {[](auto& c) { c.mutable_create_access_key()->set_environment("dev"); },
                           [](auto& c) { c.mutable_create_access_key()->set_description("dev"); },
                           [](auto& c) { c.mutable_create_access_key()->add_addresses("dev"); },
+                          [](auto& c) { c.mutable_create_access_key()->add_applications("dev"); },
+                          [](auto& c) { c.mutable_create_access_key()->set_without_secrets(true); },
                           [](auto& c) { c.mutable_create_access_key()->set_expires_ms(1); }});
 }
 

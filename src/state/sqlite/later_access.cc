@@ -30,10 +30,10 @@ std::set<LaterAccess::RoleGrant> role_grants_in(Database& database) {
   return all;
 }
 
-std::map<std::string, std::string> unrevoked_keys_in(Database& database) {
-  std::map<std::string, std::string> all;
-  for (Rows rows = database.query("SELECT id, sealed FROM access_key WHERE revoked = 0"); rows.next();)
-    all[rows.text(0)] = rows.text(1);
+std::map<std::string, LaterAccess::Key> unrevoked_keys_in(Database& database) {
+  std::map<std::string, LaterAccess::Key> all;
+  for (Rows rows = database.query("SELECT id, sealed, applications FROM access_key WHERE revoked = 0"); rows.next();)
+    all[rows.text(0)] = {.sealed = rows.text(1), .applications = rows.text(2)};
   return all;
 }
 
@@ -134,14 +134,16 @@ Result<> limit_users_to(ApplyContext& context, const LaterAccess& later) {
 }
 
 Result<> limit_keys_to(ApplyContext& context, const LaterAccess& later) {
-  for (const auto& [id, sealed] : unrevoked_keys_in(context.db)) {
+  for (const auto& [id, key] : unrevoked_keys_in(context.db)) {
     const auto found = later.keys.find(id);
     if (found == later.keys.end()) {
       log::RevokeAccessKey what;
       what.set_id(id);
       TRYV(apply(context, what));
-    } else if (found->second != sealed) {  // a rotation has encrypted it with another security.encryption_key
-      context.db.run("UPDATE access_key SET sealed = ? WHERE id = ?", Blob{found->second}, id);
+    } else if (found->second != key) {
+      // A rotation has encrypted it with another security.encryption_key, or one of its applications was deleted.
+      context.db.run("UPDATE access_key SET sealed = ?, applications = ? WHERE id = ?", Blob{found->second.sealed},
+                     found->second.applications, id);
     }
   }
   return {};

@@ -23,14 +23,19 @@ struct LaterAccess {
     bool disabled = false;
     std::string password_hash;  // empty: it has not changed since the backup
   };
+  struct Key {
+    std::string sealed;        // AccessKey::sealed
+    std::string applications;  // one per line
+    bool operator==(const Key&) const = default;
+  };
   struct RoleGrant {
     std::string user, role, environment, application, department;
     auto operator<=>(const RoleGrant&) const = default;
   };
   std::map<std::string, Account> users;  // by name
   std::set<RoleGrant> grants;
-  std::map<std::string, std::string> keys;  // AccessKey::sealed of the keys that are not revoked, by id
-  std::set<std::string> subscriptions;      // for each one, a hash of its name and its receiver
+  std::map<std::string, Key> keys;      // those that are not revoked, by id
+  std::set<std::string> subscriptions;  // for each one, a hash of its name and its receiver
   // Numbers of the change requests whose approvals have ended.
   std::set<std::uint64_t> withdrawn, sent_back;
   std::string keyring;  // wrapped (sealing/keyring.h); empty: there is none

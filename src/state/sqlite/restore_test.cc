@@ -45,7 +45,7 @@ class RestoreTest : public StateTest {
   void create_key(const std::string& id) {
     log::Command command = commands.make();
     command.mutable_create_access_key()->set_id(id);
-    command.mutable_create_access_key()->set_application("shop");
+    command.mutable_create_access_key()->add_applications("shop");
     done(command);
   }
   void delete_user(const std::string& name) {
@@ -276,6 +276,26 @@ TEST_F(RestoreTest, KeepsTheNewAdministratorIfNoOtherIsLeft) {
   delete_user("admin");
   restore(backup, {.seen = Seen::since, .since = since(at_backup)});
   EXPECT_THAT(enabled_users(), ElementsAre("li, of li, 1"));
+}
+
+TEST_F(RestoreTest, DoesNotGiveADeletedApplicationBackToAKey) {
+  log::Command key = commands.make();
+  key.mutable_create_access_key()->set_id("ck_1");
+  key.mutable_create_access_key()->add_applications("ledger");
+  key.mutable_create_access_key()->add_applications("old");
+  done(key);
+  log::Command create = commands.make();
+  create.mutable_put_application()->set_name("old");
+  done(create);
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  log::Command remove = commands.make();
+  remove.mutable_delete_application()->set_name("old");
+  done(remove);
+
+  restore(backup, {.seen = Seen::at_least, .since = since(at_backup)});
+
+  EXPECT_THAT(state->identity().value().keys.at(0).applications, ElementsAre("ledger"));
 }
 
 TEST_F(RestoreTest, KeepsKeysRevokedAndTakesTheNewerKeyring) {

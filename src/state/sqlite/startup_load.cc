@@ -8,6 +8,7 @@
 #include "base/text/text.h"
 #include "state/apply/gray_rows.h"
 #include "state/apply/release_rows.h"
+#include "state/queries/read_access_keys.h"
 #include "state/queries/read_environments.h"
 #include "state/queries/read_grants.h"
 #include "state/sqlite/reader_pool.h"
@@ -47,20 +48,17 @@ Result<std::vector<User>> load_users(Database& database) {
 std::vector<AccessKey> load_keys(Database& database) {
   std::vector<AccessKey> keys;
   Rows rows = database.query(
-      "SELECT id, secret_hash, description, application, environment, addresses, expires, revoked, created_by, "
+      "SELECT id, secret_hash, description, applications, environment, addresses, expires, revoked, created_by, "
       "created, "
-      "revision, sealed, role FROM access_key ORDER BY id");
+      "revision, sealed, role, secrets FROM access_key ORDER BY id");
   while (rows.next()) {
     AccessKey& key = keys.emplace_back();
     key.id = rows.text(0);
     key.secret_hash = rows.text(1);
     key.description = rows.text(2);
-    key.application = rows.text(3);
+    key.applications = items_of_key_column(rows.view(3));
     key.environment = rows.text(4);
-    if (const auto addresses = rows.view(5); !addresses.empty()) {
-      for (const std::string_view address : split(addresses, '\n'))
-        key.addresses.emplace_back(address);
-    }
+    key.addresses = items_of_key_column(rows.view(5));
     if (!rows.null(6)) key.expires = rows.time(6);
     key.revoked = rows.flag(7);
     key.created_by = rows.text(8);
@@ -68,8 +66,12 @@ std::vector<AccessKey> load_keys(Database& database) {
     key.revision = rows.number(10);
     key.sealed = rows.text(11);
     key.role = parse_role(rows.view(12)).value_or(Role::viewer);
+    key.secrets = rows.flag(13);
+    const auto creator_lacks = [&](const Scope& scope) {
+      return lacks_permission(database, key.created_by, Permission::manage_keys, scope.environment, scope.application);
+    };
     key.paused = key.role != Role::viewer && !key.revoked &&
-                 lacks_permission(database, key.created_by, Permission::manage_keys, key.environment, key.application);
+                 std::ranges::any_of(scopes_of_key(key.environment, key.applications), creator_lacks);
   }
   return keys;
 }

@@ -28,9 +28,10 @@ json::object user_json(const User& user, const identity::Lockout::Status& troubl
 
 json::object key_json(const AccessKey& key) {
   json::object out{{"id", key.id},
-                   {"application", key.application},
+                   {"applications", json::array(key.applications.begin(), key.applications.end())},
                    {"environment", key.environment},
                    {"role", to_string(key.role)},
+                   {"secrets", key.secrets},
                    {"description", key.description},
                    {"addresses", json::array(key.addresses.begin(), key.addresses.end())}};
   if (key.expires) out["expires_at"] = format_time(*key.expires);

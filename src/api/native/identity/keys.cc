@@ -16,17 +16,30 @@ Task<Result<http::Response>> list_keys(service::Context& context, service::Call 
   co_return json_response(200, page_json(keys, key_json));
 }
 
+// A forgotten application must not give a key for all of them: such a key has to name its role.
+Result<std::vector<std::string>> applications_of_key(const json::object& body, bool has_role) {
+  TRY(auto applications, optional_strings(body, "applications"));
+  TRY(const auto one, optional_string(body, "application"));
+  if (one && !applications.empty()) return fail(Code::invalid_argument, "give application or applications, not both");
+  if (one) applications.push_back(*one);
+  if (applications.empty() && !has_role) {
+    return fail(Code::invalid_argument,
+                "give application or applications; a key that reads a whole environment needs \"role\": \"viewer\"");
+  }
+  return applications;
+}
+
 Task<Result<http::Response>> create_key(service::Context& context, service::Call call, http::Request& request) {
   CO_TRYV(only_dry_run(request, call));
-  CO_TRY(const json::object body,
-         object_of(request, {"application", "environment", "description", "addresses", "expires_at", "role"}));
+  CO_TRY(const json::object body, object_of(request, {"application", "applications", "environment", "description",
+                                                      "addresses", "expires_at", "role", "secrets"}));
   service::KeyRequest wanted;
   CO_TRY(const auto role, optional_string(body, "role"));
   if (role) {
     CO_TRY(wanted.role, parse_role(*role));
   }
-  CO_TRY(wanted.application,
-         wanted.role == Role::viewer ? required_string(body, "application") : string_in(body, "application"));
+  CO_TRY(wanted.applications, applications_of_key(body, role.has_value()));
+  CO_TRY(wanted.secrets, optional_bool(body, "secrets"));
   CO_TRY(wanted.environment, string_in(body, "environment"));
   CO_TRY(wanted.description, string_in(body, "description"));
   CO_TRY(wanted.addresses, optional_strings(body, "addresses"));
