@@ -167,6 +167,15 @@ CREATE TABLE environment_keys (
   revision INTEGER NOT NULL
 ) WITHOUT ROWID;
 
+-- Names that clients of other products send, and the names here: src/model/name_mappings.h.
+CREATE TABLE name_mapping (
+  kind TEXT NOT NULL,  -- such as 'nacos-group'
+  name TEXT NOT NULL,
+  target TEXT NOT NULL,
+  revision INTEGER NOT NULL,
+  PRIMARY KEY (kind, name)
+) STRICT, WITHOUT ROWID;
+
 -- === Change requests and gray releases ===
 
 -- Configs of one environment that are reviewed and published together.

@@ -24,8 +24,7 @@ TEST(ProtocolRoutes, AreAllListedForTheTestOfPermissions) {
   consul::add_routes(router, node.context());
   apollo::add_routes(router, node.context(), false);
   spring::add_routes(router, node.context());
-  nacos::add_routes(router, node.context(),
-                    std::make_shared<const nacos::NameMapping>(nacos::NameMapping::parse("", "", "").value()));
+  nacos::add_routes(router, node.context(), std::make_shared<const nacos::NameMapping>(node.context()));
   std::set<std::string> served, listed;
   for (const http::Router::Route& route : router.routes()) {
     // RoutePrefix adds each handler a second time, with two slashes.

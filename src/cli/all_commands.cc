@@ -37,6 +37,7 @@ constexpr Command kCommands[] = {
     {"import", add_import},
     {"env", add_env},
     {"app", add_app},
+    {"mapping", add_mapping},
     {"user", add_user},
     {"role", add_role},
     {"key", add_key},

@@ -43,6 +43,7 @@ void add_import(CLI::App& root, Session& session);
 
 void add_env(CLI::App& root, Session& session);
 void add_env_keys(CLI::App& env, Session& session);
+void add_mapping(CLI::App& root, Session& session);
 void add_app(CLI::App& root, Session& session);
 void add_app_cluster(CLI::App& app, Session& session);
 void add_user(CLI::App& root, Session& session);

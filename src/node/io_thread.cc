@@ -38,14 +38,6 @@ identity::Policy policy_of(const Settings& settings) {
 
 namespace {
 
-// requires: the settings are valid.
-api::nacos::NameMappingPtr nacos_names_of(const Settings& settings) {
-  const auto& protocols = settings.protocols;
-  return std::make_shared<const api::nacos::NameMapping>(
-      api::nacos::NameMapping::parse(protocols.nacos_namespaces, protocols.nacos_groups, protocols.nacos_data_ids)
-          .value_or(api::nacos::NameMapping()));
-}
-
 // Null if no proxies are configured.
 Result<std::function<bool(std::string_view)>> trusted_proxies_of(const Settings& settings) {
   TRY(auto proxies, identity::AddressRanges::parse(settings.server.trusted_proxies));
@@ -68,7 +60,7 @@ IoThread::IoThread(const Shared& shared)
                .audit = shared.audit,
                .archive = shared.archive,
                .flat = service::FlatConfigCache(cache_size(service::FlatConfigCache::kMostBytes))},
-      nacos_names_(nacos_names_of(shared.settings)) {
+      nacos_names_(std::make_shared<const api::nacos::NameMapping>(context_)) {
   context_.limits.content = shared.settings.server.max_content;
   context_.limits.transfer = 8 * std::min<std::uint64_t>(shared.settings.server.max_body, 1ull << 60);
   context_.jwt_secret = shared.settings.security.jwt_secret;
@@ -275,6 +267,8 @@ void IoThread::handle_message(const Message& message, Mono committed) {
   } else {
     view_.update(message.releases, message.revision);
   }
+  if (message.mappings && service::replace_mappings(context_, message.mappings) && nacos_clients_)
+    nacos_clients_->follow_mappings();
   if (!message.probes.empty()) context_.probes.add(message.probes);
   // The watchers that this wakes are first in the queue of this thread, and are answered there.
   if (view_.waiters() < waiting)

@@ -38,6 +38,7 @@
 #include "node/monitoring/alert_sender.h"
 #include "node/monitoring/metrics.h"
 #include "node/monitoring/metrics_sampler.h"
+#include "node/settings/initial_mappings.h"
 #include "node/settings/peers.h"
 #include "node/shared_limits.h"
 #include "node/state_machine.h"
@@ -382,6 +383,7 @@ void Node::Impl::broadcast(const MessagePtr& message, std::move_only_function<vo
     };
   }
   if (shared_limits && !message->revoked_tokens.empty()) shared_limits->announce(message->revoked_tokens);
+  if (message->mappings && !message->cluster_id.empty()) warn_of_ignored_mappings(settings, *message->mappings);
   for (const state::LoginAddress& login : message->logins)
     lockout.mark_known(login.user, login.address);
   for (const std::string& user : message->unlocked_users)
@@ -408,7 +410,8 @@ void Node::Impl::make_cluster(const std::stop_token& stop) {
                                    .clock = clock,
                                    .given_password = std::getenv("CONFIG_CENTER_ADMIN_PASSWORD"),
                                    .cluster_id = [this] { return cluster_id(); },
-                                   .encryption_keys = encryption_keys(settings)};
+                                   .encryption_keys = encryption_keys(settings),
+                                   .mappings = initial_mappings(settings)};
   while (!stop.stop_requested() && cluster_id().empty()) {
     const auto made = create_cluster(first, stop);
     if (made || stop.stop_requested()) return;

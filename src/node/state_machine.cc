@@ -55,6 +55,7 @@ Result<> StateMachine::broadcast_everything() {
   message->keyring = keyring_;
   TRY(message->directory, read_directory());
   TRY(message->schemas, read_schemas());
+  TRY(message->mappings, read_mappings());
   const state::Position at = state_.position();
   message->revision = at.revision;
   message->version = at.version;
@@ -117,6 +118,11 @@ Result<std::shared_ptr<const state::Schemas>> StateMachine::read_schemas() {
   return std::make_shared<const state::Schemas>(std::move(schemas));
 }
 
+Result<std::shared_ptr<const NameMappings>> StateMachine::read_mappings() {
+  TRY(NameMappings mappings, state_.mappings());
+  return std::make_shared<const NameMappings>(std::move(mappings));
+}
+
 StateMachine::Applied StateMachine::applied() const {
   return applied_in(state_.position());
 }
@@ -160,6 +166,9 @@ Result<MessagePtr> StateMachine::message_of(const state::Changes& changes) {
   }
   if (changes.schemas) {
     TRY(message->schemas, read_schemas());
+  }
+  if (changes.mappings) {
+    TRY(message->mappings, read_mappings());
   }
   message->logins = changes.logins;
   for (const Event& event : changes.events) {

@@ -31,6 +31,7 @@ struct Message {
   identity::UserDirectoryPtr directory;           // set if it has changed
   sealing::KeyringPtr keyring;                    // set if it has changed
   std::shared_ptr<const state::Schemas> schemas;  // set if they have changed
+  std::shared_ptr<const NameMappings> mappings;   // set if they have changed
   identity::RevokedTokens revoked_tokens;         // tokens revoked since the newest directory
   std::vector<state::LoginAddress> logins;        // see state::Changes, here and below
   std::vector<std::string> unlocked_users;
@@ -88,6 +89,7 @@ class StateMachine final : public consensus::StateMachine {
   Result<identity::UserDirectoryPtr> read_directory();
   Result<> read_keyring();
   Result<std::shared_ptr<const state::Schemas>> read_schemas();
+  Result<std::shared_ptr<const NameMappings>> read_mappings();
   void count(const std::vector<Event>& events);
 
   state::State& state_;

@@ -39,6 +39,8 @@ constexpr auto kWordings = std::to_array<Wording>({
     {"change_request.publish", "published the change request {}", "发布了变更申请 {}"},
     {"schema.put", "saved the schema {}", "保存了 Schema {}"},
     {"schema.delete", "deleted the schema {}", "删除了 Schema {}"},
+    {"mapping.put", "set the mapping {}", "设置了名称映射 {}"},
+    {"mapping.delete", "deleted the mapping {}", "删除了名称映射 {}"},
     {"environment.create", "created the environment {}", "创建了环境 {}"},
     {"environment.update", "changed the environment {}", "修改了环境 {}"},
     {"environment.delete", "deleted the environment {}", "删除了环境 {}"},

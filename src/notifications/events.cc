@@ -29,7 +29,7 @@ constexpr auto kGroups = std::to_array<EventGroup>({
     {"application", "applications and their clusters"},
     {"access", "users, roles, access keys"},
     {"subscription", "subscriptions to notifications"},
-    {"operation", "restores from backups, new encryption keys"},
+    {"operation", "restores from backups, new encryption keys, mappings of names"},
     {kAll, "all changes"},
 });
 
@@ -46,6 +46,7 @@ constexpr auto kActions = std::to_array<Action>({
     {"change_request.", "change-request"},
     {"schema.", "schema"},
     {"environment.", "environment"},
+    {"mapping.", "operation"},
     {"cluster.restore", "operation"},
     {"cluster.", "application"},
     {"application.", "application"},

@@ -17,6 +17,7 @@
 #include "identity/lockout.h"
 #include "identity/user_directory.h"
 #include "model/gray.h"
+#include "model/name_mappings.h"
 #include "model/types.h"
 #include "sealing/keyring.h"
 #include "service/access/sessions.h"
@@ -81,6 +82,7 @@ struct Context {
   archive::Archive* archive = nullptr;  // null: this node has no archive
   sealing::KeyringPtr keyring{};        // like `directory`; null: contents are not encrypted
   std::shared_ptr<const state::Schemas> schemas = std::make_shared<const state::Schemas>();  // like `directory`
+  std::shared_ptr<const NameMappings> mappings = std::make_shared<const NameMappings>();     // like `directory`
   Limits limits;
   std::string jwt_secret;
   std::string encryption_key{};               // the setting security.encryption_key, which decrypts the keyring
@@ -114,6 +116,9 @@ struct Context {
 
 // Replaces the directory. Wakes waiting requests whose session has ended or whose permissions have changed.
 void replace_directory(Context& context, identity::UserDirectoryPtr directory);
+// Replaces the mappings. If they differ, wakes all waiting requests, which may now be for other configs, and returns
+// true.
+bool replace_mappings(Context& context, std::shared_ptr<const NameMappings> mappings);
 // Ends the sessions of tokens that were revoked after the directory was created.
 void revoke_tokens(Context& context, const identity::RevokedTokens& tokens);
 // Ends all waiting requests, because the node stops. New ones do not wait.

@@ -44,14 +44,19 @@ Result<> TestMachine::deliver(std::move_only_function<void()> then) {
   if (changes.schemas) {
     TRY(schemas, state_.schemas());
   }
+  std::optional<NameMappings> mappings;
+  if (changes.mappings) {
+    TRY(mappings, state_.mappings());
+  }
   const std::lock_guard lock(mutex_);
   if (!told_) {
     if (then) then();
     return {};
   }
   std::move_only_function<void()> message = [this, changes = std::move(changes), identity = std::move(identity),
-                                             schemas = std::move(schemas), then = std::move(then)]() mutable {
-    told_(std::move(changes), std::move(identity), std::move(schemas));
+                                             schemas = std::move(schemas), mappings = std::move(mappings),
+                                             then = std::move(then)]() mutable {
+    told_(std::move(changes), std::move(identity), std::move(schemas), std::move(mappings));
     if (then) then();
   };
   if (held_) {
@@ -120,20 +125,21 @@ TestNode::TestNode() {
   auto group = std::make_unique<TestGroup>(*log_);
   group_ = group.get();
   context_->group = std::move(group);
-  machine_->go_live(
-      [this](state::Changes changes, std::optional<state::Identity> identity, std::optional<state::Schemas> schemas) {
-        if (schemas) context_->schemas = std::make_shared<const state::Schemas>(*std::move(schemas));
-        if (identity) {
-          replace_directory(
-              *context_, make_user_directory(*std::move(identity), context_->directory->policy(), context_->directory));
-        } else if (!changes.revoked_tokens.empty()) {
-          revoke_tokens(*context_, make_revoked(changes.revoked_tokens));
-        }
-        context_->version = changes.version;
-        for (const std::string& user : changes.unlocked_users)
-          lockout_.unlock(user);
-        view_.update(view::pack(changes.events), changes.revision);
-      });
+  machine_->go_live([this](state::Changes changes, std::optional<state::Identity> identity,
+                           std::optional<state::Schemas> schemas, std::optional<NameMappings> mappings) {
+    if (mappings) replace_mappings(*context_, std::make_shared<const NameMappings>(*std::move(mappings)));
+    if (schemas) context_->schemas = std::make_shared<const state::Schemas>(*std::move(schemas));
+    if (identity) {
+      replace_directory(*context_,
+                        make_user_directory(*std::move(identity), context_->directory->policy(), context_->directory));
+    } else if (!changes.revoked_tokens.empty()) {
+      revoke_tokens(*context_, make_revoked(changes.revoked_tokens));
+    }
+    context_->version = changes.version;
+    for (const std::string& user : changes.unlocked_users)
+      lockout_.unlock(user);
+    view_.update(view::pack(changes.events), changes.revision);
+  });
   log::Command command;
   auto& what = *command.mutable_initialize_cluster();
   what.set_cluster_id(kCluster);

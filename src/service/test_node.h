@@ -26,7 +26,8 @@ namespace cc::service {
 // Like node::StateMachine, for one I/O thread. It can also be held to simulate a slow disk.
 class TestMachine final : public consensus::StateMachine {
  public:
-  using Told = std::function<void(state::Changes, std::optional<state::Identity>, std::optional<state::Schemas>)>;
+  using Told = std::function<void(state::Changes, std::optional<state::Identity>, std::optional<state::Schemas>,
+                                  std::optional<NameMappings>)>;
 
   TestMachine(state::State& state, asio::io_context& io) : state_(state), io_(io) {}
 

@@ -12,6 +12,7 @@
 #include "state/apply/apply.h"
 #include "state/apply/apply_context.h"
 #include "state/apply/apply_cursor.h"
+#include "state/apply/mapping_rows.h"
 #include "state/mix.h"
 #include "state/sqlite/checkpoints.h"
 #include "state/sqlite/checksum.h"
@@ -239,6 +240,13 @@ Result<Schemas> State::schemas() {
   return guarded(impl_->file, [&]() -> Result<Schemas> {
     if (!impl_->database) TRYV(impl_->open());
     return load_schemas(*impl_->database);
+  });
+}
+
+Result<NameMappings> State::mappings() {
+  return guarded(impl_->file, [&]() -> Result<NameMappings> {
+    if (!impl_->database) TRYV(impl_->open());
+    return load_mappings(*impl_->database);
   });
 }
 

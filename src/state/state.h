@@ -20,6 +20,7 @@
 #include "base/result.h"
 #include "base/system/file.h"
 #include "model/event.h"
+#include "model/name_mappings.h"
 #include "model/roles.h"
 #include "model/types.h"
 #include "state/apply/schema_rows.h"
@@ -45,6 +46,7 @@ struct Changes {
   std::vector<Event> events;  // in order of revision
   bool keyring = false;       // the keyring has changed: State::keyring()
   bool schemas = false;       // schemas have changed: State::schemas()
+  bool mappings = false;      // mappings of names have changed: State::mappings()
   bool identity = false;      // users, grants, keys, applications or environments have changed: reload Identity
   std::vector<RevokedToken> revoked_tokens;  // new revoked tokens, which are also in Identity
   std::vector<LoginAddress> logins;          // successful logins that the nodes have recorded
@@ -122,6 +124,7 @@ class State {
   // See PutKeyring; empty if there is none.
   Result<std::string> keyring();
   Result<Schemas> schemas();
+  Result<NameMappings> mappings();
 
   // Ends the open transaction, if any.
   Result<> commit();

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "api/authentication.h"
+#include "api/consul/datacenter.h"
 #include "api/consul/read.h"
 #include "api/consul/request.h"
 #include "api/consul/responses.h"
@@ -29,15 +30,14 @@ Task<http::Response> answer_of(Task<Result<http::Response>> act) {
 }
 
 http::Handler by_caller(service::Context& context, WriteHandler act) {
-  return [&context, act](http::Request& request) {
+  return in_datacenter(context, [&context, act](http::Request& request) {
     auto call = call_of(context, request, authorization_of(request));
     if (!call) return ready(caller_error_answer(call.error()));
     return answer_of(act(context, *std::move(call), request));
-  };
+  });
 }
 
-// Constant responses to requests that some libraries and health checks send before they use the store. There is one
-// data center.
+// Constant responses to requests that some libraries and health checks send before they use the store.
 http::Handler fact(service::Context& context, json::value (*value)(const service::Context& context)) {
   return [&context, value](http::Request& request) {
     const auto call = call_of(context, request, authorization_of(request));
@@ -48,7 +48,7 @@ http::Handler fact(service::Context& context, json::value (*value)(const service
   };
 }
 
-constexpr std::string_view kServer = "127.0.0.1:8300", kDatacenter = "dc1";
+constexpr std::string_view kServer = "127.0.0.1:8300";
 
 json::value leader(const service::Context& context) {
   return json::string(context.group->stale() ? std::string_view() : kServer);
@@ -58,14 +58,14 @@ json::value peers(const service::Context&) {
 }
 json::value agent(const service::Context& context) {
   return {{"Config",
-           {{"Datacenter", kDatacenter},
+           {{"Datacenter", context.mappings->datacenters().front()},
             {"NodeName", "config-center"},
             {"Server", true},
             {"Version", context.node_version}}},
           {"Member", {{"Name", "config-center"}, {"Addr", "127.0.0.1"}, {"Status", 1}}}};
 }
-json::value datacenters(const service::Context&) {
-  return json::array{kDatacenter};
+json::value datacenters(const service::Context& context) {
+  return json::value_from(context.mappings->datacenters());
 }
 json::value services(const service::Context&) {
   return json::object{};
@@ -88,8 +88,9 @@ Task<http::Response> refuse_sessions(http::Request&) {
 void add_routes(http::Router& router, service::Context& context) {
   using http::Method;
   for (const char* keys : {"/v1/kv", "/v1/kv/", "/v1/kv/{key...}"}) {
-    router.add(
-        Method::get, keys, [&context](http::Request& request) { return read(context, request); }, http::Cost::bounded);
+    router.add(Method::get, keys,
+               in_datacenter(context, [&context](http::Request& request) { return read(context, request); }),
+               http::Cost::bounded);
     router.add(Method::put, keys, by_caller(context, put), http::Cost::bounded);
     router.add(Method::delete_, keys, by_caller(context, remove));
     for (const Method method : {Method::head, Method::post})
@@ -98,11 +99,11 @@ void add_routes(http::Router& router, service::Context& context) {
   router.add(Method::put, "/v1/txn", by_caller(context, transact));
   for (const Method method : {Method::get, Method::put})
     router.add(method, "/v1/session/{what...}", refuse_sessions);
-  router.add(Method::get, "/v1/status/leader", fact(context, leader));
-  router.add(Method::get, "/v1/status/peers", fact(context, peers));
+  router.add(Method::get, "/v1/status/leader", in_datacenter(context, fact(context, leader)));
+  router.add(Method::get, "/v1/status/peers", in_datacenter(context, fact(context, peers)));
   router.add(Method::get, "/v1/agent/self", fact(context, agent));
   router.add(Method::get, "/v1/catalog/datacenters", fact(context, datacenters));
-  router.add(Method::get, "/v1/catalog/services", fact(context, services));
+  router.add(Method::get, "/v1/catalog/services", in_datacenter(context, fact(context, services)));
 }
 
 }  // namespace cc::api::consul

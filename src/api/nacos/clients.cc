@@ -285,6 +285,7 @@ Task<Result<std::string>> Client::listen(const service::Call& call, const json::
       const ConfigKey& key = *found;
       if (!call.caller->may(Permission::read, key.environment, key.application)) {
         subscriber_->fetched(address);
+        subscriber_->depend_on_mappings();
         // Only the first refusal of a request is audited.
         if (refused || refused.error().code == Code::invalid_argument)
           refused = service::authorise(all_.context_, call, Permission::read, "config.watch", key);
@@ -293,6 +294,7 @@ Task<Result<std::string>> Client::listen(const service::Call& call, const json::
       any = true;
       const auto md5 = md5_for(all_.context_, *call.caller, key, instance_);
       if (!md5) {  // a secret config; the client learns this from its query
+        subscriber_->depend_on_mappings();
         subscriber_->fetched(address);
         continue;
       }

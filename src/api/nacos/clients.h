@@ -21,6 +21,8 @@ class Clients {
   std::unique_ptr<grpc::Service> connect(grpc::Peer& peer);
   // See Subscriptions::redirect_clients().
   void redirect_clients() { subscriptions_.redirect_clients(); }
+  // Call it when the mappings of names have changed.
+  void follow_mappings() { subscriptions_.follow_mappings(*names_); }
   std::size_t size() const { return subscriptions_.clients(); }
   // The number of entries in the view for all clients: one for each config.
   std::size_t waiters() const { return subscriptions_.topics(); }

@@ -60,6 +60,12 @@ struct FakePeer final : grpc::Peer {
 
 class NacosClients : public testing::Test {
  protected:
+  NacosClients() { map({{MappingKind::nacos_namespace, "public", "dev"}}); }
+  void map(const std::vector<Mapping>& mappings) {
+    service::replace_mappings(node.context(), std::make_shared<const NameMappings>(mappings));
+    clients.follow_mappings();
+  }
+
   struct Connection {
     std::unique_ptr<FakePeer> peer = std::make_unique<FakePeer>();
     std::unique_ptr<grpc::Service> service;
@@ -121,8 +127,7 @@ class NacosClients : public testing::Test {
   }
 
   service::TestNode node;
-  Clients clients{node.context(),
-                  std::make_shared<const NameMapping>(NameMapping::parse("public=dev", "", "").value())};
+  Clients clients{node.context(), std::make_shared<const NameMapping>(node.context())};
 };
 
 TEST_F(NacosClients, MustRegisterFirst) {

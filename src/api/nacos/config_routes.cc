@@ -31,13 +31,14 @@ Task<Result<http::Response>> get(service::Context& context, const NameMapping& n
   const Parameters parameters(request);
   const std::string authorization = parameters.authorization();
   CO_TRY(service::Call call, call_of(context, request, authorization));
-  CO_TRY(const ConfigKey key, names.key_of(parameters.address()));
+  CO_TRY(ConfigKey key, names.key_of(parameters.address()));
   CO_TRYV(refuse_tag(parameters.get("tag")));
   if (version != Version::v1 && service::is_slow_to_encode(context.view, *call.caller, key.to_string()) &&
       request.defer())
     co_return http::Response();
   if (!context.group->alone()) {
     CO_TRY(call, co_await catch_up(context, std::move(call), request, authorization));
+    CO_TRY(key, names.key_of(parameters.address()));  // the node may have got a new mapping
   }
   call.instance = instance_of(request);  // applications log in as users
   CO_TRY(ReleasePtr release, read(context, call, key));

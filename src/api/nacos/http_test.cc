@@ -17,8 +17,9 @@ using http::Method;
 using testing::HasSubstr;
 
 void add_test_routes(http::Router& router, service::Context& context) {
-  add_routes(router, context,
-             std::make_shared<const NameMapping>(NameMapping::parse("public=dev", "OLD=shop", "").value()));
+  context.mappings = std::make_shared<const NameMappings>(
+      std::vector<Mapping>{{MappingKind::nacos_namespace, "public", "dev"}, {MappingKind::nacos_group, "OLD", "shop"}});
+  add_routes(router, context, std::make_shared<const NameMapping>(context));
 }
 
 class NacosHttp : public testing::Test {

@@ -22,6 +22,8 @@ struct Poll {
   std::vector<ListenedConfig> listened;
   std::vector<view::Interest> interests;  // one for each config
   std::optional<std::chrono::milliseconds> wait;
+  // By which `interests` were found. After a change the poll ends without changes, and the client polls again at once.
+  std::shared_ptr<const NameMappings> mappings;
 };
 
 // Configs that the caller may not read are skipped: the others of the same poll still work. permission_denied when none
@@ -33,7 +35,8 @@ Result<Poll> poll_of(service::Context& context, const NameMapping& names, http::
             .instance = instance_of(request),
             .listened = {},
             .interests = {},
-            .wait = wait_of(request)};
+            .wait = wait_of(request),
+            .mappings = context.mappings};
   TRY(std::vector<ListenedConfig> all, parse_listened(parameters.get("Listening-Configs")));
   Result<> refused;
   for (ListenedConfig& one : all) {
@@ -81,8 +84,9 @@ http::Response changed_answer(std::string lines) {
 Task<http::Response> wait_for_changes(service::Context& context, Poll poll, Mono until, bool certain) {
   for (;;) {
     service::Watch watch(context, poll.session, poll.instance, poll.interests);
-    while (watch.must_wait(until))
+    while (poll.mappings == context.mappings && watch.must_wait(until))
       co_await watch.sleep();
+    if (poll.mappings != context.mappings) co_return changed_answer({});
     if (watch.refused()) co_return error_answer(Version::v1, *watch.refused());
     std::string lines = changes_of(context, *watch.caller(), poll, certain);
     if (!lines.empty() || watch.stopping() || context.clock.now() >= until) co_return changed_answer(std::move(lines));
@@ -106,6 +110,7 @@ Task<http::Response> catch_up_and_answer(service::Context& context, http::Reques
       (co_await service::await_consistency(context, poll.session, until, {.strong = true})).has_value();
   const auto& caller = poll.session->caller(context.directory, context.clock.wall());
   if (!caller) co_return error_answer(Version::v1, caller.error());
+  if (poll.mappings != context.mappings) co_return changed_answer({});
   std::string lines = changes_of(context, **caller, poll, certain);
   co_return co_await answer_or_wait(context, request, std::move(poll), std::move(lines), certain);
 }

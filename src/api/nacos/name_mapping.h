@@ -1,13 +1,11 @@
 // Maps the names that clients of Nacos use to configs.
 #pragma once
 
-#include <functional>
-#include <map>
 #include <string>
-#include <string_view>
 
 #include "base/result.h"
 #include "model/types.h"
+#include "service/context.h"
 
 namespace cc::api::nacos {
 
@@ -19,21 +17,17 @@ struct Address {
   auto operator<=>(const Address&) const = default;
 };
 
-// The settings map namespaces to environments, groups to applications, and dataIds to config names, in the cluster
-// `default`. Other names are used unchanged.
+// Applies the current mappings of an I/O thread (model/name_mappings.h), which may change while a request waits.
 class NameMapping {
  public:
-  // Lists such as "public=dev, 7f3a=prod", from the settings. Several names may be mapped to the same one.
-  static Result<NameMapping> parse(std::string_view namespaces, std::string_view groups, std::string_view data_ids);
-  // One of these lists.
-  using List = std::map<std::string, std::string, std::less<>>;
-  static Result<List> parse_list(std::string_view text);
+  // `context` must outlive it.
+  explicit NameMapping(const service::Context& context) : context_(context) {}
 
   // invalid_argument for a missing name, or one with characters that Nacos forbids.
   Result<ConfigKey> key_of(const Address& address) const;
 
  private:
-  List environments_, applications_, configs_;
+  const service::Context& context_;
 };
 
 }  // namespace cc::api::nacos

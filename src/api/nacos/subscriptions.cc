@@ -176,13 +176,46 @@ Topic& Subscriptions::topic(const Address& address, const ConfigKey& key) {
     at->second = std::make_unique<Topic>();
     Topic& topic = *at->second;
     topic.address = address;
-    topic.key = key.to_string();
-    topic.md5 = published_md5(context_.view, topic.key);
-    topic.seen = context_.view.revision();
-    topic.was_gray = is_gray(context_.view, topic.key);
-    wait(topic);
+    watch(topic, key.to_string());
   }
   return *at->second;
+}
+
+void Subscriptions::watch(Topic& topic, std::string key) {
+  topic.key = std::move(key);
+  topic.md5 = published_md5(context_.view, topic.key);
+  topic.seen = context_.view.revision();
+  topic.was_gray = is_gray(context_.view, topic.key);
+  wait(topic);
+}
+
+void Subscriptions::follow_mappings(const NameMapping& names) {
+  std::vector<Topic*> moved;
+  for (const auto& [address, topic] : topics_) {
+    const auto key = names.key_of(address);
+    // Without its mapping a name may be invalid. No config has the key "", and the client's query gets the error.
+    std::string text = key ? key->to_string() : "";
+    if (text == topic->key) continue;
+    for (Subscription& one : topic->subscriptions) {
+      context_.watch_memory.used += service::WatchMemory::of(text) - service::WatchMemory::of(topic->key);
+      one.subscriber->permitted_.reset();
+      one.subscriber->mark(one);
+    }
+    context_.view.forget(topic->waiter);
+    std::ranges::replace(changed_, topic.get(), nullptr);
+    watch(*topic, std::move(text));
+    moved.push_back(topic.get());
+  }
+  for (Topic* topic : moved) {
+    const std::string push = push_of(*topic);
+    for (Subscription& one : topic->subscriptions) {
+      if (one.subscriber->may_read_all()) one.subscriber->peer_.send(push);
+    }
+  }
+  for (auto at = subscribers_.begin(); at != subscribers_.end();) {
+    Subscriber& one = *at++;
+    if (one.depends_on_mappings_) one.peer_.close();
+  }
 }
 
 void Subscriptions::wait(Topic& topic) {

@@ -57,6 +57,9 @@ class Subscriber : public Link {
   void fetched(const Address& address);
   // Repeats the push for the config soon.
   void push_again(const Address& address);
+  // The client wants to listen to something for which it has no subscription, such as a config that it may not read.
+  // It is disconnected when the mappings change, so that it asks again.
+  void depend_on_mappings() { depends_on_mappings_ = true; }
 
  private:
   friend class Subscriptions;
@@ -75,7 +78,8 @@ class Subscriber : public Link {
   Mono heard_, told_{}, leaves_;   // `told_`: when the first of the pending changes, or all of them, were pushed
   std::uint32_t due_ = 0;
   std::uint8_t rounds_ = 0;  // pushes repeated without effect
-  bool was_asked_ = false;   // a health check was sent to the client
+  bool depends_on_mappings_ = false;
+  bool was_asked_ = false;  // a health check was sent to the client
 };
 
 class Subscriptions {
@@ -88,12 +92,15 @@ class Subscriptions {
   // Within a second all clients are told to connect to another node, because this one is stopping. The other node sends
   // them the changes that they have missed.
   void redirect_clients();
+  // Moves the subscriptions whose names now mean another config, and notifies their clients.
+  void follow_mappings(const NameMapping& names);
   std::size_t clients() const { return clients_; }
   std::size_t topics() const { return topics_.size(); }
 
  private:
   friend class Subscriber;
   Topic& topic(const Address& address, const ConfigKey& key);
+  void watch(Topic& topic, std::string key);
   void wait(Topic& topic);
   void push_changes();
   void check_clients();

@@ -8,6 +8,7 @@ void add_all_routes(http::Router& router, service::Context& context) {
   add_check_routes(router, context);
   add_compare_routes(router, context);
   add_promote_routes(router, context);
+  add_mapping_routes(router, context);
   add_merged_routes(router, context);
   add_gray_routes(router, context);
   add_schema_routes(router, context);

@@ -21,6 +21,7 @@ void add_gray_routes(http::Router& router, service::Context& context);    // gra
 void add_schema_routes(http::Router& router, service::Context& context);  // schemas.cc      /v1/schemas
 void add_promote_routes(http::Router& router,
                         service::Context& context);  // promote.cc      /v1/promote, /v1/environment-keys
+void add_mapping_routes(http::Router& router, service::Context& context);   // mappings.cc     /v1/mappings
 void add_release_routes(http::Router& router, service::Context& context);   // releases.cc     /v1/releases
 void add_revision_routes(http::Router& router, service::Context& context);  // revisions.cc    /v1/revisions
 void add_watch_routes(http::Router& router, service::Context& context);     // watch.cc        /v1/watch

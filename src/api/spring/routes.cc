@@ -10,13 +10,12 @@
 
 #include "api/authentication.h"
 #include "api/build_response.h"
+#include "api/spring/label.h"
 #include "api/spring/request.h"
 #include "api/spring_responses.h"
 #include "model/keys/nested_keys.h"
 #include "model/keys/properties_text.h"
-#include "model/quote.h"
 #include "service/configs/config_lookup.h"
-#include "service/configs/environments.h"
 #include "service/configs/property_sources.h"
 #include "service/secrets/secret_visibility.h"
 
@@ -31,31 +30,11 @@ using service::SourcesRequest;
 constexpr std::string_view kPlainJson = "application/json";
 constexpr std::string_view kVersionedJson = "application/vnd.spring-cloud.config-server.v2+json";
 
-bool has_configs(const service::Context& context, const SourcesRequest& asked) {
-  return std::ranges::any_of(asked.applications, [&](const std::string& application) {
-    return !context.view.list(fmt::format("{}/{}/{}/", asked.environment, application, asked.cluster), {}, 1).empty();
-  });
-}
-
-// A label must be a cluster of one of the applications; otherwise a client with a list of labels would not try the next
-// one.
-Task<Result<>> check_label(service::Context& context, const service::Call& call, const SourcesRequest& asked) {
-  if (asked.cluster.empty() || asked.cluster == service::kDefaultCluster || has_configs(context, asked))
-    co_return Result<>{};
-  for (const std::string& application : asked.applications) {
-    const auto clusters = co_await service::list_clusters(context, call, asked.environment, application, {});
-    if (clusters && std::ranges::find(clusters->items, asked.cluster, &Cluster::name) != clusters->items.end())
-      co_return Result<>{};
-  }
-  co_return fail(Code::not_found,
-                 fmt::format("No cluster {} in {}/{}. The label of a client names a cluster", quote(asked.cluster),
-                             asked.environment, fmt::join(asked.applications, ",")));
-}
-
 // Applications read their configs when they start and when they refresh, often right after a publication that another
 // node has acknowledged: they get everything that any node has acknowledged, as long as there is a leader.
+// Replaces the label in `asked` by its cluster.
 Task<Result<service::Call>> admit_client(service::Context& context, const http::Request& request,
-                                         const SourcesRequest& asked) {
+                                         SourcesRequest& asked) {
   const std::string authorization = authorization_of(request);
   CO_TRY(service::Call call, call_of(context, request, authorization));
   CO_TRYV(service::authorise_sources(context, call, asked));
@@ -64,7 +43,7 @@ Task<Result<service::Call>> admit_client(service::Context& context, const http::
     CO_TRY(call.caller, call.session->caller(context.directory, context.clock.wall()));
     CO_TRYV(service::authorise_sources(context, call, asked));
   }
-  CO_TRYV(co_await check_label(context, call, asked));
+  CO_TRY(asked.cluster, co_await cluster_of_label(context, call, asked));
   co_return call;
 }
 
@@ -120,8 +99,8 @@ std::string sources_json(const service::SourcesAndConfigs& found) {
   return "[" + list + "]";
 }
 
-Task<Result<http::Response>> read_environment(service::Context& context, http::Request& request,
-                                              const SourcesRequest& asked) {
+Task<Result<http::Response>> read_environment(service::Context& context, http::Request& request, SourcesRequest asked) {
+  const std::string label = asked.cluster;
   CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
   CO_TRY(const service::SourcesAndConfigs found, co_await service::find_sources_and_configs(context, call, asked));
   const PropertySources& sources = found.sources;
@@ -132,7 +111,7 @@ Task<Result<http::Response>> read_environment(service::Context& context, http::R
   const auto build = [&]() -> Result<http::Response> {
     const json::object body{{"name", fmt::format("{}", fmt::join(asked.applications, ","))},
                             {"profiles", json::array{json::value(fmt::format("{}", fmt::join(asked.profiles, ",")))}},
-                            {"label", text_or_null(asked.cluster)},
+                            {"label", text_or_null(label)},
                             {"version", text_or_null(revision == 0 ? "" : std::to_string(revision))},
                             {"state", nullptr}};
     std::string text = json::serialize(body);
@@ -147,7 +126,7 @@ Task<Result<http::Response>> read_environment(service::Context& context, http::R
 
 // --- the same as one file ---
 
-Task<Result<http::Response>> read_merged(service::Context& context, http::Request& request, const SourcesRequest& asked,
+Task<Result<http::Response>> read_merged(service::Context& context, http::Request& request, SourcesRequest asked,
                                          std::string_view format) {
   CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
   CO_TRY(const PropertySources sources, co_await service::find_sources(context, call, asked));
@@ -166,8 +145,8 @@ Task<Result<http::Response>> read_merged(service::Context& context, http::Reques
 
 // --- a published config, unchanged ---
 
-Task<Result<http::Response>> read_file(service::Context& context, const http::Request& request,
-                                       const SourcesRequest& asked, std::string_view file) {
+Task<Result<http::Response>> read_file(service::Context& context, const http::Request& request, SourcesRequest asked,
+                                       std::string_view file) {
   CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
   const std::array<std::string_view, 1> label{asked.cluster};
   const auto clusters = service::clusters_to_search(label);

@@ -66,6 +66,12 @@ Result<> propose(const CreateClusterOptions& start, const GeneratedPassword& fir
   add_environment(what, "dev", "green");
   add_environment(what, "staging", "orange");
   add_environment(what, "prod", "red").set_production(true);
+  for (const Mapping& each : start.mappings) {
+    log::PutMapping& mapping = *what.add_mappings();
+    mapping.set_kind(std::string(to_string(each.kind)));
+    mapping.set_name(each.name);
+    mapping.set_target(each.target);
+  }
   what.set_admin_name("admin");
   TRY(*what.mutable_admin_password_hash(), identity::hash_password(first.password));
 

@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "base/system/file.h"
 #include "consensus/log.h"
+#include "model/name_mappings.h"
 
 namespace cc::node {
 
@@ -20,6 +21,7 @@ struct CreateClusterOptions {
   const char* given_password;                // CONFIG_CENTER_ADMIN_PASSWORD, or null
   std::function<std::string()> cluster_id;   // the cluster id in this node's state, or ""; thread-safe
   std::vector<std::string> encryption_keys;  // encrypt the keyring; at least one
+  std::vector<Mapping> mappings;
 };
 // For the leader: creates the cluster if there is none. Waits until that is committed or a stop is requested. Without
 // a given password it generates one and stores it in data_dir/admin-password, mode 0600, to be shown once. Several

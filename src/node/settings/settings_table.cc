@@ -5,7 +5,6 @@
 
 #include <fmt/format.h>
 
-#include "api/nacos/name_mapping.h"
 #include "archive/archive.h"
 #include "backup/cron.h"
 #include "base/log.h"
@@ -14,6 +13,7 @@
 #include "identity/address.h"
 #include "identity/allowed_hosts.h"
 #include "identity/group_grants.h"
+#include "model/name_mappings.h"
 #include "node/settings/peers.h"
 #include "node/settings/setting_types.h"
 #include "node/settings/settings.h"
@@ -31,8 +31,9 @@ Result<> check_addresses(std::string_view text) {
   return {};
 }
 
-Result<> check_nacos_names(std::string_view text) {
-  TRYV(api::nacos::NameMapping::parse_list(text));
+template <MappingKind kind>
+Result<> check_mappings(std::string_view text) {
+  TRYV(parse_mappings(kind, text));
   return {};
 }
 
@@ -310,17 +311,17 @@ std::vector<Setting> make_table() {
               "server.port is 0",
               AT(protocols.nacos_grpc_port), kAnyPort, kLastPort),
       checked(plain("protocols.nacos_namespaces", "public=dev",
-                    "environments for Nacos' namespaces with another name: public=dev, 7f3a=prod. Clients without a "
-                    "namespace use public",
+                    "mappings of Nacos' namespaces for a new cluster: public=dev, 7f3a=prod. Later, use config-center "
+                    "mapping",
                     AT(protocols.nacos_namespaces)),
-              check_nacos_names),
-      checked(plain("protocols.nacos_groups", "",
-                    "applications for Nacos' groups with another name: DEFAULT_GROUP=shop", AT(protocols.nacos_groups)),
-              check_nacos_names),
-      checked(
-          plain("protocols.nacos_data_ids", "",
-                "config names for dataIds with another name: shop.yaml=application.yaml", AT(protocols.nacos_data_ids)),
-          check_nacos_names),
+              check_mappings<MappingKind::nacos_namespace>),
+      checked(plain("protocols.nacos_groups", "", "mappings of Nacos' groups for a new cluster: DEFAULT_GROUP=shop",
+                    AT(protocols.nacos_groups)),
+              check_mappings<MappingKind::nacos_group>),
+      checked(plain("protocols.nacos_data_ids", "",
+                    "mappings of Nacos' dataIds for a new cluster: shop.yaml=application.yaml",
+                    AT(protocols.nacos_data_ids)),
+              check_mappings<MappingKind::nacos_data_id>),
 
       plain("monitoring.enabled", "true", "serve metrics", AT(monitoring.enabled)),
       plain("monitoring.host", "", "address to serve metrics on; empty: server.host", AT(monitoring.host)),

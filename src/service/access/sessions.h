@@ -84,7 +84,7 @@ class Sessions {
   void refresh(const identity::UserDirectoryPtr& directory, Wall now);
   // Ends the sessions of revoked tokens that are still valid in the directory, and wakes their waiting requests.
   void revoke(const identity::RevokedTokens& tokens, Wall now);
-  void wake_all() const;  // when the node stops
+  void wake_all() const;  // when the node stops, or mappings of names have changed
 
   std::size_t size() const { return sessions_.size(); }
 

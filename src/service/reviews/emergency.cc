@@ -56,6 +56,7 @@ std::set<std::pair<std::string, std::string>> changed_places(const log::Command&
     add(*key);
   if (command.has_put_cluster()) add(command.put_cluster());
   if (command.has_delete_cluster()) add(command.delete_cluster());
+  if (command.has_put_mapping() || command.has_delete_mapping()) places.emplace("", "");  // anywhere
   return places;
 }
 

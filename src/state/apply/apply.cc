@@ -96,6 +96,10 @@ Result<> dispatch(ApplyContext& context) {
       return apply(context, command.put_environment_keys());
     case log::Command::kPromoteConfigs:
       return apply(context, command.promote_configs());
+    case log::Command::kPutMapping:
+      return apply(context, command.put_mapping());
+    case log::Command::kDeleteMapping:
+      return apply(context, command.delete_mapping());
     case log::Command::WHAT_NOT_SET:
       break;
   }

@@ -114,6 +114,11 @@ Result<> apply(ApplyContext& context, const log::PutSchema& what);
 Result<> apply(ApplyContext& context, const log::DeleteSchema& what);
 Result<> apply(ApplyContext& context, const log::PutEnvironmentKeys& what);
 Result<> apply(ApplyContext& context, const log::PromoteConfigs& what);
+Result<> apply(ApplyContext& context, const log::PutMapping& what);
+Result<> apply(ApplyContext& context, const log::DeleteMapping& what);
+
+// Adds or replaces a mapping, without checks and without an audit record.
+void store_mapping(ApplyContext& context, const log::PutMapping& what);
 
 // Replaces the keyring.
 void put_keyring(ApplyContext& context, const std::string& wrapped);

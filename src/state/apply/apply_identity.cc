@@ -109,6 +109,8 @@ Result<> apply(ApplyContext& context, const log::InitializeCluster& what) {
     context.db.run("UPDATE environment SET ordinal = ?, color = ?, production = ? WHERE name = ?", one.order(),
                    one.color(), one.production(), one.name());
   }
+  for (const log::PutMapping& mapping : what.mappings())
+    store_mapping(context, mapping);
   add_user(context, what.admin_name(), "Administrator", what.admin_password_hash(), false);
   context.db.run("INSERT INTO role_grant VALUES (?, 'admin', '', '', '')", what.admin_name());
   context.outcome.set_created(true);

@@ -110,6 +110,10 @@ std::string target_of(const log::Command& command) {
       return command.put_environment_keys().application();
     case log::Command::kPromoteConfigs:
       return keys_of(command.promote_configs());
+    case log::Command::kPutMapping:
+      return fmt::format("{}/{}", command.put_mapping().kind(), command.put_mapping().name());
+    case log::Command::kDeleteMapping:
+      return fmt::format("{}/{}", command.delete_mapping().kind(), command.delete_mapping().name());
     case log::Command::kWriteProbe:
       return command.write_probe().id();
     case log::Command::kInitializeCluster:
@@ -377,6 +381,10 @@ std::uint64_t fingerprint_of(const log::Command& command) {
     case log::Command::kPromoteConfigs:
       fields.add(command.promote_configs().request());
       break;
+    case log::Command::kPutMapping:
+      fields.add(target_of(command)).add(command.put_mapping().target());
+      break;
+    case log::Command::kDeleteMapping:
     case log::Command::kStepGrayRelease:
     case log::Command::kRecordGrayRead:
     case log::Command::kDeleteSubscription:

@@ -1,0 +1,132 @@
+#include "model/name_mappings.h"
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/text/text.h"
+#include "model/quote.h"
+
+namespace cc {
+namespace {
+
+// Both in the order of MappingKind.
+constexpr auto kMappingKinds = std::to_array<std::string_view>(
+    {"nacos-namespace", "nacos-group", "nacos-data-id", "spring-label", "consul-datacenter"});
+constexpr auto kMappedNames = std::to_array<std::string_view>({"namespace", "group", "dataId", "label", "data center"});
+
+bool is_allowed_in_nacos(char c) {
+  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || c == '-' ||
+         c == '.' || c == ':';
+}
+
+Result<> check_mapping_target(const Mapping& mapping) {
+  switch (mapping.kind) {
+    case MappingKind::nacos_namespace:
+      return check_name(mapping.target, "environment");
+    case MappingKind::nacos_group:
+      return check_name(mapping.target, "application");
+    case MappingKind::nacos_data_id:
+      return check_config_name(mapping.target);
+    case MappingKind::spring_label:
+      return check_name(mapping.target, "cluster");
+    case MappingKind::consul_datacenter:
+      break;
+  }
+  if (mapping.target == kLocalDatacenter) return {};
+  return fail(Code::invalid_argument,
+              fmt::format("the target of a data center must be {}: requests are not forwarded", kLocalDatacenter));
+}
+
+}  // namespace
+
+std::string_view to_string(MappingKind kind) noexcept {
+  return kMappingKinds[std::to_underlying(kind)];
+}
+
+Result<MappingKind> parse_mapping_kind(std::string_view text) {
+  const auto* const at = std::ranges::find(kMappingKinds, text);
+  if (at != kMappingKinds.end()) return static_cast<MappingKind>(at - kMappingKinds.begin());
+  return fail(Code::invalid_argument,
+              fmt::format("{} is not a kind of mapping: use one of {}", quote(text), fmt::join(kMappingKinds, ", ")));
+}
+
+Result<> check_mapped_name(MappingKind kind, std::string_view name) {
+  const std::string_view what = kMappedNames[std::to_underlying(kind)];
+  if (name.empty()) return fail(Code::invalid_argument, fmt::format("{} is missing", what));
+  if (name.size() > Limits{}.config_name)
+    return fail(Code::invalid_argument, fmt::format("{} is longer than {} bytes", what, Limits{}.config_name));
+  if (kind == MappingKind::consul_datacenter) return check_name(name, what);
+  if (kind == MappingKind::spring_label) return check_label(name, what);  // a branch of Git may contain '/'
+  if (std::ranges::all_of(name, is_allowed_in_nacos)) return {};
+  return fail(Code::invalid_argument,
+              fmt::format("{} {} is invalid: letters, digits and _ - . : are allowed", what, quote(name)));
+}
+
+Result<> check(const Mapping& mapping) {
+  TRYV(check_mapped_name(mapping.kind, mapping.name));
+  return check_mapping_target(mapping);
+}
+
+Result<std::vector<Mapping>> parse_mappings(MappingKind kind, std::string_view text) {
+  std::vector<Mapping> mappings;
+  if (trim(text).empty()) return mappings;
+  std::set<std::string_view> names;
+  for (const std::string_view one : split(text, ',')) {
+    const std::size_t equals = one.find('=');
+    const std::string_view name = trim(one.substr(0, equals));
+    const std::string_view target = equals == std::string_view::npos ? "" : trim(one.substr(equals + 1));
+    if (name.empty() || target.empty()) {
+      return fail(Code::invalid_argument,
+                  fmt::format("{} is invalid; write the name in Nacos, '=' and the name here, such as public=dev",
+                              quote(trim(one))));
+    }
+    if (!names.insert(name).second) return fail(Code::invalid_argument, fmt::format("{} is there twice", quote(name)));
+    mappings.push_back({.kind = kind, .name = std::string(name), .target = std::string(target)});
+    TRYV(check(mappings.back()));
+  }
+  return mappings;
+}
+
+NameMappings::NameMappings(const std::vector<Mapping>& mappings) {
+  for (const Mapping& each : mappings)
+    targets_[each.kind][each.name] = each.target;
+}
+
+std::vector<Mapping> NameMappings::all() const {
+  std::vector<Mapping> mappings;
+  for (const auto& [kind, targets] : targets_) {
+    for (const auto& [name, target] : targets)
+      mappings.push_back({.kind = kind, .name = name, .target = target});
+  }
+  return mappings;
+}
+
+std::string NameMappings::target_of(MappingKind kind, std::string_view name) const {
+  if (const auto targets = targets_.find(kind); targets != targets_.end()) {
+    if (const auto at = targets->second.find(name); at != targets->second.end()) return at->second;
+  }
+  return std::string(name);
+}
+
+ConfigKey NameMappings::key_of_nacos(std::string_view tenant, std::string_view group, std::string_view data_id) const {
+  return {.environment = target_of(MappingKind::nacos_namespace, tenant.empty() ? kNacosPublicNamespace : tenant),
+          .application = target_of(MappingKind::nacos_group, group),
+          .cluster = "default",
+          .name = target_of(MappingKind::nacos_data_id, data_id)};
+}
+
+std::vector<std::string> NameMappings::datacenters() const {
+  const auto targets = targets_.find(MappingKind::consul_datacenter);
+  if (targets == targets_.end()) return {"dc1"};
+  std::vector<std::string> names;
+  for (const auto& each : targets->second)
+    names.push_back(each.first);
+  return names;
+}
+
+}  // namespace cc
