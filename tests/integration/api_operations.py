@@ -111,6 +111,10 @@ def put_schema(admin, n):
     admin.put("/v1/schemas/" + fill(CONFIG, n), {"type": "object"}, expect=201)
 
 
+def put_mapping(admin, n):
+    admin.put(f"/v1/mappings/nacos-group/GROUP{n}", {"target": f"app{n}"}, expect=201)
+
+
 NAME = "{env}/{app}/{cluster}/{name}"
 SUBSCRIPTION = "/v1/notifications/subscriptions/{subscription}"
 USED = "an-idempotency-key-of-another-request"
@@ -149,6 +153,15 @@ DOES = {
         {"application": "app{n}", "patterns": ["*.region"]},
         prepare=make_application,
         absent={"body": {"application": "absent", "patterns": []}},
+    ),
+    ("GET", "/v1/mappings"): Operation("/v1/mappings"),
+    ("PUT", "/v1/mappings/{kind}/{name}"): Operation(
+        "/v1/mappings/nacos-group/GROUP{n}",
+        {"target": "app{n}"},
+        absent={"path": "/v1/mappings/nacos-namespace/absent", "body": {"target": "nowhere"}},
+    ),
+    ("DELETE", "/v1/mappings/{kind}/{name}"): Operation(
+        "/v1/mappings/nacos-group/GROUP{n}", prepare=put_mapping, absent="/v1/mappings/nacos-group/absent"
     ),
     ("GET", "/v1/merged/{env}/{app}/{cluster}"): Operation("/v1/merged/dev/app{n}/default", prepare=publish),
     ("GET", "/v1/schemas"): Operation("/v1/schemas"),

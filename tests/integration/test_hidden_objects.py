@@ -45,6 +45,7 @@ PERMITTED = {
     ("GET", "/v1/users/{name}"): ADMINS,
     ("GET", "/v1/environments"): OF_ALL_ENVIRONMENTS,
     ("GET", "/v1/environment-keys"): {"admin of another environment"},
+    ("GET", "/v1/mappings"): {"admin of another environment"},
     ("GET", "/v1/applications"): {"admin of another environment"},
     ("GET", "/v1/applications/{app}"): {"admin of another environment"},
 }
@@ -243,6 +244,7 @@ def create_objects(node, admin):
     admin.put("/v1/users/user1", {"password": "a good password"}, expect=201)
     admin.post("/v1/users/user1/grants", {"role": "viewer"}, expect=200)
     admin.put("/v1/environment-keys", {"application": "app1", "patterns": ["*.region"]}, expect=200)
+    admin.put("/v1/mappings/nacos-group/GROUP1", {"target": "app1"}, expect=201)
     subscription = {**RECEIVER, "environment": "dev", "application": "app1"}
     admin.put("/v1/notifications/subscriptions/sub1", subscription, expect=201)
     admin.publish(FOLDER + "application.yaml", "a: 1\n")
