@@ -18,8 +18,8 @@ void read_message(std::string_view message) {
   const auto payload = api::nacos::parse_payload(message);
   if (!payload) return;
   must(message.contains(payload->type) && message.contains(payload->json), "what is read was sent");
-  must(payload->access_token == api::nacos::access_token_in(message),
-       "the token is the same before the message is whole");
+  must(payload->credentials == api::nacos::credentials_in(message),
+       "the credentials are the same before the message is whole");
   const std::string again = api::nacos::make_payload(payload->type, payload->json);
   const auto same = api::nacos::parse_payload(again);
   must(same && same->type == payload->type && same->json == payload->json, "what is written is read again");

@@ -108,7 +108,7 @@ def nacos_configs(path):
         request(path, b"", headers, **config, content=content)
         for config in NACOS_CONFIGS
         for headers, content in (({}, "a: 1"), ({}, "a: ["), ({"casMd5": "0" * 32}, "a: 1"))
-    ]
+    ] + [request(path, b"", **NACOS_CONFIGS[0], content="a: 1", **beta) for beta in ({"beta": "true"}, {"betaIps": "::1"})]
 
 
 def nacos_listener(config):
@@ -161,6 +161,12 @@ REQUESTS = {
         path: nacos_configs(path)
         for path in ("/nacos/v1/cs/configs", "/nacos/v2/cs/config", "/nacos/v3/client/cs/config")
     },
+    **{path: nacos_configs(path) for path in ("/nacos/v3/admin/cs/config", "/nacos/v3/admin/cs/config/beta")},
+    **{
+        path: [request(path, namespaceId="dev", groupName=group) for group in ("", "app1", "app*")]
+        for path in ("/nacos/v3/admin/cs/config/list", "/nacos/v3/admin/cs/history/configs")
+    },
+    **constant("/nacos/v3/admin/{what...}"),
     "/nacos/v1/cs/configs/listener": [nacos_listener(config) for config in NACOS_CONFIGS],
     **{
         path: [request(path, username="user1", password="ck_wrong")]
@@ -173,6 +179,7 @@ GRPC_REQUESTS = {
     "ConfigPublishRequest": [
         {**config, "content": "a: 1", "casMd5": md5} for config in NACOS_CONFIGS for md5 in ("", "0" * 32)
     ],
+    "ConfigFuzzyWatchRequest": [{"groupKeyPattern": "dev>>app1>>*", "watchType": "WATCH"}],
     "ConfigRemoveRequest": NACOS_CONFIGS,
     "ConfigBatchListenRequest": [{"configListenContexts": [{**config, "md5": ""}]} for config in NACOS_CONFIGS],
 }

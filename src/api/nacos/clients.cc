@@ -10,6 +10,7 @@
 
 #include "api/json_body.h"
 #include "api/nacos/configs.h"
+#include "api/nacos/fuzzy_watch.h"
 #include "api/nacos/payload.h"
 #include "api/nacos/reply.h"
 #include "api/nacos/responses.h"
@@ -28,6 +29,9 @@ constexpr std::size_t kLongestClientName = 100;
 // A client sends up to 3000 configs in one message.
 constexpr JsonLimits kMessageLimits{.bytes = 10u << 20, .values = 100'000};
 constexpr std::size_t kListensAtOnce = 16;  // then other clients get their turn
+
+constexpr std::string_view kAbilities =
+    R"({"headers":{},"requestId":"0","abilityTable":{"fuzzyWatch":true},"module":"internal"})";
 
 // Responses to requests for service discovery.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kDiscovery{
@@ -48,17 +52,52 @@ Address address_in(const json::object& object) {
   return {.tenant = text(object, "tenant"), .group = text(object, "group"), .data_id = text(object, "dataId")};
 }
 
-Publication publication_in(const json::object& request) {
+// Empty for a member that is missing or not an object.
+const json::object& object_in(const json::object& object, std::string_view name) {
   static const json::object kNone;
-  const json::value* value = request.if_contains("additionMap");
-  const json::object& more = value != nullptr && value->is_object() ? value->get_object() : kNone;
-  return {.content = text(request, "content"),
+  const json::value* value = object.if_contains(name);
+  return value != nullptr && value->is_object() ? value->get_object() : kNone;
+}
+
+Publication publication_in(const json::object& request) {
+  const json::object& more = object_in(request, "additionMap");
+  return {.data_id = text(request, "dataId"),
+          .content = text(request, "content"),
           .type = text(more, "type"),
           .expected = text(request, "casMd5"),
           .description = text(more, "desc"),
-          .tag = text(more, "tag"),
-          .beta_addresses = text(more, "betaIps"),
-          .encrypted_data_key = text(more, "encryptedDataKey")};
+          .beta_addresses = text(more, "betaIps")};
+}
+
+Result<> refuse_unsupported_in(const json::object& request) {
+  TRYV(refuse_unsupported([&](std::string_view name) { return text(request, name); }));
+  const json::object& more = object_in(request, "additionMap");
+  return refuse_unsupported([&](std::string_view name) { return text(more, name); });
+}
+
+// From the headers of the message, or else from those in its JSON.
+Credential credential_of(const Payload& payload, const json::object& request) {
+  SentCredentials sent = payload.credentials;
+  if (sent != SentCredentials()) return choose_credential(sent);
+  for (const auto& header : object_in(request, "headers")) {
+    if (header.value().is_string()) sent.take(header.key(), header.value().get_string());
+  }
+  return choose_credential(sent);
+}
+
+FuzzyWatchRequest fuzzy_watch_in(const json::object& request) {
+  const auto is_true = [&](std::string_view name) {
+    const json::value* const value = request.if_contains(name);
+    return value != nullptr && value->is_bool() && value->get_bool();
+  };
+  FuzzyWatchRequest watch{.pattern = text(request, "groupKeyPattern"),
+                          .is_first = is_true("initializing") || is_true("isInitializing")};
+  if (const json::value* const known = request.if_contains("receivedGroupKeys"); known && known->is_array()) {
+    for (const json::value& name : known->get_array()) {
+      if (name.is_string()) watch.known.emplace_back(name.get_string());
+    }
+  }
+  return watch;
 }
 
 }  // namespace
@@ -70,7 +109,10 @@ class Client final : public grpc::Service {
   Result<> admit(std::string_view path, std::string_view begun) override;
   Task<Result<std::string>> answer(std::string path, std::string message) override;
   void on_message(std::string_view path, std::string message) override;
-  void on_stream_closed() override { subscriber_.reset(); }
+  void on_stream_closed() override {
+    subscriber_.reset();
+    fuzzy_watches_.reset();
+  }
 
  private:
   using Act = Task<Result<std::string>> (Client::*)(const service::Call& call, const json::object& request);
@@ -85,26 +127,29 @@ class Client final : public grpc::Service {
   Task<Result<std::string>> publish(const service::Call& call, const json::object& request);
   Task<Result<std::string>> remove(const service::Call& call, const json::object& request);
   Task<Result<std::string>> listen(const service::Call& call, const json::object& request);
+  Task<Result<std::string>> fuzzy_watch(const service::Call& call, const json::object& request);
 
-  Result<service::SessionPtr> session_of(std::string_view access_token, std::string_view request);
-  Result<service::Call> call_of(const Payload& payload);
+  Result<service::SessionPtr> session_of(std::string_view authorization, std::string_view request);
+  Task<Result<service::Call>> call_of(Credential credential, std::string_view request);
   void record_client(const service::Call& call, const ConfigKey& key);
   bool is_certain() const { return all_.read_barrier_.has_all(connected_); }
 
   Clients& all_;
   grpc::Peer& peer_;
   const Mono connected_;
-  std::string name_;                      // name and version of the client
-  InstanceIdentity instance_;             // as sent at registration
-  std::optional<Subscriber> subscriber_;  // set after registration
+  std::string name_;                             // name and version of the client
+  InstanceIdentity instance_;                    // as sent at registration
+  std::optional<Subscriber> subscriber_;         // set after registration
+  std::shared_ptr<FuzzyWatches> fuzzy_watches_;  // null until the first one
 };
 
 const Client::Action* Client::find_action(std::string_view request) {
-  static constexpr std::array<Action, 4> kActions{
+  static constexpr std::array<Action, 5> kActions{
       {{"ConfigQueryRequest", "ConfigQueryResponse", &Client::query},
        {"ConfigPublishRequest", "ConfigPublishResponse", &Client::publish},
        {"ConfigRemoveRequest", "ConfigRemoveResponse", &Client::remove},
-       {"ConfigBatchListenRequest", "ConfigChangeBatchListenResponse", &Client::listen}}};
+       {"ConfigBatchListenRequest", "ConfigChangeBatchListenResponse", &Client::listen},
+       {"ConfigFuzzyWatchRequest", "ConfigFuzzyWatchResponse", &Client::fuzzy_watch}}};
   const auto* const at = std::ranges::find(kActions, request, &Action::request);
   return at == kActions.end() ? nullptr : at;
 }
@@ -114,9 +159,7 @@ const Client::Action* Client::find_action(std::string_view request) {
 // Converts {"zone":"a","AppName":"shop"} to "zone=a,AppName=shop".
 std::string labels_in(const json::object& setup) {
   std::string labels;
-  const json::value* const given = setup.if_contains("labels");
-  if (given == nullptr || !given->is_object()) return labels;
-  for (const auto& label : given->get_object()) {
+  for (const auto& label : object_in(setup, "labels")) {
     if (label.value().is_string())
       labels += fmt::format("{}{}={}", labels.empty() ? "" : ",", std::string_view(label.key()),
                             std::string_view(label.value().get_string()));
@@ -131,12 +174,17 @@ void Client::on_message(std::string_view, std::string message) {
   if (subscriber_) return subscriber_->message_received();
   if (payload->type != "ConnectionSetupRequest") return;
   std::string labels;
+  bool negotiates = false;
   if (const auto setup = parse_json(payload->json, kMessageLimits); setup && setup->is_object()) {
     name_ = text(setup->get_object(), "clientVersion").substr(0, kLongestClientName);
     labels = labels_in(setup->get_object());
+    const json::value* const abilities = setup->get_object().if_contains("abilityTable");
+    negotiates = abilities != nullptr && abilities->is_object();
   }
   instance_ = identify("", labels, parse_ip(payload->client_ip) ? payload->client_ip : peer_.address());
   subscriber_.emplace(all_.subscriptions_, peer_, instance_);
+  // As in Nacos, only clients that send their abilities get those of the server. They wait for them.
+  if (negotiates) peer_.send(make_payload("SetupAckRequest", kAbilities));
 }
 
 Task<Result<std::string>> Client::answer(std::string path, std::string message) {
@@ -146,7 +194,7 @@ Task<Result<std::string>> Client::answer(std::string path, std::string message) 
   CO_TRY(const Payload payload, parse_payload(message));
   if (payload.type == "ServerCheckRequest") {
     co_return done_reply("ServerCheckResponse", "",
-                         fmt::format(R"(,"connectionId":"{}","supportAbilityNegotiation":false)", random_id()));
+                         fmt::format(R"(,"connectionId":"{}","supportAbilityNegotiation":true)", random_id()));
   }
   if (!subscriber_) {
     co_return error_reply("ErrorResponse", "", ErrorCode::unregistered, "Connection is unregistered.");
@@ -165,15 +213,17 @@ Task<Result<std::string>> Client::answer(std::string path, std::string message) 
 
 // Large messages are only accepted from clients that are logged in, or may read without a login.
 Result<> Client::admit(std::string_view, std::string_view begun) {
-  TRY(const service::SessionPtr session, session_of(access_token_in(begun), "large message"));
+  const Credential credential = choose_credential(credentials_in(begun));
+  // There is no time to verify a password. As for HTTP, a user must have logged in from this network before.
+  if (credential.needs_login() && all_.context_.lockout.is_known_network(peer_.address())) return {};
+  TRY(const service::SessionPtr session, session_of(credential.authorization, "large message"));
   TRY(const auto caller, session->caller(all_.context_.directory, all_.context_.clock.wall()));
   if (caller->kind != identity::Caller::Kind::anonymous || caller->may_somewhere(Permission::read)) return {};
   return fail(Code::unauthenticated, "Login required for a message of this size");
 }
 
-Result<service::SessionPtr> Client::session_of(std::string_view access_token, std::string_view request) {
+Result<service::SessionPtr> Client::session_of(std::string_view authorization, std::string_view request) {
   service::Context& context = all_.context_;
-  const std::string authorization = access_token.empty() ? std::string() : fmt::format("Bearer {}", access_token);
   auto session = context.sessions.open(context.directory, authorization, peer_.address(), context.clock.wall());
   if (session) return session;
   context.audit.record({.time = context.clock.wall(),
@@ -188,18 +238,23 @@ Result<service::SessionPtr> Client::session_of(std::string_view access_token, st
   return session;
 }
 
-Result<service::Call> Client::call_of(const Payload& payload) {
+Task<Result<service::Call>> Client::call_of(Credential credential, std::string_view request) {
   service::Context& context = all_.context_;
-  TRY(service::SessionPtr session, session_of(payload.access_token, payload.type));
-  TRYV(session->admit(context.clock));
-  TRY(identity::CallerPtr caller, session->caller(context.directory, context.clock.wall()));
-  return service::Call{.caller = std::move(caller),
-                       .address = peer_.address(),
-                       .request_id = random_id(),
-                       .deadline = context.clock.now() + context.timeout,
-                       .session = std::move(session),
-                       .idempotency_key = {},
-                       .instance = instance_};
+  service::Call call{.caller = nullptr,
+                     .address = peer_.address(),
+                     .request_id = random_id(),
+                     .deadline = context.clock.now() + context.timeout,
+                     .session = nullptr,
+                     .idempotency_key = {},
+                     .instance = instance_};
+  std::string authorization = std::move(credential.authorization);
+  if (credential.needs_login()) {
+    CO_TRY(authorization, co_await all_.logins_.log_in(call, std::move(credential)));
+  }
+  CO_TRY(call.session, session_of(authorization, request));
+  CO_TRYV(call.session->admit(context.clock));
+  CO_TRY(call.caller, call.session->caller(context.directory, context.clock.wall()));
+  co_return call;
 }
 
 Task<std::string> Client::act(const Action& action, const Payload& payload) {
@@ -214,7 +269,8 @@ Task<std::string> Client::act(const Action& action, const Payload& payload) {
     if (!parsed->is_object()) co_return fail(Code::invalid_argument, "the request is not a JSON object");
     const json::object& request = parsed->get_object();
     request_id = text(request, "requestId");
-    CO_TRY(service::Call call, call_of(payload));
+    CO_TRY(service::Call call, co_await call_of(credential_of(payload, request), payload.type));
+    CO_TRYV(refuse_unsupported_in(request));
     // Callers without any read permission are rejected immediately.
     if (!is_certain() && call.caller->may_somewhere(Permission::read)) {
       co_await all_.read_barrier_.await_all(call.session, connected_);
@@ -230,7 +286,6 @@ Task<std::string> Client::act(const Action& action, const Payload& payload) {
 Task<Result<std::string>> Client::query(const service::Call& call, const json::object& request) {
   const Address address = address_in(request);
   CO_TRY(const ConfigKey key, all_.names_->key_of(address));
-  CO_TRYV(refuse_tag(text(request, "tag")));
   const Result<ReleasePtr> release = read(all_.context_, call, key);
   // Also after a refusal: if the push were repeated, so would be the refused request.
   if (subscriber_ && is_certain()) subscriber_->fetched(address);
@@ -252,7 +307,6 @@ Task<Result<std::string>> Client::publish(const service::Call& call, const json:
 
 Task<Result<std::string>> Client::remove(const service::Call& call, const json::object& request) {
   CO_TRY(const ConfigKey key, all_.names_->key_of(address_in(request)));
-  CO_TRYV(refuse_tag(text(request, "tag")));
   CO_TRYV(co_await nacos::remove(all_.context_, call, key));
   co_return done_reply("ConfigRemoveResponse", text(request, "requestId"));
 }
@@ -303,17 +357,37 @@ Task<Result<std::string>> Client::listen(const service::Call& call, const json::
       if (*md5 == theirs) {
         subscriber_->fetched(address);
         record_client(call, key);
-      } else if (is_certain() || theirs.empty()) {
+        continue;
+      }
+      // Also if the response names the config: the Rust client ignores the response to its first request.
+      subscriber_->push_again(address);
+      // This node may be behind: it must not return the client to an older version.
+      if (is_certain() || theirs.empty()) {
         changed += fmt::format(R"({}{{"dataId":{},"group":{},"tenant":{}}})", changed.empty() ? "" : ",",
                                json_text(address.data_id), json_text(address.group), json_text(address.tenant));
-      } else {
-        subscriber_->push_again(address);  // this node may be behind: it must not return the client to an older version
       }
     }
   }
   if (!any && !refused) co_return fail(std::move(refused).error());
   co_return done_reply("ConfigChangeBatchListenResponse", text(request, "requestId"),
                        fmt::format(R"(,"changedConfigs":[{}])", changed));
+}
+
+Task<Result<std::string>> Client::fuzzy_watch(const service::Call& call, const json::object& request) {
+  constexpr std::string_view kResponse = "ConfigFuzzyWatchResponse";
+  if (!subscriber_) co_return fail(Code::unavailable, "the stream of the client is closed");
+  subscriber_->depend_on_mappings();
+  if (!fuzzy_watches_) fuzzy_watches_ = std::make_shared<FuzzyWatches>(all_.context_, peer_);
+  const auto watches = fuzzy_watches_;  // the stream may be closed meanwhile
+  const std::string type = text(request, "watchType"), request_id = text(request, "requestId");
+  if (type == "CANCEL_WATCH") {
+    watches->cancel(text(request, "groupKeyPattern"));
+    co_return done_reply(kResponse, request_id);
+  }
+  if (type != "WATCH") co_return fail(Code::invalid_argument, "watchType must be WATCH or CANCEL_WATCH");
+  CO_TRY(const auto exceeded, co_await watches->watch(call, fuzzy_watch_in(request), is_certain()));
+  if (exceeded) co_return error_reply(kResponse, request_id, exceeded->code, exceeded->message);
+  co_return done_reply(kResponse, request_id);
 }
 
 void Client::record_client(const service::Call& call, const ConfigKey& key) {

@@ -4,6 +4,7 @@
 
 #include <memory>
 
+#include "api/nacos/credentials.h"
 #include "api/nacos/routes.h"
 #include "api/nacos/shared_read_barrier.h"
 #include "api/nacos/subscriptions.h"
@@ -33,6 +34,7 @@ class Clients {
   const NameMappingPtr names_;
   Subscriptions subscriptions_;
   SharedReadBarrier read_barrier_;
+  LoginCache logins_{context_};
 };
 
 }  // namespace cc::api::nacos

@@ -132,7 +132,7 @@ class NacosClients : public testing::Test {
 
 TEST_F(NacosClients, MustRegisterFirst) {
   Connection stranger = connect(false);
-  EXPECT_EQ(ask(stranger, "ServerCheckRequest", {}).body.at("supportAbilityNegotiation"), false);
+  EXPECT_EQ(ask(stranger, "ServerCheckRequest", {}).body.at("supportAbilityNegotiation"), true);
   const Message refused = ask(stranger, "ConfigQueryRequest", config("a"));
   EXPECT_EQ(refused.type, "ErrorResponse");
   EXPECT_EQ(refused.body.at("errorCode"), 301);

@@ -1,44 +1,43 @@
-#include <algorithm>
-#include <array>
+#include <memory>
 #include <string>
 #include <utility>
 
 #include "api/authentication.h"
 #include "api/gray_releases_header.h"
 #include "api/nacos/configs.h"
-#include "api/nacos/request.h"
-#include "api/nacos/responses.h"
+#include "api/nacos/handler.h"
 #include "api/nacos/routes.h"
-#include "service/cluster/read_consistency.h"
 #include "service/configs/readable_configs.h"
 
 namespace cc::api::nacos {
 namespace {
 
-// The same guarantee as for Consul: a client that uses several nodes sees no old text after a new one. Without a leader
-// it gets the data of this node.
-Task<Result<service::Call>> catch_up(service::Context& context, service::Call call, const http::Request& request,
-                                     const std::string& authorization) {
-  service::Call asking = call;
-  asking.deadline = std::min<Mono>(asking.deadline, context.clock.now() + service::kLongestBarrier);
-  auto now = co_await await_read_consistency(context, std::move(asking), request, authorization, {.strong = true});
-  if (!now && now.error().code != Code::unavailable && now.error().code != Code::timeout) co_return now;
-  co_return now ? *std::move(now) : std::move(call);
+// With beta=true, a request of version 1 is about the beta release.
+Result<bool> is_for_beta(const Exchange& exchange) {
+  const std::string beta = exchange.parameters.get("beta");
+  if (beta.empty() || beta == "false") return false;
+  if (beta == "true" && exchange.version == Version::v1 && exchange.request.method != http::Method::post) return true;
+  return fail(Code::invalid_argument,
+              "The parameter beta is not supported in this request. Publish a beta release with betaIps; read and stop "
+              "it at /nacos/v3/admin/cs/config/beta");
 }
 
-Task<Result<http::Response>> get(service::Context& context, const NameMapping& names, http::Request& request,
-                                 Version version) {
-  const Parameters parameters(request);
-  const std::string authorization = parameters.authorization();
-  CO_TRY(service::Call call, call_of(context, request, authorization));
-  CO_TRY(ConfigKey key, names.key_of(parameters.address()));
-  CO_TRYV(refuse_tag(parameters.get("tag")));
+Task<Result<http::Response>> get_config(Exchange& exchange) {
+  auto& [context, names, request, parameters, version, authorization, call] = exchange;
+  CO_TRY(const bool beta, is_for_beta(exchange));
+  if (!parameters.get("search").empty()) {
+    co_return fail(Code::invalid_argument,
+                   "The parameter search is not supported here. Use GET /nacos/v3/admin/cs/config/list");
+  }
+  if (beta && request.defer()) co_return http::Response();
+  if (beta) co_return co_await get_beta(exchange);
+  CO_TRY(ConfigKey key, exchange.key());
   if (version != Version::v1 && service::is_slow_to_encode(context.view, *call.caller, key.to_string()) &&
       request.defer())
     co_return http::Response();
   if (!context.group->alone()) {
-    CO_TRY(call, co_await catch_up(context, std::move(call), request, authorization));
-    CO_TRY(key, names.key_of(parameters.address()));  // the node may have got a new mapping
+    CO_TRYV(co_await catch_up(exchange));
+    CO_TRY(key, exchange.key());  // the node may have got a new mapping
   }
   call.instance = instance_of(request);  // applications log in as users
   CO_TRY(ReleasePtr release, read(context, call, key));
@@ -48,84 +47,64 @@ Task<Result<http::Response>> get(service::Context& context, const NameMapping& n
   co_return response;
 }
 
-Task<Result<http::Response>> post(service::Context& context, const NameMapping& names, http::Request& request,
-                                  Version version) {
-  if (request.header("Content-Type").starts_with("multipart/"))
-    co_return fail(Code::invalid_argument, "The body is a form with parts: send application/x-www-form-urlencoded");
-  const Parameters parameters(request);
-  CO_TRY(const service::Call call, call_of(context, request, parameters.authorization()));
-  CO_TRY(const ConfigKey key, names.key_of(parameters.address()));
-  const std::string expected(request.header("casMd5"));
-  const auto published = co_await publish(context, call, key,
-                                          {.content = parameters.get("content"),
-                                           .type = parameters.get("type"),
-                                           .expected = expected,
-                                           .description = parameters.get("desc"),
-                                           .tag = parameters.get("tag"),
-                                           .beta_addresses = std::string(request.header("betaIps")),
-                                           .encrypted_data_key = parameters.get("encryptedDataKey")});
-  if (published) {
-    http::Response response = done_answer(version);
-    name_gray_releases(response, *published);
-    co_return response;
-  }
-  if (version == Version::v1 && published.error().code == Code::conflict && !expected.empty())
-    co_return http::Response::text(500, "false");
-  co_return fail(published.error());
-}
-
-Task<Result<http::Response>> delete_(service::Context& context, const NameMapping& names, http::Request& request,
-                                     Version version) {
-  const Parameters parameters(request);
-  CO_TRY(const service::Call call, call_of(context, request, parameters.authorization()));
-  CO_TRY(const ConfigKey key, names.key_of(parameters.address()));
-  CO_TRYV(refuse_tag(parameters.get("tag")));
-  CO_TRYV(co_await remove(context, call, key));
-  co_return done_answer(version);
-}
-
-using Act = Task<Result<http::Response>> (*)(service::Context& context, const NameMapping& names,
-                                             http::Request& request, Version version);
-
-Task<http::Response> answer(Act act, service::Context& context, NameMappingPtr names, http::Request& request,
-                            Version version) {
-  auto response = co_await act(context, *names, request, version);
-  if (response) co_return *std::move(response);
-  // For a client 404 means a deleted config; here the environment is missing.
-  if (response.error().code == Code::not_found) response.error().code = Code::invalid_argument;
-  co_return error_answer(version, response.error());
-}
-
 Task<http::Response> refuse_discovery(http::Request&) {
   return ready(http::Response::text(501, std::string(kNotServed)));
 }
 
 }  // namespace
 
-void add_config_routes(http::Router& router, service::Context& context, const NameMappingPtr& names) {
-  const auto by = [&context, names](Act act, Version version) {
-    return [&context, names, act, version](http::Request& request) {
-      return answer(act, context, names, request, version);
-    };
-  };
+Task<Result<http::Response>> post_config(Exchange& exchange) {
+  const Parameters& parameters = exchange.parameters;
+  CO_TRYV(is_for_beta(exchange));
+  CO_TRY(const ConfigKey key, exchange.key());
+  const std::string expected = parameters.header_or_parameter("casMd5");
+  const auto published = co_await publish(exchange.context, exchange.call, key,
+                                          {.data_id = parameters.get("dataId"),
+                                           .content = parameters.get("content"),
+                                           .type = parameters.get("type"),
+                                           .expected = expected,
+                                           .description = parameters.get("desc"),
+                                           .beta_addresses = parameters.header_or_parameter("betaIps")});
+  if (published) {
+    http::Response response = done_answer(exchange.version);
+    name_gray_releases(response, *published);
+    co_return response;
+  }
+  if (exchange.version == Version::v1 && published.error().code == Code::conflict && !expected.empty())
+    co_return http::Response::text(500, "false");
+  co_return fail(published.error());
+}
+
+Task<Result<http::Response>> delete_config(Exchange& exchange) {
+  CO_TRY(const bool beta, is_for_beta(exchange));
+  if (beta) co_return co_await delete_beta(exchange);
+  CO_TRY(const ConfigKey key, exchange.key());
+  CO_TRYV(co_await remove(exchange.context, exchange.call, key));
+  co_return done_answer(exchange.version);
+}
+
+void add_config_routes(http::Router& router, const RouteContextPtr& shared) {
   using http::Method;
   for (const auto& [path, version] :
        {std::pair("/nacos/v1/cs/configs", Version::v1), std::pair("/nacos/v2/cs/config", Version::v2)}) {
-    router.add(Method::get, path, by(get, version), http::Cost::bounded);
-    router.add(Method::post, path, by(post, version), http::Cost::bounded);
-    router.add(Method::delete_, path, by(delete_, version));
+    router.add(Method::get, path, handler_of(shared, get_config, version), http::Cost::bounded);
+    router.add(Method::post, path, handler_of(shared, post_config, version), http::Cost::bounded);
+    router.add(Method::delete_, path, handler_of(shared, delete_config, version));
   }
-  router.add(Method::get, "/nacos/v3/client/cs/config", by(get, Version::v3), http::Cost::bounded);
+  router.add(Method::get, "/nacos/v3/client/cs/config", handler_of(shared, get_config, Version::v3),
+             http::Cost::bounded);
 }
 
 void add_routes(http::Router& router, service::Context& context, const NameMappingPtr& names) {
-  add_config_routes(router, context, names);
-  add_listener_route(router, context, names);
+  const auto shared = std::make_shared<RouteContext>(context, names);
+  add_config_routes(router, shared);
+  add_listener_route(router, shared);
   add_login_routes(router, context);
   for (const char* discovery : {"/nacos/v1/ns/{what...}", "/nacos/v2/ns/{what...}", "/nacos/v3/client/ns/{what...}"}) {
     for (const auto method : {http::Method::get, http::Method::post, http::Method::put, http::Method::delete_})
       router.add(method, discovery, refuse_discovery);
   }
+  add_admin_routes(router, shared);
 }
 
 }  // namespace cc::api::nacos

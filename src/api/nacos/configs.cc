@@ -1,16 +1,21 @@
 #include "api/nacos/configs.h"
 
+#include <array>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/system/ip_address.h"
+#include "base/text/text.h"
 #include "model/formats/format.h"
 #include "model/import/third_party_export.h"
+#include "model/quote.h"
 #include "service/authorization.h"
 #include "service/checks/content_check.h"
 #include "service/cluster/read_consistency.h"
 #include "service/configs/configs.h"
 #include "service/configs/environments.h"
+#include "service/configs/gray.h"
 #include "service/configs/transaction.h"
 #include "service/on_worker.h"
 #include "service/secrets/secret_visibility.h"
@@ -18,19 +23,42 @@
 namespace cc::api::nacos {
 namespace {
 
-Result<> check_served(const Publication& publication) {
-  TRYV(refuse_tag(publication.tag));
-  if (!publication.beta_addresses.empty()) {
-    return fail(Code::invalid_argument,
-                "Beta releases (betaIps) are not supported, and nothing was published: leave betaIps out");
+struct UnsupportedParameter {
+  std::string_view name, advice;
+};
+constexpr std::string_view kUseGrayRelease = "Use betaIps, or a gray release with labels (config-center gray start)",
+                           kUseExport = "Use config-center export";
+constexpr std::array<UnsupportedParameter, 11> kUnsupportedParameters{
+    {{"tag", kUseGrayRelease},
+     {"grayName", kUseGrayRelease},
+     {"grayRuleExp", kUseGrayRelease},
+     {"encryptedDataKey", "Publish the plain content: the server encrypts configs whose dataId begins with cipher-"},
+     {"show", "Use GET /nacos/v3/admin/cs/config"},
+     {"export", kUseExport},
+     {"exportV2", kUseExport},
+     {"import", "Use config-center import"},
+     {"clone", "Use config-center promote"},
+     {"delType", "Delete each config by its group and dataId"},
+     {"ids", "Name each config by its group and dataId"}}};
+
+// Dubbo reads this config to test the server, and does not start after a refusal.
+bool is_dubbo_test(const ConfigKey& key) {
+  constexpr std::string_view kName = "Dubbo-Nacos-Test";
+  return key.application == kName && key.name == kName;
+}
+
+Result<GrayRule> beta_rule_of(std::string_view addresses) {
+  GrayRule rule;
+  for (const std::string_view each : split(addresses, ',')) {
+    const std::string_view address = trim(each);
+    if (address.empty()) continue;
+    if (!parse_ip(address))
+      return fail(Code::invalid_argument, fmt::format("{} in betaIps is not an IP address", quote(address)));
+    rule.addresses.emplace_back(address);
   }
-  if (!publication.encrypted_data_key.empty()) {
-    return fail(Code::invalid_argument,
-                "Content that the client encrypts is not supported: publish the plain content, and mark the config as "
-                "secret here");
-  }
-  if (is_blank_text(publication.content)) return fail(Code::invalid_argument, "content is blank");
-  return {};
+  // A rule without addresses selects all instances.
+  if (rule.addresses.empty()) return fail(Code::invalid_argument, "betaIps has no address: write 10.0.0.7,10.0.0.8");
+  return rule;
 }
 
 // Nacos does not validate content, so a new config that is invalid in the format of its type is stored as text. An
@@ -56,7 +84,6 @@ Task<Result<Format>> find_format(service::Context& context, const service::Call&
 Task<Result<std::optional<service::Expected>>> expected_of(service::Context& context, const service::Call& call,
                                                            const ConfigKey& key, const std::string& md5) {
   if (md5.empty()) co_return std::nullopt;
-  CO_TRYV(service::authorise(context, call, Permission::publish, "config.publish", key));
   if (!context.group->alone())
     CO_TRYV(co_await service::await_consistency(context, call.session, call.deadline, {.strong = true}));
   const ReleasePtr there = context.view.find(key.to_string());
@@ -67,6 +94,33 @@ Task<Result<std::optional<service::Expected>>> expected_of(service::Context& con
                    fmt::format("{} has changed: casMd5 is not the MD5 of what is published now", key.to_string()));
   }
   co_return service::Expected(there->revision);
+}
+
+// Replaces the beta release completely, also the percentage and the steps that a user has given it here.
+Task<Result<service::Change>> publish_beta(service::Context& context, const service::Call& call, const ConfigKey& key,
+                                           Publication publication) {
+  if (!publication.expected.empty())
+    co_return fail(Code::invalid_argument, "casMd5 is not supported for a beta release: leave it out");
+  CO_TRY(GrayRule rule, beta_rule_of(publication.beta_addresses));
+  CO_TRY(const Format format, co_await find_format(context, call, key, publication));
+  CO_TRYV(co_await service::put_gray_release(context, call,
+                                             {.key = key,
+                                              .name = std::string(kBeta),
+                                              .content = std::move(publication.content),
+                                              .format = format,
+                                              .rule = std::move(rule),
+                                              .share = kSlots,
+                                              .comment = std::move(publication.description),
+                                              .steps = GraySteps()}));
+  co_return service::Change{};
+}
+
+// True for a new config that Nacos would encrypt. An existing config stays as it is, since its readers may not have the
+// permission for secrets.
+std::optional<bool> secrecy_of(const service::Context& context, const ConfigKey& key, std::string_view data_id) {
+  if (!is_encrypted_in_nacos(data_id)) return std::nullopt;
+  const view::PackedRelease* const there = context.view.look_up(key.to_string());
+  return there == nullptr || there->deleted() ? std::optional(true) : std::nullopt;
 }
 
 // For compatibility: in Nacos namespaces need not be created first. False when it exists, or the caller may not create
@@ -80,6 +134,9 @@ Task<bool> create_environment(service::Context& context, const service::Call& ca
 }  // namespace
 
 Result<ReleasePtr> read(service::Context& context, const service::Call& call, const ConfigKey& key) {
+  if (is_dubbo_test(key) && !call.caller->may(Permission::read, key.environment, key.application) &&
+      call.caller->may_somewhere(Permission::read, key.environment))
+    return nullptr;
   TRYV(service::authorise(context, call, Permission::read, "config.read", key));
   ReleasePtr release = context.view.find(key.to_string(), call.instance);
   if (!release || release->deleted) return nullptr;
@@ -100,13 +157,15 @@ std::optional<std::string> md5_for(const service::Context& context, const identi
 
 Task<Result<service::Change>> publish(service::Context& context, const service::Call& call, const ConfigKey& key,
                                       Publication publication) {
-  CO_TRYV(check_served(publication));
+  if (is_blank_text(publication.content)) co_return fail(Code::invalid_argument, "content is blank");
+  CO_TRYV(service::authorise(context, call, Permission::publish, "config.publish", key));
+  if (!publication.beta_addresses.empty()) co_return co_await publish_beta(context, call, key, std::move(publication));
   CO_TRY(const auto expected, co_await expected_of(context, call, key, publication.expected));
   CO_TRY(const Format format, co_await find_format(context, call, key, publication));
   service::NewRelease release{.key = key,
                               .content = std::move(publication.content),
                               .format = format,
-                              .secret = {},
+                              .secret = secrecy_of(context, key, publication.data_id),
                               .comment = std::move(publication.description),
                               .expected = expected};
   auto published = co_await service::publish(context, call, release);
@@ -122,9 +181,12 @@ Task<Result<>> remove(service::Context& context, const service::Call& call, cons
   co_return Result<>{};
 }
 
-Result<> refuse_tag(std::string_view tag) {
-  if (tag.empty()) return {};
-  return fail(Code::invalid_argument, "Configs for a tag are not supported: leave the tag out");
+Result<> refuse_unsupported(const std::function<std::string(std::string_view name)>& parameter) {
+  for (const auto& [name, advice] : kUnsupportedParameters) {
+    if (!parameter(name).empty())
+      return fail(Code::invalid_argument, fmt::format("The parameter {} is not supported. {}", name, advice));
+  }
+  return {};
 }
 
 std::string_view type_of(const Release& release) {

@@ -1,6 +1,7 @@
 // Operations on configs for clients of Nacos, for both protocols.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -15,6 +16,9 @@ namespace cc::api::nacos {
 
 inline constexpr std::string_view kNotThere = "config data not exist";
 
+// The name of the gray release that is the beta release of Nacos.
+inline constexpr std::string_view kBeta = "beta";
+
 // Null when the config does not exist. permission_denied for secret content that the caller may not see.
 Result<ReleasePtr> read(service::Context& context, const service::Call& call, const ConfigKey& key);
 
@@ -24,21 +28,24 @@ std::optional<std::string> md5_for(const service::Context& context, const identi
                                    const ConfigKey& key, const InstanceIdentity& who);
 
 struct Publication {
+  std::string data_id;  // as sent
   std::string content;
-  std::string type;         // "yaml"; clients also send "text" when the user chose no type
-  std::string expected;     // MD5 of the expected published content; empty: any
-  std::string description;  // becomes the comment
-  // Not supported, and rejected: content for selected clients must not reach all clients.
-  std::string tag, beta_addresses, encrypted_data_key;
+  std::string type;            // "yaml"; clients also send "text" when the user chose no type
+  std::string expected;        // MD5 of the expected published content; empty: any
+  std::string description;     // becomes the comment
+  std::string beta_addresses;  // "10.0.0.7,10.0.0.8": only these clients get the content; empty: all
 };
 // Returns conflict when the published content is not `expected`; if the config does not exist, `expected` is ignored,
-// as in Nacos. A missing environment is created if the caller has the permission.
+// as in Nacos. A missing environment is created if the caller has the permission. A new config whose dataId begins with
+// cipher- is secret. The result of a beta release is empty.
 Task<Result<service::Change>> publish(service::Context& context, const service::Call& call, const ConfigKey& key,
                                       Publication publication);
 // Not an error when the config does not exist.
 Task<Result<>> remove(service::Context& context, const service::Call& call, const ConfigKey& key);
 
-Result<> refuse_tag(std::string_view tag);
+// invalid_argument if the request has a parameter that changes its meaning in Nacos, and that is not supported.
+// `parameter` returns a value by its name; "" if it is absent.
+Result<> refuse_unsupported(const std::function<std::string(std::string_view name)>& parameter);
 
 // The name of a format in Nacos.
 std::string_view type_of(const Release& release);

@@ -11,14 +11,14 @@
 #include <boost/json.hpp>
 
 #include "api/authentication.h"
+#include "api/nacos/credentials.h"
+#include "api/nacos/handler.h"
 #include "api/nacos/request.h"
 #include "api/nacos/responses.h"
-#include "api/nacos/routes.h"
 
 namespace cc::api::nacos {
 namespace {
 
-constexpr std::string_view kAccessKey = "ck_";
 constexpr std::chrono::hours kKeyIsShownAgain{5};  // a client "logs in" again before this time is over
 
 http::Response token_answer(const service::Context& context, std::string_view token, const std::string& user,
@@ -48,7 +48,7 @@ Result<http::Response> show_key(service::Context& context, const http::Request& 
 Task<http::Response> log_in(service::Context& context, http::Request& request) {
   const Parameters parameters(request);
   std::string user = parameters.get("username"), password = parameters.get("password");
-  if (password.starts_with(kAccessKey)) {
+  if (is_access_key(password)) {
     auto shown = show_key(context, request, password, user);
     co_return shown ? *std::move(shown) : error_answer(Version::v1, shown.error());
   }

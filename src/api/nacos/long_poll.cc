@@ -6,9 +6,9 @@
 
 #include "api/authentication.h"
 #include "api/nacos/configs.h"
+#include "api/nacos/handler.h"
 #include "api/nacos/request.h"
 #include "api/nacos/responses.h"
-#include "api/nacos/routes.h"
 #include "service/authorization.h"
 #include "service/cluster/read_consistency.h"
 #include "service/watch.h"
@@ -28,16 +28,16 @@ struct Poll {
 
 // Configs that the caller may not read are skipped: the others of the same poll still work. permission_denied when none
 // is left.
-Result<Poll> poll_of(service::Context& context, const NameMapping& names, http::Request& request) {
-  const Parameters parameters(request);
-  TRY(service::Call call, call_of(context, request, parameters.authorization()));
+Result<Poll> poll_of(service::Context& context, const NameMapping& names, http::Request& request,
+                     std::string_view authorization, std::string_view listened) {
+  TRY(service::Call call, call_of(context, request, authorization));
   Poll poll{.session = call.session,
             .instance = instance_of(request),
             .listened = {},
             .interests = {},
             .wait = wait_of(request),
             .mappings = context.mappings};
-  TRY(std::vector<ListenedConfig> all, parse_listened(parameters.get("Listening-Configs")));
+  TRY(std::vector<ListenedConfig> all, parse_listened(listened));
   Result<> refused;
   for (ListenedConfig& one : all) {
     const auto key = names.key_of(one.address);
@@ -115,8 +115,10 @@ Task<http::Response> catch_up_and_answer(service::Context& context, http::Reques
   co_return co_await answer_or_wait(context, request, std::move(poll), std::move(lines), certain);
 }
 
-Task<http::Response> listen(service::Context& context, const NameMapping& names, http::Request& request) {
-  auto poll = poll_of(context, names, request);
+Task<http::Response> listen(RouteContext& shared, http::Request& request, std::string_view authorization,
+                            std::string_view listened) {
+  service::Context& context = shared.context;
+  auto poll = poll_of(context, *shared.names, request, authorization, listened);
   if (!poll) return ready(error_answer(Version::v1, poll.error()));
   const auto& caller = poll->session->caller(context.directory, context.clock.wall());
   if (!caller) return ready(error_answer(Version::v1, caller.error()));
@@ -125,12 +127,30 @@ Task<http::Response> listen(service::Context& context, const NameMapping& names,
   return answer_or_wait(context, request, *std::move(poll), std::move(lines), true);
 }
 
+Task<http::Response> log_in_and_listen(RouteContext& shared, http::Request& request, Credential credential,
+                                       std::string listened) {
+  const auto authorization =
+      co_await shared.logins.log_in(call_without_caller(shared.context, request), std::move(credential));
+  if (!authorization) co_return error_answer(Version::v1, authorization.error());
+  // The text of the list is freed before the wait.
+  Task<http::Response> answer = listen(shared, request, *authorization, std::string(std::move(listened)));
+  co_return co_await std::move(answer);
+}
+
+Task<http::Response> handle_poll(RouteContext& shared, http::Request& request) {
+  const Parameters parameters(request);
+  Credential credential = parameters.credential();
+  std::string listened = parameters.get("Listening-Configs");
+  if (credential.needs_login()) return log_in_and_listen(shared, request, std::move(credential), std::move(listened));
+  return listen(shared, request, credential.authorization, listened);
+}
+
 }  // namespace
 
-void add_listener_route(http::Router& router, service::Context& context, const NameMappingPtr& names) {
+void add_listener_route(http::Router& router, const RouteContextPtr& shared) {
   router.add(
       http::Method::post, "/nacos/v1/cs/configs/listener",
-      [&context, names](http::Request& request) { return listen(context, *names, request); }, http::Cost::bounded);
+      [shared](http::Request& request) { return handle_poll(*shared, request); }, http::Cost::bounded);
 }
 
 }  // namespace cc::api::nacos

@@ -60,7 +60,7 @@ bool read_header(std::string_view entry, Payload& payload) {
     if (tag == kValue) value = bytes;
     return true;
   });
-  if (key == "accessToken") payload.access_token = value;
+  payload.credentials.take(key, value);
   return whole;
 }
 
@@ -89,10 +89,10 @@ std::size_t size_of(std::size_t bytes) {  // size of a field with this many byte
 
 }  // namespace
 
-std::string_view access_token_in(std::string_view begun) {
+SentCredentials credentials_in(std::string_view begun) {
   Payload payload;
   read_message(begun, payload);
-  return payload.access_token;
+  return payload.credentials;
 }
 
 Result<Payload> parse_payload(std::string_view message) {

@@ -8,22 +8,23 @@
 #include <string>
 #include <string_view>
 
+#include "api/nacos/credentials.h"
 #include "base/result.h"
 
 namespace cc::api::nacos {
 
 // Views into the parsed message.
 struct Payload {
-  std::string_view type = "";          // "ConfigQueryRequest"
-  std::string_view access_token = "";  // from the headers; "" if there is none
-  std::string_view client_ip = "";     // as sent by the client; "" if it is missing
+  std::string_view type = "";       // "ConfigQueryRequest"
+  SentCredentials credentials{};    // from the headers
+  std::string_view client_ip = "";  // as sent by the client; "" if it is missing
   std::string_view json = "";
 };
 // invalid_argument for a malformed message.
 Result<Payload> parse_payload(std::string_view message);
 
-// Finds the token in an incomplete message, as far as it was received; clients write the headers first.
-std::string_view access_token_in(std::string_view begun);
+// Finds the credentials in an incomplete message, as far as it was received; clients write the headers first.
+SentCredentials credentials_in(std::string_view begun);
 
 std::string make_payload(std::string_view type, std::string_view json);
 

@@ -43,8 +43,9 @@ std::string config_reply(std::string_view request_id, const Release* release) {
   if (release == nullptr)
     return error_reply(kAnswer, request_id, ErrorCode::not_found, kNotThere, R"(,"lastModified":0,"beta":false)");
   std::string members = R"(,"content":)" + json_text(release->content);
-  members += fmt::format(R"(,"md5":"{}","contentType":"{}","lastModified":{},"encryptedDataKey":"","beta":false)",
-                         release->md5, type_of(*release), release->time.time_since_epoch().count());
+  members +=
+      fmt::format(R"(,"md5":"{}","contentType":"{}","lastModified":{},"encryptedDataKey":"","beta":{})", release->md5,
+                  type_of(*release), release->time.time_since_epoch().count(), release->gray_name == kBeta);
   return done_reply(kAnswer, request_id, members);
 }
 

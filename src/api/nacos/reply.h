@@ -18,6 +18,8 @@ enum class ErrorCode : int {
   denied = 403,  // the client logs in again
   failed = 500,
   not_served = 501,
+  too_many_patterns = 50310,  // for a fuzzy watch: the client tells its application
+  too_many_matches = 50311,
 };
 ErrorCode error_code_of(const Error& error);
 

@@ -22,11 +22,35 @@ std::unexpected<Error> invalid_list(std::string_view why) {
   return fail(Code::invalid_argument, fmt::format("Listening-Configs is invalid: {}", why));
 }
 
+// The first parameter with this name in upper or lower case, as Nacos finds credentials; "" if there is none.
+std::string parameter_in_any_case(const http::Request& request, std::string_view name) {
+  const std::string_view target = request.target;
+  for (std::size_t at = target.find('?'); at != std::string_view::npos; at = target.find('&', at + 1)) {
+    const std::string_view sent = target.substr(at + 1, name.size());
+    if (equal_ignoring_case(sent, name) && target.substr(at + 1 + sent.size()).starts_with('='))
+      return request.query(sent).value_or("");
+  }
+  return "";
+}
+
+Credential credential_in(const http::Request& request, const http::Request& form) {
+  const auto find = [&](std::string_view name) {
+    std::string value = parameter_in_any_case(request, name);
+    if (value.empty()) value = parameter_in_any_case(form, name);
+    return value.empty() ? std::string(request.header(name)) : value;
+  };
+  return choose_credential({.authorization = find("Authorization"),
+                            .access_token = find("accessToken"),
+                            .user = find("username"),
+                            .password = find("password")});
+}
+
 }  // namespace
 
 Parameters::Parameters(http::Request& request) : request_(request) {
   if (request.body.empty()) return;
-  form_.target = std::move(request.body);
+  // Other requests may be deferred, and are then parsed again.
+  form_.target = request.method == http::Method::post ? std::move(request.body) : request.body;
   form_.target.insert(form_.target.begin(), '?');
 }
 
@@ -44,14 +68,17 @@ Address Parameters::address() const {
   return {.tenant = get("tenant", "namespaceId"), .group = get("group", "groupName"), .data_id = get("dataId")};
 }
 
-std::string Parameters::authorization() const {
-  const std::string token = form_.query("accessToken").value_or("");
-  return token.empty() ? authorization_in_head(request_) : "Bearer " + token;
+std::string Parameters::header_or_parameter(std::string_view name) const {
+  const std::string_view header = request_.header(name);
+  return header.empty() ? get(name) : std::string(header);
+}
+
+Credential Parameters::credential() const {
+  return credential_in(request_, form_);
 }
 
 std::string authorization_in_head(const http::Request& request) {
-  if (const auto token = request.query("accessToken"); token && !token->empty()) return "Bearer " + *token;
-  return std::string(request.header("Authorization"));
+  return credential_in(request, http::Request()).authorization;
 }
 
 bool is_nacos_path(std::string_view path) {

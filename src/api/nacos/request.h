@@ -7,14 +7,15 @@
 #include <string_view>
 #include <vector>
 
+#include "api/nacos/credentials.h"
 #include "api/nacos/name_mapping.h"
 #include "base/result.h"
 #include "http/message/request_response.h"
 
 namespace cc::api::nacos {
 
-// Parameters from the query and from a form, which one request may combine. Takes the request's body; the request must
-// outlive it.
+// Parameters from the query and from a form, which one request may combine. Takes the body of a POST; the request
+// must outlive it.
 class Parameters {
  public:
   explicit Parameters(http::Request& request);
@@ -23,17 +24,19 @@ class Parameters {
   std::string get(std::string_view name) const;
   // The first of the names that is present and not empty: later versions of the API renamed some parameters.
   std::string get(std::string_view name, std::string_view other) const;
+  // For what Nacos expects in a header, and some clients send as a parameter.
+  std::string header_or_parameter(std::string_view name) const;
 
   Address address() const;
-  // "Bearer …" from the parameter accessToken, or from the Authorization header; "" if there is none.
-  std::string authorization() const;
+  // From the query, the form and the headers.
+  Credential credential() const;
 
  private:
   const http::Request& request_;
   http::Request form_;  // the form as its query
 };
 
-// The same from the query alone, before the body is received.
+// Credential::authorization from the query and the headers alone, before the body is received.
 std::string authorization_in_head(const http::Request& request);
 
 bool is_nacos_path(std::string_view path);

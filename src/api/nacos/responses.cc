@@ -46,7 +46,7 @@ json::object with_details(const Release& release) {
           {"md5", release.md5},
           {"lastModified", release.time.time_since_epoch().count()},
           {"encryptedDataKey", ""},
-          {"beta", false}};
+          {"beta", release.gray_name == kBeta}};
 }
 
 }  // namespace
@@ -56,21 +56,34 @@ http::Response config_answer(Version version, ReleasePtr release) {
     return version == Version::v1 ? http::Response::text(404, std::string(kNotThere) + "\n")
                                   : wrapped(version == Version::v2 ? 404 : 200, kMissing, kNotThere, nullptr);
   }
-  if (version == Version::v2) return wrapped(200, kDone, "success", json::string(release->content));
-  if (version == Version::v3) return wrapped(200, kDone, "success", with_details(*release));
+  if (version == Version::v2) return data_answer(json::string(release->content));
+  if (version == Version::v3) return data_answer(with_details(*release));
   http::Response response(200);
   mark_user_content(response, "text/plain;charset=UTF-8");
   response.header("Config-Type", type_of(*release))
       .header("Content-MD5", release->md5)
       .header("Encrypted-Data-Key", "")
       .header("Cache-Control", "no-cache,no-store");
+  if (release->gray_name == kBeta) response.header("isBeta", "true");
   const std::string_view content = release->content;
   response.shared_body(std::move(release), content);
   return response;
 }
 
 http::Response done_answer(Version version) {
-  return version == Version::v1 ? http::Response::text(200, "true") : wrapped(200, kDone, "success", true);
+  return version == Version::v1 ? http::Response::text(200, "true") : data_answer(true);
+}
+
+http::Response data_answer(json::value data) {
+  return wrapped(200, kDone, "success", std::move(data));
+}
+
+http::Response missing_answer(std::string_view message) {
+  return wrapped(404, kMissing, message, nullptr);
+}
+
+http::Response unsupported_answer(std::string_view message) {
+  return wrapped(501, kServerError, message, nullptr);
 }
 
 http::Response error_answer(Version version, const Error& error) {

@@ -3,6 +3,8 @@
 
 #include <string_view>
 
+#include <boost/json/value.hpp>
+
 #include "base/result.h"
 #include "http/message/request_response.h"
 #include "model/types.h"
@@ -18,6 +20,10 @@ enum class Version {
 // `release` may be null: the config does not exist.
 http::Response config_answer(Version version, ReleasePtr release);
 http::Response done_answer(Version version);
+// For versions 2 and 3.
+http::Response data_answer(boost::json::value data);
+http::Response missing_answer(std::string_view message);      // 404
+http::Response unsupported_answer(std::string_view message);  // 501
 // A missing permission is always 403, logged in or not: clients then log in again.
 http::Response error_answer(Version version, const Error& error);
 

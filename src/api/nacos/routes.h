@@ -2,6 +2,7 @@
 //
 //   v1/cs/configs, v2/cs/config, v3/client/cs/config   read, publish, remove       config_routes.cc
 //   v1/cs/configs/listener                             waits for changes           long_poll.cc
+//   v3/admin/cs/config                                 the same, lists, beta       admin_routes.cc
 //   v1/auth/users/login and others                     user and password → token   login.cc
 //
 // Service discovery returns 501. Clients since Nacos 2 also use gRPC: see clients.h.
@@ -19,9 +20,5 @@ using NameMappingPtr = std::shared_ptr<const NameMapping>;
 
 // `context` must outlive the router; both belong to one I/O thread.
 void add_routes(http::Router& router, service::Context& context, const NameMappingPtr& names);
-
-void add_config_routes(http::Router& router, service::Context& context, const NameMappingPtr& names);
-void add_listener_route(http::Router& router, service::Context& context, const NameMappingPtr& names);
-void add_login_routes(http::Router& router, service::Context& context);
 
 }  // namespace cc::api::nacos

@@ -55,7 +55,7 @@ class Subscriber : public Link {
   void stop_listening(const Address& address);
   // The client has the newest content, or has just received it, or may not read it.
   void fetched(const Address& address);
-  // Repeats the push for the config soon.
+  // Pushes the config soon, unless the client fetches it first.
   void push_again(const Address& address);
   // The client wants to listen to something for which it has no subscription, such as a config that it may not read.
   // It is disconnected when the mappings change, so that it asks again.
