@@ -19,29 +19,42 @@ def field(number, content):
 
 
 class NacosGrpc:
-    def __init__(self, host, port, token, connection=None):
-        self.token, self.stream = token or "", -1
+    def __init__(self, host, port, token, connection=None, setup=None):
+        self.headers, self.stream, self.pushed = {"accessToken": token or ""}, -1, b""
         self.socket = connection or socket.create_connection((host, port), timeout=30 * PATIENCE)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.received = self.socket.makefile("rb")
         self.socket.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")
         self._send(SETTINGS, 0, 0, b"")
         self._send(WINDOW_UPDATE, 0, 0, struct.pack(">I", 1 << 30))
-        self._call("/BiRequestStream/requestBiStream", "ConnectionSetupRequest", {}, 0)
+        self._call("/BiRequestStream/requestBiStream", "ConnectionSetupRequest", setup or {}, 0)
 
     def request(self, kind, body):
         """The JSON of the response."""
         self._call("/Request/request", kind, body, END_STREAM)
         message = b""
         while True:
-            length, frame, flags, stream = struct.unpack(">IBBI", b"\0" + self.received.read(9))
-            content = self.received.read(length)
-            if frame == SETTINGS and not flags & ACK:
-                self._send(SETTINGS, ACK, 0, b"")
+            frame, flags, stream, content = self._receive()
             if stream == self.stream and frame == DATA:
                 message += content
             if stream == self.stream and frame in (DATA, HEADERS) and flags & END_STREAM:
                 return json.loads(message[message.index(b'{"') :])
+
+    def push(self):
+        """Waits for the next message on the stream of the server, and returns its JSON."""
+        while len(self.pushed) < (end := 5 + int.from_bytes(self.pushed[1:5], "big")):
+            self._receive()
+        message, self.pushed = self.pushed[:end], self.pushed[end:]
+        return json.loads(message[message.index(b'{"') :])
+
+    def _receive(self):
+        length, frame, flags, stream = struct.unpack(">IBBI", b"\0" + self.received.read(9))
+        content = self.received.read(length)
+        if frame == SETTINGS and not flags & ACK:
+            self._send(SETTINGS, ACK, 0, b"")
+        if frame == DATA and stream == 1:
+            self.pushed += content
+        return frame, flags, stream, content
 
     def close(self):
         self.received.close()
@@ -53,8 +66,10 @@ class NacosGrpc:
         headers |= {"content-type": "application/grpc", "te": "trailers"}
         block = "".join(f"\0{chr(len(name))}{name}{chr(len(value))}{value}" for name, value in headers.items())
         self._send(HEADERS, END_HEADERS, self.stream, block.encode())
-        token = field(1, b"accessToken") + field(2, self.token.encode())
-        message = field(2, field(3, kind.encode()) + field(7, token)) + field(3, field(2, json.dumps(body).encode()))
+        metadata = field(3, kind.encode())
+        for name, value in self.headers.items():
+            metadata += field(7, field(1, name.encode()) + field(2, value.encode()))
+        message = field(2, metadata) + field(3, field(2, json.dumps(body).encode()))
         self._send(DATA, flags, self.stream, struct.pack(">BI", 0, len(message)) + message)
 
     def _send(self, frame, flags, stream, content):

@@ -15,7 +15,7 @@ from zip_files import zipped
 __all__ = ["clock", "guarded", "key", "node"]  # fixtures: pytest finds them by their names
 
 
-def by_nacos(admin, method, key):
+def by_nacos(admin, method, key, path="/nacos/v1/cs/configs", **headers):
     """As Nacos' clients send it."""
     environment, application, _, name = key.split("/")
     client = Client(admin.node, checked=False)
@@ -26,10 +26,8 @@ def by_nacos(admin, method, key):
         {"tenant": environment, "group": application, "dataId": name, "content": "a: 9\n", "accessToken": token}
     )
     if method == "DELETE":
-        return client.delete("/nacos/v1/cs/configs?" + fields)
-    return client.post(
-        "/nacos/v1/cs/configs", fields.encode(), headers={"Content-Type": "application/x-www-form-urlencoded"}
-    )
+        return client.delete(f"{path}?{fields}")
+    return client.post(path, fields.encode(), headers={**headers, "Content-Type": "application/x-www-form-urlencoded"})
 
 
 def by_consul(admin, method, path, body=b""):
@@ -67,6 +65,7 @@ WAYS_IN = {
     ),
     "Nacos": lambda admin, key: by_nacos(admin, "POST", key),
     "Nacos, deleting": lambda admin, key: by_nacos(admin, "DELETE", key),
+    "Nacos, admin API": lambda admin, key: by_nacos(admin, "POST", key, "/nacos/v3/admin/cs/config"),
 }
 
 
@@ -93,6 +92,11 @@ def test_rules_apply_to_each_way_to_change_a_config(admin, guarded, way):
     admin.put(f"/v1/environments/{ENVIRONMENT}", {"freezes": []}, expect=200)
     assert WAYS_IN[way](admin, guarded).status == 200
     assert admin.get(config(guarded)).body != b"a: 1\n"
+
+
+def test_a_beta_release_of_nacos_needs_approvals(admin, guarded):
+    refused = by_nacos(admin, "POST", guarded, betaIps="10.0.0.7")
+    assert refused.status == 403 and "1 approval" in refused.text, refused
 
 
 def test_unchanged_content_needs_no_approval(admin, guarded):

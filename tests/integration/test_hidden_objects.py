@@ -108,7 +108,10 @@ def nacos_configs(path):
         request(path, b"", headers, **config, content=content)
         for config in NACOS_CONFIGS
         for headers, content in (({}, "a: 1"), ({}, "a: ["), ({"casMd5": "0" * 32}, "a: 1"))
-    ] + [request(path, b"", **NACOS_CONFIGS[0], content="a: 1", **beta) for beta in ({"beta": "true"}, {"betaIps": "::1"})]
+    ] + [
+        request(path, b"", **NACOS_CONFIGS[0], content="a: 1", **beta)
+        for beta in ({"beta": "true"}, {"betaIps": "::1"})
+    ]
 
 
 def nacos_listener(config):

@@ -1,19 +1,23 @@
 """Nacos' protocols: the parts that unit tests of src/api/nacos cannot cover. Real clients run in test_nacos_clients.py."""
 
+import concurrent.futures
 import json
 import urllib.parse
 
 import pytest
 
 from client import Client, log_in
-from node import ADMIN_PASSWORD, Node, wait_until
+from nacos_grpc import NacosGrpc
+from node import ADMIN_PASSWORD, Node, free_port, wait_until
 
 CONFIGS, LOGIN = "/nacos/v1/cs/configs", "/nacos/v1/auth/users/login"
+ADMIN_API = "/nacos/v3/admin/cs/config"
+AS_ADMIN = {"username": "admin", "password": ADMIN_PASSWORD}
 
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
-    node = Node(tmp_path_factory.mktemp("nacos"), protocols_nacos="true").start()
+    node = Node(tmp_path_factory.mktemp("nacos"), protocols_nacos="true", protocols_nacos_grpc_port=free_port()).start()
     yield node
     node.stop()
     node.check_log()
@@ -29,6 +33,27 @@ def nacos(node):
         return client.send(method, target, body, headers=headers, expect=expect)
 
     return send
+
+
+@pytest.fixture
+def grpc(node):
+    clients = []
+
+    def connect(token=None, **setup):
+        clients.append(NacosGrpc(node.host, node.settings["protocols_nacos_grpc_port"], token, setup=setup))
+        return clients[-1]
+
+    yield connect
+    for client in clients:
+        client.close()
+
+
+def key_of(admin, app):
+    return admin.post("/v1/keys", {"application": app, "environment": "dev"}, expect=201).json()
+
+
+def password_of(user):
+    return {"username": user.name, "password": f"password of {user.name}"}
 
 
 def test_login_accepts_the_password_in_every_position(nacos):
@@ -58,12 +83,14 @@ def test_passwords_in_a_query_are_not_logged(node, nacos):
     nacos("GET", CONFIGS, dataId="a", group="g", accessToken="a-wrong-token", expect=403)
     nacos("POST", LOGIN, username="admin", password="a-wrong-password", expect=403)
     nacos("POST", LOGIN, username="a-password-as-name", password="x", expect=403)
+    nacos("GET", CONFIGS, dataId="a", group="g", username="a-password-as-name", password="a-wrong-password", expect=403)
+    nacos("GET", CONFIGS, dataId="a", group="g", **AS_ADMIN, expect=404)
     wait_until(
-        lambda: len(admin.items("/v1/audit", action="login", outcome="unauthenticated")) >= 2,
-        "both logins are recorded",
+        lambda: len(admin.items("/v1/audit", action="login", outcome="unauthenticated")) >= 3,
+        "all logins are recorded",
     )
     records = json.dumps(admin.items("/v1/audit", limit=1000))
-    for secret in ("a-wrong-password", "a-password-as-name", "a-wrong-token"):
+    for secret in ("a-wrong-password", "a-password-as-name", "a-wrong-token", ADMIN_PASSWORD):
         assert secret not in node.log() + records
 
 
@@ -73,3 +100,274 @@ def test_accepts_large_content_with_the_token_after_it(nacos, app):
     nacos("POST", CONFIGS, {"dataId": "a", "group": app, "content": content, "accessToken": token})
     assert nacos("GET", CONFIGS, dataId="a", group=app, accessToken=token).text == content
     nacos("POST", CONFIGS, {"dataId": "a", "group": app, "content": content}, expect=403)
+
+
+# --- credentials in each request ---
+
+
+def test_accepts_a_credential_wherever_nacos_does(admin, nacos, grpc, app):
+    admin.publish(f"dev/{app}/default/a", b"1")
+    config, key = {"dataId": "a", "group": app}, key_of(admin, app)["key"]
+    poll = {"Listening-Configs": f"a\2{app}\2\1"}
+    for sent in (
+        AS_ADMIN,
+        {"username": "any", "password": key},
+        {"accessToken": key},
+        {"Authorization": f"Bearer {key}"},
+        {"accessToken": key, "username": "admin", "password": "the token comes first"},
+    ):
+        assert nacos("GET", CONFIGS, **config, **sent).text == "1"
+        assert nacos("GET", CONFIGS, **config, **{name.upper(): value for name, value in sent.items()}).text == "1"
+        assert nacos("GET", CONFIGS, **config, headers=sent).text == "1"
+        assert nacos("POST", CONFIGS + "/listener", poll | sent).text == f"a%02{app}%01\n"
+        client = grpc()
+        assert client.request("ConfigQueryRequest", config | {"headers": sent})["content"] == "1"
+        client.headers = sent
+        assert client.request("ConfigQueryRequest", config)["content"] == "1"
+    nacos("POST", CONFIGS, {**config, "content": "2", **AS_ADMIN})
+    assert admin.read(f"dev/{app}/default/a").body == b"2"
+    nacos("DELETE", CONFIGS, **config, **AS_ADMIN)
+    nacos("GET", CONFIGS, **config, **AS_ADMIN, expect=404)
+
+
+def test_many_requests_with_a_password_share_a_login(node, admin, make_user, app):
+    user = make_user("viewer")
+
+    def read(_):
+        client = Client(node, checked=False)
+        status = client.get(CONFIGS, query={"dataId": "a", "group": app, **password_of(user)}).status
+        client.close()
+        return status
+
+    with concurrent.futures.ThreadPoolExecutor(40) as pool:
+        assert set(pool.map(read, range(200))) == {404}
+    log_in(node, user.name, password_of(user)["password"])
+
+    def logins():
+        return admin.items("/v1/audit", action="login", actor=user.name, limit=1000)
+
+    wait_until(lambda: len(logins()) >= 3, "the logins are recorded")
+    assert len(logins()) < 100  # one for each I/O thread
+
+
+def test_a_remembered_credential_ends_at_once(admin, make_user, nacos, app):
+    changed, deleted, key = make_user("viewer"), make_user("viewer"), key_of(admin, app)
+    credentials = [password_of(changed), password_of(deleted), {"username": "key", "password": key["key"]}]
+    for sent in credentials:
+        nacos("GET", CONFIGS, dataId="a", group=app, **sent, expect=404)
+    admin.put(f"/v1/users/{changed.name}/password", {"password": "quite another password"}, expect=200)
+    admin.delete(f"/v1/users/{deleted.name}", expect=200)
+    admin.delete(f"/v1/keys/{key['id']}", expect=200)
+    for sent in credentials:
+        nacos("GET", CONFIGS, dataId="a", group=app, **sent, expect=403)
+    nacos("GET", CONFIGS, dataId="a", group=app, username=changed.name, password="quite another password", expect=404)
+
+
+def test_wrong_passwords_lock_the_user_also_if_the_right_one_is_remembered(make_user, nacos, app):
+    right = password_of(make_user("viewer"))
+
+    def status(sent):
+        return nacos("GET", CONFIGS, dataId="a", group=app, **sent, expect=None).status
+
+    assert status(right) == 404
+    # The first locks are short, and may end between two requests.
+    wait_until(lambda: status(right | {"password": "wrong"}) == 429 and status(right) == 429, "the user is locked")
+
+
+# --- frameworks ---
+
+
+def test_dubbo_finds_no_test_config_with_the_key_of_its_application(admin, nacos, grpc, app):
+    key = key_of(admin, app)["key"]
+    probe = {"group": "Dubbo-Nacos-Test", "dataId": "Dubbo-Nacos-Test"}
+    assert grpc(key).request("ConfigQueryRequest", probe)["errorCode"] == 300
+    nacos("GET", CONFIGS, **probe, accessToken=key, expect=404)
+    nacos("GET", CONFIGS, **probe, tenant="prod", accessToken=key, expect=403)
+    nacos("GET", CONFIGS, **probe, expect=403)
+
+
+def test_a_new_cipher_config_is_secret(admin, make_user, nacos, grpc, app):
+    viewer = make_user("viewer")
+    nacos("POST", CONFIGS, {"dataId": "cipher-a", "group": app, "content": "1", "accessToken": admin.token})
+    grpc(admin.token).request("ConfigPublishRequest", {"dataId": "cipher-b", "group": app, "content": "1"})
+    for name in ("cipher-a", "cipher-b"):
+        assert nacos("GET", CONFIGS, dataId=name, group=app, accessToken=admin.token).text == "1"
+        nacos("GET", CONFIGS, dataId=name, group=app, accessToken=viewer.token, expect=403)
+        nacos("GET", ADMIN_API, dataId=name, groupName=app, accessToken=viewer.token, expect=403)
+    listed = nacos("GET", ADMIN_API + "/list", groupName=app, accessToken=viewer.token).json()["data"]["pageItems"]
+    assert [(each["dataId"], "md5" in each) for each in listed] == [("cipher-a", False), ("cipher-b", False)]
+
+    admin.publish(f"dev/{app}/default/cipher-c", b"1")
+    nacos("POST", CONFIGS, {"dataId": "cipher-c", "group": app, "content": "2", "accessToken": admin.token})
+    assert nacos("GET", CONFIGS, dataId="cipher-c", group=app, accessToken=viewer.token).text == "2"
+
+
+def test_a_new_listener_with_an_old_text_gets_a_push(admin, grpc, app):
+    """The Rust client ignores the response."""
+    admin.publish(f"dev/{app}/default/a", b"1")
+    client = grpc(admin.token)
+    client.request("ConfigBatchListenRequest", {"configListenContexts": [{"dataId": "a", "group": app, "md5": "0"}]})
+    assert client.push()["dataId"] == "a"
+
+
+def test_unsupported_parameters_are_refused(admin, nacos, grpc, app):
+    admin.publish(f"dev/{app}/default/a", b"1")
+    config = {"dataId": "a", "group": app, "content": "2"}
+    for name in "tag grayName grayRuleExp encryptedDataKey show export exportV2 import clone delType ids".split():
+        for method in ("GET", "POST", "DELETE"):
+            for path in (CONFIGS, ADMIN_API):
+                assert name in nacos(method, path, **config, **{name: "x"}, accessToken=admin.token, expect=400).text
+    nacos("GET", CONFIGS, **config, search="blur", accessToken=admin.token, expect=400)
+    nacos("POST", CONFIGS, **config, beta="true", accessToken=admin.token, expect=400)
+    nacos("DELETE", ADMIN_API, **config, beta="true", accessToken=admin.token, expect=400)
+    client = grpc(admin.token)
+    assert client.request("ConfigPublishRequest", config | {"additionMap": {"grayName": "x"}})["errorCode"] == 400
+    assert client.request("ConfigRemoveRequest", config | {"tag": "x"})["errorCode"] == 400
+    for method, path in (("DELETE", "/batch"), ("POST", "/clone"), ("GET", "/listener")):
+        assert "config-center" in nacos(method, ADMIN_API + path, accessToken=admin.token, expect=501).json()["message"]
+    assert admin.read(f"dev/{app}/default/a").body == b"1"
+
+
+# --- the admin API ---
+
+
+def test_admin_api_publishes_reads_and_deletes(admin, nacos, app):
+    config, token = {"namespaceId": "dev", "groupName": app, "dataId": "a.json"}, {"accessToken": admin.token}
+    assert nacos("GET", ADMIN_API, **config, headers=token, expect=404).json()["code"] == 20004
+    done = {"code": 0, "message": "success", "data": True}
+    assert nacos("POST", ADMIN_API, config | {"content": "{}", "desc": "first"}, headers=token).json() == done
+    found = nacos("GET", ADMIN_API, **config, headers=token).json()["data"]
+    assert found.items() >= (config | {"content": "{}", "type": "json", "desc": "first"}).items()
+    admin.put(f"/v1/schemas/dev/{app}/default/a.json", {"type": "object"}, expect=201)
+    for headers in (token, token | {"betaIps": "10.0.0.7"}):
+        assert "schema" in nacos("POST", ADMIN_API, config | {"content": "[]"}, headers=headers, expect=400).text
+    assert nacos("DELETE", ADMIN_API, **config, headers=token).json() == done
+    nacos("GET", ADMIN_API, **config, headers=token, expect=404)
+
+
+def test_admin_api_lists_what_the_caller_may_read(admin, nacos, app):
+    for name in ("a.json", "b.json", "b.txt", "gone", "no/data-id"):
+        admin.publish(f"dev/{app}/default/{name}", b"{}")
+    admin.delete(f"/v1/configs/dev/{app}/default/gone", expect=200)
+    admin.publish(f"dev/{app}-other/default/c", b"1")
+    key = key_of(admin, app)["key"]
+
+    def listed(expect=200, **query):
+        return nacos("GET", ADMIN_API + "/list", accessToken=key, expect=expect, **query).json()["data"]
+
+    def names(**query):
+        return [each["dataId"] for each in listed(**query)["pageItems"]]
+
+    assert names() == ["a.json", "b.json", "b.txt"]
+    assert names(dataId="b*") == names(dataId="*b*.*", groupName="app*") == ["b.json", "b.txt"]
+    assert names(dataId="b") == names(pageNo=9) == []
+    assert names(type="json,yaml") == ["a.json", "b.json"]
+    assert names(pageSize=2, pageNo=2) == ["b.txt"]
+    assert listed(pageSize=2).items() >= {"totalCount": 3, "pageNumber": 1, "pagesAvailable": 2}.items()
+    listed(groupName=f"{app}-other", expect=403)
+    for refused in ({"appName": "x"}, {"configDetail": "x"}, {"pageNo": 0}, {"search": "accurate", "dataId": "*"}):
+        listed(**refused, expect=400)
+
+
+# --- beta releases ---
+
+
+@pytest.mark.parametrize(
+    "path, beta_path, query", [(CONFIGS, CONFIGS, {"beta": "true"}), (ADMIN_API, ADMIN_API + "/beta", {})]
+)
+def test_a_beta_release_is_a_gray_release_by_address(admin, nacos, grpc, app, path, beta_path, query):
+    admin.publish(f"dev/{app}/default/a", b"1")
+    config = {"dataId": "a", "group": app, "accessToken": admin.token}
+
+    def read_at(address):
+        return nacos("GET", CONFIGS, **config, headers={"X-Config-Instance": address}).text
+
+    for invalid in (",", "10.0.0.7,host"):
+        nacos("POST", path, config | {"content": "2"}, headers={"betaIps": invalid}, expect=400)
+    nacos("POST", path, config | {"content": "2"}, headers={"betaIps": "10.0.0.7, 127.0.0.1"})
+    assert (read_at("10.0.0.7"), read_at("10.0.0.8")) == ("2", "1")
+    assert grpc(admin.token).request("ConfigQueryRequest", config).items() >= {"content": "2", "beta": True}.items()
+    assert nacos("GET", ADMIN_API, **config).json()["data"]["content"] == "1"
+    beta = nacos("GET", beta_path, **config, **query).json()["data"]
+    assert beta["content"] == "2"
+    assert (beta.get("betaIps") or json.loads(beta["grayRule"])["expr"]) == "10.0.0.7,127.0.0.1"
+
+    again = config | {"content": "3", "additionMap": {"betaIps": "10.0.0.8"}}
+    assert grpc(admin.token).request("ConfigPublishRequest", again)["success"]
+    assert (read_at("10.0.0.7"), read_at("10.0.0.8")) == ("1", "3")
+
+    for _ in range(2):
+        assert nacos("DELETE", beta_path, **config, **query).json()["data"] is True
+    assert read_at("10.0.0.8") == "1"
+    assert nacos("GET", beta_path, **config, **query, expect=None).json()["data"] is None
+
+
+def test_the_beta_release_of_a_secret_config_is_secret(admin, make_user, nacos, app):
+    admin.publish(f"dev/{app}/default/a", b"1", secret="true")
+    config, publisher = {"dataId": "a", "group": app}, make_user("publisher")
+    nacos("POST", CONFIGS, config | {"content": "2", "betaIps": "10.0.0.7", "accessToken": publisher.token})
+    nacos("GET", CONFIGS, **config, beta="true", accessToken=publisher.token, expect=403)
+    assert nacos("GET", CONFIGS, **config, beta="true", accessToken=admin.token).json()["data"]["content"] == "2"
+
+
+# --- fuzzy watch ---
+
+
+def fuzzy_watch(client, pattern, **more):
+    return client.request("ConfigFuzzyWatchRequest", {"groupKeyPattern": pattern, "watchType": "WATCH", **more})
+
+
+def test_fuzzy_watch_reports_created_and_deleted_configs_that_the_caller_may_read(admin, grpc, app):
+    for key in (f"{app}/default/route-a", f"{app}/default/other", f"{app}-other/default/route-a"):
+        admin.publish("dev/" + key, b"1")
+    client = grpc(key_of(admin, app)["key"], abilityTable={})
+    assert client.push()["abilityTable"] == {"fuzzyWatch": True}
+    assert fuzzy_watch(client, "public>>*>>route-*", initializing=True)["success"]
+    assert client.push()["contexts"] == [{"groupKey": f"route-a+{app}+public", "changedType": "ADD_CONFIG"}]
+    assert client.push()["syncType"] == "FINISH_FUZZY_WATCH_INIT_NOTIFY"
+
+    for key in (f"{app}/default/route-a", f"{app}/default/other-b", f"{app}-other/default/route-b"):
+        admin.publish("dev/" + key, b"2")  # none of them is reported
+    admin.publish(f"dev/{app}/default/route-c", b"1")
+    assert client.push().items() >= {"groupKey": f"route-c+{app}+public", "changeType": "ADD_CONFIG"}.items()
+    admin.delete(f"/v1/configs/dev/{app}/default/route-a", expect=200)
+    assert client.push().items() >= {"groupKey": f"route-a+{app}+public", "changeType": "DELETE_CONFIG"}.items()
+
+    assert fuzzy_watch(client, "public>>*>>route-*", watchType="CANCEL_WATCH")["success"]
+    admin.publish(f"dev/{app}/default/route-d", b"1")
+    fuzzy_watch(client, "public>>*>>route-*", receivedGroupKeys=[f"route-{name}+{app}+public" for name in "ac"])
+    assert [(each["groupKey"][:7], each["changedType"]) for each in client.push()["contexts"]] == [
+        ("route-d", "ADD_CONFIG"),
+        ("route-a", "DELETE_CONFIG"),
+    ]
+
+
+def test_fuzzy_watch_ends_with_its_key(admin, grpc, app):
+    key = key_of(admin, app)
+    client = grpc(key["key"])
+    assert fuzzy_watch(client, f"dev>>{app}>>*")["success"]
+    admin.delete(f"/v1/keys/{key['id']}", expect=200)
+    admin.publish(f"dev/{app}/default/a", b"1")
+    assert b"ADD_CONFIG" not in client.received.read()  # until the node closes the connection
+
+
+def test_fuzzy_watch_has_limits(admin, grpc, app):
+    client = grpc(admin.token)
+    for invalid in ("", "dev>>a", "dev>>>a", "dev>>a*b>>*", "dev>>*>>a/b"):
+        assert fuzzy_watch(client, invalid)["errorCode"] == 400
+    assert [fuzzy_watch(client, f"dev>>{app}>>{i}")["errorCode"] for i in range(101)] == [0] * 100 + [50310]
+
+
+def test_lists_and_fuzzy_watches_use_the_mapped_names(admin, nacos, grpc, app):
+    admin.publish(f"dev/{app}/default/a", b"1")
+    key, group = key_of(admin, app)["key"], app.upper()
+    before = grpc(key)
+    assert fuzzy_watch(before, "dev>>*>>*")["success"]
+    admin.put(f"/v1/mappings/nacos-group/{group}", {"target": app})
+    before.received.read()  # the node closes the connection, so that the client watches again
+    for pattern, found in (("*", group), (group, group), (app, app)):
+        listed = nacos("GET", ADMIN_API + "/list", groupName=pattern, accessToken=key).json()["data"]["pageItems"]
+        assert [each["groupName"] for each in listed] == [found]
+        client = grpc(key)
+        fuzzy_watch(client, f"dev>>{pattern}>>*")
+        assert [each["groupKey"] for each in client.push()["contexts"]] == [f"a+{found}+dev"]

@@ -44,6 +44,14 @@ def test_java(tmp_path, node, app, change, version):
     )
 
 
+def test_java_admin_api_and_fuzzy_watch(tmp_path, node, app, change):
+    command = java(tmp_path, "nacos_admin", TESTS / "nacos_admin_clients/NacosAdmin.java")
+    folders = [f"-Duser.home={tmp_path}", f"-DJM.LOG.PATH={tmp_path}", f"-DJM.SNAPSHOT.PATH={tmp_path}"]
+    hears_a_change(
+        [*command, *folders, "NacosAdmin", f"127.0.0.1:{node.port}", app, "admin", ADMIN_PASSWORD], tmp_path, change
+    )
+
+
 @pytest.mark.parametrize("version, program", [("2.0.11", "http_client.py"), ("3.2.0", "grpc_client.py")])
 def test_python(tmp_path, tmp_path_factory, node, app, change, version, program):
     # One folder for both versions: pip takes 20 s to look up their sixty dependencies.
