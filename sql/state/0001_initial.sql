@@ -132,6 +132,14 @@ CREATE TABLE release (
 ) STRICT;
 CREATE INDEX release_of_config ON release (config, version);
 
+-- The release that the last import from another product has made, or has found equal. The next such import compares with
+-- it, to tell changes that were made here from changes in the source.
+CREATE TABLE imported (
+  key TEXT PRIMARY KEY,
+  revision INTEGER NOT NULL,  -- release.revision
+  sha256 TEXT NOT NULL        -- release.sha256, which outlives the release
+) STRICT, WITHOUT ROWID;
+
 CREATE TABLE draft (
   key TEXT PRIMARY KEY,
   format TEXT NOT NULL,

@@ -24,7 +24,6 @@
 #include "cli/transfer/folder_manifest.h"
 #include "cli/transfer/folder_revisions.h"
 #include "cli/transfer/import_drafts.h"
-#include "cli/transfer/import_history.h"
 #include "cli/transfer/import_options.h"
 #include "cli/transfer/import_request.h"
 #include "cli/transfer/import_source.h"
@@ -125,6 +124,19 @@ void name_sources(boost::json::value& outcome, const std::string& where, const S
   for (boost::json::value& each : outcome.at("published").as_array()) {
     const auto source = sources.find(member_text(each, "key").substr(where.size() + 1));
     if (source != sources.end()) each.as_object()["source"] = source->second;
+  }
+}
+
+// Names the configs that were not imported as they are.
+void tell_exceptions(const boost::json::value& outcome) {
+  for (const boost::json::value& key : outcome.at("as_text").as_array())
+    fmt::print(stderr, "{}",
+               translated("imported as text, because they are JSON with comments: {}\n", visible(key.as_string())));
+  const boost::json::value* const kept = outcome.as_object().if_contains("kept");
+  if (kept == nullptr) return;
+  for (const boost::json::value& key : kept->as_array()) {
+    fmt::print(stderr, "{}",
+               translated("not imported, because changed here since the last import: {}\n", visible(key.as_string())));
   }
 }
 
@@ -289,11 +301,6 @@ Result<> import_configs(Session& session, ImportOptions options) {
     TRYV(name_formats(options, tree));
     where = {.environment = where.environment, .application = {}, .cluster = {}, .name_prefix = {}};
     options.where = where.environment;
-    if (!options.force && !options.drafts) TRYV(keep_local_changes(session, options.from, where.environment, tree));
-    if (tree.entries.empty() && !sources.empty()) {
-      return session.print({{"published", boost::json::array()}, {"deleted", boost::json::array()}},
-                           [&] { return translated("no changes in {}\n", options.from); });
-    }
   }
   if (tree.entries.empty()) return fail(Code::not_found, translated("there is nothing to import in {}", options.from));
   if (options.drafts) return save_drafts(session, options, tree, sources);
@@ -310,22 +317,14 @@ Result<> import_configs(Session& session, ImportOptions options) {
       options.by_application ? send_by_application(session, options, where.environment, std::move(tree))
                              : send_tree(session, options, where.environment, where.application, std::move(tree)));
   name_sources(outcome, options.where, sources);
-  for (const boost::json::value& key : outcome.at("as_text").as_array())
-    fmt::print(stderr, "{}",
-               translated("imported as text, because they are JSON with comments: {}\n", visible(key.as_string())));
+  tell_exceptions(outcome);
   ProposedRequest request;
   if (proposes) {
     TRY(request, plan_request(session, proposal_of(options, outcome, contents, secrets)));
     if (!only_checks) return propose(session, options, request, outcome);
   }
-  if (!session.dry_run && !options.source.kind.empty()) {
-    if (auto noted = note_import(session, options.from, where.environment, outcome); !noted) {
-      session.notice =
-          translated("{}: the next import will not detect changes that were made here", noted.error().message);
-    }
-  } else if (!session.dry_run) {
+  if (!session.dry_run && options.source.kind.empty())
     tell_not_noted(session, note_revisions(options.from, options.where, outcome));
-  }
   std::string diff;
   if (options.diff) {
     TRY(diff, differences(session, outcome, contents, secrets));

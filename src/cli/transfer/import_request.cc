@@ -62,13 +62,15 @@ Result<boost::json::value> send_at_once(Session& session, const ImportOptions& o
   if (!application.empty()) target += "/" + percent_encode(application);
   const Waiting waiting(
       translated_plural(count, "importing {} file, {}", "importing {} files, {}", count, format_size(zip.size())));
-  auto outcome = session.call_json({.method = "POST",
-                                    .target = with_query(target, {{"comment", options.message},
-                                                                  {"dry_run", session.dry_run ? "true" : ""},
-                                                                  {"force", options.force ? "true" : ""}}),
-                                    .headers = {{"Content-Type", "application/zip"}},
-                                    .body = std::move(zip),
-                                    .wait = std::chrono::minutes(5)});
+  auto outcome =
+      session.call_json({.method = "POST",
+                         .target = with_query(target, {{"comment", options.message},
+                                                       {"dry_run", session.dry_run ? "true" : ""},
+                                                       {"force", options.force ? "true" : ""},
+                                                       {"migration", options.source.kind.empty() ? "" : "true"}}),
+                         .headers = {{"Content-Type", "application/zip"}},
+                         .body = std::move(zip),
+                         .wait = std::chrono::minutes(5)});
   if (outcome) return outcome;
   return fail(with_all_files(std::move(outcome).error()));
 }
@@ -83,6 +85,7 @@ void append(boost::json::value& to, std::string_view member, boost::json::value&
 void add_outcome(boost::json::value& to, boost::json::value from) {
   for (const char* member : {"published", "deleted", "left_out", "as_text"})
     append(to, member, from);
+  if (from.as_object().contains("kept")) append(to, "kept", from);
   to.as_object()["revision"] = from.at("revision");
   if (const auto* const refused = from.as_object().if_contains("refused")) to.as_object()["refused"] = *refused;
 }

@@ -42,7 +42,8 @@ struct File {
   Format format = Format::text;
   bool secret = false;     // marked as secret in the listing; otherwise the same as the published config
   ReleasePtr published{};  // the published release or tombstone; null: the config has never existed
-  // 0: it did not exist at the time of the export; absent: unknown, or exported from another place
+  // 0: it did not exist at the time of the export; absent: unknown, or exported from another place. In a migration:
+  // the revision that was compared.
   std::optional<Revision> exported_at{};
   ContentPolicy policy{};
   CheckedContent sums{};
@@ -170,6 +171,51 @@ bool is_hidden_from(const identity::Caller& caller, const File& file) {
 bool leaves_unchanged(const identity::Caller& caller, const File& file) {
   return file.unchanged() && (file.removed || !is_hidden_from(caller, file));
 }
+
+// --- migrations ---
+
+enum class ChangedSide { source_or_none, here, both, unknown };
+
+// `last`: null if the config was never migrated. A caller who may not see the content learns nothing about it.
+ChangedSide changed_side(const sealing::Keyring* keyring, const identity::Caller& caller, const File& file,
+                         const state::ImportedRelease* last) {
+  if (!file.published || (last == nullptr && !file.exists())) return ChangedSide::source_or_none;
+  if (last != nullptr && last->revision == file.revision()) return ChangedSide::source_or_none;
+  if (is_hidden_from(caller, file)) return ChangedSide::unknown;
+  const std::string sha256 = sha256_hex(file.content);
+  if (file.exists() && file.published->sha256 == sha256) return ChangedSide::source_or_none;
+  if (last == nullptr) return ChangedSide::unknown;
+  const auto was_imported = [&](const std::string& content) {
+    return sha256_hex(content) == last->sha256 ||
+           (keyring != nullptr && sha256_hex(keyring->seal(last->key, content)) == last->sha256);
+  };
+  if (file.exists() && was_imported(std::string(file.published->content))) return ChangedSide::source_or_none;
+  return was_imported(file.content) ? ChangedSide::here : ChangedSide::both;
+}
+
+// Removes the files whose configs have changed only here, and adds their keys to `kept`. Returns conflict if another
+// file would overwrite a change.
+Result<> keep_changes_made_here(const sealing::Keyring* keyring, const identity::Caller& caller,
+                                const std::vector<state::ImportedRelease>& earlier, std::vector<File>& files,
+                                std::vector<std::string>& kept) {
+  const std::size_t count = files.size();
+  Faults conflicts;
+  std::erase_if(files, [&](const File& file) {
+    if (file.removed) return false;
+    const std::string key = file.key.to_string();
+    const auto last = std::ranges::lower_bound(earlier, key, {}, &state::ImportedRelease::key);
+    const ChangedSide side =
+        changed_side(keyring, caller, file, last != earlier.end() && last->key == key ? &*last : nullptr);
+    if (side == ChangedSide::both || side == ChangedSide::unknown) conflicts.add(key, newer_change(file));
+    if (side == ChangedSide::here) kept.push_back(key);
+    return side == ChangedSide::here;
+  });
+  return conflicts.verdict(count, Code::conflict, "would overwrite changes that were made here",
+                           " (merge them in the source, leave them out with --exclude, or overwrite them with "
+                           "force=true, --force)");
+}
+
+// --- the checks and the command ---
 
 // Refuses an import that would overwrite changes made since the export, or replace content with a blank file.
 Result<> check_losses(const identity::Caller& caller, const std::vector<File>& files) {
@@ -310,6 +356,7 @@ log::Command command_of(const Context& context, const Call& call, Import& import
   log::PublishConfigs& publishing = *command.mutable_publish_configs();
   publishing.set_comment(std::move(import.comment));
   publishing.set_action("config.import");
+  publishing.set_migration(import.migration);
   for (File& file : files) {
     auto& one = *publishing.add_configs();
     put(file.key, *one.mutable_key());
@@ -395,13 +442,23 @@ Task<Result<Imported>> import_configs(Context& context, const Call& call, Import
                                     : format_of_name(file.key.name);
     file.policy = content_policy(context, file.key, file.is_secret());
     if (file.removed) imported.deleted.push_back(file.key.to_string());
+    if (import.migration) file.exported_at = file.revision();
     if (imported.compared) file.exported_at = listed != nullptr ? listed->revision : 0;
   }
   const std::vector<Published> masked = take_masked(files);
   const auto add_masked = [&] { imported.published.insert(imported.published.end(), masked.begin(), masked.end()); };
-  Result<> losses;
+  std::vector<state::ImportedRelease> earlier;
+  if (import.migration && !import.force) {
+    CO_TRY(earlier, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
+             return queries.imported_releases(prefix);
+           }));
+  }
+  Result<> losses, overwrites;
   CO_TRYV(
       co_await on_worker(context, call, Work::parse, [&, keyring = context.keyring](const Deadline& until) -> Result<> {
+        if (import.migration && !import.force)
+          overwrites = keep_changes_made_here(keyring.get(), *call.caller, earlier, files, imported.kept);
+        if (!overwrites && !call.dry_run) return overwrites;
         take_comments_as_text(files, listing, imported.as_text);
         TRYV(check_all(context.limits, keyring.get(), *call.caller, import.force, files, faults, until));
         TRYV(faults.verdict(files.size(), Code::invalid_argument, "are invalid"));
@@ -416,6 +473,7 @@ Task<Result<Imported>> import_configs(Context& context, const Call& call, Import
     static_cast<Change&>(imported) = forecast(context, *call.caller, files);
     add_masked();
     imported.refusal = co_await import_refusal(context, call, import, files);
+    if (!overwrites) imported.refusal = std::move(overwrites).error();
     co_return imported;
   }
   Warnings warnings;

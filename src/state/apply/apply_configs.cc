@@ -150,6 +150,15 @@ void add_unchanged(ApplyContext& context, const std::string& key, const LatestRe
   published.set_unchanged(true);
 }
 
+void note_imported(ApplyContext& context, const log::PublishConfigs& what) {
+  for (const auto& one : what.configs()) {
+    const std::string key = key_of(one.key()).to_string();
+    const auto current = find_latest_release(context, key);
+    if (published(current))
+      context.db.run("INSERT OR REPLACE INTO imported VALUES (?, ?, ?)", key, current->revision, current->sha256);
+  }
+}
+
 }  // namespace
 
 Result<> apply(ApplyContext& context, const log::PublishConfigs& what) {
@@ -191,6 +200,7 @@ Result<> apply(ApplyContext& context, const log::PublishConfigs& what) {
       audit_release(context, deleted ? "config.delete" : action, planned.before);
     }
   }
+  if (what.migration()) note_imported(context, what);
   if (!context.changed()) context.audit_unchanged();
   return {};
 }

@@ -261,6 +261,7 @@ Result<> apply(ApplyContext& context, const log::DeleteEnvironment& what) {
   context.db.run("DELETE FROM environment WHERE name = ?", what.name());
   context.cursor.change_rules = read_change_rules(context.db);
   context.db.run("DELETE FROM cluster WHERE environment = ?", what.name());
+  context.db.run("DELETE FROM imported WHERE instr(key, ?) = 1", what.name() + "/");
   context.db.run("UPDATE user SET revision = ? WHERE name IN (SELECT user FROM role_grant WHERE environment = ?)",
                  context.revision(), what.name());
   const int grants = context.db.run("DELETE FROM role_grant WHERE environment = ?", what.name());
@@ -316,6 +317,7 @@ Result<> apply(ApplyContext& context, const log::DeleteApplication& what) {
   TRYV(require_empty(held, "application", what.name()));
   context.db.run("DELETE FROM application WHERE name = ?", what.name());
   context.db.run("DELETE FROM cluster WHERE application = ?", what.name());
+  context.db.run("DELETE FROM imported WHERE instr(key, ?) = instr(key, '/')", "/" + what.name() + "/");
   context.db.run("DELETE FROM environment_keys WHERE application = ?", what.name());
   context.db.run("UPDATE user SET revision = ? WHERE name IN (SELECT user FROM role_grant WHERE application = ?)",
                  context.revision(), what.name());

@@ -183,6 +183,7 @@ void add(Fields& to, const log::PublishConfigs::One& one, bool guarded_by_client
 
 void add(Fields& to, const log::PublishConfigs& what) {
   to.add(what.comment()).add(what.action()).add(std::uint64_t{what.skip_unchanged()});
+  if (what.migration()) to.add("migration");
   // The expected revisions of an import are computed when it is checked, and differ in a repeated request.
   const bool guarded_by_client = what.action() != "config.import";
   for (const auto& one : what.configs())

@@ -82,6 +82,13 @@ struct ConfigChange {
   Version before = 0;  // the version that was published before; 0: none
 };
 
+// The release that the last import from another product has made, or has found equal.
+struct ImportedRelease {
+  std::string key;
+  Revision revision = 0;
+  std::string sha256;  // of the stored content, which is encrypted for a secret config
+};
+
 // A change request with a scheduled publish.
 struct DueChangeRequest {
   std::uint64_t number = 0;
@@ -108,6 +115,8 @@ class Queries {
   Result<ReleasePtr> release(const ConfigKey& key, Version version) const;
   // All changes of configs in one commit.
   Result<std::vector<ConfigChange>> changes_in(Revision revision) const;
+  // Of the configs whose keys begin with `prefix`, in order of key.
+  Result<std::vector<ImportedRelease>> imported_releases(const std::string& prefix) const;
   Result<Sealing> sealing() const;
   Result<Draft> draft(const ConfigKey& key) const;
   Result<Page<Draft>> drafts(const ConfigFilter& filter, const PageRequest& page,

@@ -52,23 +52,26 @@ json::array names_json(const std::vector<std::string>& names) {
 }
 
 Task<Result<http::Response>> receive(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(only_query(request, {"comment", "dry_run", "force"}));
+  CO_TRYV(only_query(request, {"comment", "dry_run", "force", "migration"}));
   CO_TRYV(read_dry_run(request, call));
   CO_TRYV(check_zip(request));
   CO_TRY(const auto force, flag_of(request, "force"));
+  CO_TRY(const auto migration, flag_of(request, "migration"));
   CO_TRY(const service::Imported imported,
          co_await service::import_configs(context, call,
                                           {.environment = environment_of(request),
                                            .application = application_of(request),
                                            .zip = std::move(request.body),
                                            .comment = request.query("comment").value_or(""),
-                                           .force = force.value_or(false)}));
+                                           .force = force.value_or(false),
+                                           .migration = migration.value_or(false)}));
   json::array published;
   for (const service::Published& one : imported.published)
     published.push_back(imported_json(one));
   json::object body{{"revision", imported.revision},           {"published", std::move(published)},
                     {"deleted", names_json(imported.deleted)}, {"left_out", names_json(imported.left_out)},
                     {"as_text", names_json(imported.as_text)}, {"compared", imported.compared}};
+  if (migration.value_or(false)) body["kept"] = names_json(imported.kept);
   if (imported.refusal) body["refused"] = refusal_json(*imported.refusal);
   mark_emergency(body, imported);
   http::Response response = json_response(200, body);
