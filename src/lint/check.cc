@@ -53,12 +53,14 @@ Result<> lint_format(Format format, Problems& problems) {
   if (format == Format::yaml) {
     TRYV(lint_yaml(problems));
     lint_key_case(format, problems);
+    lint_spring_profiles(format, problems);
     return {};
   }
   TRYV(check_format(format, problems.content()));
   switch (format) {
     case Format::properties:
       lint_properties(problems);
+      lint_spring_profiles(format, problems);
       break;
     case Format::json:
       lint_json(problems);

@@ -37,6 +37,19 @@ TEST(LintCheck, ReportsWhatEachParserReads) {
               ElementsAre("Spring Boot, PyYAML, go-yaml: 420", "js-yaml 4, js-yaml 5: 644", "serde_yaml: \"0644\""));
 }
 
+TEST(LintCheck, ReportsProfileKeysThatSpringBootRefuses) {
+  const ClientParsers boot = named({"spring-boot"});
+  EXPECT_THAT(codes(Format::yaml, "a: 1\n---\nspring:\n  profiles: dev\n", boot),
+              ElementsAre("4:3 spring-old-profile-key"));
+  EXPECT_THAT(codes(Format::properties, "a=1\nspring.profiles=dev\n"), ElementsAre("2:1 spring-old-profile-key"));
+  EXPECT_THAT(codes(Format::yaml, "spring.config.activate.on-profile: a & b | c\nspring.profiles.include: [d]\n", boot),
+              ElementsAre("1:1 spring-profile-expression", "2:1 spring-profile-include"));
+  EXPECT_THAT(
+      codes(Format::yaml, "spring.profiles: {include: a}\n---\nspring.config.activate.on-profile: a, b\n", boot),
+      IsEmpty());
+  EXPECT_THAT(codes(Format::yaml, "spring.profiles: dev\n", named({"pyyaml"})), IsEmpty());
+}
+
 TEST(LintCheck, ReportsOnlyProblemsOfTheParsersOfAnApplication) {
   constexpr std::string_view kContent = "country: NO\n";
   EXPECT_THAT(codes(Format::yaml, kContent), ElementsAre("1:10 yaml-yes-no"));

@@ -17,4 +17,7 @@ void lint_xml(Problems& problems);
 // distinguish them.
 void lint_key_case(Format format, Problems& problems);
 
+// The keys of YAML and properties that say for which profiles a document is.
+void lint_spring_profiles(Format format, Problems& problems);
+
 }  // namespace cc::lint
