@@ -1,5 +1,7 @@
 #include "api/spring_responses.h"
 
+#include <utility>
+
 #include <boost/json.hpp>
 
 #include "api/untrusted_content.h"
@@ -31,6 +33,12 @@ std::string_view reason_of(unsigned status) {
   }
 }
 
+http::Response answer_of_format(Format format) {
+  http::Response response(200);
+  mark_user_content(response, media_type(format == Format::properties ? Format::text : format));
+  return response;
+}
+
 }  // namespace
 
 http::Response spring_error(const service::Context& context, const Error& error, const http::Request& request) {
@@ -44,10 +52,14 @@ http::Response spring_error(const service::Context& context, const Error& error,
 }
 
 http::Response raw_answer(const ReleasePtr& release) {
-  const Format format = release->format == Format::properties ? Format::text : release->format;
-  http::Response response(200);
-  mark_user_content(response, media_type(format));
+  http::Response response = answer_of_format(release->format);
   response.shared_body(release, release->content);
+  return response;
+}
+
+http::Response text_answer(Format format, std::string text) {
+  http::Response response = answer_of_format(format);
+  response.body(std::move(text));
   return response;
 }
 

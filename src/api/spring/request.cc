@@ -7,6 +7,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "model/quote.h"
 
 namespace cc::api::spring {
 
@@ -22,23 +23,42 @@ service::SourcesRequest sources_request_of(std::string_view environment, std::st
   return request;
 }
 
+bool has_merged_format(std::string_view name) {
+  return name.ends_with(".yml") || name.ends_with(".yaml") || name.ends_with(".properties") || name.ends_with(".json");
+}
+
 std::optional<MergedFile> merged_file_of(std::string_view name) {
-  constexpr std::array<std::string_view, 4> kMergedFormats{"yml", "yaml", "properties", "json"};
+  if (!has_merged_format(name)) return std::nullopt;
   const std::size_t point = name.rfind('.');
-  if (point == std::string_view::npos) return std::nullopt;
   const std::string_view format = name.substr(point + 1), stem = name.substr(0, point);
   const std::size_t dash = stem.rfind('-');
-  if (std::ranges::find(kMergedFormats, format) == kMergedFormats.end() || dash == 0 ||
-      dash == std::string_view::npos || dash + 1 == stem.size())
-    return std::nullopt;
+  if (dash == 0 || dash == std::string_view::npos || dash + 1 == stem.size()) return std::nullopt;
   return MergedFile{.application = stem.substr(0, dash), .profiles = stem.substr(dash + 1), .format = format};
 }
 
+Result<bool> resolves_placeholders(const http::Request& request) {
+  const std::string value = request.query("resolvePlaceholders").value_or("");
+  const auto is_value = [&value](std::string_view word) { return equal_ignoring_case(trim(value), word); };
+  if (std::ranges::any_of(std::array{"", "true", "on", "yes", "1"}, is_value)) return true;
+  if (std::ranges::any_of(std::array{"false", "off", "no", "0"}, is_value)) return false;
+  return fail(Code::invalid_argument, fmt::format("resolvePlaceholders is {}. Use true or false", quote(value)));
+}
+
+std::optional<std::string> config_of_file(std::string_view file, std::string_view application) {
+  if (!has_merged_format(file) || !file.starts_with(application)) return std::nullopt;
+  file.remove_prefix(application.size());
+  if (!file.starts_with('.') && !file.starts_with('-')) return std::nullopt;
+  return "application" + std::string(file);
+}
+
 std::vector<std::string> file_names(std::string_view file, const std::vector<std::string>& profiles) {
-  const std::size_t point = std::min(file.rfind('.'), file.size());
+  const std::size_t last = file.find_last_of("./");
+  const std::size_t point = last != std::string_view::npos && file[last] == '.' ? last : file.size();
   std::vector<std::string> names;
-  for (auto profile = profiles.rbegin(); profile != profiles.rend(); ++profile)
-    names.push_back(fmt::format("{}-{}{}", file.substr(0, point), *profile, file.substr(point)));
+  for (const std::string& profile : profiles) {
+    names.push_back(profile == "default" ? std::string(file)
+                                         : fmt::format("{}-{}{}", file.substr(0, point), profile, file.substr(point)));
+  }
   names.emplace_back(file);
   return names;
 }

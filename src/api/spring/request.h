@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/result.h"
 #include "http/message/request_response.h"
 #include "service/configs/property_sources.h"
 
@@ -21,7 +22,17 @@ struct MergedFile {
 };
 std::optional<MergedFile> merged_file_of(std::string_view name);
 
-// The possible file names in order of preference: logback-dev.xml before logback.xml.
+// Whether the name ends like that of a merged file.
+bool has_merged_format(std::string_view name);
+
+// The parameter resolvePlaceholders; true if it is absent. invalid_argument if it is not a boolean.
+Result<bool> resolves_placeholders(const http::Request& request);
+
+// "application-dev.yml" for the file "shop-dev.yml" of the application "shop"; nullopt for other files.
+std::optional<std::string> config_of_file(std::string_view file, std::string_view application);
+
+// The possible file names in order of preference: logback-dev.xml before logback.xml. Unlike with keys, the first
+// profile wins, and `default` means the name without a profile.
 std::vector<std::string> file_names(std::string_view file, const std::vector<std::string>& profiles);
 
 // "Bearer …" from the password of Basic, from X-Config-Token or from Authorization; "" if there is none.

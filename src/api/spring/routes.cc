@@ -17,6 +17,7 @@
 #include "model/keys/properties_text.h"
 #include "service/configs/config_lookup.h"
 #include "service/configs/property_sources.h"
+#include "service/response_work.h"
 #include "service/secrets/secret_visibility.h"
 
 namespace cc::api::spring {
@@ -42,6 +43,10 @@ Task<Result<service::Call>> admit_client(service::Context& context, const http::
   if (co_await service::await_consistency(context, call.session, until, {.strong = true})) {
     CO_TRY(call.caller, call.session->caller(context.directory, context.clock.wall()));
     CO_TRYV(service::authorise_sources(context, call, asked));
+  }
+  if (asked.cluster.contains(',')) {
+    co_return fail(Code::invalid_argument,
+                   "Several labels in one request are not supported. Set spring.cloud.config.send-all-labels to false");
   }
   CO_TRY(asked.cluster, co_await cluster_of_label(context, call, asked));
   co_return call;
@@ -100,6 +105,7 @@ std::string sources_json(const service::SourcesAndConfigs& found) {
 }
 
 Task<Result<http::Response>> read_environment(service::Context& context, http::Request& request, SourcesRequest asked) {
+  const std::string &applications = request.captures.at(1), &profiles = request.captures.at(2);
   const std::string label = asked.cluster;
   CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
   CO_TRY(const service::SourcesAndConfigs found, co_await service::find_sources_and_configs(context, call, asked));
@@ -109,8 +115,8 @@ Task<Result<http::Response>> read_environment(service::Context& context, http::R
   const Revision revision = service::revision_of(sources);
   const std::string_view type = request.header("Accept").contains(kVersionedJson) ? kVersionedJson : kPlainJson;
   const auto build = [&]() -> Result<http::Response> {
-    const json::object body{{"name", fmt::format("{}", fmt::join(asked.applications, ","))},
-                            {"profiles", json::array{json::value(fmt::format("{}", fmt::join(asked.profiles, ",")))}},
+    const json::object body{{"name", applications},
+                            {"profiles", json::array{json::value(profiles)}},
                             {"label", text_or_null(label)},
                             {"version", text_or_null(revision == 0 ? "" : std::to_string(revision))},
                             {"state", nullptr}};
@@ -131,7 +137,7 @@ Task<Result<http::Response>> read_merged(service::Context& context, http::Reques
   CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
   CO_TRY(const PropertySources sources, co_await service::find_sources(context, call, asked));
   note_readers(context, request, call, sources);
-  const bool resolves = request.query("resolvePlaceholders") != "false";
+  CO_TRY(const bool resolves, resolves_placeholders(request));
   const auto build = [&]() -> Result<http::Response> {
     FlatKeys keys = service::merged_keys(sources);
     if (resolves) {
@@ -143,28 +149,51 @@ Task<Result<http::Response>> read_merged(service::Context& context, http::Reques
   co_return co_await build_response(context, call, request, service::bytes_to_merge(sources, resolves), build);
 }
 
-// --- a published config, unchanged ---
+// --- one config as text ---
 
-Task<Result<http::Response>> read_file(service::Context& context, const http::Request& request, SourcesRequest asked,
-                                       std::string_view file) {
-  CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
+// Of the applications or of the shared one. A file of a repository such as shop-dev.yml also has its old name.
+ReleasePtr find_file(const service::Context& context, const service::Call& call, const SourcesRequest& asked,
+                     std::string_view file) {
   const std::array<std::string_view, 1> label{asked.cluster};
   const auto clusters = service::clusters_to_search(label);
-  const auto names = file_names(file, asked.profiles);
+  const auto find = [&](const std::string& application, std::string_view name) {
+    return service::find_config(context.view, asked.environment, application, clusters,
+                                file_names(name, asked.profiles), call.instance);
+  };
   std::vector<std::string> applications = asked.applications;
   const std::string& shared = context.directory->policy().shared_application;
   if (!shared.empty() && call.caller->may(Permission::read, asked.environment, shared)) applications.push_back(shared);
   for (const std::string& application : applications) {
-    ReleasePtr release =
-        service::find_config(context.view, asked.environment, application, clusters, names, call.instance);
-    if (!release) continue;
-    CO_TRY(release, service::reveal(context, call, std::move(release)));
-    context.reads->add(asked.environment);
-    record_client(context, request, *call.session, *release, "spring", &call.instance);
-    co_return raw_answer(release);
+    if (ReleasePtr release = find(application, file)) return release;
   }
-  co_return fail(Code::not_found,
-                 fmt::format("No config {} in {}/{}", file, asked.environment, asked.applications.front()));
+  for (const std::string& application : asked.applications) {
+    const auto config = config_of_file(file, application);
+    if (ReleasePtr release = config ? find(application, *config) : nullptr) return release;
+  }
+  return nullptr;
+}
+
+Task<Result<http::Response>> read_file(service::Context& context, http::Request& request, SourcesRequest asked,
+                                       std::string_view file) {
+  CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
+  CO_TRY(const bool resolves, resolves_placeholders(request));
+  ReleasePtr release = find_file(context, call, asked, file);
+  if (!release) {
+    co_return fail(Code::not_found,
+                   fmt::format("No config {} in {}/{}", file, asked.environment, asked.applications.front()));
+  }
+  CO_TRY(release, service::reveal(context, call, std::move(release)));
+  context.reads->add(asked.environment);
+  record_client(context, request, *call.session, *release, "spring", &call.instance);
+  if (!resolves || request.header("Accept").starts_with("application/octet-stream") || !release->content.contains("${"))
+    co_return raw_answer(release);
+  CO_TRY(const PropertySources sources, co_await service::find_sources(context, call, asked));
+  note_readers(context, request, call, sources);
+  const auto build = [&]() -> Result<http::Response> {
+    TRY(std::string text, resolve_placeholders_in(release->content, service::merged_keys(sources)));
+    return text_answer(release->format, std::move(text));
+  };
+  co_return co_await build_response(context, call, request, service::kLargeResponse, build);
 }
 
 // --- dispatch by the form of the path ---
@@ -187,9 +216,9 @@ Task<Result<http::Response>> read_path(service::Context& context, http::Request&
       co_return co_await read_merged(context, request, asked, file->format);
     }
   }
-  if (path.size() == 2) {
+  if (path.size() == 2 || (path.size() == 3 && has_merged_format(path[2]))) {
     co_return fail(Code::not_found,
-                   fmt::format("{} has no profile. Use /{}/default, or a file such as shop-dev.yml", path[1], path[1]));
+                   fmt::format("{} has no profile. Use a path such as /shop/default or /shop-dev.yml", path.back()));
   }
   const std::string_view label = path.size() == 4 ? std::string_view(path[3]) : std::string_view();
   const SourcesRequest asked = sources_request_of(environment, path[1], path[2], label);

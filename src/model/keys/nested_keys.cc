@@ -30,10 +30,16 @@ class PlaceholderResolver {
     size_ += text.size();  // all of it can be a part of the result: also unknown placeholders, and default values
     while (!text.empty() && size_ <= most_) {
       const std::size_t start = std::min(text.find("${"), text.size());
-      out += text.substr(0, start);
+      const bool is_escaped = start != 0 && start != text.size() && text[start - 1] == '\\';
+      out += text.substr(0, is_escaped ? start - 1 : start);
       size_ += kCostOfOne;
       text.remove_prefix(start);
       if (text.empty()) break;
+      if (is_escaped) {
+        out += "${";
+        text.remove_prefix(2);
+        continue;
+      }
       const std::size_t end = end_of(text);
       if (end == std::string_view::npos) {
         out += text;
@@ -61,7 +67,7 @@ class PlaceholderResolver {
   static std::size_t end_of(std::string_view text) {
     std::size_t open = 0;
     for (std::size_t at = 0; at < text.size(); ++at) {
-      if (text.substr(at).starts_with("${")) ++open;
+      if (text[at] == '{') ++open;
       if (text[at] == '}' && --open == 0) return at;
     }
     return std::string_view::npos;
@@ -97,6 +103,16 @@ class PlaceholderResolver {
   std::vector<std::string_view> resolving_;
   std::size_t size_ = 0;
 };
+
+FindKey finder_of(const FlatKeys& keys) {
+  std::map<std::string_view, const FlatKey*> by_name;
+  for (const FlatKey& one : keys)
+    by_name.emplace(one.key, &one);
+  return [by_name = std::move(by_name)](std::string_view key) {
+    const auto at = by_name.find(key);
+    return at == by_name.end() ? nullptr : at->second;
+  };
+}
 
 struct NestedNode {
   std::optional<std::string_view> value;  // nullopt for a list or a map
@@ -234,14 +250,7 @@ void append_yaml(std::string& out, const NestedNode& node, std::size_t depth) {
 }  // namespace
 
 Result<FlatKeys> resolve_placeholders(const FlatKeys& keys) {
-  std::map<std::string_view, const FlatKey*> by_name;
-  for (const FlatKey& one : keys)
-    by_name.emplace(one.key, &one);
-  const auto find = [&by_name](std::string_view key) {
-    const auto at = by_name.find(key);
-    return at == by_name.end() ? nullptr : at->second;
-  };
-  PlaceholderResolver resolver(find, kLargestFlatKeys);
+  PlaceholderResolver resolver(finder_of(keys), kLargestFlatKeys);
   FlatKeys out;
   out.reserve(keys.size());
   for (const FlatKey& one : keys) {
@@ -260,6 +269,10 @@ Result<std::string> resolve_placeholders_in(std::string_view text, const FindKey
   if (!resolver.is_too_large()) return out;
   return fail(Code::exhausted,
               fmt::format("the text has more than {} with its placeholders replaced", format_size(most)));
+}
+
+Result<std::string> resolve_placeholders_in(std::string_view text, const FlatKeys& keys) {
+  return resolve_placeholders_in(text, finder_of(keys));
 }
 
 TreePtr nested_tree(const FlatKeys& keys, std::span<const std::size_t> offsets) {
