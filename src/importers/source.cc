@@ -69,14 +69,14 @@ Result<ImportedConfigs> read_source(Kind kind, const Options& options, std::vect
                     : kind == Kind::nacos  ? read_nacos
                                            : read_spring;
   TRY(ImportedConfigs found, read(options, std::move(files)));
-  // For Nacos, this option selects groups and was already applied.
+  // The reader of Nacos has applied both the selection and the target.
   if (!options.applications.empty() && kind != Kind::nacos) {
     std::erase_if(found.configs, [&](const Config& each) {
       return each.application != options.target.shared_application &&
              std::ranges::find(options.applications, each.application) == options.applications.end();
     });
   }
-  TRYV(map_to_target(found, options.target));
+  if (kind != Kind::nacos) TRYV(map_to_target(found, options.target));
   std::ranges::sort(found.configs, {}, &Config::path);
   return found;
 }

@@ -36,12 +36,19 @@ struct Options {
   std::string ca_file;                    // PEM; empty: the system's CA certificates
 };
 
+// Content that a running Nacos gives to the clients with these addresses.
+struct Beta {
+  std::string content;
+  std::vector<std::string> addresses;
+};
+
 struct Config {
   std::string source;  // its name there: "config/shop,dev/data"
   std::string application, cluster, name;
   std::string content;
   std::optional<Format> format = {};  // nullopt: determined by the name
   bool secret = false;
+  std::optional<Beta> beta = {};
 
   std::string path() const { return application + "/" + cluster + "/" + name; }
 };
@@ -49,6 +56,7 @@ struct Config {
 struct ImportedConfigs {
   std::vector<Config> configs;
   std::vector<std::string> notes;  // messages for users: what was skipped, and how data were interpreted
+  bool has_all_betas = false;      // a config without a beta release has none in the source
 };
 
 constexpr const char* kDefaultCluster = "default";

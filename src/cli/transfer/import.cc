@@ -23,10 +23,12 @@
 #include "cli/transfer/config_folder.h"
 #include "cli/transfer/folder_manifest.h"
 #include "cli/transfer/folder_revisions.h"
+#include "cli/transfer/import_betas.h"
 #include "cli/transfer/import_drafts.h"
 #include "cli/transfer/import_options.h"
 #include "cli/transfer/import_request.h"
 #include "cli/transfer/import_source.h"
+#include "cli/transfer/import_target.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
 
@@ -61,12 +63,7 @@ Result<> name_formats(const ImportOptions& options, Tree& tree) {
   return {};
 }
 
-ImportTarget target_of(const Where& where) {
-  return {.environment = where.environment, .application = where.application, .cluster = where.cluster};
-}
-
-Result<Tree> read_tree(const ImportOptions& options, const Where& where) {
-  const ImportTarget target = target_of(where);
+Result<Tree> read_tree(const ImportOptions& options, const ImportTarget& target) {
   Tree tree;
   if (is_zip(options.from)) {
     TRY(const std::string zip, read_file_or_input(options.from));
@@ -289,20 +286,24 @@ Result<> import_configs(Session& session, ImportOptions options) {
     TRYV(confirm_new_application(session, {where.environment, where.application, where.cluster, ""}));
   Tree tree;
   Sources sources;
+  std::optional<Betas> betas;
   if (options.source.kind.empty()) {
     TRYV(renew_revisions(session, options.from));
-    TRY(tree, read_tree(options, where));
+    TRY(tree, read_tree(options, import_target_of(session, where)));
     tell_what_was_read(tree);
   } else {
     TRY(ThirdPartyConfigs foreign,
-        read_third_party(options.source, options.from, options.selection.include, target_of(where)));
+        read_third_party(options.source, options.from, options.selection.include, import_target_of(session, where)));
     tree = std::move(foreign.tree);
     sources = std::move(foreign.sources);
+    betas = std::move(foreign.betas);
     TRYV(name_formats(options, tree));
     where = {.environment = where.environment, .application = {}, .cluster = {}, .name_prefix = {}};
     options.where = where.environment;
   }
   if (tree.entries.empty()) return fail(Code::not_found, translated("there is nothing to import in {}", options.from));
+  if (options.drafts && betas && !betas->empty())
+    session.add_notice(translated("beta releases are not imported with --draft"));
   if (options.drafts) return save_drafts(session, options, tree, sources);
 
   const auto contents =
@@ -329,11 +330,12 @@ Result<> import_configs(Session& session, ImportOptions options) {
   if (options.diff) {
     TRY(diff, differences(session, outcome, contents, secrets));
   }
+  const Result<> with_betas = betas ? import_betas(session, where.environment, *betas, outcome) : Result<>();
   const Result<> refusal = proposes      ? check_request(session, request)
                            : only_checks ? check_refusal(outcome)
                                          : Result<>();
   TRYV(print_outcome(session, std::move(outcome), options, diff));
-  return refusal;
+  return refusal ? with_betas : refusal;
 }
 
 // Makes an environment equal to a folder, for example one in Git.

@@ -82,6 +82,7 @@ std::string fault_of(const importers::Config& config, const std::string& environ
 
 Result<ThirdPartyConfigs> checked(importers::ImportedConfigs found, const std::string& environment) {
   ThirdPartyConfigs out;
+  if (found.has_all_betas) out.betas.emplace();
   std::string faults;
   std::size_t count = 0;
   for (importers::Config& each : found.configs) {
@@ -95,6 +96,7 @@ Result<ThirdPartyConfigs> checked(importers::ImportedConfigs found, const std::s
     if (each.format || each.secret)
       out.tree.listing.configs[path] = {.format = each.format.value_or(format_of_name(each.name)),
                                         .secret = each.secret};
+    if (out.betas && each.beta) out.betas->emplace(path, *std::move(each.beta));
     out.sources.emplace(path, std::move(each.source));
     out.tree.entries.push_back({.name = path, .content = std::move(each.content)});
   }

@@ -2,11 +2,13 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "base/result.h"
 #include "cli/transfer/config_folder.h"
+#include "cli/transfer/import_betas.h"
 #include "cli/users/password_option.h"
 
 namespace CLI {
@@ -28,6 +30,7 @@ void add_source_options(CLI::App& command, SourceOption& option);
 struct ThirdPartyConfigs {
   Tree tree;                                   // names are application/cluster/name
   std::map<std::string, std::string> sources;  // the name of each config in the source
+  std::optional<Betas> betas = {};             // nullopt if the source does not tell them
 };
 
 // `from`: a folder, a file, "-", or the URL of a running server. An error contains all configs without a valid key,

@@ -1,6 +1,7 @@
 #include "model/import/third_party_export.h"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <set>
 
@@ -12,6 +13,7 @@
 #include "base/text/text.h"
 #include "model/formats/format.h"
 #include "model/import/apollo_items.h"
+#include "model/import/nacos_placement.h"
 
 namespace cc {
 namespace {
@@ -20,7 +22,6 @@ constexpr std::string_view kNacosMetadata = ".metadata.yml";  // since Nacos 2
 // The file of earlier versions. It only lists the applications that use a config.
 constexpr std::string_view kNacosApplications = ".meta.yml";
 constexpr std::string_view kNacosEncrypted = "cipher-";  // prefix of the names of configs that Nacos stores encrypted
-constexpr std::string_view kDefaultCluster = "default";
 
 // Removes the folders above a file if they only repeat the names of the target.
 void remove_common_folder(std::vector<ZipEntry>& tree, ExportManifest& listing) {
@@ -64,37 +65,28 @@ bool is_list_of_applications(std::string_view content) {
                              [](std::string_view line) { return trim(line).empty() || line.contains(".app="); });
 }
 
-bool adopt_nacos(std::vector<ZipEntry>& tree, ExportManifest& listing, const ImportTarget& target) {
-  const auto at = std::ranges::find_if(tree, [](const ZipEntry& each) { return is_third_party_metadata(each.name); });
-  if (at == tree.end()) return false;
-  std::optional<ExportManifest> described = at->name == kNacosMetadata             ? read_nacos_metadata(at->content)
-                                            : is_list_of_applications(at->content) ? std::optional(ExportManifest{})
-                                                                                   : std::nullopt;
-  if (!described) return false;
-  tree.erase(at);
-  for (const ZipEntry& each : tree) {
-    const auto config = described->configs.find(each.name);
-    if (config == described->configs.end()) continue;
-    config->second.format = format_of_nacos(std::string(to_string(config->second.format)), each.name, each.content);
-  }
-  listing.configs.merge(described->configs);
-  if (!target.application.empty()) {
-    if (!target.cluster.empty()) remove_common_folder(tree, listing);
-    return true;
-  }
-  const auto with_cluster = [](const std::string& name) {
-    const std::size_t slash = name.find('/');
-    return slash == std::string::npos
-               ? name
-               : fmt::format("{}/{}{}", name.substr(0, slash), kDefaultCluster, name.substr(slash));
-  };
-  for (ZipEntry& each : tree)
-    each.name = with_cluster(each.name);
+Result<> adopt_nacos(std::vector<ZipEntry>& tree, ExportManifest& listing, const ImportTarget& target) {
+  TRY(const NameMappings mappings, target.mappings());
   ExportManifest renamed;
-  for (const auto& [name, config] : listing.configs)
-    renamed.configs.emplace(with_cluster(name), config);
+  std::map<std::string, std::string> sources;
+  for (ZipEntry& each : tree) {
+    const std::size_t slash = each.name.find('/');
+    if (slash == std::string::npos) continue;
+    const auto [key, problem] =
+        place_nacos_config(mappings, target, each.name.substr(0, slash), each.name.substr(slash + 1));
+    if (!problem.empty()) return fail(Code::invalid_argument, problem);
+    std::string name = key.name;
+    if (target.cluster.empty()) name = fmt::format("{}/{}", key.cluster, name);
+    if (target.application.empty()) name = fmt::format("{}/{}", key.application, name);
+    if (const auto [other, is_new] = sources.emplace(name, each.name); !is_new) {
+      return fail(Code::invalid_argument, fmt::format("{} and {} are both mapped to {}: change one of the mappings",
+                                                      other->second, each.name, key.to_string()));
+    }
+    if (const ManifestEntry* const listed = listing.find(each.name)) renamed.configs.emplace(name, *listed);
+    each.name = std::move(name);
+  }
   listing = std::move(renamed);
-  return true;
+  return {};
 }
 
 // --- Apollo: owner/application/ENVIRONMENT/application+cluster+namespace, beside files that end in .metadata. The ---
@@ -187,6 +179,23 @@ Result<bool> adopt_apollo(std::vector<ZipEntry>& tree, const ImportTarget& targe
 
 }  // namespace
 
+bool extract_nacos_metadata(std::vector<ZipEntry>& tree, ExportManifest& listing) {
+  const auto at = std::ranges::find_if(tree, [](const ZipEntry& each) { return is_third_party_metadata(each.name); });
+  if (at == tree.end()) return false;
+  std::optional<ExportManifest> described = at->name == kNacosMetadata             ? read_nacos_metadata(at->content)
+                                            : is_list_of_applications(at->content) ? std::optional(ExportManifest{})
+                                                                                   : std::nullopt;
+  if (!described) return false;
+  tree.erase(at);
+  for (const ZipEntry& each : tree) {
+    const auto config = described->configs.find(each.name);
+    if (config == described->configs.end()) continue;
+    config->second.format = format_of_nacos(std::string(to_string(config->second.format)), each.name, each.content);
+  }
+  listing.configs.merge(described->configs);
+  return true;
+}
+
 Format format_of_nacos(const std::string& type, std::string_view name, std::string_view content) {
   const Format format = listed_format(type, name), by_name = format_of_name(name);
   return format == Format::text && type != "html" && check_format(by_name, content) ? by_name : format;
@@ -203,7 +212,10 @@ bool is_third_party_metadata(std::string_view name) {
 Result<std::string> convert_third_party_export(std::vector<ZipEntry>& tree, ExportManifest& listing,
                                                const ImportTarget& target) {
   if (!listing.empty()) return "";  // a config-center export, whatever the names of its configs
-  if (adopt_nacos(tree, listing, target)) return "Nacos";
+  if (extract_nacos_metadata(tree, listing)) {
+    TRYV(adopt_nacos(tree, listing, target));
+    return "Nacos";
+  }
   TRY(const bool is_apollo, adopt_apollo(tree, target));
   return is_apollo ? "Apollo" : "";
 }

@@ -2,12 +2,14 @@
 // and of Apollo's portal.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
 #include "base/result.h"
 #include "base/system/zip.h"
 #include "model/import/export_manifest.h"
+#include "model/name_mappings.h"
 
 namespace cc {
 
@@ -16,16 +18,22 @@ namespace cc {
 struct ImportTarget {
   std::string environment, application, cluster;
   std::string shared_application = "application";  // readable by all applications; empty if there is none
+  // Returns the mappings of the cluster. Only called for configs of Nacos, because it may send a request.
+  std::function<Result<NameMappings>()> mappings = [] { return NameMappings(); };
 };
 
 // Renames the files, removes those that only hold metadata, and lists the formats given by the metadata. Returns the
 // origin of the export: "Nacos", "Apollo", or "" for any other tree, which is not changed. A tree with a manifest is
 // never changed.
-//   Nacos:  a group is an application; below an application, a cluster.
-//   Apollo: of several environments, the one with the target's name is used, and likewise of several applications;
+//   Nacos:  each config goes where clients read it (nacos_placement.h); invalid_argument if the target does not allow
+//   that. Apollo: of several environments, the one with the target's name is used, and likewise of several
+//   applications;
 //           invalid_argument if there is none. Public namespaces go to the shared application if the target has none.
 Result<std::string> convert_third_party_export(std::vector<ZipEntry>& tree, ExportManifest& listing,
                                                const ImportTarget& target);
+
+// Whether the tree has the metadata file of a Nacos export. If so, removes it, and lists its formats by GROUP/dataId.
+bool extract_nacos_metadata(std::vector<ZipEntry>& tree, ExportManifest& listing);
 
 // The format of a config whose type in Nacos is `type`. Nacos also reports `text` if the user chose no type or an
 // unsupported one, such as `yml`. In that case the file name decides, if the content is valid in that format.

@@ -23,33 +23,54 @@ const std::vector<ZipEntry> kNacos = {
      "metadata:\n- {dataId: order-service, group: DEFAULT_GROUP, type: yaml, appName: '', desc: ''}\n"
      "- {dataId: cipher-aes-pay.properties, group: DEFAULT_GROUP, type: properties}\n"}};
 
-TEST(ThirdPartyExport, MapsNacosGroupsToApplicationsOrClustersWithFormats) {
+ImportTarget mapped(ImportTarget target, const std::vector<Mapping>& mappings) {
+  target.mappings = [mappings] { return NameMappings(mappings); };
+  return target;
+}
+const Mapping kToShop{MappingKind::nacos_group, "DEFAULT_GROUP", "shop"};
+
+TEST(ThirdPartyExport, MapsNacosGroupsToApplicationsWithFormats) {
   auto tree = kNacos;
   ExportManifest listing;
-  EXPECT_EQ(convert_third_party_export(tree, listing, {"dev", "shop", ""}).value(), "Nacos");
-  EXPECT_THAT(names_of(tree), ElementsAre("DEFAULT_GROUP/order-service", "DEFAULT_GROUP/cipher-aes-pay.properties"));
-  EXPECT_EQ(*listing.find("DEFAULT_GROUP/order-service"), (ManifestEntry{.format = Format::yaml}));
-  EXPECT_EQ(*listing.find("DEFAULT_GROUP/cipher-aes-pay.properties"),
-            (ManifestEntry{.format = Format::properties, .secret = true}));
+  EXPECT_EQ(convert_third_party_export(tree, listing, {"dev", "", ""}).value(), "Nacos");
+  EXPECT_THAT(names_of(tree),
+              ElementsAre("DEFAULT_GROUP/default/order-service", "DEFAULT_GROUP/default/cipher-aes-pay.properties"));
+  EXPECT_EQ(*listing.find(tree[0].name), (ManifestEntry{.format = Format::yaml}));
+  EXPECT_EQ(*listing.find(tree[1].name), (ManifestEntry{.format = Format::properties, .secret = true}));
+}
 
-  tree = kNacos;
-  listing = {};
-  EXPECT_TRUE(convert_third_party_export(tree, listing, {"dev", "", ""}));
-  EXPECT_EQ(tree[0].name, "DEFAULT_GROUP/default/order-service");
-  EXPECT_NE(listing.find("DEFAULT_GROUP/default/order-service"), nullptr);
+TEST(ThirdPartyExport, PutsConfigsOfNacosWhereClientsReadThem) {
+  for (const auto& [target, name] : {std::pair(ImportTarget{"dev", "", ""}, "shop/default/a.yaml"),
+                                     std::pair(ImportTarget{"dev", "shop", ""}, "default/a.yaml"),
+                                     std::pair(ImportTarget{"dev", "shop", "default"}, "a.yaml")}) {
+    auto tree = kNacos;
+    ExportManifest listing;
+    ASSERT_TRUE(convert_third_party_export(
+        tree, listing, mapped(target, {kToShop, {MappingKind::nacos_data_id, "order-service", "a.yaml"}})));
+    EXPECT_EQ(tree[0].name, name);
+    EXPECT_NE(listing.find(name), nullptr);
+  }
+}
 
-  tree = kNacos;
-  listing = {};
-  EXPECT_TRUE(convert_third_party_export(tree, listing, {"dev", "shop", "default"}));
-  EXPECT_EQ(tree[0].name, "order-service");
-  EXPECT_NE(listing.find("order-service"), nullptr);
+TEST(ThirdPartyExport, RefusesConfigsOfNacosThatNoClientWouldFind) {
+  const Mapping collision{MappingKind::nacos_data_id, "cipher-aes-pay.properties", "order-service"};
+  for (const auto& [target, advice] :
+       {std::pair(ImportTarget{"dev", "shop", ""}, "mapping set nacos-group DEFAULT_GROUP shop"),
+        std::pair(mapped({"dev", "shop", "north"}, {kToShop}), "the cluster default"),
+        std::pair(mapped({"dev", "", ""}, {collision}), "are both mapped to")}) {
+    auto tree = kNacos;
+    ExportManifest listing;
+    const auto refused = convert_third_party_export(tree, listing, target);
+    ASSERT_FALSE(refused) << advice;
+    EXPECT_THAT(refused.error().message, testing::HasSubstr(advice));
+  }
 }
 
 TEST(ThirdPartyExport, ListsOnlyApplicationsForNacos1) {
   std::vector<ZipEntry> tree = {{"G/a.yaml", "a: 1\n"}, {".meta.yml", "G.a~yaml.app=shop\r\n"}};
   ExportManifest listing;
-  EXPECT_EQ(convert_third_party_export(tree, listing, {"dev", "shop", ""}).value(), "Nacos");
-  EXPECT_THAT(names_of(tree), ElementsAre("G/a.yaml"));
+  EXPECT_EQ(convert_third_party_export(tree, listing, {"dev", "", ""}).value(), "Nacos");
+  EXPECT_THAT(names_of(tree), ElementsAre("G/default/a.yaml"));
 }
 
 TEST(ThirdPartyExport, IgnoresSimilarTrees) {

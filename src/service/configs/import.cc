@@ -412,7 +412,8 @@ Task<Result<Imported>> import_configs(Context& context, const Call& call, Import
   const ImportTarget target{.environment = import.environment,
                             .application = import.application,
                             .cluster = {},
-                            .shared_application = context.directory->policy().shared_application};
+                            .shared_application = context.directory->policy().shared_application,
+                            .mappings = [mappings = context.mappings] { return *mappings; }};
   Faults faults;
   ExportManifest listing;
   Imported imported;

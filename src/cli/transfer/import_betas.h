@@ -1,0 +1,24 @@
+// import --from nacos: beta releases of a running server become gray releases.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include <boost/json/value.hpp>
+
+#include "base/result.h"
+#include "cli/session.h"
+#include "importers/source.h"
+
+namespace cc::cli {
+
+// By application/cluster/name.
+using Betas = std::map<std::string, importers::Beta>;
+
+// For the configs in the `outcome` of an import: starts or updates the gray release "beta" of those in `betas`, and
+// abandons it for the others if an import has started it. For a dry run, only prints that. An error names the config;
+// the import can then be repeated.
+Result<> import_betas(Session& session, const std::string& environment, const Betas& betas,
+                      const boost::json::value& outcome);
+
+}  // namespace cc::cli

@@ -1,0 +1,13 @@
+// The place into which configs are imported.
+#pragma once
+
+#include "cli/address.h"
+#include "cli/session.h"
+#include "model/import/third_party_export.h"
+
+namespace cc::cli {
+
+// The target asks the server for its mappings when they are needed, so `session` must outlive it.
+ImportTarget import_target_of(Session& session, const Where& where);
+
+}  // namespace cc::cli
