@@ -21,7 +21,7 @@ namespace {
 TEST(ProtocolRoutes, AreAllListedForTheTestOfPermissions) {
   service::TestNode node;
   http::Router router;
-  consul::add_routes(router, node.context());
+  consul::add_routes(router, node.context(), {});
   apollo::add_routes(router, node.context(), false);
   spring::add_routes(router, node.context());
   nacos::add_routes(router, node.context(), std::make_shared<const nacos::NameMapping>(node.context()));

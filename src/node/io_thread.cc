@@ -77,7 +77,8 @@ IoThread::IoThread(const Shared& shared)
     context_.sessions.limit(shared.rates);
   api::native::add_all_routes(router_, context_);
   api::probe::add_routes(router_, context_);
-  if (shared.settings.protocols.consul) api::consul::add_routes(router_, context_);
+  if (shared.settings.protocols.consul)
+    api::consul::add_routes(router_, context_, {.allow_empty = shared.settings.protocols.consul_allow_empty});
   if (shared.settings.protocols.apollo) api::apollo::add_routes(router_, context_, shared.tls != nullptr);
   if (shared.settings.protocols.spring) api::spring::add_routes(router_, context_);
   if (shared.settings.protocols.nacos) api::nacos::add_routes(router_, context_, nacos_names_);

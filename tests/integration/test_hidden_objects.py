@@ -138,7 +138,10 @@ REQUESTS = {
         for key in ((CONFIG, *PREFIXES) if verb.endswith("tree") else (CONFIG, SECRET))
     ],
     **constant("/v1/session/{what...}", "/v1/status/leader", "/v1/status/peers", "/v1/agent/self"),
-    **constant("/v1/catalog/datacenters", "/v1/catalog/services"),
+    **constant("/v1/catalog/datacenters", "/v1/catalog/services", "/v1/query"),
+    **constant(
+        *(f"/v1/{part}/{{what...}}" for part in "agent catalog health connect query acl event operator".split())
+    ),
     **constant(*(f"/apollo/{{env}}/services/{name}" for name in ("config", "admin", "meta"))),
     **{
         f"/apollo/{{env}}/{form}/{{app}}/{{cluster}}/{{namespace...}}": [

@@ -29,7 +29,7 @@ class ConsulKv : public testing::Test {
     ASSERT_EQ(text(api.put("/v1/kv/" + key, value)), "true") << key;
   }
 
-  native::TestApi api{add_routes};
+  native::TestApi api{[](http::Router& router, service::Context& context) { add_routes(router, context, {}); }};
   const std::string token = api.node.token("admin").substr(std::string_view("Bearer ").size());
 };
 
@@ -97,6 +97,7 @@ TEST_F(ConsulKv, ListsByPrefix) {
   EXPECT_EQ(text(api.get("/v1/kv/dev/shop/default/?keys=&separator=%2F")),
             R"(["dev/shop/default/a","dev/shop/default/b/"])");
   EXPECT_EQ(text(api.get("/v1/kv/?keys&separator=/")), R"(["dev/"])");
+  EXPECT_EQ(text(api.get("/v1/kv/?keys&seperator=/")), R"(["dev/"])");
   const auto all = boost::json::parse(api.get("/v1/kv/dev/shop/?recurse=").bytes()).as_array();
   ASSERT_EQ(all.size(), 3u);
   EXPECT_TRUE(all[0].at("Value").is_null());
@@ -168,6 +169,40 @@ TEST_F(ConsulKv, ReturnsErrorsLikeConsul) {
   refused(Method::put, "/v1/kv/dev/a/b/c.json", 400, "c.json");
   refused(Method::post, "/v1/kv/dev/a/b/c", 405, "method POST not allowed");
   refused(Method::put, "/v1/session/create", 501, "Sessions");
+  refused(Method::get, "/v1/kv/a?cached&consistent", 400, "?cached");
+  refused(Method::get, "/v1/kv/a?max_stale=5", 400, "max_stale");
+}
+
+TEST_F(ConsulKv, RefusesServiceDiscovery) {
+  for (const auto& response : {api.put("/v1/agent/service/register", "{}"), api.get("/v1/agent/services"),
+                               api.get("/v1/health/service/pay?passing"), api.get("/v1/catalog/service/pay"),
+                               api.get("/v1/query/pay/execute")}) {
+    EXPECT_EQ(response.status, 501u);
+    EXPECT_THAT(text(response), HasSubstr("Service discovery is not supported"));
+  }
+}
+
+TEST_F(ConsulKv, RefusesNamespacesAndPartitions) {
+  const std::string target = "/v1/kv/dev/shop/default/a";
+  put("dev/shop/default/a?ns=default&partition=", "1");
+  for (const auto& response :
+       {api.get(target + "?ns=team"), api.get(target, {{"X-Consul-Namespace", "team"}}),
+        api.put(target + "?partition=eu", "2"), api.send(Method::delete_, target, "", {{"X-Consul-Partition", "eu"}}),
+        api.put("/v1/txn", R"([{"KV":{"Verb":"delete","Key":"dev/shop/default/a","Namespace":"team"}}])")}) {
+    EXPECT_EQ(response.status, 400u);
+    EXPECT_THAT(text(response), HasSubstr("Namespaces and partitions are not supported"));
+  }
+  EXPECT_EQ(text(api.get(target + "?raw")), "1");
+}
+
+TEST_F(ConsulKv, ReplacesAValueWithAnEmptyOneOnlyIfThatIsAllowed) {
+  const std::string target = "/v1/kv/dev/shop/default/a";
+  const std::string emptying = R"([{"KV":{"Verb":"set","Key":"dev/shop/default/a"}}])";
+  put("dev/shop/default/a", "1");
+  EXPECT_THAT(text(api.put(target, "")), HasSubstr("protocols.consul_allow_empty"));
+  EXPECT_THAT(text(api.put("/v1/txn", emptying)), HasSubstr("protocols.consul_allow_empty"));
+  EXPECT_EQ(api.put("/v1/txn?empty=true", emptying).status, 200u);
+  EXPECT_EQ(text(api.get(target + "?raw")), "");
 }
 
 TEST_F(ConsulKv, AcceptsATokenInEachPosition) {
@@ -250,6 +285,30 @@ TEST_F(ConsulKv, WakesClientsOfAFolderForChangesInItsEnvironment) {
   EXPECT_GT(index(answer), std::stoull(seen));
 }
 
+TEST_F(ConsulKv, WaitsForTheFolderItselfWhenAnAnsweredQueryIsRepeated) {
+  put("dev/shop/default/a", "1");
+  const auto modified = std::to_string(index(api.get("/v1/kv/dev/shop/default/a")));
+  const std::string target = "/v1/kv/dev/shop/?recurse&index=" + modified;
+  put("dev/bank/default/a", "1");
+  EXPECT_EQ(api.get(target).status, 200u);
+  const auto waiting = api.start(Method::get, target);
+  put("dev/bank/default/a", "2");
+  api.node.settle();
+  EXPECT_FALSE(waiting->done());
+  EXPECT_EQ(api.get(target, {{"X-Config-Instance", "shop-2"}}).status, 200u)
+      << "another client asks for the first time";
+  put("dev/shop/default/a", "2");
+  EXPECT_EQ(pair(waiting->value()).at("Value"), "Mg==");
+  EXPECT_EQ(api.get(target).status, 200u) << "the client may have lost the response";
+}
+
+TEST_F(ConsulKv, AnswersRepeatedQueriesForAMissingFolderAtOnce) {
+  const auto seen = std::to_string(index(api.get("/v1/kv/dev/none/?recurse")));
+  put("dev/shop/default/a", "1");
+  for (int i = 0; i < 2; ++i)
+    EXPECT_EQ(api.get("/v1/kv/dev/none/?recurse&index=" + seen).status, 404u);
+}
+
 TEST_F(ConsulKv, ReturnsTheIndexOfTheClientAtTheEndOfAFolderWait) {
   put("dev/shop/default/a", "1");
   const auto seen = index(api.get("/v1/kv/dev/shop/?recurse"));
@@ -315,6 +374,22 @@ TEST_F(ConsulKv, ReadsTreesWithThePreviousOperationsAndWithoutOtherApplications)
                                          "dev/shop/default/c", "prod/shop/default/a"));
   EXPECT_EQ(results.at(1).at("KV").at("Value"), "MQ==");
   EXPECT_TRUE(api.node.audited({.outcome = "permission_denied"}).empty()) << "omitting a config is no refusal";
+}
+
+TEST_F(ConsulKv, ParsesOperationsLikeGo) {
+  EXPECT_EQ(api.put("/v1/txn", R"([{"kv":{"verb":"set","KEY":"dev/shop/default/a","value":"aGVs\nbG8=\n"}}])").status,
+            200u);
+  EXPECT_EQ(text(api.get("/v1/kv/dev/shop/default/a?raw")), "hello");
+}
+
+TEST_F(ConsulKv, TreatsImpossibleKeysAsMissingInATransaction) {
+  const auto done = api.put("/v1/txn", R"([{"KV":{"Verb":"check-not-exists","Key":"dev/lock"}},
+                                           {"KV":{"Verb":"delete","Key":"dev/shop/"}},
+                                           {"KV":{"Verb":"get-or-empty","Key":"dev/shop/default/a"}},
+                                           {"KV":{"Verb":"set","Key":"dev/shop/default/a","Value":"MQ=="}}])");
+  ASSERT_EQ(done.status, 200u) << text(done);
+  EXPECT_EQ(native::json_of(done).at("Results").at(0).at("KV").at("ModifyIndex").to_number<int>(), 0)
+      << "it was missing then";
 }
 
 TEST_F(ConsulKv, AuditsOneRefusalOfATransaction) {

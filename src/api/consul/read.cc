@@ -159,11 +159,15 @@ Task<http::Response> answer(service::Context& context, service::Call call, http:
 
 // A single key is watched alone. For a prefix every change in its environment ends the wait: clients such as Spring
 // query one folder after the other, and would otherwise see a change only after the wait for an unchanged folder.
-std::vector<view::Interest> interests_of(const http::Request& request, std::uint64_t index) {
+// A query that was already answered in this way waits only for changes below the prefix.
+std::vector<view::Interest> interests_of(const AnsweredQueries& answered, const http::Request& request,
+                                         std::uint64_t index) {
   const std::string_view key = key_of(request);
   const bool many = show_of(request).many();
   const std::size_t slash = key.find('/');
-  const std::string_view text = many && slash != std::string_view::npos ? key.substr(0, slash + 1) : key;
+  const bool whole_environment =
+      many && slash != std::string_view::npos && !answered.contains(AnsweredQueries::id_of(request));
+  const std::string_view text = whole_environment ? key.substr(0, slash + 1) : key;
   std::vector<view::Interest> interests;
   interests.push_back({.text = std::string(text), .prefix = many, .after = index});
   return interests;
@@ -181,8 +185,9 @@ Task<http::Response> answer_now(service::Context& context, http::Request& reques
 }
 
 // The frame of this coroutine is the memory cost of a waiting client: keep objects that can be freed earlier out of it.
-Task<http::Response> wait_and_answer(service::Context& context, http::Request& request, service::SessionPtr session,
-                                     InstanceIdentity who, std::vector<view::Interest> interests, Mono until) {
+Task<http::Response> wait_and_answer(service::Context& context, AnsweredQueries& answered, AnsweredQueries::Id query,
+                                     http::Request& request, service::SessionPtr session, InstanceIdentity who,
+                                     std::vector<view::Interest> interests, Mono until) {
   const Revision seen = interests.front().after;
   service::Watch watch(context, session, std::move(who), std::move(interests));
   while (watch.must_wait(until))
@@ -195,8 +200,11 @@ Task<http::Response> wait_and_answer(service::Context& context, http::Request& r
       static_cast<void>(co_await service::await_consistency(context, session, deadline, {.strong = true}));
     }
     const bool changed = !watch.changes(1).releases.empty();
-    co_return co_await answer_now(context, request, std::move(session), watch.instance(),
-                                  changed ? context.view.revision() : seen);
+    http::Response response = co_await answer_now(context, request, std::move(session), watch.instance(),
+                                                  changed ? context.view.revision() : seen);
+    // Not for a missing folder: Spring keeps its index after a 404, and must get on to its other folders.
+    if (changed && response.status == 200 && show_of(request).many()) answered.add(query);
+    co_return response;
   }
   // After a read from another node, the client must not get older content from this one. An index that is newer than
   // all nodes comes from another server; the index of the response corrects it.
@@ -206,8 +214,8 @@ Task<http::Response> wait_and_answer(service::Context& context, http::Request& r
   co_return co_await answer_now(context, request, std::move(session), watch.instance(), context.view.revision());
 }
 
-Task<http::Response> answer_or_wait(service::Context& context, http::Request& request, service::Call call,
-                                    Blocking blocking) {
+Task<http::Response> answer_or_wait(service::Context& context, AnsweredQueries& answered, http::Request& request,
+                                    service::Call call, Blocking blocking) {
   if (blocking.index == 0) return answer(context, std::move(call), request, context.view.revision());
   if (!show_of(request).many()) {
     if (const auto allowed = may_read(context, call, key_of(request)); !allowed)
@@ -215,13 +223,15 @@ Task<http::Response> answer_or_wait(service::Context& context, http::Request& re
   } else if (!call.caller->may_somewhere(Permission::read)) {
     return answer(context, std::move(call), request, context.view.revision());
   }
+  const AnsweredQueries::Id query = AnsweredQueries::id_of(request);
+  std::vector<view::Interest> interests = interests_of(answered, request, blocking.index);
   request.begin_to_wait({"User-Agent", "X-Config-Instance"});  // record_client() needs them at the end
-  return wait_and_answer(context, request, std::move(call.session), std::move(call.instance),
-                         interests_of(request, blocking.index), context.clock.now() + blocking.wait);
+  return wait_and_answer(context, answered, query, request, std::move(call.session), std::move(call.instance),
+                         std::move(interests), context.clock.now() + blocking.wait);
 }
 
-Task<http::Response> catch_up_and_answer(service::Context& context, http::Request& request, service::Call call,
-                                         Consistency wanted, Blocking blocking) {
+Task<http::Response> catch_up_and_answer(service::Context& context, AnsweredQueries& answered, http::Request& request,
+                                         service::Call call, Consistency wanted, Blocking blocking) {
   {
     const std::string authorization = authorization_of(request);
     service::Call asking = call;
@@ -232,20 +242,21 @@ Task<http::Response> catch_up_and_answer(service::Context& context, http::Reques
       co_return error_answer(now.error());
     if (now) call = *std::move(now);
   }
-  co_return co_await answer_or_wait(context, request, std::move(call), blocking);
+  co_return co_await answer_or_wait(context, answered, request, std::move(call), blocking);
 }
 
-bool is_slow_read(const service::Context& context, const service::Call& call, const http::Request& request,
-                  Blocking blocking) {
+bool is_slow_read(const service::Context& context, const AnsweredQueries& answered, const service::Call& call,
+                  const http::Request& request, Blocking blocking) {
   const Show show = show_of(request);
   if (!show.many()) return !show.raw && service::is_slow_to_encode(context.view, *call.caller, key_of(request));
   return service::is_slow_to_list(context.view, *call.caller, key_of(request)) ||
-         (blocking.index != 0 && !context.view.finds_changes_quickly(interests_of(request, blocking.index)));
+         (blocking.index != 0 && !context.view.finds_changes_quickly(interests_of(answered, request, blocking.index)));
 }
 
 }  // namespace
 
-Task<http::Response> read(service::Context& context, http::Request& request) {
+Task<http::Response> read(service::Context& context, AnsweredQueries& answered, http::Request& request) {
+  if (const auto served = check_namespace(request); !served) return ready(error_answer(served.error()));
   const std::string authorization = authorization_of(request);
   const std::string_view path = request.path();
   if (context.group->alone() && path.size() == request.target.size() && path.starts_with(kStart) &&
@@ -260,12 +271,12 @@ Task<http::Response> read(service::Context& context, http::Request& request) {
   if (!blocking) return ready(error_answer(blocking.error()));
   const auto wanted = consistency_of(request);
   if (!wanted) return ready(error_answer(wanted.error()));
-  if (is_slow_read(context, *call, request, *blocking) && request.defer()) return ready({});
+  if (is_slow_read(context, answered, *call, request, *blocking) && request.defer()) return ready({});
   // A waiting client sends the index that it has seen, and no client can have a newer one than a single node.
   const bool is_newest = blocking->index != 0 || context.group->alone();
   if (*wanted == Consistency::consistent || (*wanted == Consistency::usual && !is_newest))
-    return catch_up_and_answer(context, request, *std::move(call), *wanted, *blocking);
-  return answer_or_wait(context, request, *std::move(call), *blocking);
+    return catch_up_and_answer(context, answered, request, *std::move(call), *wanted, *blocking);
+  return answer_or_wait(context, answered, request, *std::move(call), *blocking);
 }
 
 }  // namespace cc::api::consul

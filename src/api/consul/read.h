@@ -1,12 +1,14 @@
 // GET /v1/kv/…
 #pragma once
 
+#include "api/consul/answered_queries.h"
 #include "base/async/task.h"
 #include "http/message/request_response.h"
 #include "service/context.h"
 
 namespace cc::api::consul {
 
-Task<http::Response> read(service::Context& context, http::Request& request);
+// `answered` must outlive the task.
+Task<http::Response> read(service::Context& context, AnsweredQueries& answered, http::Request& request);
 
 }  // namespace cc::api::consul

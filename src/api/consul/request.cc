@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "model/quote.h"
 #include "service/watch.h"
 
 namespace cc::api::consul {
@@ -74,7 +75,8 @@ Show show_of(const http::Request& request) {
           .keys = is_given(request, "keys"),
           .raw = is_given(request, "raw"),
           .pretty = is_given(request, "pretty"),
-          .separator = request.query("separator").value_or("")};
+          // Consul also accepts the spelling of its first versions.
+          .separator = request.query("separator").value_or(request.query("seperator").value_or(""))};
 }
 
 Result<Blocking> blocking_of(const http::Request& request) {
@@ -93,10 +95,33 @@ Result<Blocking> blocking_of(const http::Request& request) {
 }
 
 Result<Consistency> consistency_of(const http::Request& request) {
-  const bool consistent = is_given(request, "consistent"), stale = is_given(request, "stale");
-  if (consistent && stale)
+  const std::string limit = request.query("max_stale").value_or("");
+  const auto most = limit.empty() ? std::optional(std::chrono::milliseconds(0)) : parse_go_duration(limit);
+  if (!most) return fail(Code::invalid_argument, fmt::format("Invalid max_stale value {}", quote(limit)));
+  const bool limited = most->count() != 0, stale = is_given(request, "stale");
+  if (!is_given(request, "consistent")) return stale && !limited ? Consistency::stale : Consistency::usual;
+  if (stale || limited)
     return fail(Code::invalid_argument, "Cannot specify ?stale with ?consistent, conflicting semantics.");
-  return consistent ? Consistency::consistent : stale ? Consistency::stale : Consistency::usual;
+  if (is_given(request, "cached"))
+    return fail(Code::invalid_argument, "Cannot specify ?cached with ?consistent, conflicting semantics.");
+  return Consistency::consistent;
+}
+
+Result<> check_is_default(std::string_view what, std::string_view name) {
+  if (name.empty() || name == "default") return {};
+  return fail(Code::invalid_argument,
+              fmt::format("Namespaces and partitions are not supported, and {} is {}: remove it, and choose the "
+                          "environment and the application by the key",
+                          what, quote(name)));
+}
+
+Result<> check_namespace(const http::Request& request) {
+  for (const std::string_view name : {"X-Consul-Namespace", "X-Consul-Partition"})
+    TRYV(check_is_default(name, request.header(name)));
+  if (!request.target.contains('?')) return {};
+  for (const std::string_view name : {"ns", "partition"})
+    TRYV(check_is_default(name, request.query(name).value_or("")));
+  return {};
 }
 
 Result<std::optional<std::uint64_t>> number_of(const http::Request& request, std::string_view name) {

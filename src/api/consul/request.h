@@ -45,8 +45,14 @@ enum class Consistency {
   usual,       // everything acknowledged by any node; without a leader the data of this node, marked as stale
   consistent,  // everything acknowledged by any node
 };
-// invalid_argument for ?stale with ?consistent.
+// invalid_argument for ?consistent with ?stale, ?max_stale or ?cached. A limit of staleness is kept by `usual`.
 Result<Consistency> consistency_of(const http::Request& request);
+
+// invalid_argument unless `name` is empty or "default": there are no namespaces and partitions, and a key of one must
+// not be taken for that of another. `what`: the parameter, header or member that has the name.
+Result<> check_is_default(std::string_view what, std::string_view name);
+// The same for ?ns, ?partition and their headers.
+Result<> check_namespace(const http::Request& request);
 
 // ?name=N; nullopt when it is absent.
 Result<std::optional<std::uint64_t>> number_of(const http::Request& request, std::string_view name);

@@ -9,6 +9,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "api/consul/request.h"
 #include "api/consul/responses.h"
 #include "api/json_body.h"
 #include "base/crypto/crypto.h"
@@ -24,15 +25,24 @@ namespace json = boost::json;
 constexpr std::size_t kMostOperations = 128;
 constexpr JsonLimits kLimits{.bytes = 2u << 20, .values = 16 * kMostOperations};
 
+// Like Go, ignores the case of names, and takes the last member that matches. Null if there is none.
+const json::value* member_in(const json::object& object, std::string_view name) {
+  const json::value* found = nullptr;
+  for (const json::key_value_pair& member : object) {
+    if (equal_ignoring_case(member.key(), name)) found = &member.value();
+  }
+  return found;
+}
+
 Result<std::string> text_in(const json::object& object, std::string_view name) {
-  const json::value* const value = object.if_contains(name);
+  const json::value* const value = member_in(object, name);
   if (value == nullptr || value->is_null()) return std::string();
   if (!value->is_string()) return fail(Code::invalid_argument, fmt::format("{} is not a string", name));
   return std::string(value->get_string());
 }
 
 Result<std::uint64_t> number_in(const json::object& object, std::string_view name) {
-  const json::value* const value = object.if_contains(name);
+  const json::value* const value = member_in(object, name);
   if (value == nullptr || value->is_null()) return 0;
   boost::system::error_code broken;
   const auto number = value->to_number<std::uint64_t>(broken);
@@ -42,14 +52,19 @@ Result<std::uint64_t> number_in(const json::object& object, std::string_view nam
 
 Result<Operation> operation_of(const json::value& value) {
   const json::object* const object = value.if_object();
-  const json::value* const kv = object == nullptr ? nullptr : object->if_contains("KV");
+  const json::value* const kv = object == nullptr ? nullptr : member_in(*object, "KV");
   if (kv == nullptr || !kv->is_object())
     return fail(Code::invalid_argument, "only operations on KV are supported: {\"KV\":{\"Verb\":…,\"Key\":…}}");
   const json::object& fields = kv->get_object();
+  for (const std::string_view name : {"Namespace", "Partition"}) {
+    TRY(const std::string text, text_in(fields, name));
+    TRYV(check_is_default(name, text));
+  }
   Operation operation;
   TRY(operation.verb, text_in(fields, "Verb"));
   TRY(operation.key, text_in(fields, "Key"));
-  TRY(const std::string value_text, text_in(fields, "Value"));
+  TRY(std::string value_text, text_in(fields, "Value"));
+  std::erase_if(value_text, [](char c) { return c == '\n' || c == '\r'; });  // the command base64 wraps its lines
   auto bytes = from_base64(value_text);
   if (!bytes) return fail(Code::invalid_argument, "Value is not Base64");
   operation.value = *std::move(bytes);
@@ -77,7 +92,7 @@ class Planner {
   Result<std::vector<view::PackedPtr>> published_below(const std::string& prefix);
   void read(const std::string& text, bool prefix);
   Result<> require(Permission permission, const std::string& key_or_prefix);
-  Result<ConfigKey> allowed(Permission permission, const std::string& key);
+  Result<> require_for_key(Permission permission, const std::string& key);
 
   Result<> get(const Operation& operation);
   Result<> get_tree(const Operation& operation);
@@ -130,7 +145,7 @@ Result<std::vector<view::PackedPtr>> Planner::published_below(const std::string&
 
 void Planner::read(const std::string& text, bool prefix) {
   const auto known = [&](const view::Interest& one) { return one.prefix == prefix && one.text == text; };
-  if (std::ranges::any_of(plan.reads, known)) return;
+  if (std::ranges::any_of(plan.reads, known) || (!prefix && !ConfigKey::parse(text))) return;
   plan.reads.push_back({.text = text, .prefix = prefix, .after = view_.revision()});
 }
 
@@ -142,10 +157,10 @@ Result<> Planner::require(Permission permission, const std::string& key_or_prefi
   return permitted;
 }
 
-Result<ConfigKey> Planner::allowed(Permission permission, const std::string& key) {
-  TRY(ConfigKey parsed, ConfigKey::parse(key));
-  TRYV(require(permission, key));
-  return parsed;
+// Accepts a key that no config can have: it does not exist.
+Result<> Planner::require_for_key(Permission permission, const std::string& key) {
+  if (key.empty()) return fail(Code::invalid_argument, "Must provide key");
+  return require(permission, key);
 }
 
 Result<> Planner::show(Shown shown, bool with_value) {
@@ -163,10 +178,10 @@ Result<> Planner::show(Shown shown, bool with_value) {
 }
 
 Result<> Planner::get(const Operation& operation) {
-  TRYV(allowed(Permission::read, operation.key));
+  TRYV(require_for_key(Permission::read, operation.key));
   read(operation.key, false);
   auto entry = find(operation.key);
-  if (entry && entry->secret) TRYV(allowed(Permission::reveal, operation.key));
+  if (entry && entry->secret) TRYV(require_for_key(Permission::reveal, operation.key));
   if (!entry && operation.verb == "get")
     return fail(Code::not_found, fmt::format("key \"{}\" doesn't exist", operation.key));
   return show(entry ? *std::move(entry) : Shown{.key = operation.key}, true);
@@ -198,38 +213,44 @@ Result<> Planner::get_tree(const Operation& operation) {
 }
 
 Result<> Planner::check(const Operation& operation) {
-  TRYV(allowed(Permission::read, operation.key));
+  TRYV(require_for_key(Permission::read, operation.key));
   read(operation.key, false);
   auto entry = find(operation.key);
   if (operation.verb == "check-not-exists") {
     if (entry) return fail(Code::conflict, fmt::format("key \"{}\" exists", operation.key));
     return {};
   }
-  if (!entry) return fail(Code::conflict, fmt::format("key \"{}\" doesn't exist", operation.key));
+  if (!entry)
+    return fail(Code::conflict, fmt::format("failed to check index, key \"{}\" doesn't exist", operation.key));
   if (entry->modified != operation.index || operation.index == 0) {
-    return fail(Code::conflict,
-                fmt::format("key \"{}\" has the index {}, not {}", operation.key, entry->modified, operation.index));
+    return fail(Code::conflict, fmt::format("failed index check for key \"{}\", current modify index {} != {}",
+                                            operation.key, entry->modified, operation.index));
   }
   return show(*std::move(entry), false);
 }
 
 Result<> Planner::set(const Operation& operation) {
-  TRY(ConfigKey key, allowed(Permission::publish, operation.key));
+  TRYV(require_for_key(Permission::publish, operation.key));
+  TRY(ConfigKey key, ConfigKey::parse(operation.key));
   const auto before = find(operation.key);
   if (operation.verb == "cas") {
     read(operation.key, false);
     if (before ? before->modified != operation.index || operation.index == 0 || before->gray : operation.index != 0)
       return fail(Code::conflict, fmt::format("failed to set key \"{}\", index is stale", operation.key));
   }
-  Shown now{
-      .key = operation.key, .value = std::make_shared<const std::string>(operation.value), .flags = operation.flags};
+  Shown now{.key = operation.key,
+            .value = std::make_shared<const std::string>(operation.value),
+            .flags = operation.flags,
+            .written = true};
   changed_[operation.key] = now;
   keys_.emplace(operation.key, std::move(key));
   return show(std::move(now), false);
 }
 
 Result<> Planner::remove(const Operation& operation) {
-  TRY(ConfigKey key, allowed(Permission::remove, operation.key));
+  TRYV(require_for_key(Permission::remove, operation.key));
+  auto key = ConfigKey::parse(operation.key);
+  if (!key) return {};
   const auto before = find(operation.key);
   if (operation.verb == "delete-cas") {
     read(operation.key, false);
@@ -237,7 +258,7 @@ Result<> Planner::remove(const Operation& operation) {
       return fail(Code::conflict, fmt::format("failed to delete key \"{}\", index is stale", operation.key));
   }
   changed_[operation.key] = std::nullopt;
-  keys_.emplace(operation.key, std::move(key));
+  keys_.emplace(operation.key, *std::move(key));
   return {};
 }
 
@@ -280,7 +301,6 @@ Plan Planner::take() {
     write.remove = !entry;
     if (!entry) continue;
     if (entry->value) write.content = *entry->value;
-    write.may_be_empty = false;
     write.flags = entry->flags;
   }
   return std::move(plan);

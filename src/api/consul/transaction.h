@@ -30,7 +30,8 @@ struct Shown {
   std::string key;
   std::shared_ptr<const std::string> value;  // shared with the release, not a copy; null: the JSON value null
   std::uint64_t flags = 0;
-  Revision created = 0, modified = 0;  // 0: the revision of the commit
+  Revision created = 0, modified = 0;  // 0 for a missing key, and until the commit if it is `written`
+  bool written = false;                // by an operation of this transaction
   bool secret = false;
   bool gray = false;         // from a gray release, which other clients may not get
   bool decrypted = false;    // the value has encrypted values in clear

@@ -44,6 +44,10 @@ Task<Result<http::Response>> write_one(service::Context& context, const service:
   co_return fail(std::move(error));
 }
 
+bool may_be_empty(Options options, const http::Request& request) {
+  return options.allow_empty || request.query("empty") == "true";
+}
+
 // A folder, or a prefix of one: nothing is stored for it, so any caller with write permission below it may create it.
 Result<> may_write_below(service::Context& context, const service::Call& call, Permission permission,
                          std::string_view action, std::string_view text) {
@@ -84,7 +88,7 @@ void note_gray_results(service::Context& context, const service::Call& call, con
 
 // Plans with the latest data of all nodes, and commits if none of it has changed in the meantime; otherwise plans
 // again.
-Task<Result<Done>> carry_out(service::Context& context, service::Call call, http::Request& request,
+Task<Result<Done>> carry_out(service::Context& context, Options options, service::Call call, http::Request& request,
                              const std::vector<Operation>& operations) {
   // Each role that may change configs may also read them.
   CO_TRYV(service::authorise_somewhere(context, call, Permission::read, "config.read"));
@@ -97,6 +101,8 @@ Task<Result<Done>> carry_out(service::Context& context, service::Call call, http
     CO_TRYV(request.reserve_answer(done.plan.bytes / 3 * 4));  // in Base64; reserved before the commit
     note_gray_results(context, call, done.plan);
     if (done.plan.writes.empty()) co_return done;
+    for (service::Write& write : done.plan.writes)
+      write.may_be_empty = may_be_empty(options, request);
     auto change = co_await service::write_configs(
         context, call, {.writes = std::move(done.plan.writes), .comment = "", .reads = done.plan.reads});
     if (change) {
@@ -116,9 +122,9 @@ Task<Result<Done>> carry_out(service::Context& context, service::Call call, http
 // Adds the revisions of the commit to the written entries.
 void complete(const service::Context& context, const service::Change& change, std::vector<Shown>& results) {
   for (Shown& shown : results) {
-    if (shown.modified != 0) continue;
+    if (!shown.written) continue;
     const auto published = std::ranges::find(change.published, shown.key, &service::Published::key);
-    if (published == change.published.end()) continue;  // deleted by a later operation, or it never existed
+    if (published == change.published.end()) continue;  // deleted by a later operation
     shown.modified = published->revision;
     const view::PackedRelease* const release = context.view.look_up(shown.key);
     const bool is_there = release != nullptr && !release->deleted();
@@ -128,7 +134,8 @@ void complete(const service::Context& context, const service::Change& change, st
 
 }  // namespace
 
-Task<Result<http::Response>> put(service::Context& context, service::Call call, http::Request& request) {
+Task<Result<http::Response>> put(service::Context& context, Options options, service::Call call,
+                                 http::Request& request) {
   const std::string_view key = key_of(request);
   if (key.empty()) co_return fail(Code::invalid_argument, "Missing key name");
   CO_TRYV(check_flags(request, {"cas", "acquire", "release"}));
@@ -149,19 +156,20 @@ Task<Result<http::Response>> put(service::Context& context, service::Call call, 
   CO_TRY(write.key, ConfigKey::parse(key));
   write.content = std::move(request.body);
   write.flags = flags.value_or(0);
-  write.may_be_empty = request.query("empty") == "true";
+  write.may_be_empty = may_be_empty(options, request);
   if (index) write.expected = service::Expected(*index);
   co_return co_await write_one(context, call, std::move(write));
 }
 
-Task<Result<http::Response>> remove(service::Context& context, service::Call call, http::Request& request) {
+Task<Result<http::Response>> remove(service::Context& context, Options options, service::Call call,
+                                    http::Request& request) {
   const std::string_view key = key_of(request);
   CO_TRYV(check_flags(request, {"recurse", "cas"}));
   CO_TRY(const auto index, number_of(request, "cas"));
   if (show_of(request).recurse) {
     CO_TRYV(may_write_below(context, call, Permission::remove, "config.delete", key));
     const std::vector<Operation> operations{{.verb = "delete-tree", .key = std::string(key)}};
-    CO_TRY(const Done done, co_await carry_out(context, call, request, operations));
+    CO_TRY(const Done done, co_await carry_out(context, options, call, request, operations));
     if (!done.plan.failures.empty()) co_return fail(Code::permission_denied, done.plan.failures.front().what);
     co_return done_answer(true);
   }
@@ -176,9 +184,10 @@ Task<Result<http::Response>> remove(service::Context& context, service::Call cal
   co_return co_await write_one(context, call, std::move(write));
 }
 
-Task<Result<http::Response>> transact(service::Context& context, service::Call call, http::Request& request) {
+Task<Result<http::Response>> transact(service::Context& context, Options options, service::Call call,
+                                      http::Request& request) {
   CO_TRY(const std::vector<Operation> operations, parse_operations(request.body));
-  CO_TRY(Done done, co_await carry_out(context, call, request, operations));
+  CO_TRY(Done done, co_await carry_out(context, options, call, request, operations));
   if (!done.plan.failures.empty()) co_return http::Response::json(409, failures_json(done.plan.failures));
   if (done.change) complete(context, *done.change, done.plan.results);
   http::Response response =

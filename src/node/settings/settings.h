@@ -84,6 +84,7 @@ struct Settings {
   } limits;
   struct {
     bool apollo, consul, nacos, spring;
+    bool consul_allow_empty;
     std::uint16_t apollo_port, spring_port;  // 0 for none
     std::uint16_t nacos_grpc_port;           // 0 for server.port + 1000
     std::string nacos_namespaces, nacos_groups, nacos_data_ids;
