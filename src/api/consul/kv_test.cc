@@ -103,6 +103,14 @@ TEST_F(ConsulKv, ListsByPrefix) {
   EXPECT_TRUE(all[0].at("Value").is_null());
 }
 
+TEST_F(ConsulKv, ReadsKeysWithExtraSlashesButDoesNotDeleteThem) {
+  put("dev/shop/default/a", "1");
+  EXPECT_EQ(api.send(Method::delete_, "/v1/kv/dev/shop//default/a").status, 400u);
+  EXPECT_EQ(api.send(Method::delete_, "/v1/kv//dev/?recurse").status, 400u);
+  EXPECT_EQ(text(api.get("/v1/kv/dev/shop//default/a?raw")), "1");
+  EXPECT_EQ(text(api.get("/v1/kv//dev/shop//?keys")), R"(["dev/shop/default/a"])");
+}
+
 TEST_F(ConsulKv, SupportsCheckAndSet) {
   EXPECT_EQ(text(api.put("/v1/kv/dev/shop/default/a?cas=5", "1")), "false");
   EXPECT_EQ(text(api.put("/v1/kv/dev/shop/default/a?cas=0", "1")), "true");

@@ -265,6 +265,7 @@ Task<http::Response> read(service::Context& context, AnsweredQueries& answered, 
                                            service::kLargestQuickToEncode))
       return ready(value_answer(context, {}, std::move(release)));
   }
+  if (!request.captures.empty()) request.captures.front() = without_empty_parts(key_of(request));
   auto call = call_of(context, request, authorization);
   if (!call) return ready(caller_error_answer(call.error()));
   const auto blocking = blocking_of(request);

@@ -69,6 +69,14 @@ std::string_view key_of(const http::Request& request) {
   return request.captures.empty() ? std::string_view() : std::string_view(request.captures.front());
 }
 
+std::string without_empty_parts(std::string_view key) {
+  std::string cleaned;
+  for (const char c : key) {
+    if (c != '/' || (!cleaned.empty() && cleaned.back() != '/')) cleaned += c;
+  }
+  return cleaned;
+}
+
 Show show_of(const http::Request& request) {
   if (!request.target.contains('?')) return {};
   return {.recurse = is_given(request, "recurse"),

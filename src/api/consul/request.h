@@ -24,6 +24,9 @@ std::optional<std::chrono::milliseconds> parse_go_duration(std::string_view text
 // "" for /v1/kv/.
 std::string_view key_of(const http::Request& request);
 
+// Without slashes at the start and repeated slashes, as in the redirect with which Consul answers such a key.
+std::string without_empty_parts(std::string_view key);
+
 // The form of the response to a read.
 struct Show {
   bool recurse = false, keys = false, raw = false, pretty = false;

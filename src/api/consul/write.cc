@@ -14,6 +14,7 @@
 #include "api/consul/transaction.h"
 #include "api/gray_releases_header.h"
 #include "base/crypto/crypto.h"
+#include "model/quote.h"
 #include "service/authorization.h"
 #include "service/cluster/read_consistency.h"
 #include "service/configs/transaction.h"
@@ -165,6 +166,9 @@ Task<Result<http::Response>> remove(service::Context& context, Options options, 
                                     http::Request& request) {
   const std::string_view key = key_of(request);
   CO_TRYV(check_flags(request, {"recurse", "cas"}));
+  // Otherwise the response would be `true`, and a read of the same key would still find it.
+  if (const std::string cleaned = without_empty_parts(key); cleaned != key)
+    co_return fail(Code::invalid_argument, fmt::format("The key has an empty segment: use {}", quote(cleaned)));
   CO_TRY(const auto index, number_of(request, "cas"));
   if (show_of(request).recurse) {
     CO_TRYV(may_write_below(context, call, Permission::remove, "config.delete", key));
@@ -186,8 +190,13 @@ Task<Result<http::Response>> remove(service::Context& context, Options options, 
 
 Task<Result<http::Response>> transact(service::Context& context, Options options, service::Call call,
                                       http::Request& request) {
-  CO_TRY(const std::vector<Operation> operations, parse_operations(request.body));
-  CO_TRY(Done done, co_await carry_out(context, options, call, request, operations));
+  auto operations = parse_operations(request.body);
+  if (!operations) {
+    if (operations.error().code == Code::invalid_argument)
+      operations.error().message.insert(0, "Failed to parse body: ");
+    co_return fail(std::move(operations).error());
+  }
+  CO_TRY(Done done, co_await carry_out(context, options, call, request, *operations));
   if (!done.plan.failures.empty()) co_return http::Response::json(409, failures_json(done.plan.failures));
   if (done.change) complete(context, *done.change, done.plan.results);
   http::Response response =
