@@ -523,3 +523,7 @@ def test_encrypted_value_belongs_to_its_application(admin, make_user, app, key, 
     refused = admin.put(config(f"staging/{app}/default/application.yaml"), sealed, expect=400)
     assert f"line 2: the sealed value is not valid in staging/{app}" in refused.error[1]
     make_user("viewer", application=app).post(f"/v1/seal/dev/{app}", b"x", expect=403)
+
+
+def test_value_in_the_quotes_of_json_is_not_encrypted(admin, app):
+    admin.post(f"/v1/seal/dev/{app}", '"hunter2"', headers={"Content-Type": "application/json"}, expect=400)

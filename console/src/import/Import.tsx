@@ -22,7 +22,7 @@ interface Target {
 function send(zip: Blob, { env, app, force }: Target, dry_run: boolean) {
   const query = { dry_run, force: force || undefined };
   const more = {
-    body: zip,
+    body: zip as unknown as string, // the generated type of a binary body
     bodySerializer: (body: unknown) => body as Blob,
     headers: { "Content-Type": "application/zip" },
   };

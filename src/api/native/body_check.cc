@@ -4,6 +4,7 @@
 #include <array>
 #include <string>
 
+#include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "base/text/text.h"
@@ -57,11 +58,25 @@ Result<> check_coding(const http::Request& request) {
 
 }  // namespace
 
+Result<> check_not_quoted(const http::Request& request) {
+  const std::string type = media_type_of(request);
+  const std::string_view body = trim(request.body);
+  const bool is_json = type == "application/json" || type.ends_with("+json");
+  if (!is_json || !body.starts_with('"')) return {};
+  boost::system::error_code is_more_than_a_string;
+  static_cast<void>(boost::json::parse(body, is_more_than_a_string));
+  if (is_more_than_a_string) return {};
+  return fail(Code::invalid_argument,
+              "the body is a JSON string, so its quotes and escapes would be stored: send the text itself, as "
+              "application/octet-stream; with openapi-fetch, set bodySerializer: (body) => body");
+}
+
 Result<> check_document(const http::Request& request) {
   const std::string type = media_type_of(request);
   const bool form = type == "application/x-www-form-urlencoded" && is_form(request.body);
   const bool patch = type.ends_with("-patch+json") || type.ends_with("-patch+yaml");
   if (form || patch || type.starts_with("multipart/")) return not_the_content(type);
+  TRYV(check_not_quoted(request));
   TRYV(check_coding(request));
   constexpr std::array<std::string_view, 5> kUtf8 = {"", "utf-8", "utf8", "us-ascii", "ascii"};
   const std::string charset = charset_of(request);

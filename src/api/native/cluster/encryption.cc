@@ -1,3 +1,4 @@
+#include "api/native/body_check.h"
 #include "api/native/handler.h"
 #include "api/native/routes.h"
 #include "service/secrets/key_rotation.h"
@@ -24,6 +25,7 @@ Task<Result<http::Response>> rotate(service::Context& context, service::Call cal
 
 Task<Result<http::Response>> seal(service::Context& context, service::Call call, http::Request& request) {
   CO_TRYV(only_query(request, {}));
+  CO_TRYV(check_not_quoted(request));
   CO_TRY(const std::string sealed,
          service::seal_value(context, call, request.captures.at(0), request.captures.at(1), request.body));
   co_return json_response(200, {{"sealed", sealed}});

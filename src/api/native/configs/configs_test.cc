@@ -284,12 +284,15 @@ TEST(Configs, RejectsEncodedBodies) {
     EXPECT_EQ(status(kConfig, {{"Content-Type", type}}), 400u) << type;
     EXPECT_EQ(status(kDraft, {{"Content-Type", type}}), 400u) << type;
   }
+  for (const char* target : {kConfig, kDraft})
+    EXPECT_EQ(status(target, {{"Content-Type", "application/json"}}, R"("a: 1\n")"), 400u) << "a JSON string";
   EXPECT_EQ(status(kConfig, {{"Content-Encoding", "gzip"}}), 400u);
   EXPECT_EQ(status(kConfig, {{"Content-Type", "text/plain; charset=GBK"}}, "a: 联通\n"), 400u);
   EXPECT_EQ(api.get(kConfig).status, 404u);
   for (const char* type : {"text/plain", "application/yaml", "application/octet-stream",
                            "text/plain; charset=\"UTF-8\"", "application/x-www-form-urlencoded"})
     EXPECT_LT(status(kConfig, {{"Content-Type", type}}, std::string("a: 联通 # ") + type), 300u) << type;
+  EXPECT_EQ(status(kConfig, {{"Content-Type", "application/json"}}, R"("a": "b")"), 200u) << "more than a string";
 }
 
 TEST(Configs, ReplacesContentWithBlankContentOnlyWithForce) {
