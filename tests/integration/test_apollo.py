@@ -418,6 +418,20 @@ def test_access_key_works_without_anonymous_reads(make_node):
     assert bearer.json()["configurations"] == {"a": "1"}
 
 
+def test_key_for_several_applications_or_an_environment_signs_for_each(node, admin, publish, app):
+    publish("application.properties", "a=1\n")
+    admin.publish(f"dev/{app}/default/db.properties", "password=1\n", secret="true")
+    whole = admin.post("/v1/keys", {"environment": "dev", "role": "viewer"}, expect=201).json()
+    assert Apollo(node, whole["key"]).keys(app, "db") == {"password": "1"}
+    assert Apollo(node).keys(app) == {"a": "1"}, "a key that names no application locks no client out"
+    admin.delete(f"/v1/keys/{whole['id']}", expect=200)
+
+    several = admin.post("/v1/keys", {"applications": [f"{app}-other", app], "secrets": False}, expect=201).json()
+    assert Apollo(node, several["key"]).keys(app) == {"a": "1"}
+    assert "--no-secrets" in Apollo(node, several["key"]).configs(app, "db", expect=403).json()["message"]
+    Apollo(node).configs(app, expect=401)
+
+
 # --- settings ---
 
 

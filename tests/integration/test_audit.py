@@ -126,9 +126,9 @@ def test_records_every_change_of_a_user_or_access_key(node, admin, app):
 
     made = make_key(admin, app, description="for the pods")
     created = wait_for_record(admin, action="key.create", target=made["id"])
-    assert (created["actor"], created["after"]["application"], created["after"]["description"]) == (
+    assert (created["actor"], created["after"]["applications"], created["after"]["description"]) == (
         "admin",
-        app,
+        [app],
         "for the pods",
     )
     assert do("key.revoke", made["id"], "DELETE", f"/v1/keys/{made['id']}")[:2] == (

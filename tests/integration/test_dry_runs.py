@@ -169,4 +169,4 @@ def test_changes_of_administrators_are_checked_too(admin, make_user, app):
         f"notifications/subscriptions/{app}",
     ):
         admin.get(f"/v1/{path}", expect=404)
-    assert not [key for key in admin.items("/v1/keys") if key["application"] == app]
+    assert not [key for key in admin.items("/v1/keys") if app in key["applications"]]

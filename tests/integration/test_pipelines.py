@@ -10,7 +10,7 @@ from command import Command
 def pipeline(node, cli, tmp_path):
     """The command line of a pipeline: an access key for one environment, and no user."""
     made = cli.json("key", "create", "--environment", "dev", "--role", "publisher")
-    assert (made["role"], made["application"], made["environment"]) == ("publisher", "", "dev")
+    assert (made["role"], made["applications"], made["environment"]) == ("publisher", [], "dev")
     return Command(tmp_path / "runner", node, CONFIG_CENTER_TOKEN=made["key"])
 
 
@@ -59,7 +59,7 @@ def test_access_key_has_its_role_only_in_its_place(pipeline, admin, make_user, a
     publisher = make_user("publisher")
     publisher.post("/v1/keys", {"environment": "dev", "role": "publisher"}, expect=403)
     assert admin.post("/v1/keys", {"role": "admin"}, expect=400)
-    assert admin.post("/v1/keys", {"environment": "dev"}, expect=400), "what only reads is for one application"
+    assert admin.post("/v1/keys", {"environment": "dev"}, expect=400), "a key for all applications names its role"
     assert admin.post("/v1/keys", {"role": "publisher"}, expect=400), "a key needs a scope"
 
 

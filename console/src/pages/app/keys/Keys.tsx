@@ -1,4 +1,4 @@
-import { useState } from "react";
+import { Fragment, useState } from "react";
 import { Badge, Button, EmptyState, Group, Popover, Skeleton, Switch, Text } from "@mantine/core";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { IconKey, IconPlus } from "@tabler/icons-react";
@@ -49,28 +49,46 @@ function Revoke({ id }: Key) {
   );
 }
 
-function useColumns(ofAll: boolean): Column<Key>[] {
+function Applications({ applications }: Key) {
+  const t = useTexts(texts);
+  if (applications.length === 0) return t("all_applications");
+  return (
+    <span title={applications.join(", ")}>
+      {applications.map((app, index) => (
+        <Fragment key={app}>
+          {index > 0 && ", "}
+          <AnchorLink to="/apps/$app" params={{ app }} search={{ tab: "keys" }} inherit>
+            {app}
+          </AnchorLink>
+        </Fragment>
+      ))}
+    </span>
+  );
+}
+
+function useColumns(withApplications: boolean): Column<Key>[] {
   const t = useTexts(texts);
   const application: Column<Key> = {
     id: "application",
     title: t("application"),
     width: "max(110px, 13vw)",
-    sort: (key) => key.application,
-    cell: ({ application: app }) => (
-      <AnchorLink to="/apps/$app" params={{ app }} search={{ tab: "keys" }} inherit>
-        {app}
-      </AnchorLink>
-    ),
+    sort: (key) => key.applications.join(),
+    cell: (key) => <Applications {...key} />,
   };
   return [
-    ...(ofAll ? [application] : []),
+    ...(withApplications ? [application] : []),
     {
       id: "id",
       title: t("key"),
       width: 200,
-      cell: ({ id, paused }) => (
+      cell: ({ id, paused, role, secrets }) => (
         <>
           <span className="mono">{id}</span>
+          {!paused && (role !== "viewer" || !secrets) && (
+            <Text size="xs" c="dimmed">
+              {role === "viewer" ? t("without_secrets") : t("role", { role })}
+            </Text>
+          )}
           {paused && (
             <Badge color="gray" display="flex" title={t("paused_why")}>
               {t("paused")}
@@ -133,16 +151,18 @@ function useColumns(ofAll: boolean): Column<Key>[] {
   ];
 }
 
-// Without `app`: those of all applications.
+// The keys that are valid for `app`; without it, all keys.
 export default function Keys({ app }: { app?: string }) {
   const t = useTexts(texts);
-  const columns = useColumns(app === undefined);
   const keys = useQuery(accessKeysQuery);
   const [withOld, setWithOld] = useState(false);
   const [isNew, setNew] = useState(false);
   const { secrets, show, done } = useSecrets();
-  const all = keys.data?.filter((key) => app === undefined || key.application === app);
+  const all = keys.data?.filter(
+    ({ applications }) => app === undefined || applications.length === 0 || applications.includes(app),
+  );
   const rows = all?.filter((key) => withOld || !(key.revoked || isExpired(key)));
+  const columns = useColumns(app === undefined || (rows ?? []).some((key) => key.applications.length !== 1));
 
   return (
     <>

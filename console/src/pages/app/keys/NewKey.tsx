@@ -1,5 +1,5 @@
 import { useState, type FormEvent } from "react";
-import { Button, Group, Modal, Select, Stack, TagsInput, TextInput } from "@mantine/core";
+import { Button, Checkbox, Group, Modal, Select, Stack, TagsInput, TextInput } from "@mantine/core";
 import { useMutation, useQuery } from "@tanstack/react-query";
 
 import { api, ask } from "../../../api/client";
@@ -22,6 +22,8 @@ export function NewKey({
   const environments = (useQuery(environmentsQuery).data ?? []).map((one) => one.name);
   const applications = useQuery({ ...applicationsQuery, enabled: fixed === undefined }).data ?? [];
   const [app, setApp] = useState<string | null>(fixed ?? null);
+  const [others, setOthers] = useState<string[]>([]);
+  const [secrets, setSecrets] = useState(true);
   const [environment, setEnvironment] = useState<string | null>(null);
   const [description, setDescription] = useState("");
   const [addresses, setAddresses] = useState<string[]>([]);
@@ -31,7 +33,8 @@ export function NewKey({
     mutationFn: () => {
       const expires_at = expires ? new Date(`${expires}T23:59:59`).toISOString() : undefined;
       const body = {
-        application: app ?? "",
+        applications: [app ?? "", ...others],
+        secrets,
         environment: environment ?? undefined,
         description: description || undefined,
         addresses,
@@ -73,6 +76,18 @@ export function NewKey({
             placeholder={t("every")}
             clearable
             data-autofocus={fixed !== undefined || undefined}
+          />
+          <TagsInput
+            label={t("others")}
+            description={t("others_advice")}
+            value={others}
+            onChange={setOthers}
+            acceptValueOnBlur
+          />
+          <Checkbox
+            label={t("secrets")}
+            checked={secrets}
+            onChange={(event) => setSecrets(event.currentTarget.checked)}
           />
           <TextInput
             label={t("description")}
