@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include "api/apollo/open_api.h"
 #include "api/apollo/routes.h"
 #include "api/consul/routes.h"
 #include "api/nacos/name_mapping.h"
@@ -23,6 +24,7 @@ TEST(ProtocolRoutes, AreAllListedForTheTestOfPermissions) {
   http::Router router;
   consul::add_routes(router, node.context(), {});
   apollo::add_routes(router, node.context(), false);
+  apollo::add_open_api_routes(router, node.context());
   spring::add_routes(router, node.context());
   nacos::add_routes(router, node.context(), std::make_shared<const nacos::NameMapping>(node.context()));
   std::set<std::string> served, listed;

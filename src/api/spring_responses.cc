@@ -20,6 +20,8 @@ std::string_view reason_of(unsigned status) {
       return "Forbidden";
     case 404:
       return "Not Found";
+    case 412:
+      return "Precondition Failed";
     case 413:
       return "Payload Too Large";
     case 429:

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "api/apollo/open_api.h"
 #include "api/apollo/routes.h"
 #include "api/authentication.h"
 #include "api/console/documentation.h"
@@ -79,7 +80,10 @@ IoThread::IoThread(const Shared& shared)
   api::probe::add_routes(router_, context_);
   if (shared.settings.protocols.consul)
     api::consul::add_routes(router_, context_, {.allow_empty = shared.settings.protocols.consul_allow_empty});
-  if (shared.settings.protocols.apollo) api::apollo::add_routes(router_, context_, shared.tls != nullptr);
+  if (shared.settings.protocols.apollo) {
+    api::apollo::add_routes(router_, context_, shared.tls != nullptr);
+    api::apollo::add_open_api_routes(router_, context_);
+  }
   if (shared.settings.protocols.spring) api::spring::add_routes(router_, context_);
   if (shared.settings.protocols.nacos) api::nacos::add_routes(router_, context_, nacos_names_);
   if (shared.sso != nullptr) api::sso::add_routes(router_, context_, *shared.sso);
@@ -107,6 +111,8 @@ Result<> IoThread::admit(const http::Request& request) {
   if (!serving_) return fail(not_serving(shared_.waits_for()));
   if (api::consul::is_kv_path(request.path()))
     return api::admit_large_body(context_, request, api::consul::authorization_of(request));
+  if (api::apollo::is_open_api_path(request.path()))
+    return api::admit_large_body(context_, request, api::apollo::open_api_authorization(request));
   if (api::nacos::is_nacos_path(request.path())) {
     // Clients of Nacos 1 send the token after the content. Until it arrives, the request counts for the last user who
     // logged in from that address.

@@ -10,6 +10,11 @@
       <version>2.4.0</version>
     </dependency>
     <dependency>
+      <groupId>com.ctrip.framework.apollo</groupId>
+      <artifactId>apollo-openapi</artifactId>
+      <version>2.4.0</version>
+    </dependency>
+    <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
       <version>1.33</version>

@@ -21,6 +21,7 @@
 
 #include <boost/json.hpp>
 
+#include "api/apollo/open_api.h"
 #include "api/apollo/routes.h"
 #include "api/native/routes.h"
 #include "api/spring/routes.h"
@@ -45,6 +46,7 @@ class World {
   World() {
     api::native::add_all_routes(router_, node_.context());
     api::apollo::add_routes(router_, node_.context(), false);
+    api::apollo::add_open_api_routes(router_, node_.context());
     api::spring::add_routes(router_, node_.context());
     node_.user("zhang", {{.role = Role::viewer, .scope = {.environment = "prod"}}});
     for (int version = 1; version <= 3; ++version)

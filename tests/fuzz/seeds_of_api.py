@@ -37,11 +37,10 @@ def body_of(operation):
     """Its media type and its example."""
     for media, content in operation.get("requestBody", {}).get("content", {}).items():
         example = content.get("example")
-        if media == "application/zip":
-            return media, zipped()
-        return media.replace("*/*", "text/plain"), example.encode() if isinstance(example, str) else json.dumps(
-            example
-        ).encode()
+        if operation["operationId"].startswith("import"):
+            return "application/zip", zipped()
+        text = example if isinstance(example, str) else json.dumps(example)
+        return media.replace("application/octet-stream", "text/plain"), text.encode()
     return None, b""
 
 
@@ -83,7 +82,27 @@ OTHERS = {
 }
 
 
+OPEN_API = "/openapi/v1/envs/PRO/apps/shop/clusters/default/namespaces"
+APOLLO_PIPELINE = [
+    ("post", "/application/items", {"key": "a/b", "value": "1"}),
+    ("put", "/application/items/c?createIfNotExists=true", {"key": "c", "value": "2"}),
+    ("put", "/a.txt/items/content", {"key": "content", "value": "text"}),
+    ("get", "/application/items?page=0&size=1", None),
+    ("delete", "/application/encodedItems/YS9i", None),
+    ("post", "/application/releases", {"releaseTitle": "A title", "isEmergencyPublish": True}),
+    ("get", "/application/releases/latest", None),
+    ("get", "?fillItemDetail=true", None),
+]
+
+
 def seeds():
+    yield (
+        "apollo_open_api",
+        BETWEEN.join(
+            request(method, OPEN_API + path, body=json.dumps(body).encode() if body else b"")
+            for method, path, body in APOLLO_PIPELINE
+        ),
+    )
     for name, paths in OTHERS.items():
         yield (
             name,

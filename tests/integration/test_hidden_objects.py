@@ -24,6 +24,7 @@ FOLDER = "dev/app1/default/"
 CONFIG, SECRET = FOLDER + "a.yaml", FOLDER + "secret.yaml"
 PREFIXES = ("", "dev/", "dev/app", "dev/app1/", FOLDER + "a")
 ABSENT_NUMBER = 1_000_000
+REVISIONS_OF_OBJECTS = range(15, 30)
 
 GRANTS = {
     "user without roles": None,
@@ -124,6 +125,19 @@ def apollo_polls(path):
     return [request(path, appId="app1", cluster="default", notifications=listed)]
 
 
+OPEN_API = "/openapi/v1/envs/{env}/apps/{app}/clusters/{cluster}/namespaces"
+
+
+def apollo_open_api(rest):
+    """The hidden application has application.yaml with the key a; YQ== is that key in Base64."""
+    path = (OPEN_API + rest).replace("{key...}", "YQ==")
+    body = {"key": "a", "value": "2", "releaseTitle": "A release"}
+    return [
+        request(path.format(env="DEV", app="app1", cluster="default", namespace=name, key="a"), body)
+        for name in ("application", "a.yaml", "secret.yaml")
+    ]
+
+
 def constant(*patterns):
     return {pattern: [request(pattern.replace("{env}", "dev").replace("{what...}", "x"))] for pattern in patterns}
 
@@ -151,6 +165,15 @@ REQUESTS = {
         ]
         for form in ("configs", "configfiles", "configfiles/json", "configfiles/raw")
     },
+    OPEN_API: apollo_open_api("")[:1],
+    **{
+        OPEN_API + "/{namespace}" + rest: apollo_open_api("/{namespace}" + rest)
+        for rest in ("", "/items", "/items/{key}", "/encodedItems/{key...}", "/releases", "/releases/latest")
+    },
+    "/openapi/v1/envs/{env}/releases/{id}/rollback": [
+        request(f"/openapi/v1/envs/DEV/releases/{revision}/rollback") for revision in REVISIONS_OF_OBJECTS
+    ],
+    **constant("/openapi/{what...}"),
     "/apollo/{env}/notifications": apollo_polls("/apollo/dev/notifications"),
     "/apollo/{env}/notifications/v2": apollo_polls("/apollo/dev/notifications/v2"),
     "/spring/{env}/{file}": [request("/spring/dev/app1-default.yml")],
@@ -263,6 +286,7 @@ def create_objects(node, admin):
     admin.publish(FOLDER + "application.yaml", "a: 1\n")
     admin.publish(SECRET, "a: 1\n", secret="true")
     revision = admin.publish(CONFIG, "a: 1\n")["revision"]
+    assert revision in REVISIONS_OF_OBJECTS
     admin.put("/v1/schemas/" + CONFIG, {"type": "object"}, expect=201)
     admin.put("/v1/drafts/" + CONFIG, b"a: 2\n", expect=200)
     change = {"title": "Raise a", "configs": [{"key": CONFIG, "content": "a: 3\n"}]}

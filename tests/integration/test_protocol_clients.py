@@ -89,6 +89,12 @@ def test_apollo_client_for_java(tmp_path, node, app, secret, change):
     hears_a_change([*command, *settings, "ApolloClient"], tmp_path, change)
 
 
+def test_apollo_open_api_client_for_java(tmp_path, node, admin, app):
+    token = admin.post("/v1/keys", {"application": app, "role": "publisher"}, expect=201).json()["key"]
+    run(*java(tmp_path, "apollo", TESTS / "apollo_clients/Pipeline.java"), "Pipeline", node.url, token, app)
+    assert admin.read(f"dev/{app}/default/application.properties").version == 3
+
+
 def test_agollo_for_go(tmp_path, node, app, secret, change):
     go(TESTS / "apollo_clients", tmp_path / "client")
     hears_a_change([str(tmp_path / "client"), f"{node.url}/apollo/dev", app, secret], tmp_path, change)
@@ -194,3 +200,25 @@ def test_petclinic_services_start_with_configs_of_a_node(tmp_path, node, admin):
     told = {tuple(line.split()[:2]): int(line.split()[2]) for line in seen.splitlines() if line.count(" ") == 2}
     assert set(told) == {(service, profile) for service in services for profile in ("default", "docker")}
     assert min(told.values()) > 10, told
+
+
+# --- /v1 ---
+
+GENERATED_CLIENT = """
+import io, sys
+from generated import AuthenticatedClient
+from generated.api.configs import publish_config
+from generated.types import File
+url, token, *key = sys.argv[1:]
+publish_config.sync(*key, client=AuthenticatedClient(url, token), body=File(io.BytesIO("a: 你好\\n".encode())))
+"""
+
+
+def test_client_generated_from_the_openapi_document_has_all_operations(tmp_path, node, admin, key):
+    interpreter = python(tmp_path, "openapi-python-client==0.29.1")
+    (tmp_path / "settings.yaml").write_text("post_hooks: []\n")
+    options = ["--url", node.url + "/openapi.json", "--meta", "none", "--config", "settings.yaml"]
+    options += ["--output-path", "generated", "--fail-on-warning"]
+    run(interpreter, "-m", "openapi_python_client", "generate", *options, cwd=tmp_path)
+    run(interpreter, "-c", GENERATED_CLIENT, node.url, admin.token, *key.split("/"), cwd=tmp_path)
+    assert admin.read(key).text == "a: 你好\n"
