@@ -92,7 +92,8 @@ Result<> parse_owner(std::string_view text, Access& access) {
 
 Result<AtomicFile> AtomicFile::write(const Path& path, std::string_view content, const Access& access) {
   const Path target = target_of(path);
-  const Path beside = target.parent_path() / fmt::format(".{}.new", target.filename().string());
+  Path beside = target.parent_path() / (".new-" + target.filename().string());
+  if (target.extension() != path.extension()) beside += path.extension();
   ::unlink(beside.c_str());  // from a process that was killed
   const int fd = ::open(beside.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
   if (fd < 0) return failed("create", beside, errno);
@@ -118,6 +119,27 @@ Result<> AtomicFile::replace() {
   }
   beside_.clear();
   return sync_directory(target_.parent_path());
+}
+
+Result<FileBackup> FileBackup::read(const Path& path) {
+  FileBackup backup;
+  backup.target_ = target_of(path);
+  std::error_code error;
+  if (!std::filesystem::exists(backup.target_, error)) return backup;
+  TRY(backup.content_, read_file(backup.target_));
+  const WantedAccess now = wanted_access(backup.target_, {});
+  backup.access_ = {.mode = now.mode, .user = now.user, .group = now.group};
+  return backup;
+}
+
+Result<> FileBackup::restore() const {
+  if (!content_) {
+    if (::unlink(target_.c_str()) != 0 && errno != ENOENT) return failed("delete", target_, errno);
+    return {};
+  }
+  if (is_up_to_date(target_, *content_, access_)) return {};
+  TRY(AtomicFile old, AtomicFile::write(target_, *content_, access_));
+  return old.replace();
 }
 
 bool is_up_to_date(const Path& path, std::string_view content, const Access& access) {

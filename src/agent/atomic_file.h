@@ -25,14 +25,19 @@ struct Access {
 // Parses "www-data", "root:www-data" or ":www-data", also with numeric IDs.
 Result<> parse_owner(std::string_view text, Access& access);
 
-// The next content of `path`, written and synced in the same folder as ".NAME.new". Follows symbolic links. Movable.
+// The next content of `path`, written and synced in the same folder as ".new-NAME". It has the extension of `path`,
+// because checks choose the format by it. Follows symbolic links. Movable.
 class AtomicFile {
  public:
   static Result<AtomicFile> write(const Path& path, std::string_view content, const Access& access);
   ~AtomicFile();  // deletes the new file unless replace() was called
   AtomicFile(AtomicFile&& other) noexcept
       : target_(std::move(other.target_)), beside_(std::exchange(other.beside_, Path())) {}
-  AtomicFile& operator=(AtomicFile&&) = delete;
+  AtomicFile& operator=(AtomicFile&& other) noexcept {
+    target_.swap(other.target_);
+    beside_.swap(other.beside_);
+    return *this;
+  }
 
   const Path& path() const { return beside_; }
   Result<> replace();  // call it only once
@@ -40,6 +45,18 @@ class AtomicFile {
  private:
   AtomicFile(Path target, Path beside) : target_(std::move(target)), beside_(std::move(beside)) {}
   Path target_, beside_;
+};
+
+// The content, mode and owner of a file, or the fact that it does not exist; in memory.
+class FileBackup {
+ public:
+  static Result<FileBackup> read(const Path& path);
+  Result<> restore() const;  // atomically
+
+ private:
+  Path target_;
+  std::optional<std::string> content_;
+  Access access_;
 };
 
 // Whether `path` already has this content, mode and owner.

@@ -61,6 +61,25 @@ TEST_F(AtomicFileTest, FollowsSymbolicLinks) {
   EXPECT_EQ(read_file(path_), "new");
 }
 
+TEST_F(AtomicFileTest, KeepsTheExtensionForChecks) {
+  EXPECT_EQ(AtomicFile::write(path_, "new", {})->path().filename(), ".new-shop.conf");
+  ASSERT_TRUE(write_file(path_, "old"));
+  const Path link = folder_.path() / "link.yaml";
+  ASSERT_EQ(::symlink("shop.conf", link.c_str()), 0);
+  EXPECT_EQ(AtomicFile::write(link, "new", {})->path().extension(), ".yaml");
+}
+
+TEST_F(AtomicFileTest, RestoresABackup) {
+  const auto of_nothing = FileBackup::read(path_);
+  ASSERT_TRUE(write_file(path_, "old", 0640));
+  const auto of_old = FileBackup::read(path_);
+  ASSERT_TRUE(AtomicFile::write(path_, "new", {.mode = 0600})->replace());
+  ASSERT_TRUE(of_old->restore());
+  EXPECT_TRUE(is_up_to_date(path_, "old", {.mode = 0640}));
+  ASSERT_TRUE(of_nothing->restore());
+  EXPECT_EQ(files(), 0u);
+}
+
 TEST_F(AtomicFileTest, ReportsErrorsOfTheSystem) {
   const auto next = AtomicFile::write(folder_.path() / "none" / "a", "x", {});
   ASSERT_FALSE(next);

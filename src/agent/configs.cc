@@ -180,7 +180,9 @@ Result<bool> await_change(ServerPool& servers, std::span<const std::string> name
 LastCopy::LastCopy(const Path& folder, std::span<const std::string> servers, std::span<const std::string> names) {
   const std::set<std::string> sorted(servers.begin(), servers.end());
   const std::set<std::string> wanted(names.begin(), names.end());
-  const std::string identity = fmt::format("{}\n\n{}", fmt::join(sorted, "\n"), fmt::join(wanted, "\n"));
+  std::string identity = fmt::format("{}\n\n{}", fmt::join(sorted, "\n"), fmt::join(wanted, "\n"));
+  for (const auto& [header, value] : http::instance_headers())
+    identity += fmt::format("\n\n{}: {}", header, value);
   file_ = folder / fmt::format("{}.json", sha256_hex(identity).substr(0, 32));
 }
 

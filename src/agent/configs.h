@@ -51,7 +51,7 @@ Result<Configs> read_configs(ServerPool& servers, std::span<const std::string> n
 Result<bool> await_change(ServerPool& servers, std::span<const std::string> names, Configs& configs);
 
 // The configs of the last successful read, in a file that only its owner can read. There is one file for each
-// combination of servers and names.
+// combination of servers, names, and the name and labels of the instance, which select gray releases.
 class LastCopy {
  public:
   LastCopy() = default;  // stores nothing

@@ -66,6 +66,17 @@ Variables variables_of(const FlatKeys& keys, std::string_view prefix) {
   return variables;
 }
 
+Variables variables_for_file(const FlatKeys& keys) {
+  Variables variables = variables_of(keys, "");
+  std::erase_if(variables.values, [&](const auto& each) {
+    if (each.first.front() < '0' || each.first.front() > '9') return false;
+    variables.warnings.push_back(
+        fmt::format("{} is not set: shells and systemd refuse names that begin with a digit", each.first));
+    return true;
+  });
+  return variables;
+}
+
 std::string variables_file(const Variables& variables) {
   std::string out;
   for (const auto& [name, value] : variables.values) {

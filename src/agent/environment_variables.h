@@ -23,6 +23,8 @@ struct Variables {
 // LD_ are skipped, because they can load other code into a program.
 Variables variables_of(const FlatKeys& keys, std::string_view prefix);
 
+// Also skips names that begin with a digit: a shell takes such a line for a command.
+Variables variables_for_file(const FlatKeys& keys);
 // NAME="value" lines for systemd's EnvironmentFile= and for the shell command `.`. A value such as {"max": 10} is in
 // single quotes, so that Node.js and dotenv read it, too.
 std::string variables_file(const Variables& variables);

@@ -42,6 +42,14 @@ TEST(Variables, OmitsDangerousNamesAndInvalidValues) {
   EXPECT_EQ(variables.warnings.size(), 2u);
 }
 
+TEST(VariablesFile, OmitsNamesThatBeginWithADigit) {
+  const FlatKeys keys{{"2fa.enabled", "true"}, {"pool2", "5"}};
+  const Variables variables = variables_for_file(keys);
+  EXPECT_EQ(variables_file(variables), "POOL2=\"5\"\n");
+  EXPECT_THAT(variables.warnings, ElementsAre(HasSubstr("2FA_ENABLED is not set")));
+  EXPECT_TRUE(variables_of(keys, "").values.contains("2FA_ENABLED")) << "a program can read it";
+}
+
 TEST(VariablesFile, QuotesForShellsAndSystemd) {
   const Variables variables = variables_of({{"a", R"(say "$HOME" \ `x`)"}, {"b", "two\nlines"}}, "");
   EXPECT_EQ(variables_file(variables), "A=\"say \\\"\\$HOME\\\" \\\\ \\`x\\`\"\nB=\"two\nlines\"\n");

@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <list>
 #include <utility>
 
 #include <fmt/format.h>
@@ -41,6 +42,17 @@ Result<> find_missing(const FileSettings& file, const Configs& configs) {
   return {};
 }
 
+bool belong_together(const FileSettings& one, const FileSettings& other, const Configs& configs) {
+  if (one.path == other.path || (!one.on_change.is_none() && one.on_change == other.on_change)) return true;
+  // Files with the same configs are independent: each has all of a revision.
+  const auto of_one = select(configs, one.configs), of_other = select(configs, other.configs);
+  return std::ranges::any_of(of_one, [&](const Config* a) {
+    return std::ranges::any_of(of_other, [&](const Config* b) {
+      return a->revision == b->revision && (std::ranges::count(of_other, a) == 0 || std::ranges::count(of_one, b) == 0);
+    });
+  });
+}
+
 }  // namespace
 
 Result<std::string> content_of(const FileSettings& file, const Configs& configs,
@@ -64,7 +76,7 @@ Result<std::string> content_of(const FileSettings& file, const Configs& configs,
   if (file.make == Make::json) return nested_json(keys) + "\n";
   if (file.make == Make::yaml) return nested_yaml(keys);
   if (file.make == Make::properties) return properties_text(keys);
-  const Variables variables = variables_of(keys, "");
+  const Variables variables = variables_for_file(keys);
   for (const std::string& warning : variables.warnings)
     log.warn(warning, {{"file", file.path.string()}});
   return variables_file(variables);
@@ -108,36 +120,79 @@ void ManagedFiles::save_pending_commands() const {
   }
 }
 
-// Returns false on failure. Otherwise the file is up to date, or its next content is in `ready`.
-bool ManagedFiles::prepare(const FileSettings& file, const Configs& configs, std::vector<AtomicFile>& ready) {
-  const std::string path = file.path.string();
+// Returns nullopt if the file is up to date.
+std::optional<ManagedFiles::Change> ManagedFiles::prepare(const FileSettings& file, const Configs& configs) const {
   auto content = content_of(file, configs, settings_.profiles);
-  if (!content) {
-    problem(kNotUpdated, path, content.error().message);
-    return false;
-  }
+  if (!content) return Change{&file, fail(std::move(content).error())};
   Access access = file.access;
   const auto used = select(configs, file.configs);
   access.new_mode = std::ranges::any_of(used, &Config::secret) ? 0600 : usual_mode_;
-  if (is_up_to_date(file.path, *content, access)) {
-    no_problem(path);
-    return true;
-  }
+  if (is_up_to_date(file.path, *content, access)) return std::nullopt;
   auto next = AtomicFile::write(file.path, *content, access);
-  if (!next) {
-    problem(kNotUpdated, path, next.error().message);
-    return false;
-  }
-  if (!file.check.is_none()) {
+  if (next && !file.check.is_none()) {
     const auto right =
         carry_out(file.check, settings_.command_timeout, {{"CONFIG_CENTER_FILE", next->path().string()}});
     if (!right) {
-      problem(kNotUpdated, path,
-              fmt::format("the check \"{}\" rejected the new content: {}", file.check.text(), right.error().message));
-      return false;
+      return Change{&file, fail(Code::invalid_argument, fmt::format("the check \"{}\" rejected the new content: {}",
+                                                                    file.check.text(), right.error().message))};
     }
   }
-  ready.push_back(*std::move(next));
+  return Change{&file, std::move(next)};
+}
+
+// requires: one of them has failed
+void ManagedFiles::report_failure(const std::vector<Change>& changes) {
+  std::map<std::string, std::string> reasons;
+  for (const Change& change : changes)
+    if (!change.next) reasons.emplace(change.file->path.string(), change.next.error().message);
+  const std::string waits = fmt::format("it is replaced only together with {}", reasons.begin()->first);
+  for (const Change& change : changes)
+    reasons.emplace(change.file->path.string(), waits);
+  for (const auto& [path, reason] : reasons)
+    problem(kNotUpdated, path, reason);
+}
+
+bool ManagedFiles::replace_together(std::vector<Change> changes, Revision revision) {
+  if (!std::ranges::all_of(changes, [](const Change& change) { return change.next.has_value(); })) {
+    report_failure(changes);
+    return false;
+  }
+  // Saved first: if the process is killed now, it runs the commands after its restart.
+  const std::set<std::string> before = pending_;
+  for (const Change& change : changes)
+    if (!change.file->on_change.is_none()) pending_.insert(change.file->path.string());
+  if (pending_ != before) save_pending_commands();
+  // A retry begins with the file that failed, so that the others are not replaced and restored each time.
+  std::ranges::stable_partition(changes,
+                                [&](const Change& each) { return not_replaceable_.contains(each.file->path); });
+  std::set<Path> replaced;
+  std::vector<FileBackup> backups;
+  for (Change& change : changes) {
+    const Path& path = change.file->path;
+    // A file that is there twice, for two commands, has one new file beside it.
+    if (!replaced.insert(path).second) continue;
+    const auto done = [&]() -> Result<> {
+      if (changes.size() > 1) {
+        TRY(FileBackup backup, FileBackup::read(path));
+        backups.push_back(std::move(backup));
+      }
+      return change.next->replace();
+    }();
+    if (done) continue;
+    not_replaceable_.insert(path);
+    change.next = fail(done.error());
+    report_failure(changes);
+    for (const FileBackup& backup : backups)
+      if (const auto back = backup.restore(); !back) log.error("cannot restore a file", {{"reason", back.error()}});
+    pending_ = before;
+    save_pending_commands();
+    return false;
+  }
+  for (const Path& path : replaced) {
+    log.info("file replaced", {{"file", path.string()}, {"revision", revision}});
+    no_problem(path.string());
+    not_replaceable_.erase(path);
+  }
   return true;
 }
 
@@ -172,33 +227,27 @@ bool ManagedFiles::run_pending_commands() {
 }
 
 bool ManagedFiles::update(const Configs& configs) {
-  bool good = true;
-  std::vector<std::pair<const FileSettings*, AtomicFile>> changed;
+  std::list<Change> left;
   for (const FileSettings& file : settings_.files) {
-    std::vector<AtomicFile> ready;
-    good &= prepare(file, configs, ready);
-    for (AtomicFile& next : ready)
-      changed.emplace_back(&file, std::move(next));
-  }
-  // Saved first: if the process is killed now, it runs the commands after its restart.
-  const std::set<std::string> before = pending_;
-  for (const auto& [file, next] : changed)
-    if (!file->on_change.is_none()) pending_.insert(file->path.string());
-  if (pending_ != before) save_pending_commands();
-  std::set<std::string> replaced;
-  for (auto& [file, next] : changed) {
-    const std::string path = file->path.string();
-    // A file that is there twice, for two commands, has one new file beside it.
-    if (replaced.contains(path)) continue;
-    if (const auto done = next.replace(); done) {
-      replaced.insert(path);
-      log.info("file replaced", {{"file", path}, {"revision", configs.revision}});
-      no_problem(path);
+    if (auto change = prepare(file, configs)) {
+      left.push_back(*std::move(change));
     } else {
-      problem(kNotUpdated, path, done.error().message);
-      if (!before.contains(path)) pending_.erase(path);
-      good = false;
+      no_problem(file.path.string());
     }
+  }
+  bool good = true;
+  while (!left.empty()) {
+    std::vector<Change> together;
+    const auto take = [&](std::list<Change>::iterator change) {
+      together.push_back(std::move(*change));
+      return left.erase(change);
+    };
+    take(left.begin());
+    for (std::size_t i = 0; i < together.size(); ++i) {
+      for (auto other = left.begin(); other != left.end();)
+        other = belong_together(*together[i].file, *other->file, configs) ? take(other) : std::next(other);
+    }
+    good &= replace_together(std::move(together), configs.revision);
   }
   return run_pending_commands() && good;
 }

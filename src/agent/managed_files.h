@@ -2,8 +2,10 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "agent/configs.h"
 #include "agent/settings.h"
@@ -21,12 +23,20 @@ class ManagedFiles {
   ManagedFiles(const AgentSettings& settings, Path marks);
 
   // Replaces changed files, each atomically and after its check, and then runs the commands of the replaced files, each
-  // command once. Failures are logged, and the file stays unchanged. Returns false if something failed; then call it
-  // again later.
+  // command once. Files with the same command, and files whose configs were published in one revision, are replaced
+  // together or not at all. Failures are logged. Returns false if something failed; then call it again later.
   bool update(const Configs& configs);
 
  private:
-  bool prepare(const FileSettings& file, const Configs& configs, std::vector<AtomicFile>& ready);
+  // A file that is not up to date.
+  struct Change {
+    const FileSettings* file;
+    Result<AtomicFile> next;  // has passed the check
+  };
+
+  std::optional<Change> prepare(const FileSettings& file, const Configs& configs) const;
+  bool replace_together(std::vector<Change> changes, Revision revision);
+  void report_failure(const std::vector<Change>& changes);
   bool run_pending_commands();
   void save_pending_commands() const;
   Path mark_of(const FileSettings& file) const;
@@ -37,6 +47,7 @@ class ManagedFiles {
   const Path marks_;
   const unsigned usual_mode_;
   std::set<std::string> pending_;                // paths of files whose command has not succeeded yet
+  std::set<Path> not_replaceable_;               // files whose last replacement failed
   std::map<std::string, std::string> problems_;  // logged problems, by file or command
 };
 

@@ -1,7 +1,6 @@
 #include "agent/program.h"
 
 #include <sys/signalfd.h>
-#include <sys/wait.h>
 #include <system_error>
 #include <unistd.h>
 
@@ -13,12 +12,12 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include <spawn.h>
 
 #include "agent/action.h"
 #include "agent/config_watcher.h"
 #include "agent/environment_variables.h"
 #include "agent/logger.h"
+#include "agent/process_group.h"
 #include "base/clock.h"
 #include "base/system/exec_arguments.h"
 
@@ -30,6 +29,8 @@ using Environment = std::map<std::string, std::string>;
 
 constexpr int kNotFound = 127, kNotStarted = 126;  // the exit statuses of a shell
 constexpr milliseconds kForever{-1};
+constexpr milliseconds kGroupPoll{20};     // only the end of a child process causes a signal
+constexpr milliseconds kAfterKill{5'000};  // a process that waits for a device, or is not reaped, survives SIGKILL
 
 int start_failed(const std::string& program, int error) {
   std::string reason = std::system_category().message(error);
@@ -38,13 +39,18 @@ int start_failed(const std::string& program, int error) {
   return error == ENOENT ? kNotFound : kNotStarted;
 }
 
+bool is_request_to_end(int signal) {
+  return signal == SIGTERM || signal == SIGINT || signal == SIGQUIT;
+}
+
 // While this exists, signals are read from a file descriptor. Threads that are started meanwhile do not receive them.
 class SignalQueue {
  public:
   SignalQueue() {
     sigset_t wanted;
     sigemptyset(&wanted);
-    for (const int signal : {SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1, SIGUSR2, SIGCHLD}) {
+    for (const int signal :
+         {SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1, SIGUSR2, SIGCHLD, SIGTSTP, SIGTTOU, SIGCONT, SIGWINCH}) {
       struct sigaction now{};
       // Signals that this process ignores (nohup) stay ignored.
       if (::sigaction(signal, nullptr, &now) == 0 && (now.sa_handler != SIG_IGN || signal == SIGCHLD))
@@ -84,39 +90,49 @@ class Supervisor {
       wait_readable({signals_.fd(), follower.readable_when_changed()}, until_next());
       while (const auto signal = signals_.next())
         take_signal(*signal);
-      if (ended_) {
-        if (!is_restarting_ || must_end_) return *ended_;
+      if (group_.exit_status() && !group_.is_empty()) stop();  // the processes that the program has left
+      if (kill_due_ && mono_now() >= *kill_due_) kill();
+      if (group_.is_empty() || (give_up_due_ && mono_now() >= *give_up_due_ && group_.exit_status())) {
+        if (!is_restarting_ || must_end_) return *group_.exit_status();
         if (const int failed = start(); failed != 0) return failed;
       }
       if (const auto configs = follower.take()) take_configs(*configs);
       if (change_due_ && mono_now() >= *change_due_) follow_change();
-      if (kill_due_ && mono_now() >= *kill_due_) {
-        log.warn("the program did not stop in time; killing it", {{"process", child_}});
-        ::kill(child_, SIGKILL);
-        kill_due_.reset();
-      }
     }
   }
 
  private:
   // Returns 0, or an exit status if the program cannot be started.
   int start() {
-    std::vector<std::string> words = settings_.command;
-    std::vector<std::string> environment = environment_with(variables_);
-    posix_spawnattr_t attributes;
-    posix_spawnattr_init(&attributes);
-    posix_spawnattr_setsigmask(&attributes, &signals_.mask_before());
-    posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK);
-    const int error = ::posix_spawnp(&child_, words.front().c_str(), nullptr, &attributes,
-                                     null_terminated_array(words).data(), null_terminated_array(environment).data());
-    posix_spawnattr_destroy(&attributes);
-    is_restarting_ = false;
-    ended_.reset();
+    is_restarting_ = has_stop_signal_ = false;
     kill_due_.reset();
-    return error == 0 ? 0 : start_failed(settings_.command.front(), error);
+    give_up_due_.reset();
+    const auto started = group_.start(settings_.command, environment_with(variables_), signals_.mask_before());
+    return started ? 0 : start_failed(settings_.command.front(), started.error());
+  }
+
+  void signal_to_end(int signal) {
+    group_.signal_all(signal);
+    group_.signal_all(SIGCONT);  // a suspended process does not handle signals
+    has_stop_signal_ |= signal == settings_.stop_signal;
+  }
+
+  // Sends the stop signal only once: many programs take a second one as a request to end without cleaning up.
+  void stop() {
+    if (kill_due_ || give_up_due_) return;
+    if (!has_stop_signal_) signal_to_end(settings_.stop_signal);
+    kill_due_ = mono_now() + settings_.stop_timeout;
+  }
+
+  void kill() {
+    log.warn("the program did not stop in time; killing it", {{"process", group_.id()}});
+    group_.signal_all(SIGKILL);
+    kill_due_.reset();
+    give_up_due_ = mono_now() + kAfterKill;
   }
 
   milliseconds until_next() const {
+    if (group_.exit_status()) return kGroupPoll;
     std::optional<Mono> next = change_due_;
     if (kill_due_ && (!next || *kill_due_ < *next)) next = kill_due_;
     if (!next) return kForever;
@@ -125,17 +141,16 @@ class Supervisor {
 
   void take_signal(const signalfd_siginfo& info) {
     const int signal = static_cast<int>(info.ssi_signo);
-    if (signal == SIGCHLD) return reap();
-    if (signal == SIGTERM || signal == SIGINT || signal == SIGQUIT) must_end_ = true;
-    // A terminal sends its signals to the program as well, so only other signals are forwarded.
-    if (info.ssi_code <= 0 && !ended_) ::kill(child_, signal);
-  }
-
-  // Also reaps orphaned processes, because this process may be the first one in a container.
-  void reap() {
-    int status = 0;
-    for (pid_t process = 0; (process = ::waitpid(-1, &status, WNOHANG)) > 0;)
-      if (process == child_) ended_ = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+    if (signal == SIGCHLD) return group_.reap();
+    if (signal == SIGTTOU) return;  // another process of this job uses the terminal
+    if (is_request_to_end(signal)) {
+      must_end_ = true;
+      return signal_to_end(signal);
+    }
+    // A request to reload is for the main process: it would end workers that do not expect it.
+    const bool is_from_terminal = info.ssi_code == SI_KERNEL;
+    if (is_from_terminal || signal == SIGTSTP || signal == SIGCONT) return group_.signal_all(signal);
+    group_.signal_program(signal);
   }
 
   void take_configs(const Configs& configs) {
@@ -154,25 +169,23 @@ class Supervisor {
 
   void follow_change() {
     change_due_.reset();
-    if (ended_ || must_end_) return;
+    if (group_.exit_status() || must_end_) return;
     if (settings_.on_change == OnChange::signal) {
       log.info("configs changed; sending a signal to the program", {{"signal", signal_name(settings_.change_signal)}});
-      ::kill(child_, settings_.change_signal);
+      group_.signal_program(settings_.change_signal);
       return;
     }
     log.info("configs changed; restarting the program");
     is_restarting_ = true;
-    ::kill(child_, settings_.stop_signal);
-    kill_due_ = mono_now() + settings_.stop_timeout;
+    stop();
   }
 
   const ProgramSettings& settings_;
   SignalQueue& signals_;
   Environment variables_;
-  pid_t child_ = 0;
-  std::optional<int> ended_;  // exit status
-  bool is_restarting_ = false, must_end_ = false;
-  std::optional<Mono> change_due_, kill_due_;
+  ProcessGroup group_;
+  bool is_restarting_ = false, must_end_ = false, has_stop_signal_ = false;
+  std::optional<Mono> change_due_, kill_due_, give_up_due_;
 };
 
 Result<Environment> first_variables(const ProgramSettings& settings, const FirstConfigs& first) {
@@ -218,8 +231,9 @@ Result<int> run_program(const ProgramSettings& settings, ServerPool& servers, co
   while (!first) {
     const auto signal = signals.next();
     if (!signal) return fail(std::move(first).error());
-    // SIGCHLD may come from a child process that already existed when this program was executed.
-    if (signal->ssi_signo != SIGCHLD) return 128 + static_cast<int>(signal->ssi_signo);
+    const int number = static_cast<int>(signal->ssi_signo);
+    // The others do not end a process. SIGCHLD may come from a child process that is older than this program.
+    if (is_request_to_end(number) || number == SIGHUP || number == SIGUSR1 || number == SIGUSR2) return 128 + number;
     first = first_configs(servers, settings.configs, copy, settings.start_timeout, signals.fd());
   }
   TRY(Environment variables, first_variables(settings, *first));

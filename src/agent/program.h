@@ -32,8 +32,9 @@ struct ProgramSettings {
 Result<std::map<std::string, std::string>> variables_for(const ProgramSettings& settings, const Configs& configs);
 
 // Without OnChange, the program replaces this process, and the call returns only on an error. Otherwise it returns the
-// program's exit status, or 128 + N if signal N ended it. Signals to this process are forwarded to the program. 127:
-// the program does not exist. 126: it cannot be started.
+// program's exit status, or 128 + N if signal N ended it. Signals to this process are forwarded to the program. A
+// restart and the return wait until the program's whole process group has ended. 127: the program does not exist. 126:
+// it cannot be started.
 Result<int> run_program(const ProgramSettings& settings, ServerPool& servers, const LastCopy& copy);
 
 }  // namespace cc::agent

@@ -25,7 +25,7 @@ using mustache::data;
 constexpr std::size_t kMostNestedLevels = 200;
 // The library does not report whether a name is a variable or a section. So this character is added before the names of
 // sections.
-constexpr char kSection = '?';
+constexpr char kSection = '\x01';
 
 // Changes {{#name}} to {{#?name}}, and so on. Line numbers stay the same.
 std::string mark_sections(std::string_view text) {
@@ -88,7 +88,13 @@ class TemplateContext final : public mustache::basic_context<std::string> {
 
   const data* get(const std::string& name) const override {
     if (!name.starts_with(kSection)) return variable(name);
-    const data* const found = name.ends_with('*') ? all_below(name.substr(1)) : find(name.substr(1));
+    const bool is_optional = name.ends_with('?');
+    const std::string bare = name.substr(1, name.size() - (is_optional ? 2 : 1));
+    const data* const found = bare.ends_with('*') ? all_below(bare) : find(bare);
+    if (found == nullptr && !is_optional) {
+      problems_.insert(
+          fmt::format("there is no \"{0}\" (if it is optional, write {{{{#{0}?}}}} … {{{{/{0}?}}}})", bare));
+    }
     const bool is_false =
         found != nullptr && found->is_string() && (found->string_value().empty() || found->string_value() == "false");
     return is_false ? &false_ : found;
@@ -130,6 +136,7 @@ class TemplateContext final : public mustache::basic_context<std::string> {
     return at;
   }
 
+  // Returns null if there is no such key, unless the parent is a key without a value.
   const data* all_below(std::string_view pattern) const {
     const std::string_view start = pattern.substr(0, pattern.size() - 1);
     auto& made = lists_[std::string(pattern)];
@@ -143,6 +150,7 @@ class TemplateContext final : public mustache::basic_context<std::string> {
       one.set("variable", variable_name(key));
       list.push_back(std::move(one));
     }
+    if (list.empty() && !start.empty() && !whole_names_.contains(start.substr(0, start.size() - 1))) return nullptr;
     made = std::make_unique<data>(list);
     return made.get();
   }

@@ -33,7 +33,17 @@ TEST(Template, RepeatsSectionsForLists) {
 TEST(Template, UsesSectionsAsConditions) {
   EXPECT_EQ(rendered("{{#cache}}on{{/cache}}{{^cache}}off{{/cache}}"), "on");
   EXPECT_EQ(rendered("{{#debug}}on{{/debug}}{{^debug}}off{{/debug}} {{debug}}"), "off false");
-  EXPECT_EQ(rendered("{{# unknown }}on{{/ unknown }}{{^unknown}}off{{/unknown}}"), "off");
+}
+
+TEST(Template, RejectsSectionsOfMissingNames) {
+  EXPECT_THAT(rendered("{{#hots}}{{.}}{{/hots}}"), AllOf(HasSubstr("there is no \"hots\""), HasSubstr("{{#hots?}}")));
+  EXPECT_THAT(rendered("{{^cahce}}off{{/cahce}}"), HasSubstr("there is no \"cahce\""));
+  EXPECT_THAT(rendered("{{#loging.*}}{{key}}{{/loging.*}}"), HasSubstr("there is no \"loging.*\""));
+}
+
+TEST(Template, SkipsOptionalSectionsOfMissingNames) {
+  EXPECT_EQ(rendered("{{# unknown? }}on{{/ unknown? }}{{^unknown?}}off{{/unknown?}}"), "off");
+  EXPECT_EQ(rendered("{{#hosts?}}{{.}} {{/hosts?}}{{#unknown.*?}}{{key}}{{/unknown.*?}}"), "one two ");
 }
 
 TEST(Template, RepeatsSectionsForKeys) {

@@ -1,0 +1,48 @@
+// A program and the processes that it starts, in a process group of their own.
+//
+// A terminal belongs to one process group. It stays with the group of this process until the program reads from it or
+// changes its settings. So a pager in the same pipeline, and a script that started this process, keep it otherwise.
+#pragma once
+
+#include <sys/types.h>
+
+#include <csignal>
+#include <expected>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace cc::agent {
+
+// requires: all threads block SIGTSTP and SIGTTOU
+class ProcessGroup {
+ public:
+  ProcessGroup();  // makes this process the parent of orphaned descendants
+  ~ProcessGroup();
+  ProcessGroup(const ProcessGroup&) = delete;
+  ProcessGroup& operator=(const ProcessGroup&) = delete;
+
+  // Starts the program with the signal mask `mask`. It is killed if the calling thread ends. The error is an errno.
+  // requires: is_empty(), or the old group is given up
+  std::expected<void, int> start(std::vector<std::string> command, std::vector<std::string> environment,
+                                 const sigset_t& mask);
+
+  void signal_program(int signal) const;  // does nothing after its end
+  void signal_all(int signal) const;
+  // Call it after SIGCHLD. If the terminal has suspended the program, this process is suspended with it.
+  void reap();
+
+  pid_t id() const { return leader_; }
+  std::optional<int> exit_status() const { return status_; }  // of the program; 128 + N if signal N ended it
+  bool is_empty() const;
+
+ private:
+  void follow_suspension(int signal) const;
+  bool move_terminal(pid_t from, pid_t to) const;
+
+  const int terminal_;  // -1 without a controlling terminal
+  pid_t leader_ = 0;
+  std::optional<int> status_;
+};
+
+}  // namespace cc::agent
