@@ -5,9 +5,10 @@
 set(names_base asio_impl async/deadline clock crypto/certificate crypto/crypto log result system/file system/host_port
   text/table text/text)
 set(names_model formats/format_check formats/format_yaml formats/yaml_cpp_workarounds keys/flat_json keys/flat_keys
-  keys/flat_properties keys/flat_scalar keys/flat_toml keys/flat_yaml keys/nested_keys keys/properties_text quote types)
-set(names_agent action atomic_file config_watcher configs environment_variables managed_files process_group program
-  server_pool settings template)
+  keys/flat_properties keys/flat_scalar keys/flat_toml keys/flat_yaml keys/nested_keys keys/properties_text
+  keys/document_tree keys/merged_document keys/source_selection quote types)
+set(names_agent action atomic_file config_watcher configs environment_variables managed_files merged_configs
+  process_group program server_pool settings template)
 set(names_http beast_impl client/client client/url message/request_response message/response_head
   transport/channel_binding transport/static_build)
 set(names_cli address agent/agent agent/agent_options agent/run cli complete completion help_format option_checks

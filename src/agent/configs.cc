@@ -9,7 +9,6 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
-#include "model/keys/nested_keys.h"
 
 namespace cc::agent {
 namespace {
@@ -140,25 +139,6 @@ std::vector<const Config*> select(const Configs& configs, std::span<const std::s
     }
   }
   return found;
-}
-
-Result<FlatKeys> merged_keys(const Configs& configs, std::span<const std::string> names,
-                             std::span<const std::string> profiles) {
-  const std::vector<std::string> usual = {"default"};
-  FlatKeys keys;
-  for (const Config* config : select(configs, names)) {
-    if (!has_flat_keys(config->format)) {
-      if (std::ranges::find(names, config->key) == names.end()) continue;
-      return fail(Code::invalid_argument,
-                  fmt::format("{} has the format {}, which has no keys. Formats with keys: properties, yaml, json and "
-                              "toml. To change the format: config-center publish --format",
-                              config->key, to_string(config->format)));
-    }
-    auto documents = flatten(config->format, config->content);
-    if (!documents) return fail(std::move(documents).error().with_context(config->key));
-    merge(keys, *documents, profiles.empty() ? std::span<const std::string>(usual) : profiles);
-  }
-  return resolve_placeholders(keys);
 }
 
 Result<Configs> read_configs(ServerPool& servers, std::span<const std::string> names, Revision at_least) {

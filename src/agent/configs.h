@@ -11,7 +11,6 @@
 #include "agent/server_pool.h"
 #include "base/result.h"
 #include "base/system/file.h"
-#include "model/keys/flat_keys.h"
 #include "model/types.h"
 
 namespace cc::agent {
@@ -38,11 +37,6 @@ Result<> check_name_of_configs(std::string_view name);
 // The configs of `names` in this order; those of a prefix are sorted by key. A config that matches several names is at
 // the position of the last one.
 std::vector<const Config*> select(const Configs& configs, std::span<const std::string> names);
-
-// The keys and values of configs. Later configs override earlier ones, and ${key} in values is replaced. A format
-// without keys is an error if the config is named by its key. Such configs are skipped if they match a prefix.
-Result<FlatKeys> merged_keys(const Configs& configs, std::span<const std::string> names,
-                             std::span<const std::string> profiles);
 
 // Reads all of `names` at revision `at_least` or later, because other servers may be behind. Missing configs are not in
 // the result.

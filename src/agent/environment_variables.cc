@@ -1,6 +1,11 @@
 #include "agent/environment_variables.h"
 
+#include <algorithm>
+#include <cstdlib>
+
 #include <fmt/format.h>
+
+#include "model/keys/nested_keys.h"
 
 namespace cc::agent {
 namespace {
@@ -39,6 +44,37 @@ std::string variable_name(std::string_view key) {
     }
   }
   return name;
+}
+
+Result<FlatKeys> resolve_with_variables(const FlatKeys& keys, const PlaceholderVariables& rules) {
+  std::map<std::string_view, const FlatKey*> by_name;
+  for (const FlatKey& one : keys)
+    by_name.emplace(one.key, &one);
+  std::map<std::string, FlatKey> used;
+  const auto variable = [&](const std::string& name) -> const FlatKey* {
+    const char* const value = name.starts_with("CONFIG_CENTER_") ? nullptr : std::getenv(name.c_str());
+    // With "$", it is not taken for a key that refers to itself.
+    return value == nullptr ? nullptr : &used.try_emplace(name, FlatKey{"$" + name, value}).first->second;
+  };
+  return resolve_placeholders(keys, [&](std::string_view name) -> const FlatKey* {
+    if (const auto key = by_name.find(name); key != by_name.end()) {
+      if (rules.win_with_prefix)
+        if (const FlatKey* set = variable(*rules.win_with_prefix + variable_name(name))) return set;
+      // PORT: ${PORT:80} can only mean the variable.
+      const std::string& value = key->second->value;
+      if (!value.contains(fmt::format("${{{}:", name)) && !value.contains(fmt::format("${{{}}}", name)))
+        return key->second;
+      const FlatKey* const set = variable(std::string(name));
+      return set != nullptr ? set : key->second;
+    }
+    if (name.contains(':')) return nullptr;  // with its default value
+    std::string spelling(name);
+    const FlatKey* found = variable(spelling);
+    if (found != nullptr || !rules.spring_names) return found;
+    found = variable(variable_name(spelling));
+    std::ranges::replace(spelling, '-', '_');
+    return found != nullptr ? found : variable(variable_name(spelling));
+  });
 }
 
 Variables variables_of(const FlatKeys& keys, std::string_view prefix) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,6 +14,16 @@ namespace cc::agent {
 // Uses the rules of Spring Boot: dots become '_', dashes are removed, and letters become upper case. So
 // "my.list[0].name" becomes MY_LIST_0_NAME. All other characters become '_'.
 std::string variable_name(std::string_view key);
+
+// Which variables of this process a placeholder can name. Those that begin with CONFIG_CENTER_, such as the access key,
+// are never used.
+struct PlaceholderVariables {
+  bool spring_names = false;  // ${db.max-size} also finds DB_MAXSIZE and DB_MAX_SIZE
+  // If set, the variable with this prefix and the name of a key wins over that key. Otherwise keys win.
+  std::optional<std::string> win_with_prefix{};
+};
+// Like resolve_placeholders(). A variable wins over the default value of a placeholder.
+Result<FlatKeys> resolve_with_variables(const FlatKeys& keys, const PlaceholderVariables& rules);
 
 struct Variables {
   std::map<std::string, std::string> values;

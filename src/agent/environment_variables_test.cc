@@ -1,5 +1,7 @@
 #include "agent/environment_variables.h"
 
+#include <cstdlib>
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -40,6 +42,23 @@ TEST(Variables, OmitsDangerousNamesAndInvalidValues) {
   const Variables variables = variables_of({{"ld.preload", "/tmp/x.so"}, {"a", std::string("b\0c", 3)}}, "");
   EXPECT_THAT(variables.values, IsEmpty());
   EXPECT_EQ(variables.warnings.size(), 2u);
+}
+
+TEST(Placeholders, UseVariablesOfThisProcess) {
+  ::setenv("CCTEST_DB_HOST", "set", 1);
+  ::setenv("CONFIG_CENTER_CCTEST", "secret", 1);
+  const auto first = [](const FlatKeys& keys, const PlaceholderVariables& rules) {
+    return resolve_with_variables(keys, rules).value().at(0).value;
+  };
+  EXPECT_EQ(first({{"a", "${CCTEST_DB_HOST:x} ${CCTEST_NONE:x} ${CONFIG_CENTER_CCTEST:x}"}}, {}), "set x x");
+  EXPECT_EQ(first({{"CCTEST_DB_HOST", "${CCTEST_DB_HOST:x}"}}, {}), "set");
+  EXPECT_EQ(first({{"a", "${cctest.db-host:x}"}}, {}), "x");
+  EXPECT_EQ(first({{"a", "${cctest.db-host:x}"}}, {.spring_names = true}), "set");
+  const FlatKeys with_key{{"a", "${db.host}"}, {"db.host", "key"}};
+  EXPECT_EQ(first(with_key, {.spring_names = true}), "key");
+  EXPECT_EQ(first(with_key, {.win_with_prefix = "CCTEST_"}), "set");
+  ::unsetenv("CCTEST_DB_HOST");
+  ::unsetenv("CONFIG_CENTER_CCTEST");
 }
 
 TEST(VariablesFile, OmitsNamesThatBeginWithADigit) {

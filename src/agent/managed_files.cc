@@ -11,9 +11,9 @@
 #include "agent/config_watcher.h"
 #include "agent/environment_variables.h"
 #include "agent/logger.h"
+#include "agent/merged_configs.h"
 #include "agent/template.h"
 #include "base/crypto/crypto.h"
-#include "model/keys/nested_keys.h"
 #include "model/keys/properties_text.h"
 
 namespace cc::agent {
@@ -59,22 +59,27 @@ Result<std::string> content_of(const FileSettings& file, const Configs& configs,
                                const std::vector<std::string>& profiles) {
   TRYV(find_missing(file, configs));
   if (file.make == Make::copy) return select(configs, file.configs).front()->content;
+  std::vector<std::string> names = file.configs;
+  if (file.make == Make::from_template) {  // it can insert the whole content of a config without keys
+    std::erase_if(names, [&](const std::string& name) {
+      return !is_prefix(name) && !has_flat_keys(configs.by_key.at(name).format);
+    });
+  }
+  TRY(const MergedConfigs merged, merge_configs(configs, names, profiles));
+  for (const std::string& warning : merged.warnings)
+    log.warn(warning, {{"file", file.path.string()}});
+  TRY(const FlatKeys keys, resolve_with_variables(merged.keys, {}));
   if (file.make == Make::from_template) {
     TRY(const std::string text, read_file(file.template_file));
-    std::vector<std::string> with_keys;
     std::map<std::string, std::string_view> contents;
-    for (const Config* config : select(configs, file.configs)) {
+    for (const Config* config : select(configs, file.configs))
       contents.emplace(config->key, config->content);
-      if (has_flat_keys(config->format)) with_keys.push_back(config->key);
-    }
-    TRY(const FlatKeys keys, merged_keys(configs, with_keys, profiles));
     auto rendered = render_template(text, keys, contents);
     if (!rendered) return fail(std::move(rendered).error().with_context(file.template_file.string()));
     return rendered;
   }
-  TRY(const FlatKeys keys, merged_keys(configs, file.configs, profiles));
-  if (file.make == Make::json) return nested_json(keys) + "\n";
-  if (file.make == Make::yaml) return nested_yaml(keys);
+  if (file.make == Make::json) return merged_document(merged.documents, Format::json, merged.keys, keys);
+  if (file.make == Make::yaml) return merged_document(merged.documents, Format::yaml, merged.keys, keys);
   if (file.make == Make::properties) return properties_text(keys);
   const Variables variables = variables_for_file(keys);
   for (const std::string& warning : variables.warnings)
@@ -163,8 +168,7 @@ bool ManagedFiles::replace_together(std::vector<Change> changes, Revision revisi
     if (!change.file->on_change.is_none()) pending_.insert(change.file->path.string());
   if (pending_ != before) save_pending_commands();
   // A retry begins with the file that failed, so that the others are not replaced and restored each time.
-  std::ranges::stable_partition(changes,
-                                [&](const Change& each) { return not_replaceable_.contains(each.file->path); });
+  std::ranges::partition(changes, [&](const Change& each) { return not_replaceable_.contains(each.file->path); });
   std::set<Path> replaced;
   std::vector<FileBackup> backups;
   for (Change& change : changes) {

@@ -17,6 +17,7 @@
 #include "agent/config_watcher.h"
 #include "agent/environment_variables.h"
 #include "agent/logger.h"
+#include "agent/merged_configs.h"
 #include "agent/process_group.h"
 #include "base/clock.h"
 #include "base/system/exec_arguments.h"
@@ -201,7 +202,13 @@ Result<Environment> variables_for(const ProgramSettings& settings, const Configs
     if (select(configs, std::vector{name}).empty())
       return fail(Code::not_found, fmt::format("there is no config {}{}", is_prefix(name) ? "below " : "", name));
   }
-  TRY(const FlatKeys keys, merged_keys(configs, settings.configs, settings.profiles));
+  TRY(const MergedConfigs merged, merge_configs(configs, settings.configs, settings.profiles));
+  for (const std::string& warning : merged.warnings)
+    log.warn(warning);
+  // A placeholder has the value that the program gets for that key.
+  PlaceholderVariables rules{.spring_names = true};
+  if (!settings.replace_set) rules.win_with_prefix = settings.prefix;
+  TRY(const FlatKeys keys, resolve_with_variables(merged.keys, rules));
   Variables variables = variables_of(keys, settings.prefix);
   for (const std::string& warning : variables.warnings)
     log.warn(warning);

@@ -32,7 +32,7 @@ struct AgentSettings {
   Path copies;                                      // folder for the last copy; empty: the default one
   std::chrono::milliseconds start_timeout{10'000};  // if no server answers at the start
   std::chrono::milliseconds command_timeout{60'000};
-  std::vector<std::string> profiles;  // for documents with spring.config.activate.on-profile
+  std::vector<std::string> profiles;  // of Spring: they select configs below a prefix, and documents
   std::vector<FileSettings> files;
 
   std::vector<std::string> all_configs() const;  // configs of all files, without duplicates

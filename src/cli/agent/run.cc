@@ -67,7 +67,9 @@ void add_run(CLI::App& root, Session& session) {
       ->type_name("TEXT");
   command->add_flag("--override", options->program.replace_set,
                     "Replace variables that are already set; default: keep them");
-  command->add_option("--profile", options->program.profiles, "Spring profile, which selects documents in YAML files")
+  command
+      ->add_option("--profile", options->program.profiles,
+                   "Spring profile, which selects configs below a prefix, and documents")
       ->allow_extra_args(false)
       ->type_name("NAME");
   CLI::Option* restart =

@@ -10,7 +10,6 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "model/keys/nested_keys.h"
 #include "model/keys/properties_text.h"
 
 namespace cc::cli {
@@ -38,14 +37,14 @@ Result<> get_merged(Session& session, const GetOptions& options) {
   TRY(const boost::json::value merged,
       session.get_json(with_query(path, with_consistency({{"profiles", options.profiles},
                                                           {"configs", options.configs},
+                                                          {"as", options.as == "properties" ? "" : options.as},
                                                           {"resolve", options.resolve ? "true" : ""}},
                                                          options.read_consistency))));
   FlatKeys keys;
   for (const auto& [key, value] : merged.at("keys").as_object())
     keys.push_back({key, std::string(value.as_string())});
-  const std::string text = options.as == "json"   ? nested_json(keys) + "\n"
-                           : options.as == "yaml" ? nested_yaml(keys)
-                                                  : properties_text(keys);
+  const std::string text =
+      options.as == "properties" ? properties_text(keys) : std::string(merged.at("document").as_string());
   if (!options.output_file.empty() && options.output_file != "-")
     return write_output_file(options.output_file, text, merged.at("secret").as_bool() ? kForOwner : kForAll);
   return session.print(merged, [&] { return for_output(text); });

@@ -35,11 +35,6 @@ std::string java_text(const TreeNode& node) {
   return node.text;
 }
 
-std::string key_text(const TreeNode& key) {
-  if (key.kind == TreeKind::text) return key.text;
-  return "[" + (key.kind == TreeKind::null ? std::string("null") : java_text(key)) + "]";
-}
-
 Error too_many_flat_keys() {
   return {.code = Code::exhausted,
           .message = fmt::format(
@@ -236,6 +231,11 @@ class ProfileExpression {
 };
 
 }  // namespace
+
+std::string key_text(const TreeNode& key) {
+  if (key.kind == TreeKind::text) return key.text;
+  return "[" + (key.kind == TreeKind::null ? std::string("null") : java_text(key)) + "]";
+}
 
 Result<FlatDocuments> flatten(Format format, std::string_view content) {
   if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());

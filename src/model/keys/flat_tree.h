@@ -40,6 +40,9 @@ std::optional<std::string> yaml_float(std::string_view text);
 // In the format of java.lang.Double: "1000.0", "1.0E10", "Infinity".
 std::string java_double(double value);
 
+// The key of a map as a part of a flat key. One that is not a text is in brackets: "[404]".
+std::string key_text(const TreeNode& key);
+
 // Each function takes content that passes check_format(), without its byte order mark.
 std::vector<TreePtr> yaml_trees(std::string_view content,
                                 const PlainReader& read_plain = plain_node);  // without empty documents

@@ -200,12 +200,6 @@ TreePtr tree_of_nested(const NestedNode& node) {
   return std::make_shared<const TreeNode>(std::move(out));
 }
 
-// Whether the text is a number, true or false that is parsed back to the same text.
-bool is_literal_value(std::string_view text) {
-  const TreePtr node = plain_node(text);
-  return node->kind == TreeKind::value && node->text == text && !text.ends_with('y') && text != "NaN";
-}
-
 std::string json_scalar(std::string_view text) {
   return is_literal_value(text) ? std::string(text) : boost::json::serialize(boost::json::value(text));
 }
@@ -225,13 +219,8 @@ void append_json(std::string& out, const NestedNode& node) {
   out += node.is_list ? ']' : '}';
 }
 
-// Without quotes if all readers parse it as the same text; otherwise as JSON, which is valid YAML.
 std::string yaml_scalar(std::string_view text) {
-  constexpr std::string_view kSafe = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./";
-  const bool is_plain = !text.empty() && text.find_first_not_of(kSafe) == std::string_view::npos &&
-                        ((text[0] | 0x20) >= 'a' && (text[0] | 0x20) <= 'z') &&
-                        plain_node(text)->kind == TreeKind::text;
-  return is_plain ? std::string(text) : json_scalar(text);
+  return is_literal_value(text) ? std::string(text) : yaml_string(text);
 }
 
 void append_yaml(std::string& out, const NestedNode& node, std::size_t depth) {
@@ -250,7 +239,11 @@ void append_yaml(std::string& out, const NestedNode& node, std::size_t depth) {
 }  // namespace
 
 Result<FlatKeys> resolve_placeholders(const FlatKeys& keys) {
-  PlaceholderResolver resolver(finder_of(keys), kLargestFlatKeys);
+  return resolve_placeholders(keys, finder_of(keys));
+}
+
+Result<FlatKeys> resolve_placeholders(const FlatKeys& keys, const FindKey& find) {
+  PlaceholderResolver resolver(find, kLargestFlatKeys);
   FlatKeys out;
   out.reserve(keys.size());
   for (const FlatKey& one : keys) {
@@ -284,6 +277,23 @@ TreePtr nested_tree(const FlatKeys& keys, std::span<const std::size_t> offsets) 
     if (last[keys[i].key] == i) add_nested(root, keys[i], offsets[i]);
   }
   return tree_of_nested(root);
+}
+
+bool is_literal_value(std::string_view text) {
+  const TreePtr node = plain_node(text);
+  // Infinity, NaN, and numbers in other bases that are too long to be converted.
+  const std::string_view digits = text.substr(text.starts_with('-') ? 1 : 0);
+  const bool is_other = text.ends_with('y') || text == "NaN" || text.starts_with('+') ||
+                        (digits.size() > 1 && digits[0] == '0' && digits[1] != '.');
+  return node->kind == TreeKind::value && node->text == text && !is_other;
+}
+
+std::string yaml_string(std::string_view text) {
+  constexpr std::string_view kSafe = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./";
+  const bool is_plain = !text.empty() && text.find_first_not_of(kSafe) == std::string_view::npos &&
+                        ((text[0] | 0x20) >= 'a' && (text[0] | 0x20) <= 'z') && !equal_ignoring_case(text, "y") &&
+                        !equal_ignoring_case(text, "n") && plain_node(text)->kind == TreeKind::text;
+  return is_plain ? std::string(text) : boost::json::serialize(boost::json::value(text));
 }
 
 std::string flat_json(const FlatKeys& keys) {

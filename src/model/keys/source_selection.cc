@@ -378,6 +378,12 @@ class SourceSelector {
 
 }  // namespace
 
+std::optional<std::string_view> source_stem(std::string_view name) {
+  for (const std::string_view ending : kSourceEndings)
+    if (name.ends_with(ending)) return name.substr(0, name.size() - ending.size());
+  return std::nullopt;
+}
+
 std::string source_name(const SelectedDocument& selected) {
   return selected.of == 1 ? selected.config : fmt::format("{} (document #{})", selected.config, selected.number);
 }

@@ -8,8 +8,10 @@
 
 #include <cstddef>
 #include <functional>
+#include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/result.h"
@@ -31,6 +33,9 @@ struct SourceQuery {
 // The documents of the config with this key; null if there is no such config, or if its format has no keys. They must
 // outlive the selection.
 using FindDocuments = std::function<const FlatDocuments*(const std::string& key)>;
+
+// "db/pool" for "db/pool.yml"; nullopt for a name with an extension that select_sources() does not search for.
+std::optional<std::string_view> source_stem(std::string_view name);
 
 struct SelectedDocument {
   std::string config;  // its key

@@ -4,8 +4,10 @@
 #include "api/build_response.h"
 #include "api/native/handler.h"
 #include "api/native/routes.h"
+#include "model/keys/merged_document.h"
 #include "model/keys/nested_keys.h"
 #include "service/configs/property_sources.h"
+#include "service/response_work.h"
 
 namespace cc::api::native {
 namespace {
@@ -15,11 +17,32 @@ void take_names(const http::Request& request, std::string_view parameter, std::v
   if (const auto list = request.query(parameter)) names = service::source_names_in(*list);
 }
 
-Result<http::Response> merged_response(const service::PropertySources& sources, bool resolve) {
-  FlatKeys keys = service::merged_keys(sources);
-  if (resolve) {
-    TRY(keys, resolve_placeholders(keys));
+std::vector<DocumentText> document_texts(const service::PropertySources& sources) {
+  std::vector<DocumentText> texts;
+  for (const service::PropertySource& source : sources) {
+    texts.push_back({.format = source.config->release->format,
+                     .content = source.config->release->content,
+                     .number = static_cast<std::size_t>(source.document - source.config->documents.data())});
   }
+  return texts;
+}
+
+Result<std::optional<Format>> document_format(const http::Request& request) {
+  const auto name = request.query("as");
+  if (!name) return std::nullopt;
+  if (*name == "json") return Format::json;
+  if (*name == "yaml") return Format::yaml;
+  return fail(Code::invalid_argument, "as must be json or yaml");
+}
+
+Result<http::Response> merged_response(const service::PropertySources& sources, bool resolve,
+                                       std::optional<Format> as) {
+  const FlatKeys written = service::merged_keys(sources);
+  FlatKeys resolved;
+  if (resolve) {
+    TRY(resolved, resolve_placeholders(written));
+  }
+  const FlatKeys& keys = resolve ? resolved : written;
   json::array names;
   for (const service::PropertySource& source : sources)
     names.emplace_back(source.name);
@@ -29,14 +52,16 @@ Result<http::Response> merged_response(const service::PropertySources& sources, 
   const bool secret = std::ranges::any_of(sources, [](const auto& source) {
     return source.config->release->secret || source.config->release->shows_values;
   });
-  return json_response(200, {{"revision", service::revision_of(sources)},
-                             {"secret", secret},
-                             {"sources", std::move(names)},
-                             {"keys", std::move(values)}});
+  json::object body{{"revision", service::revision_of(sources)}, {"secret", secret}};
+  body["sources"] = std::move(names);
+  body["keys"] = std::move(values);
+  if (as) body["document"] = merged_document(document_texts(sources), *as, written, keys);
+  return json_response(200, std::move(body));
 }
 
 Task<Result<http::Response>> read_merged(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(only_query_of_read(request, {"profiles", "configs", "resolve"}));
+  CO_TRYV(only_query_of_read(request, {"profiles", "configs", "resolve", "as"}));
+  CO_TRY(const std::optional<Format> as, document_format(request));
   CO_TRY(const auto resolve, flag_of(request, "resolve"));
   service::SourcesRequest asked{.environment = request.captures.at(0),
                                 .applications = {request.captures.at(1)},
@@ -47,8 +72,10 @@ Task<Result<http::Response>> read_merged(service::Context& context, service::Cal
   CO_TRYV(service::authorise_sources(context, call, asked));
   CO_TRY(const service::PropertySources sources, co_await service::find_sources(context, call, asked));
   const bool resolves = resolve.value_or(false);
-  co_return co_await build_response(context, call, request, service::bytes_to_merge(sources, resolves),
-                                    [&] { return merged_response(sources, resolves); });
+  // A document needs the configs to be parsed again.
+  const std::uint64_t work = as ? service::kLargeResponse : service::bytes_to_merge(sources, resolves);
+  co_return co_await build_response(context, call, request, work,
+                                    [&] { return merged_response(sources, resolves, as); });
 }
 
 }  // namespace
