@@ -113,9 +113,9 @@ def recorded(name, allowed=lambda headers: True):
     return StandIn(answers, allowed)
 
 
-def nacos(configs, version=2, user=None, password=None):
+def nacos(configs, version=2, user=None, password=None, betas=None):
     """`configs`: {(group, dataId): (type, content)} of the namespace `dev`, whose id is "7f". As Nacos 2.5.1 and
-    3.0.3 answer."""
+    3.0.3 answer. `betas`: {(group, dataId): (addresses, content)}, as in the sources of their controllers."""
     token = "a.b.c"
     zero = {"quota": 200, "configCount": 0, "type": 0}
     public = {
@@ -184,6 +184,16 @@ def nacos(configs, version=2, user=None, password=None):
             ("GET", "/nacos/v1/console/namespaces"): (200, {"code": 200, "message": None, "data": namespaces}),
             ("GET", "/nacos/v1/cs/configs?search=accurate&dataId=&group=&tenant=7f&pageNo=1&pageSize=200"): (200, page),
         }
+    for group, name in configs:
+        addresses, content = (betas or {}).get((group, name), (None, None))
+        if version == 2:
+            beta = addresses and {"content": content, "betaIps": addresses}
+            path = f"/nacos/v1/cs/configs?beta=true&dataId={name}&group={group}&tenant=7f"
+            answers["GET", path] = (200, {"code": 200, "message": "query beta ok", "data": beta})
+        elif addresses:
+            rule = json.dumps({"type": "beta", "version": "1.0.0", "expr": addresses, "priority": 2147483647})
+            path = f"/nacos/v3/admin/cs/config/beta?dataId={name}&groupName={group}&namespaceId=7f"
+            answers["GET", path] = (200, {"code": 0, "data": {"content": content, "grayRule": rule}})
     return StandIn(
         answers,
         lambda headers: (

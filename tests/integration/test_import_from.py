@@ -1,6 +1,7 @@
 """import --from: configs of other products, from their exports and from running servers, which are simulated."""
 
 import base64
+import hashlib
 import io
 import json
 import zipfile
@@ -336,6 +337,28 @@ NACOS = {
     ("ORDERS", "plain"): ("text", "x"),
     ("PAY", "rates"): ("properties", "eur=1\n"),
 }
+
+
+@pytest.mark.parametrize("version", [2, 3])
+def test_a_beta_release_of_nacos_is_a_gray_release_while_it_runs(cli, admin, environment, version):
+    key = f"{environment}/ORDERS/default/shop.yml"
+    with foreign_servers.nacos(NACOS, version, betas={("ORDERS", "shop.yml"): ("10.0.0.7,127.0.0.1", "a: 2\n")}) as old:
+        assert "would start" in cli("import", environment, old.url, "--from", "nacos", "--dry-run").stderr
+        for _ in range(2):
+            cli("import", environment, old.url, "--from", "nacos")
+    [gray] = admin.get("/v1/gray", query={"prefix": f"{environment}/"}, expect=200).json()["items"]
+    assert (gray["key"], gray["name"], gray["addresses"]) == (key, "beta", ["10.0.0.7", "127.0.0.1"])
+    assert gray["md5"] == hashlib.md5(b"a: 2\n").hexdigest()
+
+    with foreign_servers.nacos(NACOS, version) as old:
+        assert "abandoned" in cli("import", environment, old.url, "--from", "nacos").stderr
+    assert admin.get("/v1/gray", query={"key": key}, expect=200).json()["items"] == []
+
+
+def test_invalid_content_of_nacos_is_imported_as_text(cli, environment):
+    with foreign_servers.nacos({("G", "a.yml"): ("yaml", "a: [\n")}) as old:
+        assert "G/a.yml is not valid yaml" in cli("import", environment, old.url, "--from", "nacos").stderr
+    assert contents(cli, environment) == {"G/default/a.yml": ("text", "a: [\n")}
 
 
 def test_encrypted_configs_of_nacos_become_secret(cli, environment, tmp_path):

@@ -292,13 +292,13 @@ def test_imports_zips_of_other_systems_and_products(cli, app, tmp_path):
         zip_of(
             tmp_path / "nacos.zip",
             {
-                "G/order-service": "pool: 5\n",
-                ".metadata.yml": "metadata:\n- {dataId: order-service, group: G, type: yaml}\n",
+                f"{app}/order-service": "pool: 5\n",
+                ".metadata.yml": f"metadata:\n- {{dataId: order-service, group: {app}, type: yaml}}\n",
             },
         ),
     )
     assert "export of Nacos" in done.stderr
-    assert configs_of(cli, f"dev/{app}/G")[f"{app}/G/order-service"][0] == "yaml"
+    assert configs_of(cli, f"dev/{app}/default")[f"{app}/default/order-service"][0] == "yaml"
 
     cli(
         "import",

@@ -314,6 +314,21 @@ TEST_F(NacosClients, AreDisconnectedWithoutAPushWhenTheirPermissionEnds) {
   EXPECT_FALSE(stays.peer->is_closed);
 }
 
+TEST_F(NacosClients, AreDisconnectedWhenAMappingChangesWhatTheyMayRead) {
+  node.user("li", {{.role = Role::viewer, .scope = {.environment = "dev"}}});
+  const std::string li = node.token("li").substr(std::string_view("Bearer ").size());
+  const auto listener = [&](std::string_view tenant) {
+    Connection client = connect();
+    ask(client, "ConfigBatchListenRequest", {{"configListenContexts", json::array{config("a", tenant)}}}, li);
+    return client;
+  };
+  Connection loses = listener("public"), gains = listener("7f"), stays = listener("dev");
+  map({{MappingKind::nacos_namespace, "public", "prod"}, {MappingKind::nacos_namespace, "7f", "dev"}});
+  node.until([&] { return loses.peer->is_closed && gains.peer->is_closed; });
+  EXPECT_THAT(loses.peer->pushed(), IsEmpty());
+  EXPECT_FALSE(stays.peer->is_closed);
+}
+
 TEST_F(NacosClients, AreNotifiedLaterIfTheyReadSlowly) {
   Connection writer = connect(), client = connect();
   listen(client, "a", "");
