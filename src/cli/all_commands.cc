@@ -35,6 +35,7 @@ constexpr Command kCommands[] = {
     {"export", add_export},
     {"apply", add_apply},
     {"import", add_import},
+    {"verify-import", add_verify_import},
     {"env", add_env},
     {"app", add_app},
     {"mapping", add_mapping},

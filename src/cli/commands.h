@@ -40,6 +40,7 @@ void add_delete(CLI::App& root, Session& session);
 void add_export(CLI::App& root, Session& session);
 void add_apply(CLI::App& root, Session& session);
 void add_import(CLI::App& root, Session& session);
+void add_verify_import(CLI::App& root, Session& session);
 
 void add_env(CLI::App& root, Session& session);
 void add_env_keys(CLI::App& env, Session& session);

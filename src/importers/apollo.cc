@@ -2,6 +2,7 @@
 // provides the released values, with the order and the comments of the items. An export contains only the items.
 #include <algorithm>
 #include <map>
+#include <memory>
 #include <set>
 
 #include <boost/json.hpp>
@@ -26,6 +27,7 @@ struct Namespace {
   bool is_public = false;                  // other applications read it as well
   std::vector<ApolloItem> items;
   std::optional<std::map<std::string, std::string>> released;  // nullopt: never released
+  bool has_gray_release = false;
 };
 
 constexpr std::string_view kApolloContent = "content";  // the only key of a namespace in another format
@@ -61,11 +63,13 @@ ImportedConfigs configs_of_apollo(const std::vector<Namespace>& namespaces, cons
   ImportedConfigs found;
   std::size_t never = 0, newer = 0;
   for (const Namespace& each : namespaces) {
+    const std::string source = fmt::format("{}+{}+{}", each.application, each.cluster, each.name);
+    if (each.has_gray_release) found.gray_releases.push_back(source);
     if (!each.released) {
       never += each.items.empty() ? 0 : 1;
       continue;
     }
-    Config config{.source = fmt::format("{}+{}+{}", each.application, each.cluster, each.name),
+    Config config{.source = source,
                   .application = each.is_public ? options.target.shared_application : each.application,
                   .cluster = each.cluster,
                   .name = each.name,
@@ -82,6 +86,8 @@ ImportedConfigs configs_of_apollo(const std::vector<Namespace>& namespaces, cons
     newer += edited ? 1 : 0;
     found.configs.push_back(std::move(config));
   }
+  if (!found.gray_releases.empty())
+    found.notes.push_back(fmt::format("gray releases, which are not imported: {}", found.gray_releases.size()));
   if (never > 0) found.notes.push_back(fmt::format("skipped namespaces without a release: {}", never));
   if (newer > 0) {
     found.notes.push_back(
@@ -124,11 +130,16 @@ class ApolloReader {
     TRY(const std::optional<json::value> service, server_.find_json("/services/admin"));
     if (service) {  // the config service, which returns the address of the admin service
       if (array_of(*service).empty()) return fail(Code::unavailable, "the config service returned no admin service");
+      is_config_service_ = true;
       TRY(server_, Server::make(text_of(array_of(*service).front(), "homepageUrl"), options_.ca_file));
       if (!options_.token.empty()) server_.add_header("Authorization", options_.token);
     }
     return of_admin_service();
   }
+
+  // Of read(): whether applications use this URL, and the public namespaces without a known owner.
+  bool is_config_service() const { return is_config_service_; }
+  const std::set<std::string>& without_owner() const { return without_owner_; }
 
  private:
   // --- the admin service, which serves one environment ---
@@ -138,14 +149,13 @@ class ApolloReader {
     for (std::size_t page = 0;; ++page) {
       TRY(const json::value applications,
           server_.get_json(fmt::format("/apps?page={}&size={}", page, kApolloPage), kApolloAccess));
-      for (const json::value& each : array_of(applications)) {
-        const std::string application = text_of(each, "appId");
-        if (is_wanted(options_, application)) TRYV(read_application(application, out));
-      }
+      for (const json::value& each : array_of(applications))
+        TRYV(read_application(text_of(each, "appId"), out));
       if (array_of(applications).size() < kApolloPage) return out;
     }
   }
 
+  // Of an application that is not selected, only the public namespaces: the selected ones may read them.
   Result<> read_application(const std::string& application, std::vector<Namespace>& out) {
     const std::string base = "/apps/" + percent_encode(application);
     TRY(const json::value own, server_.get_json(base + "/appnamespaces", kApolloAccess));
@@ -153,6 +163,8 @@ class ApolloReader {
     for (const json::value& each : array_of(own)) {
       if (flag_of(each, "isPublic", "public")) shared.insert(text_of(each, "name"));
     }
+    const bool wanted = is_wanted(options_, application);
+    if (!wanted && shared.empty()) return {};
     TRY(const json::value clusters, server_.get_json(base + "/clusters", kApolloAccess));
     for (const json::value& each : array_of(clusters)) {
       const std::string cluster = text_of(each, "name");
@@ -161,6 +173,7 @@ class ApolloReader {
       for (const json::value& one : array_of(namespaces)) {
         Namespace space{.application = application, .cluster = cluster, .name = text_of(one, "namespaceName")};
         space.is_public = shared.contains(space.name);
+        if (!wanted && !space.is_public) continue;
         const std::string path = fmt::format("{}/{}", in_cluster, percent_encode(space.name));
         TRY(const json::value items, server_.get_json(path + "/items", kApolloAccess));
         space.items = items_of(array_of(items));
@@ -171,8 +184,10 @@ class ApolloReader {
     return {};
   }
 
-  // An empty response or 404 means that there is no release.
+  // An empty response or 404 means that there is no release, or no branch with a gray release.
   Result<> read_release(const std::string& path, Namespace& space) {
+    TRY(const std::optional<std::string> branch, server_.find(path + "/branches", kApolloAccess));
+    space.has_gray_release = branch && trim(*branch).starts_with('{');
     TRY(const std::optional<std::string> text, server_.find(path + "/releases/latest", kApolloAccess));
     if (!text || trim(*text).empty()) return {};
     boost::system::error_code broken;
@@ -187,7 +202,6 @@ class ApolloReader {
     std::map<std::string, std::vector<std::pair<std::string, std::string>>> clusters;  // by environment
     for (const json::value& each : array_of(applications)) {
       const std::string application = text_of(each, "appId");
-      if (!is_wanted(options_, application)) continue;
       TRY(const json::value environments,
           server_.get_json(fmt::format("/openapi/v1/apps/{}/envclusters", percent_encode(application)), kApolloAccess));
       for (const json::value& one : array_of(environments)) {
@@ -200,7 +214,7 @@ class ApolloReader {
     std::vector<Namespace> out;
     for (const auto& [application, cluster] : clusters[environment])
       TRYV(read_cluster(environment, application, cluster, out));
-    TRYV(check_owners(out));
+    TRYV(keep_owned(out));
     return out;
   }
 
@@ -229,6 +243,7 @@ class ApolloReader {
     for (const json::value& each : array_of(namespaces)) {
       Namespace space{.application = application, .cluster = cluster, .name = text_of(each, "namespaceName")};
       space.is_public = flag_of(each, "isPublic", "public");
+      if (!space.is_public && !is_wanted(options_, application)) continue;
       const json::array& items = array_of(each, "items");
       for (std::size_t i = 0; i < items.size(); ++i) {
         space.items.push_back({.key = text_of(items[i], "key"),
@@ -241,24 +256,31 @@ class ApolloReader {
     return {};
   }
 
-  // The portal also marks namespaces as public in applications that only override some keys.
-  Result<> check_owners(const std::vector<Namespace>& all) const {
-    std::map<std::string, std::set<std::string>> owners;
+  // The portal also marks a namespace as public in applications that only override some keys. So its owner is known
+  // only if no other application has it, selected or not. Removes the others, unless a selected application has them.
+  Result<> keep_owned(std::vector<Namespace>& all) {
+    std::map<std::string, std::set<std::string>> holders;
     for (const Namespace& each : all) {
-      if (each.is_public && each.released) owners[each.name].insert(each.application);
+      if (each.is_public) holders[each.name].insert(each.application);
     }
-    for (const auto& [name, applications] : owners) {
+    for (const auto& [name, applications] : holders) {
       if (applications.size() < 2) continue;
-      return fail(Code::invalid_argument,
-                  fmt::format("the public namespace {} exists in several applications ({}), and the portal does not "
-                              "return its owner: import from the admin service instead",
-                              printable(name), printable(fmt::format("{}", fmt::join(applications, ", ")), 200)));
+      if (std::ranges::any_of(applications, [&](const std::string& each) { return is_wanted(options_, each); })) {
+        return fail(Code::invalid_argument,
+                    fmt::format("the public namespace {} exists in several applications ({}), and the portal does not "
+                                "return its owner: import from the admin service instead",
+                                printable(name), printable(fmt::format("{}", fmt::join(applications, ", ")), 200)));
+      }
+      without_owner_.insert(name);
     }
+    std::erase_if(all, [&](const Namespace& each) { return each.is_public && without_owner_.contains(each.name); });
     return {};
   }
 
   Server server_;
   const Options& options_;
+  bool is_config_service_ = false;
+  std::set<std::string> without_owner_;
 };
 
 Result<ImportedConfigs> read_apollo_export(const Options& options, std::vector<ZipEntry> files) {
@@ -305,7 +327,22 @@ Result<ImportedConfigs> read_apollo(const Options& options, std::vector<ZipEntry
   if (!options.token.empty()) server.add_header("Authorization", options.token);
   ApolloReader asker(std::move(server), options);
   TRY(const std::vector<Namespace> namespaces, asker.read());
-  return configs_of_apollo(namespaces, options);
+  ImportedConfigs found = configs_of_apollo(namespaces, options);
+  for (const std::string& name : asker.without_owner()) {
+    found.notes.push_back(fmt::format(
+        "skipped the public namespace {}, whose owner the portal does not return: import from the admin service",
+        printable(name)));
+    found.skipped.push_back({.source = name,
+                             .application = options.target.shared_application,
+                             .cluster = kDefaultCluster,
+                             .name = name,
+                             .content = {}});
+  }
+  if (asker.is_config_service()) {
+    TRY(Server config_service, Server::make(options.url, options.ca_file));
+    found.server = std::make_shared<Server>(std::move(config_service));
+  }
+  return found;
 }
 
 }  // namespace cc::importers

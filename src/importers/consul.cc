@@ -9,6 +9,7 @@
 #include "base/text/text.h"
 #include "importers/server.h"
 #include "importers/source.h"
+#include "importers/spring_files.h"
 #include "model/formats/format.h"
 #include "model/keys/flat_keys.h"
 #include "model/keys/properties_text.h"
@@ -24,10 +25,12 @@ constexpr std::string_view kConsulAccess = "use --token-file with a token that c
 
 struct Pair {
   std::string key, value;
+  std::uint64_t flags = 0;
 };
 
 // Parses [{"key","flags","value"}] of an export, or [{"Key","Value",…}] of a server. The value is Base64 or null.
-Result<std::vector<Pair>> pairs_of(const json::value& all, std::string_view key, std::string_view value) {
+Result<std::vector<Pair>> pairs_of(const json::value& all, std::string_view key, std::string_view value,
+                                   std::string_view flags) {
   std::vector<Pair> out;
   for (const json::value& each : array_of(all)) {
     std::string name = text_of(each, key);
@@ -37,7 +40,9 @@ Result<std::vector<Pair>> pairs_of(const json::value& all, std::string_view key,
                   fmt::format("not an output of `consul kv export`: entry {} has no key, or its value is not Base64",
                               out.size() + 1));
     }
-    out.push_back({.key = std::move(name), .value = *std::move(bytes)});
+    out.push_back({.key = std::move(name),
+                   .value = *std::move(bytes),
+                   .flags = parse_uint(text_of(each, flags), flags).value_or(0)});
   }
   return out;
 }
@@ -50,7 +55,7 @@ Result<std::vector<Pair>> exported_pairs(const std::vector<ZipEntry>& files) {
     if (broken || !all.is_array()) {
       return fail(Code::invalid_argument, fmt::format("{} is not an output of `consul kv export`", file.name));
     }
-    TRY(std::vector<Pair> some, pairs_of(all, "key", "value"));
+    TRY(std::vector<Pair> some, pairs_of(all, "key", "value", "flags"));
     std::ranges::move(some, std::back_inserter(out));
   }
   return out;
@@ -63,7 +68,7 @@ Result<std::vector<Pair>> pairs_of_server(const Options& options) {
   const std::string path = fmt::format("/v1/kv/{}?recurse&consistent", percent_encode(options.strip, true));
   TRY(const std::optional<json::value> all, server.find_json(path, kConsulAccess));
   if (!all) return std::vector<Pair>();
-  return pairs_of(*all, "Key", "Value");
+  return pairs_of(*all, "Key", "Value", "Flags");
 }
 
 bool is_spring_key(std::string_view key) {
@@ -82,7 +87,8 @@ Config config_of_value(const Pair& pair, std::string_view key, const ImportTarge
                 .name = std::string(named                             ? key
                                     : slash == std::string_view::npos ? ""
                                                                       : key.substr(slash + 1)),
-                .content = pair.value};
+                .content = pair.value,
+                .flags = pair.flags};
   return config;
 }
 
@@ -131,7 +137,7 @@ std::vector<Config> configs_of_spring(const std::vector<Pair>& pairs, std::size_
   }
   for (auto& [folder, all] : joined)
     out.push_back(config_of(folder, std::move(all.source), std::move(all.text), false));
-  std::ranges::move(configs_of_spring_files(std::move(files), options), std::back_inserter(out));
+  std::ranges::move(configs_of_spring_files(files, options), std::back_inserter(out));
   return out;
 }
 

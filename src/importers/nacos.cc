@@ -1,5 +1,6 @@
 // Reads configs of Nacos 1 to 3: an export, or a namespace of a running server.
 #include <algorithm>
+#include <memory>
 #include <set>
 
 #include <boost/json.hpp>
@@ -177,6 +178,9 @@ class NacosReader {
   // Of the namespace that read() has selected. The ID is never empty.
   const std::string& name() const { return name_; }
   std::string id() const { return id_or_public(id_); }
+  const std::string& tenant() const { return id_; }  // as this server names it
+
+  Server take_server() && { return std::move(server_); }
 
  private:
   static std::string id_or_public(const std::string& id) {
@@ -317,6 +321,11 @@ Result<ImportedConfigs> read_nacos(const Options& options, std::vector<ZipEntry>
   place_entries(std::move(entries), mappings, target, found);
   if (auto note = note_on_namespace(mappings, reader ? reader->id() : options.environment, target.environment))
     found.notes.push_back(*std::move(note));
+  found.nacos_namespace = options.environment.empty() ? target.environment : options.environment;
+  if (reader) {
+    found.nacos_namespace = reader->tenant();
+    found.server = std::make_shared<Server>(std::move(*reader).take_server());
+  }
   return found;
 }
 

@@ -25,6 +25,9 @@ class Server {
   // Sends this header with all later requests.
   void add_header(std::string name, std::string value);
 
+  // The path of the URL: "/nacos" or "".
+  const std::string& base() const { return base_; }
+
   // `path` begins with '/'. Returns responses with any status.
   Result<http::ClientResponse> send(std::string_view method, const std::string& path, std::string body = {},
                                     const Headers& more = {});

@@ -1,6 +1,7 @@
 #include "importers/source.h"
 
 #include <algorithm>
+#include <iterator>
 #include <set>
 
 #include <fmt/format.h>
@@ -50,9 +51,9 @@ Result<> keep_one(std::vector<Config>& configs, std::string Config::* member, co
 Result<> map_to_target(ImportedConfigs& found, const ImportTarget& target) {
   if (target.application.empty()) return {};
   if (target.application != target.shared_application) {
-    const std::size_t shared = std::erase_if(found.configs, [&](const Config& each) {  //
-      return each.application == target.shared_application;
-    });
+    const auto is_shared = [&](const Config& each) { return each.application == target.shared_application; };
+    std::ranges::copy_if(found.configs, std::back_inserter(found.skipped), is_shared);
+    const std::size_t shared = std::erase_if(found.configs, is_shared);
     if (shared > 0) {
       found.notes.push_back(fmt::format("skipped {} for all applications: to include them, import {}",
                                         shared == 1 ? "1 config" : fmt::format("{} configs", shared),

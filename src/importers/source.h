@@ -2,6 +2,8 @@
 // servers. It does not change them.
 #pragma once
 
+#include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -12,6 +14,8 @@
 #include "model/types.h"
 
 namespace cc::importers {
+
+class Server;
 
 enum class Kind { apollo, consul, nacos, spring };
 
@@ -49,6 +53,7 @@ struct Config {
   std::optional<Format> format = {};  // nullopt: determined by the name
   bool secret = false;
   std::optional<Beta> beta = {};
+  std::uint64_t flags = 0;  // Consul; they are not imported
 
   std::string path() const { return application + "/" + cluster + "/" + name; }
 };
@@ -57,6 +62,12 @@ struct ImportedConfigs {
   std::vector<Config> configs;
   std::vector<std::string> notes;  // messages for users: what was skipped, and how data were interpreted
   bool has_all_betas = false;      // a config without a beta release has none in the source
+
+  // For the verification.
+  std::vector<Config> skipped = {};             // shared configs that applications read, but that are not imported
+  std::vector<std::string> gray_releases = {};  // Apollo: the namespaces that have one
+  std::string nacos_namespace = {};             // as clients send it
+  std::shared_ptr<Server> server = {};          // the source, logged in; null unless applications read from it
 };
 
 constexpr const char* kDefaultCluster = "default";
@@ -73,13 +84,5 @@ Result<ImportedConfigs> read_spring(const Options& options, std::vector<ZipEntry
 // name. Otherwise the one with that name is selected; invalid_argument if there is none. Configs for all applications
 // are skipped with a note if the target is another application.
 Result<> map_to_target(ImportedConfigs& found, const ImportTarget& target);
-
-// The files of a Spring configuration repository:
-//   application[-PROFILE].yml          the same name in the shared application
-//   NAME[-PROFILE].yml                 application[-PROFILE].yml of application NAME
-//   NAME/FILE                          FILE of application NAME
-// A hyphen divides name and profile only where the rest shows it: NAME is a file or in `applications`, or PROFILE is
-// that of an application-PROFILE file or in `profiles`.
-std::vector<Config> configs_of_spring_files(std::vector<ZipEntry> files, const Options& options);
 
 }  // namespace cc::importers

@@ -7,7 +7,6 @@
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 #include <fmt/format.h>
-#include <fnmatch.h>
 
 #include "base/system/zip.h"
 #include "base/text/table.h"
@@ -29,6 +28,7 @@
 #include "cli/transfer/import_request.h"
 #include "cli/transfer/import_source.h"
 #include "cli/transfer/import_target.h"
+#include "cli/transfer/verify_import.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
 
@@ -47,14 +47,10 @@ Result<> name_formats(const ImportOptions& options, Tree& tree) {
       return wrong_usage(translated("--format {}: use 'PATTERN=FORMAT', such as '*.tmpl.yaml=text'", each));
     auto format = parse_format(std::string_view(each).substr(equals + 1));
     if (!format) return wrong_usage(std::move(format).error());
-    const std::string pattern = each.substr(0, equals);
+    const std::vector<std::string> pattern{each.substr(0, equals)};
     std::size_t matched = 0;
     for (const ZipEntry& entry : tree.entries) {
-      const std::string file_name = entry.name.substr(entry.name.rfind('/') + 1);
-      if (::fnmatch(pattern.c_str(), entry.name.c_str(), 0) != 0 &&
-          ::fnmatch(pattern.c_str(), file_name.c_str(), 0) != 0) {
-        continue;
-      }
+      if (!matches_any_pattern(entry.name, pattern)) continue;
       tree.listing.configs[entry.name].format = *format;
       ++matched;
     }
@@ -71,6 +67,8 @@ Result<Tree> read_tree(const ImportOptions& options, const ImportTarget& target)
   } else {
     TRY(tree, read_folder(options.from, options.selection, target));
   }
+  std::erase_if(tree.entries,
+                [&](const ZipEntry& each) { return matches_any_pattern(each.name, options.source.exclude); });
   TRYV(name_formats(options, tree));
   return tree;
 }
@@ -138,7 +136,7 @@ void tell_exceptions(const boost::json::value& outcome) {
 }
 
 Result<> print_outcome(Session& session, boost::json::value outcome, const ImportOptions& options,
-                       const std::string& diff) {
+                       const std::string& diff, const std::string& verification = {}) {
   if (options.diff) outcome.as_object()["diff"] = diff;
   print_warnings(session, outcome);
   return session.print(outcome, [&] {
@@ -158,9 +156,11 @@ Result<> print_outcome(Session& session, boost::json::value outcome, const Impor
       table.add({translated("deleted"), "", std::string(key.as_string())});
     const auto [changed, unchanged] = counts;
     if (!session.dry_run) {
-      return table.to_text() + translated_plural(changed, "published {} config from {}; {} unchanged; revision {}\n",
-                                                 "published {} configs from {}; {} unchanged; revision {}\n", changed,
-                                                 options.from, unchanged, member_text(outcome, "revision"));
+      return table.to_text() +
+             translated_plural(changed, "published {} config from {}; {} unchanged; revision {}\n",
+                               "published {} configs from {}; {} unchanged; revision {}\n", changed, options.from,
+                               unchanged, member_text(outcome, "revision")) +
+             verification;
     }
     const std::string would =
         options.change_request.empty()
@@ -173,6 +173,18 @@ Result<> print_outcome(Session& session, boost::json::value outcome, const Impor
                   options.from, unchanged);
     return printed_diff(diff) + table.to_text() + would;
   });
+}
+
+// The import stays, whatever the verification finds.
+Result<> print_verified(Session& session, boost::json::value outcome, const ImportOptions& options,
+                        const ThirdPartySource& source) {
+  Result<Verification> verification = verify_import(session, options.source, source);
+  if (verification) outcome.as_object()["verification"] = verification->json;
+  TRYV(print_outcome(session, std::move(outcome), options, "", verification ? verification->text : ""));
+  if (!verification)
+    return fail(std::move(verification).error().with_context(translated("imported, but not verified")));
+  if (verification->equal) return {};
+  return fail(Code::conflict, translated("imported, but applications may notice the move: see the differences"));
 }
 
 // Without configs that are encrypted in the other product.
@@ -205,7 +217,7 @@ Result<> find_removed(Session& session, const ImportOptions& options, const Wher
   std::size_t count = 0;
   for (const boost::json::value& each : there) {
     const std::string name = member_text(each, "key").substr(options.where.size() + 1);
-    if (files.contains(name) || is_unread(tree, name)) continue;
+    if (files.contains(name) || is_unread(tree, name) || matches_any_pattern(name, options.source.exclude)) continue;
     // Skips hidden files, except for exported ones.
     if (!options.selection.hidden && is_hidden(name) && tree.listing.find(name) == nullptr) continue;
     tree.listing.configs[name].removed = true;
@@ -220,12 +232,8 @@ Result<> find_removed(Session& session, const ImportOptions& options, const Wher
 }
 
 Result<> check_options(Session& session, const ImportOptions& options, const Where& where) {
-  if (where.environment.empty() || !where.name_prefix.empty()) {
-    return wrong_usage(
-        translated("give the target: ENVIRONMENT, ENVIRONMENT/APPLICATION or ENVIRONMENT/APPLICATION/CLUSTER"));
-  }
   const bool foreign = !options.source.kind.empty();
-  if (!foreign && (options.from.starts_with("http://") || options.from.starts_with("https://")))
+  if (!foreign && is_server_url(options.from))
     return wrong_usage(translated("give the product of this server: --from apollo, consul, nacos or spring"));
   if (foreign && options.prune) return wrong_usage(translated("--prune cannot be used with --from"));
   if (options.from.empty()) return wrong_usage(translated("give the source: a folder, a file that ends in .zip, or -"));
@@ -233,6 +241,7 @@ Result<> check_options(Session& session, const ImportOptions& options, const Whe
     return wrong_usage(translated("--by-application requires a whole environment"));
   if (options.prune && (options.drafts || options.by_application || !options.selection.include.empty()))
     return wrong_usage(translated("--prune cannot be used with --draft, --include and --by-application"));
+  if (options.verify) TRYV(check_verifiable(options.source, options.from));
   if (session.dry_run) TRYV(session.get_json("/v1/environments/" + percent_encode(where.environment)));
   return {};
 }
@@ -280,20 +289,22 @@ Result<> import_configs(Session& session, ImportOptions options) {
     options.where.pop_back();
   const bool proposes = !options.change_request.empty(), only_checks = session.dry_run;
   session.dry_run = session.dry_run || options.diff || proposes;
-  TRY(Where where, parse_where(options.where));
+  TRY(Where where, parse_import_where(options.where));
   TRYV(check_options(session, options, where));
   if (!where.application.empty())
     TRYV(confirm_new_application(session, {where.environment, where.application, where.cluster, ""}));
   Tree tree;
   Sources sources;
   std::optional<Betas> betas;
+  ThirdPartySource source;
   if (options.source.kind.empty()) {
     TRYV(renew_revisions(session, options.from));
     TRY(tree, read_tree(options, import_target_of(session, where)));
     tell_what_was_read(tree);
   } else {
-    TRY(ThirdPartyConfigs foreign,
+    TRY(source,
         read_third_party(options.source, options.from, options.selection.include, import_target_of(session, where)));
+    TRY(ThirdPartyConfigs foreign, configs_to_import(source));
     tree = std::move(foreign.tree);
     sources = std::move(foreign.sources);
     betas = std::move(foreign.betas);
@@ -334,6 +345,7 @@ Result<> import_configs(Session& session, ImportOptions options) {
   const Result<> refusal = proposes      ? check_request(session, request)
                            : only_checks ? check_refusal(outcome)
                                          : Result<>();
+  if (options.verify && with_betas) return print_verified(session, std::move(outcome), options, source);
   TRYV(print_outcome(session, std::move(outcome), options, diff));
   return refusal ? with_betas : refusal;
 }
@@ -348,6 +360,12 @@ Result<> apply_folder(Session& session, ImportOptions options) {
     options.where = std::filesystem::weakly_canonical(std::filesystem::absolute(options.from)).filename().string();
   options.diff = session.dry_run;
   return import_configs(session, std::move(options));
+}
+
+void add_file_options(CLI::App& command, ImportOptions& options) {
+  command.add_flag("--hidden", options.selection.hidden, "Include hidden files; exported ones are always included");
+  command.add_option("--format", options.formats, "Format of files whose names match; may be repeated")
+      ->type_name("'*.tmpl=text'");
 }
 
 }  // namespace
@@ -368,6 +386,9 @@ void add_apply(CLI::App& root, Session& session) {
       ->type_name("TEXT");
   command->add_flag("--prune", options->prune, "Delete configs that are not in the folder; asks for confirmation");
   command->add_flag("--force", options->force, "Also overwrite changes since the export");
+  add_file_options(*command, *options);
+  command->add_option("--exclude", options->source.exclude, "Exclude this name in the source; may be repeated")
+      ->type_name("'*.md'");
   command
       ->add_option("--change-request", options->change_request,
                    "Open a change request with this title instead of publishing, or update the open one")
@@ -398,9 +419,7 @@ void add_import(CLI::App& root, Session& session) {
       ->type_name("DIR|ZIP|URL");
   command->add_option("-m,--message", options->message, "Reason, for the history")->type_name("TEXT");
   command->add_option("--include", options->selection.include, "Only files whose names match")->type_name("'*.yml'");
-  command->add_flag("--hidden", options->selection.hidden, "Include hidden files; exported ones are always included");
-  command->add_option("--format", options->formats, "Format of files whose names match; may be repeated")
-      ->type_name("'*.tmpl=text'");
+  add_file_options(*command, *options);
   command->add_flag("--force", options->force,
                     "Also overwrite changes since the export, and replace content with empty files");
   command->add_flag("--prune", options->prune,
@@ -416,6 +435,9 @@ void add_import(CLI::App& root, Session& session) {
   command->get_option("--emergency")->excludes("--draft");
   add_yes(*command, session);
   add_dry_run(*command, session);
+  command->add_flag("--verify", options->verify, "Then compare what applications read, as verify-import does")
+      ->needs("--from")
+      ->excludes("--draft", "--diff", "--dry-run");
   command->footer(examples({
       "config-center import dev ./dev                                  files application/cluster/name",
       "config-center import dev/shop shop.zip -m \"from the old center\"   files cluster/name",

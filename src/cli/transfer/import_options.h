@@ -16,6 +16,7 @@ struct ImportOptions {
   std::vector<std::string> formats;  // "PATTERN=FORMAT"
   SourceOption source;
   bool by_application = false, in_parts = false, force = false, diff = false, drafts = false, prune = false;
+  bool verify = false;
 };
 
 // The name of each config in the other product, by its name in the tree. Empty for a tree in the format of export.

@@ -29,10 +29,6 @@ Kind kind_of(const std::string& name) {
   return name == "nacos" ? Kind::nacos : Kind::spring;
 }
 
-bool is_url(std::string_view text) {
-  return text.starts_with("http://") || text.starts_with("https://");
-}
-
 Result<std::string> token_of(const SourceOption& option) {
   if (!option.token_file.empty()) {
     TRY(const std::string text, read_file(option.token_file));
@@ -61,13 +57,6 @@ Result<std::vector<ZipEntry>> read_export(const SourceOption& option, const std:
   return std::move(tree.entries);
 }
 
-bool matches_any(const importers::Config& config, const std::vector<std::string>& patterns) {
-  return std::ranges::any_of(patterns, [&](const std::string& pattern) {
-    return ::fnmatch(pattern.c_str(), config.source.c_str(), 0) == 0 ||
-           ::fnmatch(pattern.c_str(), config.name.substr(config.name.rfind('/') + 1).c_str(), 0) == 0;
-  });
-}
-
 // The reason why a config cannot be imported; empty: it can.
 std::string fault_of(const importers::Config& config, const std::string& environment,
                      const std::map<std::string, std::string>& before) {
@@ -80,12 +69,34 @@ std::string fault_of(const importers::Config& config, const std::string& environ
   return same == before.end() ? "" : translated("would become {}, like {}", config.path(), same->second);
 }
 
-Result<ThirdPartyConfigs> checked(importers::ImportedConfigs found, const std::string& environment) {
+}  // namespace
+
+bool is_server_url(std::string_view text) {
+  return text.starts_with("http://") || text.starts_with("https://");
+}
+
+bool matches_any_pattern(const std::string& path, const std::vector<std::string>& patterns) {
+  return std::ranges::any_of(patterns, [&](const std::string& pattern) {
+    return ::fnmatch(pattern.c_str(), path.c_str(), 0) == 0 ||
+           ::fnmatch(pattern.c_str(), path.substr(path.rfind('/') + 1).c_str(), 0) == 0;
+  });
+}
+
+bool ThirdPartySource::selects(const std::string& source, const std::string& name) const {
+  const auto matches = [&](const std::vector<std::string>& patterns) {
+    return matches_any_pattern(source, patterns) || matches_any_pattern(name, patterns);
+  };
+  return !matches(exclude) && (include.empty() || matches(include));
+}
+
+Result<ThirdPartyConfigs> configs_to_import(const ThirdPartySource& source) {
+  const importers::ImportedConfigs& found = source.found;
+  const std::string& environment = source.options.target.environment;
   ThirdPartyConfigs out;
   if (found.has_all_betas) out.betas.emplace();
   std::string faults;
   std::size_t count = 0;
-  for (importers::Config& each : found.configs) {
+  for (const importers::Config& each : found.configs) {
     const std::string fault = fault_of(each, environment, out.sources);
     if (!fault.empty()) {
       ++count;
@@ -96,9 +107,9 @@ Result<ThirdPartyConfigs> checked(importers::ImportedConfigs found, const std::s
     if (each.format || each.secret)
       out.tree.listing.configs[path] = {.format = each.format.value_or(format_of_name(each.name)),
                                         .secret = each.secret};
-    if (out.betas && each.beta) out.betas->emplace(path, *std::move(each.beta));
-    out.sources.emplace(path, std::move(each.source));
-    out.tree.entries.push_back({.name = path, .content = std::move(each.content)});
+    if (out.betas && each.beta) out.betas->emplace(path, *each.beta);
+    out.sources.emplace(path, each.source);
+    out.tree.entries.push_back({.name = path, .content = each.content});
   }
   if (count == 0) return out;
   return fail(Code::invalid_argument,
@@ -108,20 +119,20 @@ Result<ThirdPartyConfigs> checked(importers::ImportedConfigs found, const std::s
                   faults);
 }
 
-}  // namespace
-
 void add_source_options(CLI::App& command, SourceOption& option) {
+  CLI::Option* const from =
+      command
+          .add_option("--from", option.kind,
+                      "Product of the source: apollo, consul, nacos or spring. With it, the source can also be the URL "
+                      "of a running server")
+          ->check(one_of({"apollo", "consul", "nacos", "spring"}))
+          ->type_name("PRODUCT");
+  command.add_option("--exclude", option.exclude, "Exclude this name in the source; may be repeated")
+      ->type_name("'*.tmp'");
   const auto add = [&](const char* name, auto& value, const char* type, const char* meaning) {
-    return command.add_option(name, value, meaning)->type_name(type)->group(kGroup);
+    return command.add_option(name, value, meaning)->type_name(type)->group(kGroup)->needs(from);
   };
-  command
-      .add_option("--from", option.kind,
-                  "Product of the source: apollo, consul, nacos or spring. With it, the source can also be the URL of "
-                  "a running server")
-      ->check(one_of({"apollo", "consul", "nacos", "spring"}))
-      ->type_name("PRODUCT");
   add("--application", option.applications, "NAME", "Only this application of the source; may be repeated");
-  add("--exclude", option.exclude, "'*.tmp'", "Exclude this name in the source; may be repeated");
   add("--source-environment", option.environment, "NAME",
       "Environment of Apollo or namespace of Nacos; default: the name of the target environment");
   add("--profile", option.profiles, "NAME", "Also this profile of a Spring server; may be repeated");
@@ -139,11 +150,15 @@ void add_source_options(CLI::App& command, SourceOption& option) {
   add("--password-file", option.password.file, "FILE", "Read the password of --user from a file");
   add("--token-file", option.token_file, "FILE", "Read a token for the running server from a file");
   add("--source-ca-file", option.ca_file, "FILE", "PEM file with CA certificates for the running server");
+  add("--source-server", option.server, "URL",
+      "To verify: Spring's server or Apollo's config service, if applications do not read from the source");
+  add("--source-secrets-file", option.secrets_file, "FILE",
+      "To verify: the access keys of Apollo's applications, as lines APPLICATION=SECRET");
 }
 
-Result<ThirdPartyConfigs> read_third_party(const SourceOption& option, const std::string& from,
-                                           const std::string& include, const ImportTarget& target) {
-  importers::Options options{.url = is_url(from) ? from : "",
+Result<ThirdPartySource> read_third_party(const SourceOption& option, const std::string& from,
+                                          const std::string& include, const ImportTarget& target) {
+  importers::Options options{.url = is_server_url(from) ? from : "",
                              .target = target,
                              .environment = option.environment,
                              .applications = option.applications,
@@ -162,24 +177,26 @@ Result<ThirdPartyConfigs> read_third_party(const SourceOption& option, const std
   std::vector<ZipEntry> files;
   if (options.url.empty()) {
     TRY(files, read_export(option, from, notes));
-  } else {
+  }
+  if (!options.url.empty() || !option.server.empty()) {
     TRY(options.token, token_of(option));
     if (!option.user.empty()) {
       TRY(options.password, password_of(option.password, translated("Password of {}: ", option.user), false));
     }
   }
-  importers::ImportedConfigs found;
+  ThirdPartySource source{.kind = kind_of(option.kind), .options = std::move(options), .exclude = option.exclude};
+  if (!include.empty()) source.include.push_back(include);
+  importers::ImportedConfigs& found = source.found;
   {
     const Waiting waiting(translated("reading {}", visible(from)));
-    TRY(found, importers::read_source(kind_of(option.kind), options, std::move(files)));
+    TRY(found, importers::read_source(source.kind, source.options, std::move(files)));
   }
-  std::erase_if(found.configs, [&](const importers::Config& each) {
-    return matches_any(each, option.exclude) || (!include.empty() && !matches_any(each, {include}));
-  });
+  source.excluded = std::erase_if(
+      found.configs, [&](const importers::Config& each) { return !source.selects(each.source, each.name); });
   notes.insert(notes.end(), found.notes.begin(), found.notes.end());
   for (const std::string& note : notes)
     fmt::print(stderr, "{}\n", visible(translated_report("error", note)));
-  return checked(std::move(found), target.environment);
+  return source;
 }
 
 }  // namespace cc::cli

@@ -4,12 +4,14 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/result.h"
 #include "cli/transfer/config_folder.h"
 #include "cli/transfer/import_betas.h"
 #include "cli/users/password_option.h"
+#include "importers/source.h"
 
 namespace CLI {
 class App;
@@ -23,9 +25,31 @@ struct SourceOption {
   std::vector<std::string> applications, profiles, exclude;
   std::string user, token_file, ca_file;
   PasswordOption password;
+  std::string server, secrets_file;  // for the verification
 };
 
 void add_source_options(CLI::App& command, SourceOption& option);
+
+bool is_server_url(std::string_view text);
+// Whether a pattern of the shell matches the path or its last part.
+bool matches_any_pattern(const std::string& path, const std::vector<std::string>& patterns);
+
+// What was read from another product.
+struct ThirdPartySource {
+  importers::Kind kind{};
+  importers::Options options{};
+  std::vector<std::string> include{}, exclude{};  // patterns; no `include`: all
+  importers::ImportedConfigs found{};             // only the selected configs
+  std::size_t excluded = 0;                       // number of the others
+
+  // Whether the patterns select a config that has these names.
+  bool selects(const std::string& source, const std::string& name) const;
+  bool selects(const ConfigKey& key) const { return selects(key.application + "/" + key.name, key.name); }
+};
+
+// `from`: a folder, a file, "-", or the URL of a running server. Prints notes to standard error.
+Result<ThirdPartySource> read_third_party(const SourceOption& option, const std::string& from,
+                                          const std::string& include, const ImportTarget& target);
 
 struct ThirdPartyConfigs {
   Tree tree;                                   // names are application/cluster/name
@@ -33,9 +57,7 @@ struct ThirdPartyConfigs {
   std::optional<Betas> betas = {};             // nullopt if the source does not tell them
 };
 
-// `from`: a folder, a file, "-", or the URL of a running server. An error contains all configs without a valid key,
-// with advice.
-Result<ThirdPartyConfigs> read_third_party(const SourceOption& option, const std::string& from,
-                                           const std::string& include, const ImportTarget& target);
+// An error contains all configs without a valid key, with advice.
+Result<ThirdPartyConfigs> configs_to_import(const ThirdPartySource& source);
 
 }  // namespace cc::cli

@@ -4,6 +4,7 @@
 
 #include <boost/json.hpp>
 
+#include "cli/translated.h"
 #include "cli/yaml.h"
 
 namespace cc::cli {
@@ -21,6 +22,13 @@ Result<NameMappings> fetch_mappings(Session& session) {
 }
 
 }  // namespace
+
+Result<Where> parse_import_where(std::string_view text) {
+  TRY(Where where, parse_where(text));
+  if (!where.environment.empty() && where.name_prefix.empty()) return where;
+  return wrong_usage(
+      translated("give the target: ENVIRONMENT, ENVIRONMENT/APPLICATION or ENVIRONMENT/APPLICATION/CLUSTER"));
+}
 
 ImportTarget import_target_of(Session& session, const Where& where) {
   return {.environment = where.environment,
