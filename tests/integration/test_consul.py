@@ -143,6 +143,13 @@ def test_empty_body_and_form_replace_nothing(node, consul, admin, folder):
     assert admin.read(key).body == b""
 
 
+def test_a_setting_allows_empty_values(make_node):
+    node = make_node(protocols_consul_allow_empty="true")
+    consul = Consul(node, log_in(node).token)
+    assert [consul.put("dev/shop/default/a", value) for value in ("1", "")] == [True, True]
+    assert consul.value("dev/shop/default/a") == ""
+
+
 def test_accepts_a_large_value_with_the_token_header_of_consul(consul, folder):
     value = "x" * 1_000_000
     assert consul.put(folder + "large.txt", value) is True
