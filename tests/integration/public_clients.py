@@ -73,14 +73,15 @@ def python(folder, *packages):
 
 
 @functools.cache
-def _class_path(clients, *properties):
+def class_path(pom, *properties):
+    """Downloads the dependencies of this pom.xml, and returns their class path."""
     with tempfile.NamedTemporaryFile() as file:
         run(
             "mvn",
             "-B",
             "-q",
             "-f",
-            TESTS / f"{clients}_clients/pom.xml",
+            pom,
             *properties,
             f"-Dmdep.outputFile={file.name}",
             "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:build-classpath",
@@ -93,7 +94,7 @@ def java(folder, clients, source, *properties):
     """Compiles the class of this file in `folder`, with the dependencies of the pom.xml of `clients` ("apollo",
     "spring"). Returns the command line without the class and its arguments."""
     need("javac", "mvn")
-    libraries = _class_path(clients, *properties)
+    libraries = class_path(TESTS / f"{clients}_clients/pom.xml", *properties)
     run(
         "javac",
         *(f"-J{option}" for option in FOR_SHORT_RUNS),

@@ -1,6 +1,7 @@
 """The protocol of Spring Cloud Config as its clients use it. Its real client runs in test_protocol_clients.py."""
 
 import base64
+import json
 
 import pytest
 
@@ -84,7 +85,7 @@ def test_response_matches_the_real_server(spring, publish, app):
         "propertySources": [
             {
                 "name": f"dev/{app}/default/application.yml",
-                "source": {"server.port": "8080", "hosts[0]": "a", "hosts[1]": "你", "none": ""},
+                "source": {"server.port": 8080, "hosts[0]": "a", "hosts[1]": "你", "none": ""},
             }
         ],
     }
@@ -129,14 +130,14 @@ def test_reads_all_formats_with_keys_in_the_order_of_spring_boot(spring, publish
         publish(name, content)
     endings = [name.rsplit(".", 1)[1] for name in spring.names(f"/{app}/default")]
     assert endings == ["properties", "yml", "yaml", "json", "toml"]
-    assert {source["a"] for _, source in spring.sources(f"/{app}/default")} == {"1"}
+    assert {source["a"] for _, source in spring.sources(f"/{app}/default")} == {"1", 1}
 
 
 def test_repeated_names_count_once(spring, publish, app):
     publish("application-dev.yml", "".join(f"key{number}: dev\n" for number in range(1000)))  # merged on a worker
     publish("application-eu.yml", "key0: eu\n")
-    assert spring.sources(f"/{app},{app}/dev,eu,dev") == spring.sources(f"/{app}/eu,dev")
-    assert spring.get(f"/{app}-dev,eu,dev.json").json()["key0"] == "dev"
+    assert spring.sources(f"/{app},{app}/dev,eu,dev") == spring.sources(f"/{app}/dev,eu")
+    assert spring.get(f"/{app}-dev,eu,dev.json").json()["key0"] == "eu"
 
 
 def test_label_is_a_cluster(spring, publish, admin, app):
@@ -161,10 +162,55 @@ def test_documents_of_a_config_are_one_source_but_for_those_of_some_profiles(spr
         f"a: 1\nhosts: [x, y]\n---\na: 2\nhosts: [z]\n---\n{condition}: '!dev'\na: 3\n---\n{condition}: dev & eu\na: 4\n",
     )
     name = f"{app}/default/application.yml"
-    always = (name, {"a": "2", "hosts[0]": "z"})
-    assert spring.sources(f"/{app}/default") == [(name + " (document #2)", {condition: "!dev", "a": "3"}), always]
+    always = (name, {"a": 2, "hosts[0]": "z"})
+    assert spring.sources(f"/{app}/default") == [(name + " (document #2)", {condition: "!dev", "a": 3}), always]
     assert spring.sources(f"/{app}/dev") == [always]
-    assert spring.sources(f"/{app}/dev,eu") == [(name + " (document #3)", {condition: "dev & eu", "a": "4"}), always]
+    assert spring.sources(f"/{app}/dev,eu") == [(name + " (document #3)", {condition: "dev & eu", "a": 4}), always]
+
+
+def test_numbers_and_booleans_keep_their_types(spring, publish, app):
+    publish("application.yml", "y: [off, 010, 0.5, '7', .inf, 123456789012345678901234]\n")
+    publish("application.json", '{"j": [true, 1.5]}')
+    publish("application.toml", "t = [false, 3]\n")
+    publish("application.properties", "p=5\n")
+    expected = {
+        "j": [True, 1.5],
+        "p": ["5"],
+        "t": [False, 3],
+        "y": [False, 8, 0.5, "7", "Infinity", 123456789012345678901234],
+    }
+    found = {next(iter(source))[0]: list(source.values()) for _, source in spring.sources(f"/{app}/default")}
+    assert json.dumps(found, sort_keys=True) == json.dumps(expected)
+    merged = spring.get(f"/{app}-default.json").json()
+    assert json.dumps(merged, sort_keys=True) == json.dumps(expected | {"p": "5"})
+
+
+def test_old_profile_key_is_a_condition(spring, publish, app):
+    publish("application.yml", "db: local\n---\nspring.profiles: dev\ndb: d\n---\nspring: {profiles: prod}\ndb: p\n")
+    assert [source for _, source in spring.sources(f"/{app}/dev")] == [{"db": "d"}, {"db": "local"}]
+
+
+def test_follows_included_profiles_groups_and_imports(spring, publish, shared, app):
+    publish("application.yml", "spring: {profiles: {include: mq, group.prod: db}, config.import: log.yml}\n")
+    for name in ("application-mq.yml", "application-db.yml", "application-eu.yml"):
+        publish(name, "a: 1\n")
+    publish("log.yml", "a: 1\n", of="all")
+    assert spring.names(f"/{app}/prod") == [
+        f"{app}/default/application-mq.yml",
+        f"{app}/default/application-db.yml",
+        "all/default/log.yml",
+        f"{app}/default/application.yml",
+        "all/default/application.yml",
+    ]
+    publish("application-eu.yml", "spring.profiles.include: db\n")
+    assert "application-eu.yml" in spring.get(f"/{app}/eu", expect=400).json()["message"]
+
+
+def test_refuses_requests_that_it_would_misunderstand(spring, publish, app):
+    publish("application.yml", "a: 1\n")
+    assert "send-all-labels" in spring.get(f"/{app}/dev/default,north", expect=400).json()["message"]
+    spring.get(f"/{app}-dev.yml?resolvePlaceholders=never", expect=400)
+    spring.get("/default/shop.yml", expect=404)
 
 
 def test_configs_without_keys_remain_empty_sources(spring, publish, admin, app):
@@ -178,7 +224,7 @@ def test_configs_without_keys_remain_empty_sources(spring, publish, admin, app):
     sources = [(one["name"], one["source"]) for one in spring.get(f"/{app}/dev/north").json()["propertySources"]]
     assert [source for source in sources if f"/{app}/" in source[0]] == [
         (f"dev/{app}/default/application-dev.yml", {}),
-        (f"dev/{app}/north/application.yml", {"a": "4"}),
+        (f"dev/{app}/north/application.yml", {"a": 4}),
         (f"dev/{app}/default/application.properties", {}),
         (f"dev/{app}/default/application.yml", {}),
     ]
@@ -232,6 +278,16 @@ def test_returns_a_config_as_published(spring, publish, app):
     publish("ssl/ca.txt", "pem")
     assert spring.get(f"/{app}/default/default/ssl/ca.txt").text == "pem"
     spring.get(f"/{app}/default/default/none.xml", expect=404)
+
+
+def test_replaces_placeholders_in_a_plain_file(spring, publish, app):
+    publish("application-dev.yml", "port: 80\n")
+    publish("nginx.conf", text := "${port} ${host:db} ${uri} \\${port}")
+    path = f"/{app}/dev/default/nginx.conf"
+    assert spring.get(path).text == "80 db ${uri} ${port}"
+    assert spring.get(path + "?resolvePlaceholders=false").text == text
+    assert spring.get(path, Accept="application/octet-stream").text == text
+    assert spring.get(f"/{app}/dev/default/{app}.yml").text == "port: 80\n", "its name in a repository"
 
 
 # --- credentials ---

@@ -242,6 +242,8 @@ class SourceSelector {
   Result<> check_document(const SourceNode& node) const {
     const FlatDocument& document = *node.selected.document;
     if (auto valid = check_profile_expressions(document); !valid) return fail(error_in(node, std::move(valid).error()));
+    if (std::ranges::any_of(document.on_profile, [](const std::string& one) { return one.contains("${"); }))
+      return fail(error_in(node, {.message = "A profile expression has a placeholder. Write the profiles instead"}));
     const bool includes = std::ranges::any_of(document.directives,
                                               [](const FlatKey& one) { return without_index(one.key) == kIncludeKey; });
     if (!includes || !(node.for_profile || (!profiles_known_ && !is_active(node)))) return {};
