@@ -132,6 +132,15 @@ Task<Result<http::Response>> read_environment(service::Context& context, http::R
 
 // --- the same as one file ---
 
+// Spring's server replaces placeholders in the text of YAML, so `port: ${PORT:80}` becomes a number.
+void type_replaced_values(FlatKeys& resolved, const FlatKeys& written) {
+  for (std::size_t i = 0; i < resolved.size(); ++i) {
+    FlatKey& one = resolved[i];
+    if (one.value == written[i].value || !is_literal_value(one.value)) continue;
+    one.type = one.value == "true" || one.value == "false" ? ValueType::boolean : ValueType::number;
+  }
+}
+
 Task<Result<http::Response>> read_merged(service::Context& context, http::Request& request, SourcesRequest asked,
                                          std::string_view format) {
   CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
@@ -141,7 +150,9 @@ Task<Result<http::Response>> read_merged(service::Context& context, http::Reques
   const auto build = [&]() -> Result<http::Response> {
     FlatKeys keys = service::merged_keys(sources);
     if (resolves) {
-      TRY(keys, resolve_placeholders(keys));
+      TRY(FlatKeys resolved, resolve_placeholders(keys));
+      if (format != "json") type_replaced_values(resolved, keys);
+      keys = std::move(resolved);
     }
     if (format == "json") return http::Response::json(200, nested_json(keys));
     return http::Response::text(200, format == "properties" ? properties_text(keys) : nested_yaml(keys));

@@ -116,6 +116,7 @@ FindKey finder_of(const FlatKeys& keys) {
 
 struct NestedNode {
   std::optional<std::string_view> value;  // nullopt for a list or a map
+  bool is_text = true;                    // of a value
   bool is_list = false;
   std::uint64_t place = 0;
   std::vector<std::pair<std::string, std::unique_ptr<NestedNode>>> items;
@@ -151,8 +152,8 @@ std::vector<KeyPart> parts_of_key(std::string_view key) {
 }
 
 // Returns false, and changes nothing, if the key conflicts with an existing one.
-bool put_nested(NestedNode& root, std::string_view key, std::string_view value, std::uint64_t place) {
-  const std::vector<KeyPart> parts = parts_of_key(key);
+bool put_nested(NestedNode& root, const FlatKey& one, std::uint64_t place) {
+  const std::vector<KeyPart> parts = parts_of_key(one.key);
   if (parts.empty() || parts.size() > kMostLevels) return false;
   NestedNode* at = &root;
   std::size_t known = 0;
@@ -174,14 +175,16 @@ bool put_nested(NestedNode& root, std::string_view key, std::string_view value, 
     at = made.get();
     at->place = place;
   }
-  at->value = value;
+  at->value = one.value;
+  at->is_text = one.type == ValueType::text;
   return true;
 }
 
 void add_nested(NestedNode& root, const FlatKey& one, std::uint64_t place = 0) {
-  if (put_nested(root, one.key, one.value, place)) return;
+  if (put_nested(root, one, place)) return;
   NestedNode& made = *root.items.emplace_back(one.key, std::make_unique<NestedNode>()).second;
   made.value = one.value;
+  made.is_text = one.type == ValueType::text;
   made.place = place;
 }
 
@@ -200,13 +203,13 @@ TreePtr tree_of_nested(const NestedNode& node) {
   return std::make_shared<const TreeNode>(std::move(out));
 }
 
-std::string json_scalar(std::string_view text) {
-  return is_literal_value(text) ? std::string(text) : boost::json::serialize(boost::json::value(text));
+bool is_unquoted(const NestedNode& node) {
+  return !node.is_text && is_literal_value(*node.value);
 }
 
 void append_json(std::string& out, const NestedNode& node) {
   if (node.value) {
-    out += json_scalar(*node.value);
+    out += is_unquoted(node) ? std::string(*node.value) : boost::json::serialize(boost::json::value(*node.value));
     return;
   }
   out += node.is_list ? '[' : '{';
@@ -219,16 +222,12 @@ void append_json(std::string& out, const NestedNode& node) {
   out += node.is_list ? ']' : '}';
 }
 
-std::string yaml_scalar(std::string_view text) {
-  return is_literal_value(text) ? std::string(text) : yaml_string(text);
-}
-
 void append_yaml(std::string& out, const NestedNode& node, std::size_t depth) {
   for (const auto& [name, item] : node.items) {
     out.append(2 * depth, ' ');
-    out += node.is_list ? "-" : yaml_scalar(name) + ":";
+    out += node.is_list ? "-" : yaml_string(name) + ":";
     if (item->value) {
-      out += " " + yaml_scalar(*item->value) + "\n";
+      out += " " + (is_unquoted(*item) ? std::string(*item->value) : yaml_string(*item->value)) + "\n";
     } else {
       out += '\n';
       append_yaml(out, *item, depth + 1);

@@ -26,6 +26,7 @@ Result<std::string> resolve_placeholders_in(std::string_view text, const FlatKey
 // {"server.hosts[0]":"a"}
 std::string flat_json(const FlatKeys& keys);
 // Converts server.hosts[0]=a to {"server":{"hosts":["a"]}}. Keys that conflict with each other stay flat.
+// Numbers and booleans keep their types; all other values are texts.
 std::string nested_json(const FlatKeys& keys);
 std::string nested_yaml(const FlatKeys& keys);
 
