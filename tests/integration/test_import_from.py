@@ -89,6 +89,27 @@ def test_repeated_import_keeps_later_changes(cli, admin, environment, tmp_path):
     assert "published 0 configs" in cli(*write(a="2", b="2", c="2")).stdout
 
 
+@pytest.mark.parametrize("name", ["shop.txt", "cipher-aes-secret"])
+def test_the_cluster_knows_what_was_imported_whatever_the_path_of_the_source(cli, admin, environment, tmp_path, name):
+    def export(file, **more):
+        (tmp_path / file).write_bytes(packed({f"G/{each}": text for each, text in {name: "there", **more}.items()}))
+        return "import", environment, tmp_path / file, "--from", "nacos"
+
+    key = f"{environment}/G/default"
+    cli(*export("monday.zip", gone="1"))
+    admin.publish(f"{key}/{name}", b"changed here")
+    admin.delete(f"/v1/configs/{key}/gone")
+    assert set(cli.json(*export("friday.zip", gone="1"))["kept"]) == {f"{key}/gone", f"{key}/{name}"}
+    assert cli("get", f"{key}/{name}").stdout.strip() == "changed here"
+
+    admin.publish(f"{key}/own", b"made here")
+    assert f"{key}/own" in cli(*export("sunday.zip", own="other"), expect=1).stderr
+    assert "+other" in cli(*export("sunday.zip", own="other"), "--diff").stdout
+    cli(*export("sunday.zip", own="made here"))
+    cli(*export("sunday.zip", own="other"))
+    assert cli("get", f"{key}/own").stdout.strip() == "other", "it counts as imported since it was found equal"
+
+
 def test_export_of_consul_is_listed_before_the_import(cli, environment, tmp_path):
     export = tmp_path / "kv.json"
     export.write_text(
@@ -252,6 +273,27 @@ def test_reads_releases_of_a_running_apollo_in_order_with_comments(cli, environm
         done = cli("import", environment, server.url, "--from", "apollo", "--token-file", tmp_path / "token")
     assert "1 of 4 have unreleased changes" in done.stderr
     assert contents(cli, environment) == APOLLO_HERE
+
+
+def test_owner_of_a_public_namespace_is_sought_in_all_applications_of_the_portal(cli, environment):
+    def portal(**applications):
+        answers = {("GET", "/openapi/v1/apps"): (200, [{"appId": name} for name in applications])}
+        for name, namespaces in applications.items():
+            path = f"/openapi/v1/envs/DEV/apps/{name}/clusters/default/namespaces"
+            answers["GET", f"/openapi/v1/apps/{name}/envclusters"] = 200, [{"env": "DEV", "clusters": ["default"]}]
+            answers["GET", path] = 200, [{"namespaceName": each, "isPublic": "." in each} for each in namespaces]
+            for each in namespaces:
+                answers["GET", f"{path}/{each}/releases/latest"] = 200, {"configurations": {"of": name}}
+        return foreign_servers.StandIn(answers)
+
+    with portal(base=["application", "T.common", "T.alone"], shop=["T.common"], pay=["application"]) as server:
+        source = "import", environment, server.url, "--from", "apollo", "--application"
+        assert "T.common exists in several applications (base, shop)" in cli(*source, "shop", expect=1).stderr
+        assert "skipped the public namespace T.common" in cli(*source, "pay").stderr
+    assert contents(cli, environment) == {
+        "application/default/T.alone.properties": ("properties", "of=base\n"),
+        "pay/default/application.properties": ("properties", "of=pay\n"),
+    }
 
 
 @pytest.mark.parametrize("how", [(), ("--from", "apollo")], ids=["recognised", "named"])

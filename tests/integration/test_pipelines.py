@@ -166,3 +166,14 @@ def test_published_changes_of_an_exported_folder_are_no_conflict(cli, admin, mak
     file.write_text("a: 3\n")
     cli("export", where, folder)
     assert file.read_text() == "a: 4\n", "a file that was published is not an edited one"
+
+
+def test_apply_includes_hidden_files_and_leaves_excluded_ones_alone(command, admin, app, tmp_path):
+    command.variables["CONFIG_CENTER_TOKEN"] = admin.token
+    folder = tmp_path / "git"
+    (folder / "default").mkdir(parents=True)
+    (folder / "default/.env").write_text("A=1\n")
+    (folder / "README.md").write_text("not in a cluster\n")
+    admin.publish(f"dev/{app}/default/notes.md", b"made here")
+    command("apply", folder, "--to", f"dev/{app}", "--hidden", "--exclude", "*.md", "--prune", "--yes")
+    assert [each["key"].rpartition("/")[2] for each in command.json("list", f"dev/{app}")] == [".env", "notes.md"]

@@ -177,7 +177,15 @@ ReleasePtr find_file(const service::Context& context, const service::Call& call,
   for (const std::string& application : applications) {
     if (ReleasePtr release = find(application, file)) return release;
   }
-  for (const std::string& application : asked.applications) {
+  // Spring's server gives every file to every application. Here the caller must be allowed to read its owner.
+  std::vector<std::string> owners = asked.applications;
+  const std::string_view stem = file.substr(0, std::min(file.rfind('.'), context.limits.name));
+  for (std::size_t end = stem.size(); end != 0 && end != std::string_view::npos; end = stem.rfind('-', end - 1)) {
+    std::string owner(stem.substr(0, end));
+    if (!owner.contains('/') && call.caller->may(Permission::read, asked.environment, owner))
+      owners.push_back(std::move(owner));
+  }
+  for (const std::string& application : owners) {
     const auto config = config_of_file(file, application);
     if (ReleasePtr release = config ? find(application, *config) : nullptr) return release;
   }
