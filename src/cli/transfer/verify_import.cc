@@ -1,7 +1,6 @@
 #include "cli/transfer/verify_import.h"
 
 #include <algorithm>
-#include <chrono>
 #include <map>
 #include <memory>
 #include <set>
@@ -11,6 +10,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/clock.h"
 #include "base/system/file.h"
 #include "base/text/table.h"
 #include "base/text/text.h"
@@ -51,8 +51,7 @@ importers::Headers apollo_signature(const ApolloSecrets& secrets, const importer
                                     const ClientRead& read) {
   const auto secret = secrets.find(read.application);
   if (secret == secrets.end()) return {};
-  const auto now = std::chrono::floor<std::chrono::milliseconds>(std::chrono::system_clock::now());
-  const std::string timestamp = std::to_string(now.time_since_epoch().count());
+  const std::string timestamp = std::to_string(SystemClock().wall().time_since_epoch().count());
   const std::string signature = identity::sign_target(secret->second, timestamp, server.base() + read.old_target);
   return {{"Authorization", fmt::format("Apollo {}:{}", read.application, signature)}, {"Timestamp", timestamp}};
 }
