@@ -4,6 +4,8 @@
 #include <fmt/ranges.h>
 #include <gmock/gmock.h>
 
+#include "model/formats/format.h"
+
 namespace cc::lint {
 namespace {
 
@@ -64,6 +66,31 @@ TEST(LintCheck, ReportsAllChangedValuesForAGivenParser) {
   EXPECT_THAT(codes(Format::yaml, "p:\n  /api/**: x\n  \"[/api]\": y\n  my_key-1: z\n", spring),
               ElementsAre("2:3 spring-key"));
   EXPECT_THAT(codes(Format::yaml, "p:\n  /api/**: x\n"), IsEmpty());
+}
+
+TEST(LintCheck, RefusesYamlThatOnlyOurParserAcceptsAndKeepsItReadable) {
+  for (const auto& [content, wanted] : std::initializer_list<std::pair<std::string_view, std::string>>{
+           {"text: \"it\\'s\"\n", "1:10 yaml-escape"},
+           {"hosts:\n&all\n- a\n", "2:1 yaml-not-indented"},
+           {"pool: &p\n!!map\n  size: 1\n", "2:1 yaml-not-indented"},
+           {"-\n name:\n shop\n-\n - b\n", "3:2 yaml-not-indented"},
+           {"a: 1\n&b ", "2:1 yaml-not-indented"},
+           {"a: 1\n: b: c\n", "2:3 yaml-nested-on-line"},
+           {"a: {b: : c}\n", "1:8 yaml-nested-on-line"},
+           {"password: !x^y\n", "1:11 yaml-tag-name"},
+           {"%TAG !a! tag:a,2026:\n--- !a!b\nc: 1\n--- !a!b\nc: 2\n", "4:5 yaml-tag-handle"}}) {
+    EXPECT_THAT(codes(Format::yaml, content), testing::Contains(wanted)) << content;
+    EXPECT_EQ(verdict_of(check(Format::yaml, content, named({"go-yaml"}))), Verdict::refuse) << content;
+    EXPECT_TRUE(check_format(Format::yaml, content)) << content;
+  }
+}
+
+TEST(LintCheck, AcceptsYamlThatLooksLikeAForbiddenStructure) {
+  for (const std::string_view content :
+       {"a: \"\\\\'\"\nb: '\\'\n", "hosts: &all\n- a\n", "hosts:\n  &all\n- a\n", "a: !!map\n  &k b:\n   c\n",
+        "a: !!str\n&k b: 1\n", "- !\n- a\n", "a:\n|\n text\n", "? a\n: b: c\n", "?\n: b: c\n", "? a\n:\n b\n",
+        "a: [b: c, {d: &e {f: g}}]\n", "a: [!b c,!d e]\n", "%TAG !a! tag:a,2026:\n# b\n\n--- !a!b\nc: 1\n", "? !a "})
+    EXPECT_NE(verdict_of(check(Format::yaml, content)), Verdict::refuse) << content;
 }
 
 TEST(LintCheck, KnowsVersionsOfParsers) {

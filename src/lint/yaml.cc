@@ -13,6 +13,7 @@
 #include "lint/tool_files.h"
 #include "lint/yaml_plain_scalar.h"
 #include "lint/yaml_rules.h"
+#include "lint/yaml_structure.h"
 #include "lint/yaml_tagged_scalar.h"
 #include "lint/yaml_tags.h"
 #include "lint/yaml_text_scan.h"
@@ -55,6 +56,7 @@ class Linter : public YamlVisitor {
   void document(std::size_t offset) override {
     if (++documents_ == 2) second_document_ = offset;
     anchors_.clear();
+    tags_.document(offset);
     same_properties();
     same_values_.clear();
   }
@@ -80,6 +82,7 @@ class Linter : public YamlVisitor {
     const std::size_t at =
         has_properties && node.kind != Kind::null ? skip_properties(content_, node.offset) : node.offset;
     last_is_block_ = false;
+    structure_.node(node, has_properties);
     if (open_.empty()) {
       root(node, at);
     } else if (open_.size() == 1 && !open_[0].is_map && open_[0].items == 0) {
@@ -116,7 +119,10 @@ class Linter : public YamlVisitor {
     if (is_merged && node.kind == Kind::list) open_.back().is_merged = true;
   }
 
-  void end() override { open_.pop_back(); }
+  void end() override {
+    open_.pop_back();
+    structure_.end();
+  }
 
   void finish() {
     same_properties();
@@ -234,6 +240,8 @@ class Linter : public YamlVisitor {
       const std::string_view rest = source.substr(i);
       if (rest.starts_with("\\/")) {
         problems_.add(kEscapedSlash, at + i, Replacement{at + i, 2, "/"});
+      } else if (rest.starts_with("\\'")) {
+        problems_.add(kEscapedApostrophe, at + i, Replacement{at + i, 2, "'"});
       } else if (const std::optional<char32_t> character = character_of_halves(rest)) {
         std::string utf8;
         append_utf8(utf8, *character);
@@ -303,7 +311,7 @@ class Linter : public YamlVisitor {
     }
     // The value begins after the colon of the key.
     std::size_t at = key_offset_;
-    if (content_[at] == '"' || content_[at] == '\'') at = end_of_quoted(content_, at);
+    if (at < content_.size() && (content_[at] == '"' || content_[at] == '\'')) at = end_of_quoted(content_, at);
     const std::size_t line_end = std::min(content_.find_first_of("\r\n", at), content_.size());
     for (; at < line_end; ++at) {
       if (content_[at] == ':' && (at + 1 == line_end || content_[at + 1] == ' ' || content_[at + 1] == '\t')) break;
@@ -397,6 +405,7 @@ class Linter : public YamlVisitor {
 
   Problems& problems_;
   std::string_view content_;
+  YamlStructureLint structure_{problems_};
   YamlTagLint tags_{problems_};
   YamlValueLint values_{problems_};
   bool has_blanks_;  // whitespace that parsers treat differently, such as tabs

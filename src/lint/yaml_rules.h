@@ -119,6 +119,8 @@ inline const Rule kIndentation{"yaml-indentation",
                                "indent it",
                                {{"js-yaml", "refused", {5, 0}}}};
 inline const Rule kEscapedSlash{"yaml-escaped-slash", "escape \\/", "write /", {{"spring-boot"}, {"go-yaml"}}};
+inline const Rule kEscapedApostrophe{
+    "yaml-escape", "escape \\', which YAML does not have", "write '", {}, Severity::error};
 inline const Rule kSurrogates{
     "yaml-surrogates", "one character as two escapes", "write the character", {{"go-yaml"}, {"serde_yaml"}}};
 inline const Rule kTightComment{"yaml-tight-comment",

@@ -5,7 +5,9 @@
 
 #include <fmt/format.h>
 
+#include "base/text/text.h"
 #include "lint/yaml_tagged_scalar.h"
+#include "lint/yaml_text_scan.h"
 
 namespace cc::lint {
 namespace {
@@ -47,6 +49,17 @@ YamlTagLint::YamlTagLint(Problems& problems)
       content_(problems.content()),
       is_named_(std::ranges::any_of(problems.readers(), &ClientParser::is_named)) {}
 
+void YamlTagLint::document(std::size_t offset) {
+  // Only comments can be between a directive and its document.
+  std::string_view before = content_.substr(0, offset), line;
+  do {
+    before = before.substr(0, before.find_last_not_of(" \t\r\n") + 1);
+    line = before.substr(before.size() - column_of(before, before.size()));
+    before.remove_suffix(line.size());
+  } while (trim(line).starts_with('#'));
+  has_directive_ = line.starts_with('%');
+}
+
 // The tag as written, at `at` or after the anchor.
 std::string_view YamlTagLint::tag_source(std::size_t at) const {
   at = std::min(content_.find('!', at), content_.size());
@@ -58,8 +71,11 @@ bool YamlTagLint::has_wrong_name(const YamlNode& node) {
   const std::string_view source = tag_source(node.offset);
   if (source.starts_with("!<")) return false;
   const auto is_wrong = [](char c) { return static_cast<signed char>(c) < 0 || std::string_view("[]{}").contains(c); };
-  const bool is_open = node.tag.starts_with('!') && node.tag.find('!', 1) != std::string_view::npos;
-  if (std::ranges::any_of(source, is_wrong)) {
+  // yaml-cpp applies the %TAG of one document to the following ones.
+  const std::string_view name = source.substr(0, node.is_in_flow ? source.find(',') : std::string_view::npos);
+  const bool is_open = (node.tag.starts_with('!') && node.tag.find('!', 1) != std::string_view::npos) ||
+                       (!has_directive_ && !name.starts_with("!!") && name.find('!', 1) != std::string_view::npos);
+  if (std::ranges::any_of(source, is_wrong) || name.find_first_of("\\\"|^`<>") != std::string_view::npos) {
     problems_.add(kTagName, node.offset);
   } else if (is_open) {
     problems_.add(kTagHandle, node.offset);

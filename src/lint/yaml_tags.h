@@ -14,6 +14,7 @@ class YamlTagLint {
  public:
   explicit YamlTagLint(Problems& problems);
 
+  void document(std::size_t offset);
   void node(const YamlNode& node);  // requires: it has a tag
   void finish();                    // must be called after the last node
 
@@ -25,6 +26,7 @@ class YamlTagLint {
   Problems& problems_;
   std::string_view content_;
   bool is_named_;
+  bool has_directive_ = false;            // of the current document
   std::size_t tags_ = 0, first_tag_ = 0;  // number of tags with a value
   std::vector<std::size_t> empty_tags_;
 };
