@@ -50,7 +50,7 @@ groups:
           runbook_url: /docs/runbooks.html#postgresnoprimary
 
       - alert: PostgresTwoPrimaries
-        expr: count by (job) (pg_settings_in_hot_standby == 0) > 1
+        expr: count by (job) (pg_settings_in_hot_standby == 0 unless on (job, instance) (up == 0 or pg_up == 0)) > 1
         for: 1m
         labels:
           severity: critical

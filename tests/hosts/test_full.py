@@ -268,8 +268,10 @@ def test_drill_passes_changes_no_data_and_is_repaired_without_the_operator(shop)
     def revision():
         return json.loads(shop.request("GET", "/v1/cluster?consistency=strong")[1])["revision"]
 
+    # The reload drops an alert. In a new installation, that is the majority for a minute.
     shorten = """cp -a /etc/prometheus /run/prometheus.before
-        sed -i -E 's/^( *for:) .*/\\1 15s/; s/^( *(scrape|evaluation)_interval:) .*/\\1 5s/' /etc/prometheus/{prometheus.yml,rules/*}
+        sed -i -E '/alert: PrometheusNotificationsDropped/,/for:/! s/^( *for:) .*/\\1 15s/' /etc/prometheus/rules/*
+        sed -i -E 's/^( *(scrape|evaluation)_interval:) .*/\\1 5s/' /etc/prometheus/prometheus.yml
         systemctl reload prometheus"""
     restore = (
         "cp -a /run/prometheus.before/. /etc/prometheus; rm -r /run/prometheus.before; systemctl reload prometheus"

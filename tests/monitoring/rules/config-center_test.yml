@@ -84,6 +84,14 @@ tests:
       - {series: 'config_center_raft_role{job="config-center", instance="10.0.0.22:8849", host="app2", role="follower"}', values: '1x12'}
     alert_rule_test:
       - {eval_time: 10m, alertname: ConfigCenterTwoLeaders, exp_alerts: []}
+  - name: 'ConfigCenterTwoLeaders is silent: the last value of a leader that died while Prometheus restarted'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_raft_role{job="config-center", instance="10.0.0.21:8849", host="app1", role="leader"}', values: '1x6'}
+      - {series: 'up{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '1x6 0x5'}
+      - {series: 'config_center_raft_role{job="config-center", instance="10.0.0.22:8849", host="app2", role="leader"}', values: '0x6 1x5'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: ConfigCenterTwoLeaders, exp_alerts: []}
   - name: 'ConfigCenterQuorumAtRisk fires: two of three voters'
     interval: 1m
     input_series:

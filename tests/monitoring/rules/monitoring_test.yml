@@ -105,6 +105,8 @@ tests:
     interval: 1m
     input_series:
       - {series: 'prometheus_notifications_dropped_total{job="prometheus", instance="10.0.0.51:9090", host="monitor1"}', values: '0+1x22'}
+      - {series: 'prometheus_notifications_sent_total{job="prometheus", instance="10.0.0.51:9090", host="monitor1"}', values: '0+1x22'}
+      - {series: 'prometheus_notifications_errors_total{job="prometheus", instance="10.0.0.51:9090", host="monitor1"}', values: '0+1x22'}
     alert_rule_test:
       - eval_time: 20m
         alertname: PrometheusNotificationsDropped
@@ -114,10 +116,12 @@ tests:
               summary: 'Prometheus on monitor1 has dropped 10 alerts'
               description: 'Alertmanager does not respond, or is too slow. These alerts were not sent.'
               runbook_url: '/docs/runbooks.html#prometheusnotificationsdropped'
-  - name: 'PrometheusNotificationsDropped is silent: none since long ago'
+  - name: 'PrometheusNotificationsDropped is silent: two reloads of Prometheus'
     interval: 1m
     input_series:
-      - {series: 'prometheus_notifications_dropped_total{job="prometheus", instance="10.0.0.51:9090", host="monitor1"}', values: '7x22'}
+      - {series: 'prometheus_notifications_dropped_total{job="prometheus", instance="10.0.0.51:9090", host="monitor1"}', values: '0x11 1x1 2x9'}
+      - {series: 'prometheus_notifications_sent_total{job="prometheus", instance="10.0.0.51:9090", host="monitor1"}', values: '0+1x22'}
+      - {series: 'prometheus_notifications_errors_total{job="prometheus", instance="10.0.0.51:9090", host="monitor1"}', values: '0x22'}
     alert_rule_test:
       - {eval_time: 20m, alertname: PrometheusNotificationsDropped, exp_alerts: []}
   - name: 'AlertmanagerReloadFailed fires: it was refused'

@@ -37,7 +37,8 @@ groups:
           runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#configcenternoleader"
 
       - alert: ConfigCenterTwoLeaders
-        expr: sum by (job) (config_center_raft_role{role="leader"}) > 1
+        # If a target goes down while Prometheus restarts, its last values stay for five minutes.
+        expr: sum by (job) (config_center_raft_role{role="leader"} unless on (job, instance) up == 0) > 1
         for: 1m
         labels:
           severity: critical

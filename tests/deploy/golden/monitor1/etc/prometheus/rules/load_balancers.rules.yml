@@ -62,7 +62,7 @@ groups:
           runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#virtualaddressnowhere"
 
       - alert: VirtualAddressTwice
-        expr: sum by (job, address) (config_center_virtual_address_held) > 1
+        expr: sum by (job, address) (config_center_virtual_address_held unless on (job, instance) up == 0) > 1
         for: 1m
         labels:
           severity: critical

@@ -54,7 +54,7 @@ groups:
           runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#postgresnoprimary"
 
       - alert: PostgresTwoPrimaries
-        expr: count by (job) (pg_settings_in_hot_standby == 0) > 1
+        expr: count by (job) (pg_settings_in_hot_standby == 0 unless on (job, instance) (up == 0 or pg_up == 0)) > 1
         for: 1m
         labels:
           severity: critical

@@ -63,7 +63,11 @@ groups:
           runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#prometheusnoalertmanager"
 
       - alert: PrometheusNotificationsDropped
-        expr: sum by (job, host, instance) (increase(prometheus_notifications_dropped_total[10m])) > 0
+        # More are dropped than delivered. Each start and reload of Prometheus drops a few, which it sends again.
+        expr: >-
+          sum by (job, host, instance) (increase(prometheus_notifications_dropped_total[10m]))
+            > sum by (job, host, instance) (
+              increase(prometheus_notifications_sent_total[10m]) - increase(prometheus_notifications_errors_total[10m]))
         for: 5m
         labels:
           severity: critical

@@ -57,7 +57,7 @@ groups:
           runbook_url: "https://localhost:8848/docs/runbooks.html#virtualaddressnowhere"
 
       - alert: VirtualAddressTwice
-        expr: sum by (job, address) (config_center_virtual_address_held) > 1
+        expr: sum by (job, address) (config_center_virtual_address_held unless on (job, instance) up == 0) > 1
         for: 1m
         labels:
           severity: critical
