@@ -4,7 +4,7 @@
   <artifactId>nacos-admin-clients</artifactId>
   <version>1</version>
   <properties>
-    <nacos.version>3.2.1</nacos.version>
+    <nacos.version>3.1.0</nacos.version>
   </properties>
   <dependencies>
     <dependency>
