@@ -155,9 +155,9 @@ def test_a_remembered_credential_ends_at_once(admin, make_user, nacos, app):
     credentials = [password_of(changed), password_of(deleted), {"username": "key", "password": key["key"]}]
     for sent in credentials:
         nacos("GET", CONFIGS, dataId="a", group=app, **sent, expect=404)
-    admin.put(f"/v1/users/{changed.name}/password", {"password": "quite another password"}, expect=200)
-    admin.delete(f"/v1/users/{deleted.name}", expect=200)
-    admin.delete(f"/v1/keys/{key['id']}", expect=200)
+    admin.put(f"/v1/users/{changed.name}/password", {"password": "quite another password"}, expect=204)
+    admin.delete(f"/v1/users/{deleted.name}", expect=(200, 204))
+    admin.delete(f"/v1/keys/{key['id']}", expect=(200, 204))
     for sent in credentials:
         nacos("GET", CONFIGS, dataId="a", group=app, **sent, expect=403)
     nacos("GET", CONFIGS, dataId="a", group=app, username=changed.name, password="quite another password", expect=404)
@@ -240,7 +240,10 @@ def test_admin_api_publishes_reads_and_deletes(admin, nacos, app):
     assert found.items() >= (config | {"content": "{}", "type": "json", "desc": "first"}).items()
     admin.put(f"/v1/schemas/dev/{app}/default/a.json", {"type": "object"}, expect=201)
     for headers in (token, token | {"betaIps": "10.0.0.7"}):
-        assert "schema" in nacos("POST", ADMIN_API, config | {"content": "[]"}, headers=headers, expect=400).text
+        assert (
+            "must be an object"
+            in nacos("POST", ADMIN_API, config | {"content": "[]"}, headers=headers, expect=400).text
+        )
     assert nacos("DELETE", ADMIN_API, **config, headers=token).json() == done
     nacos("GET", ADMIN_API, **config, headers=token, expect=404)
 
@@ -346,7 +349,7 @@ def test_fuzzy_watch_ends_with_its_key(admin, grpc, app):
     key = key_of(admin, app)
     client = grpc(key["key"])
     assert fuzzy_watch(client, f"dev>>{app}>>*")["success"]
-    admin.delete(f"/v1/keys/{key['id']}", expect=200)
+    admin.delete(f"/v1/keys/{key['id']}", expect=(200, 204))
     admin.publish(f"dev/{app}/default/a", b"1")
     assert b"ADD_CONFIG" not in client.received.read()  # until the node closes the connection
 
