@@ -7,7 +7,7 @@ import pytest
 FOLDER = pathlib.Path("/usr/local/lib/config-center-stack")
 
 
-def programs_of(package):
+def programs_of(package, subfolder="bin"):
     """The folder with the programs of a package in a file tests/*/packages.txt."""
     [(suite, pinned)] = [
         (file.parent.name, line)
@@ -15,7 +15,7 @@ def programs_of(package):
         for line in file.read_text().splitlines()
         if line.startswith(f"{package}=")
     ]
-    folder = FOLDER / pinned.replace("=", "-") / "bin"
+    folder = FOLDER / pinned.replace("=", "-") / subfolder
     if not folder.is_dir():
         pytest.fail(f"{pinned} is not installed: script/bootstrap {suite}")
     return folder

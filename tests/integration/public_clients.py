@@ -93,8 +93,13 @@ def class_path(pom, *properties):
 def java(folder, clients, source, *properties):
     """Compiles the class of this file in `folder`, with the dependencies of the pom.xml of `clients` ("apollo",
     "spring"). Returns the command line without the class and its arguments."""
+    return java_with_pom(folder, TESTS / f"{clients}_clients/pom.xml", [source], *properties)
+
+
+def java_with_pom(folder, pom, sources, *properties):
+    """Like java(), for any pom.xml and several files."""
     need("javac", "mvn")
-    libraries = class_path(TESTS / f"{clients}_clients/pom.xml", *properties)
+    libraries = class_path(pom, *properties)
     run(
         "javac",
         *(f"-J{option}" for option in FOR_SHORT_RUNS),
@@ -106,6 +111,6 @@ def java(folder, clients, source, *properties):
         libraries,
         "-d",
         folder,
-        source,
+        *sources,
     )
     return ["java", *FOR_SHORT_RUNS, "-Xmx256m", "-Dfile.encoding=UTF-8", "-cp", f"{folder}:{libraries}"]

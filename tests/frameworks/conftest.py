@@ -1,0 +1,95 @@
+"""Unchanged frameworks and tools, set up as their own manuals say, as clients of a node: script/test --frameworks."""
+
+import contextlib
+import functools
+import itertools
+import pathlib
+import shutil
+import sys
+
+sys.path.append(str(pathlib.Path(__file__).parent.parent / "integration"))
+
+import pytest
+
+import public_clients
+from center import Center
+from programs import Jvm, Program
+from reports import pytest_runtest_makereport  # noqa: F401 (a hook)
+
+HERE = pathlib.Path(__file__).resolve().parent
+
+
+@pytest.fixture
+def closing():
+    """closing(process) → the process, which is closed at the end of the test."""
+    with contextlib.ExitStack() as stack:
+        yield lambda process: stack.enter_context(contextlib.closing(process))
+
+
+@pytest.fixture
+def folders(tmp_path):
+    return (tmp_path / f"process{number}" for number in itertools.count())
+
+
+@pytest.fixture
+def make_center(closing, folders):
+    """make_center(**settings) → a Center of this test alone."""
+    return lambda **settings: closing(Center(next(folders), **settings)).start()
+
+
+@pytest.fixture
+def center(make_center):
+    return make_center()
+
+
+@pytest.fixture
+def start(closing, folders):
+    """start(*command, **variables) → a running Program."""
+    return lambda *command, **variables: closing(Program(next(folders), command, variables))
+
+
+@pytest.fixture(scope="session")
+def java(tmp_path_factory):
+    """java("dubbo") → the command line for the classes of this folder of jvm/."""
+
+    @functools.cache
+    def compiled(name):
+        source, classes = HERE / "jvm" / name, tmp_path_factory.mktemp(name)
+        if (source / "META-INF").is_dir():
+            shutil.copytree(source / "META-INF", classes / "META-INF")
+        return public_clients.java_with_pom(
+            classes, source / "pom.xml", [HERE / "jvm/Probe.java", source / "Main.java"]
+        )
+
+    return compiled
+
+
+@pytest.fixture
+def start_jvm(java, closing, folders):
+    """start_jvm("dubbo", system_properties, *arguments) → a Jvm whose application has started, unless must_start is
+    off."""
+
+    def start(name, properties, *arguments, must_start=True):
+        jvm = closing(Jvm(next(folders), java(name), properties, arguments))
+        jvm.outcome = jvm.line()
+        assert jvm.outcome == "started" or not must_start
+        return jvm
+
+    return start
+
+
+@pytest.fixture(scope="session")
+def npm(tmp_path_factory):
+    """A copy of the folder node/, with the packages that its programs need."""
+    folder = tmp_path_factory.mktemp("npm") / "node"
+    shutil.copytree(HERE / "node", folder)
+    public_clients.run(
+        "npm", "install", "--silent", "--no-audit", "--no-fund", "--prefer-offline", "--maxsockets=4", cwd=folder
+    )
+    return folder
+
+
+@pytest.fixture(scope="session")
+def python(tmp_path_factory):
+    """An interpreter with the packages that the programs in python/ need."""
+    return public_clients.python(tmp_path_factory.mktemp("python"), "-r", HERE / "python/requirements.txt")

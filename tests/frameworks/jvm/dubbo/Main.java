@@ -1,0 +1,67 @@
+package frameworks;
+
+import java.util.*;
+import org.apache.dubbo.common.URL;
+import org.apache.dubbo.common.config.ConfigurationUtils;
+import org.apache.dubbo.config.*;
+import org.apache.dubbo.config.bootstrap.DubboBootstrap;
+import org.apache.dubbo.registry.client.*;
+import org.apache.dubbo.rpc.model.ApplicationModel;
+
+/** A provider of one service, set up by the system properties dubbo.*. Its first word is the version of the service. */
+public class Main extends Probe {
+  public interface Greeter {
+    String greet(String name);
+  }
+
+  /**
+   * A registry that keeps nothing, in the place of ZooKeeper or another Nacos. Dubbo reports metadata only when it
+   * has one.
+   */
+  public static class Memory extends AbstractServiceDiscoveryFactory {
+    protected ServiceDiscovery createDiscovery(URL url) {
+      return new AbstractServiceDiscovery(applicationModel, url) {
+        protected void doRegister(ServiceInstance instance) {}
+        protected void doUnregister(ServiceInstance instance) {}
+        protected void doDestroy() {}
+        public Set<String> getServices() {
+          return Set.of();
+        }
+        public List<ServiceInstance> getInstances(String name) {
+          return List.of();
+        }
+      };
+    }
+  }
+
+  private final ServiceConfig<Greeter> service = new ServiceConfig<>();
+  private volatile String rule;
+
+  protected void start(String[] words) {
+    service.setInterface(Greeter.class);
+    service.setRef(name -> "hello " + name);
+    if (words.length > 0)
+      service.setVersion(words[0]);
+    DubboBootstrap.getInstance().service(service).start();
+  }
+
+  protected Object answer(String[] question) {
+    ApplicationModel model = DubboBootstrap.getInstance().getApplicationModel();
+    switch (question[0]) {
+      case "exported":
+        return service.getExportedUrls().get(0).getParameter(question[1]);
+      case "follow": // as Dubbo's routers follow their rules
+        model.modelEnvironment().getDynamicConfiguration().get().addListener(
+            question[1], "dubbo", event -> rule = event.getChangeType() + " " + event.getContent());
+        return "following";
+      case "rule":
+        return rule;
+      default:
+        return ConfigurationUtils.getProperty(model, question[0]);
+    }
+  }
+
+  public static void main(String[] words) throws Exception {
+    new Main().serve(words);
+  }
+}

@@ -1,0 +1,59 @@
+"""The public YAML test suite. We follow the specification wherever PyYAML and libyaml agree with it. SnakeYAML,
+go-yaml and serde_yaml are derived from these two."""
+
+import json
+import subprocess
+
+import pytest
+import yaml
+
+from node import BINARY, environment
+from public_clients import run
+
+# Valid, and accepted by both, but not by yaml-cpp, which reads the values here.
+NOT_READ = {
+    "652Z-0": "{?a: b}",
+    "HM87-1": "[?a]",
+    "8KB6-0": "a key of two lines without a value, between braces",
+    "9BXH-0": "the same in quotation marks",
+    "XLQ9-0": "a line of an unquoted text that begins with %",
+}
+
+
+def readers_of(text):
+    """How many of the two accept the syntax."""
+    count = 0
+    for loader in yaml.SafeLoader, yaml.CSafeLoader:
+        try:
+            list(yaml.parse(text, loader))
+            count += 1
+        except yaml.YAMLError:
+            pass
+    return count
+
+
+@pytest.fixture(scope="module")
+def cases(npm, tmp_path_factory):
+    """By name: whether it is valid, its readers, and whether `lint` refuses it, as a publish would."""
+    cases, folder = json.loads(run("node", npm / "yaml_cases.mjs")), tmp_path_factory.mktemp("yaml")
+    for name, case in cases.items():
+        (folder / name).write_bytes(case["yaml"].encode())
+    command = [BINARY, "lint", "--format", "yaml", "-o", "json", *cases]
+    linted = subprocess.run(command, cwd=folder, env=environment(folder), stdout=subprocess.PIPE)
+    for case, line in zip(cases.values(), linted.stdout.splitlines(), strict=True):
+        case.update(readers=readers_of(case["yaml"]), refused=json.loads(line)["verdict"] == "refuse")
+    assert len(cases) == 402
+    return cases
+
+
+def names(cases, **wanted):
+    return {name for name, case in cases.items() if wanted.items() <= case.items()}
+
+
+def test_refuses_what_the_specification_and_both_parsers_refuse(cases):
+    assert len(names(cases, valid=False, readers=0)) > 70
+    assert names(cases, valid=False, readers=0, refused=False) == set()
+
+
+def test_accepts_what_the_specification_and_both_parsers_accept(cases):
+    assert names(cases, valid=True, readers=2, refused=True) == NOT_READ.keys()
