@@ -34,7 +34,7 @@ PLACEHOLDERS = [
     "${host:${UNSET}}",
     "${${zone:host}:none}",
     "${UNSET:{a}}",
-    "x${host",
+    "x$ {host}",
     "$host {port}",
     r"\${host}",
 ]

@@ -5,6 +5,7 @@ CONFIG_CENTER_TEST_REQUESTS sets the number of generated requests, and CC_SEED r
 The server reads one folder for each label. Its Git backend does the same after a checkout, which only costs time."""
 
 import collections
+import concurrent.futures
 import http.client
 import io
 import itertools
@@ -23,7 +24,7 @@ import yaml
 
 from client import Client, log_in
 from node import Node, free_port, wait_until
-from public_clients import class_path, need
+from public_clients import FOR_SHORT_RUNS, class_path, need
 from spring_repositories import APPLICATIONS, Repository
 
 REQUESTS = int(os.environ.get("CONFIG_CENTER_TEST_REQUESTS", "10000"))
@@ -88,7 +89,8 @@ def servers(tmp_path_factory):
         "spring.cloud.config.server.native.default-label": "main",
         "spring.cloud.config.server.native.add-label-locations": "false",
     }
-    command = ["java", "-Xmx256m", "-Dfile.encoding=UTF-8", "-cp", class_path(HERE / "spring_server/pom.xml")]
+    command = [shutil.which("java"), *FOR_SHORT_RUNS, "-Xms256m", "-Xmx256m", "-Dfile.encoding=UTF-8"]
+    command += ["-cp", class_path(HERE / "spring_server/pom.xml")]
     command += ["org.springframework.cloud.config.server.ConfigServerApplication"]
     command += [f"--{name}={value}" for name, value in settings.items()]
     original = Client(types.SimpleNamespace(host="127.0.0.1", port=port), checked=False)
@@ -102,7 +104,8 @@ def servers(tmp_path_factory):
 
     node = Node(folder / "node")
     with open(folder / "log", "w") as log:
-        process = subprocess.Popen(command, cwd=folder, stdout=log, stderr=log)
+        # The server looks for placeholders and profiles in its variables, too.
+        process = subprocess.Popen(command, cwd=folder, env={}, stdout=log, stderr=log)
     try:
         wait_until(is_ready, "Spring's server responds", seconds=300)
         yield Servers(folder / "repository", original, node.start())
@@ -110,6 +113,12 @@ def servers(tmp_path_factory):
         process.kill()
         process.wait()
         node.close()
+
+
+@pytest.fixture
+def pool():
+    with concurrent.futures.ThreadPoolExecutor(4) as threads:
+        yield threads
 
 
 # --- what a response means ---
@@ -164,15 +173,15 @@ def files_of(sources, is_ours):
 # --- tests ---
 
 
-def test_generated_requests_get_the_same_responses(servers):
+def test_generated_requests_get_the_same_responses(servers, pool):
     seed = int(os.environ.get("CC_SEED", random.randrange(2**32)))
     kinds, differences = collections.Counter(), []
     for number in range(max(1, REQUESTS // REQUESTS_PER_REPOSITORY)):
         repository = Repository(random.Random(seed + number))
         servers.load(repository.branches)
-        for _ in range(REQUESTS_PER_REPOSITORY):
-            path, accept = repository.request()
-            theirs, ours = servers.ask(path, accept)
+        requests = [repository.request() for _ in range(REQUESTS_PER_REPOSITORY)]
+        answers = pool.map(lambda request: servers.ask(*request), requests)
+        for (path, accept), (theirs, ours) in zip(requests, answers, strict=True):
             kinds[theirs[0]] += 1
             if theirs != ours:
                 differences.append(f"CC_SEED={seed + number} {path} ({accept})\nSpring: {theirs}\nnode:   {ours}")
