@@ -1,0 +1,61 @@
+"""Imports repositories, and verifies them against Spring Cloud Config Server.
+
+CONFIG_CENTER_TEST_REPOSITORIES names a folder with more repositories, such as clones of public ones."""
+
+import os
+import pathlib
+import shutil
+
+import pytest
+
+from command import Command
+from test_spring import servers  # noqa: F401 (a fixture)
+
+FILES = {
+    "application.yml": "region: eu\nhosts: [a, b, c]\n---\nspring.config.activate.on-profile: cloud\nregion: us\n",
+    "application.json": '{"region": "not a key"}',
+    "order.yml": "port: 8001\nsecure: false\nhosts: [x]\nspring.config.import: common.yml\n",
+    "order-default.properties": "pool=5\n",
+    "order-worker.yml": "port: 8002\n",
+    "order-worker-dev.yml": "ratio: 0.5\n",
+    "common.yml": "timeout: 3\n",
+    "field-mapping.json": '{"port": ${port:0}}',
+    "logback-dev.xml": "<level>debug</level>",
+    "sql/init.sql": "SELECT 1;\n",
+}
+MORE = os.environ.get("CONFIG_CENTER_TEST_REPOSITORIES")
+
+
+def migrate(servers, home, fill):  # noqa: F811
+    """Returns the command line, and its arguments for the repository that `fill` writes."""
+    servers.load({"main": {}})
+    servers.admin.put(f"/v1/environments/{servers.environment}-moved", {}, expect=201)
+    fill(servers.folder / "main")
+    cli = Command(home, servers.admin.node, CONFIG_CENTER_TOKEN=servers.admin.token)
+    source = f"{servers.environment}-moved", servers.folder / "main", "--from", "spring", "--label", "main"
+    return cli, (*source, "--source-server", f"http://127.0.0.1:{servers.original.node.port}")
+
+
+def test_import_is_verified_until_the_old_server_changes(servers, tmp_path):  # noqa: F811
+    def fill(folder):
+        for name, content in FILES.items():
+            (folder / name).parent.mkdir(parents=True, exist_ok=True)
+            (folder / name).write_text(content)
+
+    cli, source = migrate(servers, tmp_path, fill)
+    asked = {each["request"] for each in cli.json("import", *source, "--verify")["verification"]["requests"]}
+    assert asked >= {"order/worker", "order-worker/dev", "order/cloud", "order/default/field-mapping.json"}
+
+    (servers.folder / "main/order-worker-dev.yml").write_text("ratio: 0.6\n")
+    assert cli.json("verify-import", *source, expect=1)["differences"] == [
+        {"request": "order-worker/dev", "kind": "value", "key": "ratio"}
+    ]
+    cli("import", *source, "--verify")
+
+
+if MORE:
+
+    @pytest.mark.parametrize("repository", sorted(pathlib.Path(MORE).iterdir()), ids=lambda path: path.name)
+    def test_repository_needs_no_manual_step(servers, tmp_path, repository):
+        cli, source = migrate(servers, tmp_path, lambda folder: shutil.copytree(repository, folder))
+        print(*cli("import", *source, "--verify", timeout=600).stdout.splitlines()[-2:], sep="\n")
