@@ -8,8 +8,18 @@ import json
 import pytest
 
 import foreign_servers
+from client import Client
 from foreign_servers import StandIn
+from node import Node, free_port
 from test_import_from import NACOS, packed
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory):
+    node = Node(tmp_path_factory.mktemp("verify"), protocols_nacos="true", protocols_nacos_grpc_port=free_port())
+    yield node.start()
+    node.stop()
+    node.check_log()
 
 
 @pytest.fixture
@@ -44,6 +54,7 @@ def spring_server():
             ("GET", "/shop/default"): sources(shop),
             ("GET", "/shop/dev"): sources({"debug": False}, shop),
             ("GET", "/application/default/map.json?useDefaultLabel"): (200, "{}"),
+            ("GET", "/shop/default/map.json?useDefaultLabel"): (200, "{}"),
             ("GET", "/shop/dev/map.json?useDefaultLabel"): (200, "{}"),
         }
     )
@@ -56,7 +67,7 @@ def test_spring_is_verified_by_keys_types_and_plain_files_without_showing_values
     assert cli.json("list", environment) == []
     with spring_server() as server:
         source += "--source-server", server.url
-        assert "no differences; requests: 5, keys in them: 5" in cli("import", *source, "--verify").stdout
+        assert "no differences; requests: 6, keys in them: 5" in cli("import", *source, "--verify").stdout
 
         admin.publish(f"{environment}/shop/default/application.yml", b"pool: '5'\npassword: swordfish\n")
         admin.publish(f"{environment}/application/default/map.json", b"[]")
@@ -66,11 +77,11 @@ def test_spring_is_verified_by_keys_types_and_plain_files_without_showing_values
     assert findings(result) == {
         ("application/default", None, "old_server_failed"),
         ("application/default/map.json", None, "text"),
-        ("shop/dev/map.json", None, "text"),
+        *((f"shop/{profile}/map.json", None, "text") for profile in ("default", "dev")),
         *((f"shop/{profile}", "password", "value") for profile in ("default", "dev")),
         *((f"shop/{profile}", "pool", "type") for profile in ("default", "dev")),
     }
-    assert "shop/default and 1 more" in table.stdout and "differences: 6, not checked: 1" in table.stdout
+    assert "shop/default and 1 more" in table.stdout and "differences: 7, not checked: 1" in table.stdout
     printed = json.dumps(result) + table.stdout + table.stderr
     assert "hunter2" not in printed and "swordfish" not in printed
 
@@ -81,9 +92,9 @@ def test_a_file_of_a_spring_repository_is_served_to_other_applications_that_may_
     (tmp_path / "repo.zip").write_bytes(packed({"shop.yml": "a: 1\n", "card-template.properties": "b=2\n"}))
     cli("import", environment, tmp_path / "repo.zip", "--from", "spring")
     path = f"/spring/{environment}/shop/default/main/card-template.properties"
-    assert admin.get(path, expect=200).text == "b=2\n"
+    assert Client(admin.node, admin.token, checked=False).get(path, expect=200).text == "b=2\n"
     key = cli.json("key", "create", "shop", "--environment", environment)["key"]
-    admin.get(path, headers={"X-Config-Token": key}, expect=404)
+    Client(admin.node, key, checked=False).get(path, expect=404)
 
 
 # --- Apollo ---

@@ -23,9 +23,9 @@ Result<std::string> beta_path(const std::string& key) {
 }
 
 Result<std::set<std::string>> keys_with_imported_beta(Session& session, const std::string& environment) {
-  TRY(const boost::json::array all, session.list("/v1/gray", {{"prefix", environment + "/"}}, {}));
+  TRY(const boost::json::value all, session.get_json(with_query("/v1/gray", {{"prefix", environment + "/"}})));
   std::set<std::string> keys;
-  for (const boost::json::value& each : all) {
+  for (const boost::json::value& each : all.at("items").as_array()) {
     if (member_text(each, "name") == kBetaName && member_text(each, "comment") == kBetaComment)
       keys.insert(member_text(each, "key"));
   }
