@@ -153,7 +153,7 @@ def test_export_of_nacos_is_compared_under_its_original_names(cli, admin, enviro
     }
     key = f"{environment}/ORDERS/default"
     admin.publish(f"{key}/deleted-there", b"x")
-    cli("gray", "start", f"{key}/shop.yml", "--file", "-", "--label", "canary", input="a: 2\n")
+    cli("gray", "start", f"{key}/shop.yml", "--name", "canary", "--file", "-", "--percent", "10", input="a: 2\n")
     assert findings(cli.json("verify-import", *source, expect=1)) == {
         (f"{key}/deleted-there", None, "extra"),
         (f"{key}/shop.yml", None, "new_gray_release"),
