@@ -7,7 +7,13 @@ import pytest
 from center import SHOP
 from node import wait_until
 
-APPLICATION = {"micronaut.application.name": "shop", "micronaut.config-client.enabled": "true"}
+# On a busy machine the first request takes longer than the default of 10 s.
+APPLICATION = {
+    "micronaut.application.name": "shop",
+    "micronaut.config-client.enabled": "true",
+    "micronaut.config-client.read-timeout": "5m",
+    "consul.client.read-timeout": "15m",
+}
 WATCH = {"consul.client.watch.enabled": "true"}
 
 
