@@ -1,6 +1,10 @@
 """config-center agent and run: files and programs that follow configs, also while the server is away."""
 
 import json
+import os
+import pathlib
+import select
+import shlex
 import signal
 import subprocess
 
@@ -115,7 +119,7 @@ def test_run_starts_a_program_with_configs_as_variables(reader, admin, key, app)
     admin.publish(key, b"server:\n  port: 80\nhosts:\n- name: one\n- name: two\n")
     seen = variables_in(reader("run", "--key", f"dev/{app}/default/base.properties", "--key", key, "--", "env").stdout)
     assert (seen["SERVER_PORT"], seen["DBURL"], seen["HOSTS_1_NAME"]) == ("80", "jdbc:80", "two")
-    # By name below a prefix. The last given config takes precedence.
+    # The last given config takes precedence.
     seen = variables_in(
         reader(
             "run",
@@ -130,6 +134,24 @@ def test_run_starts_a_program_with_configs_as_variables(reader, admin, key, app)
         ).stdout
     )
     assert seen["SHOP_SERVER_PORT"] == "1" and "SERVER_PORT" not in seen
+
+
+def test_run_gives_the_values_that_the_server_merges(reader, admin, app):
+    for name, content in {
+        "application.yml": b"db: local\nhosts: [a, b]\nspring.profiles.group.prod: mq\nurl: //${DB_HOST:local}\n",
+        "application-dev.yml": b"db: dev\ndebug: true\n",
+        "application-prod.yml": b"db: prod\nhosts: [c]\n",
+        "application-mq.properties": b"queue=q\n",
+    }.items():
+        admin.publish(f"dev/{app}/default/{name}", content)
+    merged = admin.get(f"/v1/merged/dev/{app}/default?profiles=prod&resolve=true", expect=200).json()["keys"]
+    expected = {name.upper().replace(".", "_").replace("[", "_").strip("]"): value for name, value in merged.items()}
+    assert (expected["DB"], expected["QUEUE"], expected["URL"]) == ("prod", "q", "//local")
+    run = ["run", "--prefix", f"dev/{app}/default/", "--profile", "prod", "--variable-prefix", "X_", "--", "env"]
+    seen = variables_in(reader(*run).stdout)
+    assert {name[2:]: value for name, value in seen.items() if name.startswith("X_")} == expected
+    reader.variables["DB_HOST"] = "db.example.com"
+    assert variables_in(reader(*run).stdout)["X_URL"] == "//db.example.com"
 
 
 def test_program_replaces_the_process_of_run(reader, admin, key):
@@ -177,6 +199,14 @@ def test_run_uses_the_last_copy_while_no_server_answers(reader, away, admin, key
     assert "saving a copy is disabled" in away("run", "--no-copy", *arguments[1:], expect=1).stderr
     copies[0].write_text("{")
     assert "damaged" in away(*arguments, expect=1).stderr
+
+
+def test_instances_with_other_labels_or_names_do_not_share_a_copy(reader, admin, key):
+    admin.publish(key, b"port: 80\n")
+    for variables in ({}, {"CONFIG_CENTER_LABELS": "canary"}, {"CONFIG_CENTER_INSTANCE": "two"}):
+        reader.variables.update(variables)
+        reader("run", "--key", key, "--", "true")
+    assert len(list((reader.home / ".cache/config-center").iterdir())) == 3
 
 
 def test_run_restarts_the_program_when_its_variables_change(start, admin, key):
@@ -240,6 +270,114 @@ def test_run_forwards_signals_and_restarts_once_per_change(start, admin, key):
     running.process.send_signal(signal.SIGHUP)
     running.wait_for(lambda: running.output() == "runs\nchanged\nhello\n", "a signal is passed on")
     assert running.end() == 128 + signal.SIGTERM
+
+
+def is_running(process):
+    try:
+        return pathlib.Path(f"/proc/{process}/stat").read_text().rpartition(") ")[2][0] != "Z"
+    except (FileNotFoundError, ProcessLookupError):
+        return False
+
+
+@pytest.mark.parametrize("service", ["", 'trap "" TERM;'], ids=["stops", "must be killed"])
+def test_run_stops_the_service_of_a_start_script(start, admin, key, service):
+    admin.publish(key, b"port: 1\n")
+    script = f"sh -c '{service} echo $$; exec sleep 1000'; echo ended"
+    running = start(
+        "run", "--restart", "--stop-timeout", "10ms" if service else "1h", "--key", key, "--", "sh", "-c", script
+    )
+    running.wait_for(lambda: running.output().count("\n") == 1, "it runs")
+    admin.publish(key, b"port: 2\n")
+    running.wait_for(lambda: running.output().count("\n") == 2, "it runs again")
+    old, new = running.output().split()
+    assert not is_running(old) and is_running(new)
+    assert running.end() == 128 + signal.SIGTERM
+    assert not is_running(new)
+
+
+def test_run_leaves_no_process_when_the_program_ends_or_run_is_killed(reader, start, admin, key):
+    admin.publish(key, b"port: 1\n")
+    run = ["run", "--restart", "--key", key, "--", "sh", "-c"]
+    assert not is_running(reader(*run, "sleep 1000 & echo $!; exit 4", expect=4).stdout.strip())
+    running = start(*run, "echo $$; exec sleep 1000")
+    running.wait_for(lambda: running.output().endswith("\n"), "it runs")
+    running.end(signal.SIGKILL)
+    wait_until(lambda: not is_running(running.output().strip()), "the program has ended")
+
+
+class Shell:
+    """An interactive shell with job control on a terminal."""
+
+    def __init__(self, command):
+        self.keyboard, terminal = os.openpty()
+        self.process = subprocess.Popen(
+            ["setsid", "--ctty", "bash", "--norc", "--noediting", "+o", "history", "-i"],
+            stdin=terminal,
+            stdout=terminal,
+            stderr=terminal,
+            env={**command.environment(), "PS1": "prompt>"},
+        )
+        os.close(terminal)
+        self.unread = ""
+
+    def type(self, keys, until):
+        """Returns the output before `until`."""
+
+        def shown():
+            while select.select([self.keyboard], [], [], 0)[0]:
+                self.unread += os.read(self.keyboard, 4096).decode()
+            return until in self.unread
+
+        os.write(self.keyboard, keys.encode())
+        wait_until(shown, f"{until!r} after {keys!r}")
+        before, _, self.unread = self.unread.partition(until)
+        return before
+
+    def close(self):
+        os.close(self.keyboard)
+        self.process.wait(60 * PATIENCE)
+
+
+INTERACTIVE_PROGRAM = """
+import os, signal, sys, threading
+signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT, signal.SIGQUIT})
+def echo():
+    for line in sys.stdin:
+        os.write(1, f"read {line.strip()} with {os.environ['PORT']}\\n".encode())
+if sys.argv[1] == "reads":
+    threading.Thread(target=echo, daemon=True).start()
+os.write(1, f"runs with {os.environ['PORT']}\\n".encode())
+while signal.sigwait({signal.SIGINT, signal.SIGQUIT}) == signal.SIGINT:
+    os.write(1, b"interrupted\\n")
+os._exit(5)
+"""
+
+
+@pytest.mark.parametrize("kind", ["reads", "only writes"])
+def test_program_uses_the_terminal_as_without_run(reader, admin, key, tmp_path, kind):
+    admin.publish(key, b"port: 1\n")
+    (tmp_path / "program.py").write_text(INTERACTIVE_PROGRAM)
+    run = [BINARY, "run", "--restart", "--key", key, "--", "/usr/bin/python3", tmp_path / "program.py", kind]
+    shell = Shell(reader)
+    try:
+        shell.type("", until="prompt>")
+        shell.type(shlex.join(map(str, run)) + "\n", until="runs with 1")
+        if kind == "reads":
+            shell.type("a\n", until="read a with 1")
+        admin.publish(key, b"port: 2\n")
+        shell.type("", until="runs with 2")
+        if kind == "reads":
+            shell.type("b\n", until="read b with 2")
+        assert "Stopped" in shell.type("\x1a", until="prompt>")
+        shell.type("fg\n", until="program.py")
+        wait_until(lambda: os.tcgetpgrp(shell.keyboard) != shell.process.pid, "the job has the terminal")
+        if kind == "reads":
+            shell.type("c\n", until="read c with 2")
+        shell.type("\x03", until="interrupted")
+        assert "interrupted" not in shell.type("\x1c", until="prompt>")
+        shell.type("echo status $?\n", until="status 5")
+    finally:
+        shell.close()
 
 
 # --- agent ---
@@ -342,6 +480,59 @@ def test_agent_keeps_good_files_when_new_content_is_invalid(start, admin, key, t
     assert target.read_text() == "a: good\n"
     admin.publish(key, b"a: good again\n")
     running.wait_for(lambda: target.read_text() == "a: good again\n", "the next good one is taken")
+
+
+@pytest.mark.parametrize("reason", ["one revision", "one command"])
+def test_agent_replaces_files_that_belong_together_or_none(reader, admin, app, tmp_path, reason):
+    def release(**contents):
+        files = {f"default/{name}": content for name, content in contents.items()}
+        for part in [files] if reason == "one revision" else [{name: files[name]} for name in files]:
+            admin.post(f"/v1/import/dev/{app}", zipped(part), headers={"Content-Type": "application/zip"}, expect=200)
+
+    def contents():
+        return [(tmp_path / name).read_text() for name in ("crt", "key.pem", "other")]
+
+    text = """
+files:
+- {path: <folder>/crt, config: dev/<app>/default/crt, <command>}
+- {path: <folder>/key.pem, config: dev/<app>/default/key, <command>
+   check: 'case $CONFIG_CENTER_FILE in *.pem) ! grep broken $CONFIG_CENTER_FILE;; *) false;; esac'}
+- {path: <folder>/other, config: dev/<app>/default/other}
+"""
+    command = f"command: echo >> {tmp_path}/reloads," if reason == "one command" else ""
+    agent = ["agent", "--once", "--config", settings(tmp_path, text, app=app, command=command)]
+    release(crt=b"1", key=b"1", other=b"1")
+    reader(*agent)
+    release(crt=b"2", key=b"broken")
+    release(other=b"2")
+    assert f"only together with {tmp_path}/key.pem" in reader(*agent, expect=1).stderr
+    assert contents() == ["1", "1", "2"]
+    release(key=b"2")
+    reader(*agent)
+    assert contents() == ["2", "2", "2"]
+    if command:
+        assert (tmp_path / "reloads").read_text() == "\n\n"
+
+
+def test_agent_restores_files_if_a_later_one_cannot_be_replaced(reader, admin, key, tmp_path):
+    admin.publish(key, b"a: 2\n")
+    (tmp_path / "one").write_text("old")
+    (tmp_path / "two").mkdir()
+    files = [f"--file={key}={tmp_path}/{name}" for name in ("one", "new", "two")]
+    reader("agent", "--once", *files, "--command", f"touch {tmp_path}/told", expect=1)
+    assert (tmp_path / "one").read_text() == "old"
+    assert not (tmp_path / "new").exists() and not (tmp_path / "told").exists()
+
+
+def test_merged_json_has_the_data_of_the_configs(reader, admin, app, tmp_path):
+    data = {"pin": "1234", "debug": False, "blocked": [], "tags": {}, "proxy": None, "limits": {"a.example.com": 5}}
+    admin.publish(f"dev/{app}/default/application.json", json.dumps({**data, "debug": True}).encode())
+    admin.publish(f"dev/{app}/default/application-prod.yml", b"debug: false\n")
+    text = "{profiles: prod, files: [{path: <folder>/a, configs: dev/<app>/default/, format: json}]}"
+    reader("agent", "--once", "--config", settings(tmp_path, text, app=app))
+    assert json.loads((tmp_path / "a").read_text()) == data
+    assert json.loads(reader("get", f"dev/{app}", "--merged", "--profiles", "prod", "--as", "json").stdout) == data
+    admin.get(f"/v1/merged/dev/{app}/default?as=xml", expect=400)
 
 
 def test_templates_and_formats(reader, start, admin, key, app, tmp_path):
