@@ -7,14 +7,15 @@
     <nacos.version>3.1.0</nacos.version>
   </properties>
   <dependencies>
+    <!-- First: it has its own copies of classes of nacos-common, which use the gRPC that it contains. -->
     <dependency>
       <groupId>com.alibaba.nacos</groupId>
-      <artifactId>nacos-maintainer-client</artifactId>
+      <artifactId>nacos-client</artifactId>
       <version>${nacos.version}</version>
     </dependency>
     <dependency>
       <groupId>com.alibaba.nacos</groupId>
-      <artifactId>nacos-client</artifactId>
+      <artifactId>nacos-maintainer-client</artifactId>
       <version>${nacos.version}</version>
     </dependency>
     <dependency>
