@@ -143,8 +143,9 @@ TEST(FlatKeysTest, SelectDocumentsByProfile) {
   EXPECT_TRUE(holds("a & !(b | c)", {"a", "d"}));
   EXPECT_FALSE(holds("a & !(b | c)", {"a", "c"}));
   EXPECT_TRUE(holds("blue green", {"blue green"}));
-  for (const std::string_view broken : {"a & b | a", "(a", "a)", "&a", "a !b", ""})
+  for (const std::string_view broken : {"a & b | a", "(a", "a)", "&a", "a !b"})
     EXPECT_FALSE(holds(broken, {"a", "b"})) << broken;
+  EXPECT_TRUE(holds("", {"a"})) << "an empty value is no condition";
   EXPECT_TRUE(applies(FlatDocument{}, {}));
 }
 
