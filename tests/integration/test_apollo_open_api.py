@@ -185,7 +185,7 @@ def test_approvals_freeze_times_and_schemas_apply(node, admin, namespace, app):
     admin.put("/v1/schemas/" + key, {"properties": {"a": {"type": "integer"}}}, expect=201)
     one = namespace(environment=app)
     one.set("a", "text")
-    assert "schema" in one.release(expect=400)["message"]
+    assert "must be an integer" in one.release(expect=400)["message"]
     one.set("a", "3")
     freeze = {"from": "2026-01-01T00:00:00Z", "until": "2096-01-01T00:00:00Z"}
     for rules, reason in (({"approvals": 1}, "change request"), ({"approvals": 0, "freezes": [freeze]}, "no changes")):
