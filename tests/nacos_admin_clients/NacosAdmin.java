@@ -26,6 +26,7 @@ public class NacosAdmin {
   static void run(String[] arguments) throws Exception {
     Properties settings = new Properties();
     settings.putAll(Map.of("serverAddr", arguments[0], "namespace", "dev", "username", arguments[2], "password", arguments[3]));
+    settings.put("clientWorkerThreadCount", "8");  // with the default for two processors, the client never sends a fuzzy watch
     String group = arguments[1];
     ConfigMaintainerService admin = NacosMaintainerFactory.createConfigMaintainerService(settings);
     ConfigService client = NacosFactory.createConfigService(settings);
