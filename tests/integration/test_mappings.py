@@ -143,7 +143,7 @@ def test_labels_of_spring(cli, admin, client, app):
     assert [read(label) for label in ("master", "main", "release(_)1")] == ["default", "main", None]
     cli("mapping", "set", "spring-label", "release/1", "eu")
     assert read("release(_)1") == "eu"
-    assert client.get(f"/spring/dev/release(_)1/{app}-default.properties", expect=200).text.strip() == "at: eu"
+    assert client.get(f"/spring/dev/release(_)1/{app}-default.properties", expect=200).text.strip() == "at=eu"
     assert client.get(f"/spring/dev/{app}/default/release(_)1/application.properties", expect=200).text == "at=eu\n"
 
 
