@@ -84,10 +84,11 @@ class Names {
   }
 
  private:
+  // Whether a longer name may be read as a profile of this application, which then needs its own document too.
   bool has_profiles(std::string_view application) const {
-    return std::ranges::any_of(profiles_, [&](const std::string& profile) {
-      return stems_.contains(fmt::format("{}-{}", application, profile));
-    });
+    const std::string prefix = fmt::format("{}-", application);
+    const auto next = stems_.lower_bound(prefix);
+    return next != stems_.end() && next->starts_with(prefix) && !profile_after(application, kAllApplications);
   }
 
   NameSet named_, stems_, profiles_;

@@ -49,6 +49,12 @@ TEST(SpringFiles, WithTwoReadingsServeBoth) {
                                    "load-test.yml -> load-test/default/application.yml"));
 }
 
+TEST(SpringFiles, GiveAnApplicationOfOneReadingAllItsDocuments) {
+  EXPECT_THAT(files_become({"foo.yml", "foo-dev.yml", "foo-dev-db.yml"}),
+              testing::IsSupersetOf({"foo-dev-db.yml -> foo-dev/default/application-db.yml",
+                                     "foo-dev.yml -> foo-dev/default/application.yml"}));
+}
+
 TEST(SpringFiles, HaveTheReadingThatTheUserNames) {
   EXPECT_THAT(files_become({"order-worker.yml"}, {.applications = {"order", "order-worker"}}),
               UnorderedElementsAre("order-worker.yml -> order-worker/default/application.yml"));
