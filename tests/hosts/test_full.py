@@ -348,12 +348,12 @@ def test_adds_and_removes_nodes_under_load(shop, load):
 
 
 def test_added_node_is_saved_also_if_the_verification_fails(shop):
-    """Changes in dev require an approval, so the verification cannot publish anything."""
+    """The verification fails, because a target that the operator has added to Prometheus is down."""
     nodes, added = shop.nodes(), spare_hosts(shop)
-    shop.request("PUT", "/v1/environments/dev", b'{"approvals": 1}')
-    assert "nothing can be published" in shop("scale", "out", "--host", ",".join(added), expect=1)
+    targets = "/etc/prometheus/custom.d/down.targets.json"
+    with shop.bed.so("monitor1", f"""echo '[{{"targets": ["127.0.0.1:1"]}}]' >{targets}""", f"rm {targets}"):
+        assert "http://127.0.0.1:1/metrics" in shop("scale", "out", "--host", ",".join(added), expect=1)
     assert shop.nodes() == nodes + added and shop.to_do() == []
-    shop.request("PUT", "/v1/environments/dev", b'{"approvals": 0}')
     shop("scale", "in", "--host", ",".join(added), "--yes")
 
 
