@@ -33,7 +33,7 @@ PLACEHOLDERS = [
     "${UNSET:${OTHER:last}}",
     "${host:${UNSET}}",
     "${${zone:host}:none}",
-    "${UNSET:{a}}",
+    "${UNSET:x{a}}",
     "x$ {host}",
     "$host {port}",
     r"\${host}",
@@ -75,7 +75,8 @@ class Repository:
         resolve = random.choice(
             ["", "", "", "resolvePlaceholders=" + random.choice(["false", "true", "0", "OFF", "x"])]
         )
-        kind = random.random()
+        # Spring's server refuses plain files of an application with a mistake, even if they need no keys.
+        kind = random.uniform(0, 0.85 if self.has_mistakes else 1)
         if kind < 0.5:
             accept = random.choice(["application/json", "application/vnd.spring-cloud.config-server.v2+json"])
             return f"/{names}/{profiles}{label}", accept

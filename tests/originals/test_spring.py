@@ -208,9 +208,13 @@ LISTED_DIFFERENCES = {
     "name with a profile": ({"shop-dev.yml": "a: 1\n"}, "/shop-dev/default"),
     "a list and a single value": ({"shop.yml": "a: [1]\n", "shop-dev.yml": "a: []\n"}, "/shop-dev.properties"),
     "keys in brackets": ({"shop.yml": "m: {'[a]': 1}\n", "shop-dev.yml": "m: {'[b]': 2}\n"}, "/shop-dev.properties"),
-    "cannot be nested": ({"shop.properties": "a.b=1\na=2\n"}, "/shop-dev.json"),
+    "cannot be nested": ({"shop.properties": "a.b.c=1\na.b=2\n"}, "/shop-dev.json"),
     "placeholders in a merged": ({"shop.yml": "a: '010'\nb: ${a}\n"}, "/shop-dev.yml"),
     "refers to itself": ({"shop.yml": "a: ${a}\n"}, "/shop-dev.properties"),
+    "plain file without placeholders": (
+        {"shop-dev.yml": "spring.profiles.include: a\n", "a.txt": "a"},
+        "/shop/dev/main/a.txt",
+    ),
     "file is a list": ({"shop.yml": "- a\n"}, "/shop-dev.yml"),
     "`application.yml` as a plain": (
         {"shop.yml": "a: 1\n", "application.yml": "a: 2\n"},
