@@ -374,3 +374,30 @@ def test_lists_and_fuzzy_watches_use_the_mapped_names(admin, nacos, grpc, app):
         client = grpc(key)
         fuzzy_watch(client, f"dev>>{pattern}>>*")
         assert [each["groupKey"] for each in client.push()["contexts"]] == [f"a+{found}+dev"]
+
+
+# --- access keys for several groups ---
+
+READS_IN_EACH_PROTOCOL = [
+    "/v1/configs/dev/{}/default/application.properties",
+    "/v1/kv/dev/{}/default/application.properties?raw",
+    "/apollo/dev/configs/{}/default/application",
+    "/spring/dev/{}/default",
+    "/nacos/v1/cs/configs?tenant=dev&group={}&dataId=application.properties",
+]
+
+
+def test_access_key_reads_several_applications_with_or_without_secrets(node, admin, cli, app):
+    applications = [f"{app}-{name}" for name in ("a", "b", "c")]
+    for each in applications:
+        admin.publish(f"dev/{each}/default/application.properties", "password=hunter2\n", secret="true")
+    for arguments, revealed in (
+        (applications[:2], applications[:2]),
+        (["--role", "viewer"], applications),
+        (["--role", "viewer", "--no-secrets"], []),
+    ):
+        client = Client(node, cli.json("key", "create", "--environment", "dev", *arguments)["key"], checked=False)
+        for path in READS_IN_EACH_PROTOCOL:
+            assert [each for each in applications if "hunter2" in client.get(path.format(each)).text] == revealed, path
+        client.put(f"/v1/configs/dev/{applications[0]}/default/a", b"a", expect=403)
+    assert "--role viewer" in cli("key", "create", "--environment", "dev", expect=2).stderr
