@@ -62,12 +62,13 @@ std::size_t Sessions::HashShown::operator()(const Shown& shown) const noexcept {
 
 Result<SessionPtr> Sessions::open(const identity::UserDirectoryPtr& directory, std::string_view authorization,
                                   std::string_view address, Wall now) {
+  // A line break begins the names of the sessions below. Nacos takes credentials from a query, which can contain one.
+  if (authorization.starts_with('\n')) return fail(Code::unauthenticated, "the credential is invalid; log in again");
   return open(directory, authorization, std::nullopt, address, now);
 }
 
 Result<SessionPtr> Sessions::open(const identity::UserDirectoryPtr& directory, const AccessKey& key,
                                   std::string_view address, Wall now) {
-  // No client can send this: a header field has no line break.
   return open(directory, "\n" + key.id, identity::Credential{.token = {}, .key_hash = key.secret_hash}, address, now);
 }
 

@@ -62,6 +62,24 @@ TEST(Sessions, RejectAKeyFromAnotherAddressAlsoFromTheCache) {
   EXPECT_TRUE(context.sessions.open(context.directory, shown, "10.0.0.2", node.clock().wall()));
 }
 
+TEST(Sessions, OfSignedRequestsAreNotFoundByTheIdOfTheirKey) {
+  TestNode node;
+  const auto key = identity::make_access_key("a secret");
+  log::Command command;
+  auto& create = *command.mutable_create_access_key();
+  create.set_id(key.id);
+  create.set_secret_hash(key.secret_hash);
+  create.add_applications("shop");
+  log::Command application;
+  application.mutable_put_application()->set_name("shop");
+  node.must(std::move(application));
+  node.must(std::move(command));
+  auto& context = node.context();
+  const Wall now = node.clock().wall();
+  ASSERT_TRUE(context.sessions.open(context.directory, context.directory->keys().at(0), "10.0.0.1", now));
+  EXPECT_FALSE(context.sessions.open(context.directory, "\n" + key.id, "10.0.0.1", now));
+}
+
 TEST(Sessions, KeepOnlyUsedOnesBeyondTheLimit) {
   TestNode node;
   auto& context = node.context();
