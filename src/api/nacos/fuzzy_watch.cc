@@ -73,14 +73,21 @@ class FuzzyWatches::Watch : public std::enable_shared_from_this<Watch> {
   // Finds the matching configs. False if there are too many.
   Task<Result<bool>> load(identity::CallerPtr caller) {
     std::size_t handled = 0;
-    for (const view::PackedPtr& release : service::list_readable(context_.view, *caller, interest_.text)) {
-      if (++handled % kConfigsAtOnce == 0) co_await asio::post(context_.io, asio::use_awaitable);
-      if (!is_listed_for(*caller, *release)) continue;
-      for (const Address& address : selection_.addresses_of(release->key()))
-        CO_TRYV(add(group_key_of(address)));
-      if (known_.size() > kMostMatches) co_return false;
+    const bool in_pages = service::may_read_all_below(*caller, interest_.text);
+    CO_TRYV(reserve(selection_.mapped_bytes()));
+    for (std::string after;;) {
+      const auto some = in_pages ? context_.view.list(interest_.text, after, kConfigsAtOnce)
+                                 : service::list_readable(context_.view, *caller, interest_.text);
+      for (const view::PackedPtr& release : some) {
+        if (++handled % kConfigsAtOnce == 0) co_await asio::post(context_.io, asio::use_awaitable);
+        if (!is_listed_for(*caller, *release)) continue;
+        for (const Address& address : selection_.addresses_of(release->key()))
+          CO_TRYV(add(group_key_of(address)));
+        if (known_.size() > kMostMatches) co_return false;
+      }
+      if (!in_pages || some.size() < kConfigsAtOnce) co_return true;
+      after = some.back()->key();
     }
-    co_return true;
   }
 
   // Pushes the difference between the loaded configs and those of the client.
@@ -151,12 +158,17 @@ class FuzzyWatches::Watch : public std::enable_shared_from_this<Watch> {
     return news;
   }
 
-  Result<> add(std::string name) {
-    const std::size_t more = service::WatchMemory::of(name);
+  Result<> reserve(std::size_t more) {
     TRYV(context_.watch_memory.check(bytes_ + more, more));
-    if (!known_.insert(std::move(name)).second) return {};
     bytes_ += more;
     context_.watch_memory.used += more;
+    return {};
+  }
+
+  Result<> add(std::string name) {
+    if (known_.contains(name)) return {};
+    TRYV(reserve(service::WatchMemory::of(name)));
+    known_.insert(std::move(name));
     return {};
   }
 

@@ -49,6 +49,7 @@ Selection::Part::Part(std::string pattern, MappingKind kind, const std::vector<M
     if (its_kind != kind || !matches_wildcards(pattern_, theirs)) continue;
     by_our_name_.emplace(ours, theirs);
     mapped_.insert(theirs);
+    bytes_ += service::WatchMemory::of(theirs) + service::WatchMemory::of(ours);
   }
 }
 

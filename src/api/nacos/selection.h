@@ -34,6 +34,8 @@ class Selection {
   const std::string& application() const { return application_; }
   // The prefix of the keys of all selected configs.
   std::string prefix() const;
+  // The memory of the mappings that it keeps, as WatchMemory counts it.
+  std::size_t mapped_bytes() const { return groups_.bytes() + data_ids_.bytes(); }
 
   // The matching addresses by which clients reach the config with this key; empty if it is not selected. Its own group
   // and name count only if no mapped one matches, so that an application sees the names that it had in Nacos.
@@ -45,6 +47,7 @@ class Selection {
    public:
     Part(std::string pattern, MappingKind kind, const std::vector<Mapping>& mappings);
     std::vector<std::string> names_of(std::string_view ours) const;
+    std::size_t bytes() const { return bytes_; }
 
    private:
     std::string pattern_;
@@ -52,6 +55,7 @@ class Selection {
     // The entries of the mapping whose name in Nacos matches.
     std::multimap<std::string, std::string, std::less<>> by_our_name_;
     std::set<std::string, std::less<>> mapped_;
+    std::size_t bytes_ = 0;
   };
   Selection(const std::vector<Mapping>& mappings, const Address& patterns, const ConfigKey& example);
 
