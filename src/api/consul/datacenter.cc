@@ -32,11 +32,15 @@ http::Handler in_datacenter(service::Context& context, http::Handler handler) {
     if (std::ranges::find(known, name) != known.end()) return handler(request);
     if (const auto call = call_of(context, request, authorization_of(request)); !call)
       return ready(caller_error_answer(call.error()));
+    const bool is_mapped =
+        context.mappings->target_of(MappingKind::consul_datacenter, known.front()) == kLocalDatacenter;
+    const std::string caution =
+        is_mapped ? "" : fmt::format(" (first run it for {}, or its clients are refused afterwards)", known.front());
     // Clients recognise the status and the first words.
     return ready(http::Response::text(
         500, fmt::format("No path to datacenter {0}: this is {1}. If both have the same values, run: config-center "
-                         "mapping set consul-datacenter {0} {2}",
-                         quote(name), fmt::join(known, ", "), kLocalDatacenter)));
+                         "mapping set consul-datacenter {0} {2}{3}",
+                         quote(name), fmt::join(known, ", "), kLocalDatacenter, caution)));
   };
 }
 

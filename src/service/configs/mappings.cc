@@ -23,6 +23,8 @@ Result<std::vector<Mapping>> list_mappings(Context& context, const Call& call) {
   TRYV(authorise_somewhere(context, call, Permission::read, "mapping.list"));
   std::vector<Mapping> mappings = context.mappings->all();
   std::erase_if(mappings, [&](const Mapping& each) {
+    // It could be the name of a secret config.
+    if (each.kind == MappingKind::nacos_data_id && call.caller->kind == identity::Caller::Kind::anonymous) return true;
     const auto target_if = [&](MappingKind kind) { return each.kind == kind ? std::string_view(each.target) : ""; };
     return !call.caller->may_somewhere(Permission::read, target_if(MappingKind::nacos_namespace),
                                        target_if(MappingKind::nacos_group));

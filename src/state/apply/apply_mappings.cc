@@ -25,6 +25,10 @@ std::string describe_mapping(const std::optional<std::string>& target) {
 bool leads_to_configs(Database& database, MappingKind kind, const std::string& target, const std::string& environment) {
   if (kind == MappingKind::consul_datacenter) return false;  // all data centers have the same keys
   if (kind == MappingKind::nacos_namespace && target != environment) return false;
+  // These two labels also read the configs of `default`.
+  if (kind == MappingKind::spring_label && (target == "main" || target == "master") &&
+      leads_to_configs(database, kind, "default", environment))
+    return true;
   const std::string application = kind == MappingKind::nacos_group ? target : "";
   const std::string cluster = kind == MappingKind::spring_label ? target : "default";
   const bool is_one_name = kind == MappingKind::nacos_data_id;
