@@ -38,7 +38,7 @@ class DataMerger {
   }
 
   // It wins over those that were added before.
-  void add(const DocumentText& document) {
+  void add(const DocumentText& document, bool is_alone) {
     // The documents of a config usually follow each other.
     if (document.content.data() != content_.data()) {
       content_ = document.content;
@@ -48,8 +48,13 @@ class DataMerger {
       });
     }
     ++document_;
-    set(root_, tree_.documents.at(document.number), false);
+    const TreePtr& root = tree_.documents.at(document.number);
+    if (is_alone || root->kind == TreeKind::map) return set(root_, root, false);
+    if (root->kind != TreeKind::null) set_member(root_, text_node("document"), root, false);
   }
+
+  // Values that others replace count, too.
+  bool is_too_large() const { return replaced_bytes_ > 2 * kLargestFlatKeys; }
 
   const DataNode& root() const { return root_; }
 
@@ -77,7 +82,8 @@ class DataMerger {
     const auto replaced = replacements_.find(node.value.text);
     const bool is_replaced = replaced != replacements_.end();
     const bool has_no_type = tree_.only_texts || (is_replaced && node.value.unquoted);
-    if (is_replaced) node.value = {.text = std::string(replaced->second)};
+    if (is_replaced) replaced_bytes_ += replaced->second.size();
+    if (is_replaced && !is_too_large()) node.value = {.text = std::string(replaced->second)};
     if (has_no_type && !was_string && is_literal_value(node.value.text)) node.kind = TreeKind::value;
   }
 
@@ -114,6 +120,7 @@ class DataMerger {
   }
 
   std::map<std::string_view, std::string_view> replacements_;
+  std::size_t replaced_bytes_ = 0;
   DataNode root_;
   std::map<std::string_view, DataNode*> by_key_;
   std::size_t document_ = 0;
@@ -181,11 +188,13 @@ void append_data_yaml(std::string& out, const DataNode& node, std::size_t depth)
 
 }  // namespace
 
-std::string merged_document(std::span<const DocumentText> documents, Format as, const FlatKeys& keys,
-                            const FlatKeys& resolved) {
+Result<std::string> merged_document(std::span<const DocumentText> documents, Format as, const FlatKeys& keys,
+                                    const FlatKeys& resolved) {
   DataMerger merger(keys, resolved);
   for (const DocumentText& document : std::views::reverse(documents))
-    merger.add(document);
+    merger.add(document, documents.size() == 1);
+  if (merger.is_too_large())
+    return fail(Code::exhausted, "the values are too large with their placeholders replaced: use fewer placeholders");
   std::string out;
   if (as == Format::json) {
     append_data_json(out, merger.root());

@@ -25,8 +25,9 @@ struct DocumentText {
 // A value of properties, and an unquoted value of YAML with a placeholder, has no type. It is written as a number or a
 // boolean if it looks like one, unless it replaces a string. Other unquoted values of YAML keep their spelling in YAML.
 //
-// requires: flatten() accepts each content
-std::string merged_document(std::span<const DocumentText> documents, Format as, const FlatKeys& keys = {},
-                            const FlatKeys& resolved = {});
+// Of several documents, one that is not a map becomes the member `document`, as in flat keys. Returns exhausted if the
+// replaced placeholders are too large. requires: flatten() accepts each content
+Result<std::string> merged_document(std::span<const DocumentText> documents, Format as, const FlatKeys& keys = {},
+                                    const FlatKeys& resolved = {});
 
 }  // namespace cc

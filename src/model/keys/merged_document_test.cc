@@ -10,7 +10,7 @@ namespace cc {
 namespace {
 
 std::string as_one_json(const std::vector<DocumentText>& documents) {
-  std::string text = merged_document(documents, Format::json);
+  std::string text = merged_document(documents, Format::json).value();
   text.pop_back();
   return text;
 }
@@ -20,7 +20,7 @@ TEST(MergedDocument, KeepsTheDataOfOneDocument) {
        {R"({"pin":"1234","on":"false","n":-0.5,"b":false,"l":[],"m":{},"p":null,"hosts":{"a.example.com":5}})",
         R"({"a.b":1,"a":{"b":2},"":{"":3},"x[0]":4})", R"([{"a":{}},[],[[1]]])", R"("text")"}) {
     EXPECT_EQ(as_one_json({{Format::json, json}}), json);
-    const std::string yaml = merged_document(std::vector<DocumentText>{{Format::json, json}}, Format::yaml);
+    const std::string yaml = merged_document(std::vector<DocumentText>{{Format::json, json}}, Format::yaml).value();
     EXPECT_EQ(as_one_json({{Format::yaml, yaml}}), json) << yaml;
   }
 }
@@ -40,15 +40,31 @@ TEST(MergedDocument, ReplacesAValueThatIsWrittenInAnotherWay) {
 
 TEST(MergedDocument, KeepsTheSpellingOfUnquotedYaml) {
   const std::string yaml = "on: off\n404: 0o17\nday: 2026-01-31\ntext: \"off\"\nshort: \"n\"\n";
-  EXPECT_EQ(merged_document(std::vector<DocumentText>{{Format::yaml, yaml}}, Format::yaml), yaml);
+  EXPECT_EQ(merged_document(std::vector<DocumentText>{{Format::yaml, yaml}}, Format::yaml).value(), yaml);
 }
 
 TEST(MergedDocument, GivesOnlyUnquotedPlaceholdersTheTypeOfTheirValue) {
   const std::string yaml = "debug: ${DEBUG:false}\npin: '${PIN:1234}'\n";
   const FlatKeys keys = flatten(Format::yaml, yaml).value().at(0).keys;
   EXPECT_EQ(merged_document(std::vector<DocumentText>{{Format::yaml, yaml}}, Format::json, keys,
-                            resolve_placeholders(keys).value()),
+                            resolve_placeholders(keys).value())
+                .value(),
             "{\"debug\":false,\"pin\":\"1234\"}\n");
+}
+
+TEST(MergedDocument, KeepsTheOtherDocumentsBesideAList) {
+  EXPECT_EQ(as_one_json({{Format::json, "[1]"}, {Format::yaml, "a: 2"}}), R"({"a":2,"document":[1]})");
+}
+
+TEST(MergedDocument, LimitsThePlaceholdersOfValuesThatAreReplaced) {
+  std::string many = "[";
+  for (int i = 0; i < 100; ++i)
+    many += R"("${big}",)";
+  many.back() = ']';
+  const auto merged = merged_document(std::vector<DocumentText>{{Format::json, many}}, Format::json, {{"x", "${big}"}},
+                                      {{"x", std::string(1 << 20, 'x')}});
+  ASSERT_FALSE(merged);
+  EXPECT_EQ(merged.error().code, Code::exhausted);
 }
 
 }  // namespace

@@ -22,6 +22,7 @@ namespace {
 // The selection runs on the server's I/O threads, so its work is limited.
 constexpr std::size_t kMostActiveProfiles = 200;
 constexpr std::size_t kMostSearchedConfigs = 10'000;
+constexpr std::size_t kMostSelectedDocuments = 10'000;
 constexpr std::size_t kDeepestImport = 10;
 constexpr std::size_t kLargestDirective = 16u << 10;    // in bytes, with its placeholders replaced
 constexpr std::size_t kMostDirectiveSteps = 2'000'000;  // bytes of directives, and keys compared with placeholders
@@ -154,7 +155,10 @@ class SourceSelector {
     const FlatKey* found = nullptr;
     visit_sources(root_, [&](const SourceNode& node) {
       ++steps_;
-      if (found != nullptr || steps_ > kMostDirectiveSteps || !is_active(node)) return;
+      if (found != nullptr || node.selected.document == nullptr) return;
+      for (const std::string& expression : node.selected.document->on_profile)
+        steps_ += (expression.size() + 1) * (1 + profiles_.size() / 8);
+      if (steps_ > kMostDirectiveSteps || !is_active(node)) return;
       const FlatKeys& keys = node.selected.document->keys;
       steps_ += keys.size();
       if (const auto at = std::ranges::find(keys, key, &FlatKey::key); at != keys.end()) found = &*at;
@@ -259,10 +263,16 @@ class SourceSelector {
                                                       "Use fewer of them",
                                                       kMostSearchedConfigs));
     }
+    if (place.selected.config.size() > Limits{}.key()) return false;
     const auto [known, is_new] = exists_.try_emplace(place.selected.config, false);
     if (!is_new) return known->second;
     const FlatDocuments* const documents = hidden ? nullptr : find_(place.selected.config);
     known->second = documents != nullptr;
+    documents_ += documents == nullptr ? 0 : documents->size();
+    if (documents_ > kMostSelectedDocuments) {
+      return fail(Code::invalid_argument,
+                  fmt::format("The configs have more than {} documents. Use fewer of them", kMostSelectedDocuments));
+    }
     for (std::size_t i = documents == nullptr ? 0 : documents->size(); i-- > 0;) {
       SourceNode& node = into.emplace_back(place);
       node.selected.document = &(*documents)[i];
@@ -375,7 +385,7 @@ class SourceSelector {
   Names profiles_;  // empty until they are known
   bool profiles_known_ = false;
   std::map<std::string, bool> exists_;  // by key, of all configs that were searched for
-  std::size_t searches_ = 0, steps_ = 0;
+  std::size_t documents_ = 0, searches_ = 0, steps_ = 0;
 };
 
 }  // namespace

@@ -44,6 +44,13 @@ TEST_F(SourceSelectionTest, AddsIncludedProfilesAndTheMembersOfGroups) {
   EXPECT_THAT(select({"prod"})->profiles, ElementsAre("prod", "db", "pool", "eu", "mq", "log"));
 }
 
+TEST_F(SourceSelectionTest, LimitsTheNumberOfDocuments) {
+  configs["shop/application.yml"].resize(10'001);
+  const auto selection = select({"dev"});
+  ASSERT_FALSE(selection);
+  EXPECT_THAT(selection.error().message, HasSubstr("more than 10000 documents"));
+}
+
 TEST_F(SourceSelectionTest, ImportsWinOverTheDocumentThatNamesThem) {
   put("shop/application.yml", "spring.config.import: [db/pool.yml, 'classpath:x.yml', missing.yml]");
   put("shop/db/pool.yml", "spring.config.import: ../log.yml");

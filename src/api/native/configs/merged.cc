@@ -55,7 +55,9 @@ Result<http::Response> merged_response(const service::PropertySources& sources, 
   json::object body{{"revision", service::revision_of(sources)}, {"secret", secret}};
   body["sources"] = std::move(names);
   body["keys"] = std::move(values);
-  if (as) body["document"] = merged_document(document_texts(sources), *as, written, keys);
+  if (as) {
+    TRY(body["document"], merged_document(document_texts(sources), *as, written, keys));
+  }
   return json_response(200, std::move(body));
 }
 
