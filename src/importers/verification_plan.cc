@@ -49,6 +49,7 @@ class SpringPlanner {
       : options_(options), configs_(readable_configs(source)) {
     for (const Config* const config : configs_) {
       add_profile_of(config->application, config->name);
+      if (options.url.empty()) add_profiles_of_folders(*config);
       for (const FlatDocument& document : documents_of(config->name, config->content))
         add_profiles_in(document, profiles_[config->application]);
     }
@@ -73,6 +74,15 @@ class SpringPlanner {
   void add_profile_of(const std::string& application, std::string_view name) {
     const auto profile = profile_of_config(name);
     if (profile && !profile->empty()) profiles_[application].emplace(*profile);
+  }
+
+  // The old server may search a folder for all applications, or choose it by the profile: search-paths: '{profile}'.
+  void add_profiles_of_folders(const Config& config) {
+    const std::size_t slash = config.source.rfind('/');
+    if (slash == std::string::npos || document_name_of(config.source).stem.empty()) return;
+    for (const std::string_view folder : split(std::string_view(config.source).substr(0, slash), '/'))
+      profiles_[shared()].emplace(folder);
+    add_profile_of(shared(), config.name);
   }
 
   Strings applications() const {

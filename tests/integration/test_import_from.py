@@ -397,6 +397,17 @@ def test_a_beta_release_of_nacos_is_a_gray_release_while_it_runs(cli, admin, env
     assert admin.get("/v1/gray", query={"key": key}, expect=200).json()["items"] == []
 
 
+def test_a_beta_release_of_nacos_does_not_replace_one_that_was_started_here(cli, admin, environment):
+    key = f"{environment}/ORDERS/default/shop.yml"
+    with foreign_servers.nacos(NACOS, 2) as old:
+        cli("import", environment, old.url, "--from", "nacos")
+    admin.put(f"/v1/gray/{key}", {"content": "a: 3\n", "percent": 5}, query={"gray": "beta"}, expect=201)
+    with foreign_servers.nacos(NACOS, 2, betas={("ORDERS", "shop.yml"): ("10.0.0.7", "a: 2\n")}) as old:
+        assert "was started here" in cli("import", environment, old.url, "--from", "nacos", expect=1).stderr
+    [gray] = admin.get("/v1/gray", query={"key": key}, expect=200).json()["items"]
+    assert gray["md5"] == hashlib.md5(b"a: 3\n").hexdigest()
+
+
 def test_invalid_content_of_nacos_is_imported_as_text(cli, environment):
     with foreign_servers.nacos({("G", "a.yml"): ("yaml", "a: [\n")}) as old:
         assert "G/a.yml is not valid yaml" in cli("import", environment, old.url, "--from", "nacos").stderr

@@ -1,6 +1,6 @@
 #include "cli/transfer/import_betas.h"
 
-#include <set>
+#include <map>
 #include <utility>
 
 #include <boost/json.hpp>
@@ -22,12 +22,13 @@ Result<std::string> beta_path(const std::string& key) {
   return with_query(path_of("/v1/gray", parsed), {{"gray", kBetaName}});
 }
 
-Result<std::set<std::string>> keys_with_imported_beta(Session& session, const std::string& environment) {
+// The keys that have a gray release with the name beta, and whether an import has started it.
+Result<std::map<std::string, bool>> running_betas(Session& session, const std::string& environment) {
   TRY(const boost::json::value all, session.get_json(with_query("/v1/gray", {{"prefix", environment + "/"}})));
-  std::set<std::string> keys;
+  std::map<std::string, bool> keys;
   for (const boost::json::value& each : all.at("items").as_array()) {
-    if (member_text(each, "name") == kBetaName && member_text(each, "comment") == kBetaComment)
-      keys.insert(member_text(each, "key"));
+    if (member_text(each, "name") == kBetaName)
+      keys.emplace(member_text(each, "key"), member_text(each, "comment") == kBetaComment);
   }
   return keys;
 }
@@ -63,13 +64,20 @@ Result<> end_beta(Session& session, const std::string& key) {
 
 Result<> import_betas(Session& session, const std::string& environment, const Betas& betas,
                       const boost::json::value& outcome) {
-  TRY(const std::set<std::string> running, keys_with_imported_beta(session, environment));
+  TRY(const auto running, running_betas(session, environment));
   Result<> result;
   for (const boost::json::value& each : outcome.at("published").as_array()) {
     const std::string key = member_text(each, "key");
     const auto beta = betas.find(key.substr(environment.size() + 1));
-    if (beta == betas.end() && !running.contains(key)) continue;
-    auto done = beta == betas.end() ? end_beta(session, key) : start_beta(session, key, beta->second);
+    const auto here = running.find(key);
+    const bool was_started_here = here != running.end() && !here->second;
+    if (beta == betas.end() && (here == running.end() || was_started_here)) continue;
+    Result<> done;
+    if (was_started_here) {
+      done = fail(Code::conflict, translated("a gray release beta was started here: promote or abandon it first"));
+    } else {
+      done = beta == betas.end() ? end_beta(session, key) : start_beta(session, key, beta->second);
+    }
     if (!done && result) {
       result = fail(std::move(done).error().with_context(
           translated("the configs were imported, but not the beta release of {}", key)));

@@ -183,13 +183,16 @@ ChangedSide changed_side(const sealing::Keyring* keyring, const identity::Caller
   if (last != nullptr && last->revision == file.revision()) return ChangedSide::source_or_none;
   if (is_hidden_from(caller, file)) return ChangedSide::unknown;
   const std::string sha256 = sha256_hex(file.content);
-  if (file.exists() && file.published->sha256 == sha256) return ChangedSide::source_or_none;
+  const bool has_same_format = file.published->format == file.format;
+  if (file.exists() && file.published->sha256 == sha256)
+    return last == nullptr || has_same_format ? ChangedSide::source_or_none : ChangedSide::here;
   if (last == nullptr) return ChangedSide::unknown;
   const auto was_imported = [&](const std::string& content) {
     return sha256_hex(content) == last->sha256 ||
            (keyring != nullptr && sha256_hex(keyring->seal(last->key, content)) == last->sha256);
   };
-  if (file.exists() && was_imported(std::string(file.published->content))) return ChangedSide::source_or_none;
+  if (file.exists() && has_same_format && was_imported(std::string(file.published->content)))
+    return ChangedSide::source_or_none;
   return was_imported(file.content) ? ChangedSide::here : ChangedSide::both;
 }
 
