@@ -298,16 +298,17 @@ TEST_F(ConsulKv, WaitsForTheFolderItselfWhenAnAnsweredQueryIsRepeated) {
   const auto modified = std::to_string(index(api.get("/v1/kv/dev/shop/default/a")));
   const std::string target = "/v1/kv/dev/shop/?recurse&index=" + modified;
   put("dev/bank/default/a", "1");
-  EXPECT_EQ(api.get(target).status, 200u);
-  const auto waiting = api.start(Method::get, target);
+  const std::string login = "Bearer " + token;  // the same in each request of the client
+  EXPECT_EQ(api.get(target, {}, login).status, 200u);
+  const auto waiting = api.start(Method::get, target, {}, {}, login);
   put("dev/bank/default/a", "2");
   api.node.settle();
   EXPECT_FALSE(waiting->done());
-  EXPECT_EQ(api.get(target, {{"X-Config-Instance", "shop-2"}}).status, 200u)
+  EXPECT_EQ(api.get(target, {{"X-Config-Instance", "shop-2"}}, login).status, 200u)
       << "another client asks for the first time";
   put("dev/shop/default/a", "2");
   EXPECT_EQ(pair(waiting->value()).at("Value"), "Mg==");
-  EXPECT_EQ(api.get(target).status, 200u) << "the client may have lost the response";
+  EXPECT_EQ(api.get(target, {}, login).status, 200u) << "the client may have lost the response";
 }
 
 TEST_F(ConsulKv, AnswersRepeatedQueriesForAMissingFolderAtOnce) {
