@@ -6,13 +6,15 @@ from node import free_port
 
 
 def test_a_mapping_reaches_the_clients_of_all_nodes(make_group):
-    port = free_port()  # each node has its own address
-    group = make_group(protocols_nacos="true", protocols_nacos_grpc_port=port)
+    group = make_group(start=False, protocols_nacos="true")
+    for node in group:
+        node.settings["protocols_nacos_grpc_port"] = free_port()
+    group.start()
     admin = Client(group[1], group.token)
     admin.publish("dev/shop/default/a", b"1")
     group.wait_caught_up()
     config = {"dataId": "a", "group": "G"}
-    listener = NacosGrpc(group[2].host, port, group.token)
+    listener = NacosGrpc(group[2].host, group[2].settings["protocols_nacos_grpc_port"], group.token)
     listener.request("ConfigBatchListenRequest", {"configListenContexts": [config | {"md5": ""}]})
 
     admin.put("/v1/mappings/nacos-group/G", {"target": "shop"}, expect=201)
