@@ -12,7 +12,6 @@ APPLICATION = {
     "micronaut.application.name": "shop",
     "micronaut.config-client.enabled": "true",
     "micronaut.config-client.read-timeout": "5m",
-    "consul.client.read-timeout": "15m",
 }
 WATCH = {"consul.client.watch.enabled": "true"}
 
@@ -29,6 +28,7 @@ def consul(center, format="file"):
         "registration.enabled": "false",
         "config.path": SHOP.rstrip("/"),
         "config.format": format,
+        "read-timeout": "15m",
     }
     return APPLICATION | {f"consul.client.{name}": value for name, value in settings.items()}
 
