@@ -85,10 +85,12 @@ def test_passwords_in_a_query_are_not_logged(node, nacos):
     nacos("POST", LOGIN, username="a-password-as-name", password="x", expect=403)
     nacos("GET", CONFIGS, dataId="a", group="g", username="a-password-as-name", password="a-wrong-password", expect=403)
     nacos("GET", CONFIGS, dataId="a", group="g", **AS_ADMIN, expect=404)
-    wait_until(
-        lambda: len(admin.items("/v1/audit", action="login", outcome="unauthenticated")) >= 3,
-        "all logins are recorded",
-    )
+
+    def refused_logins():
+        # Equal refusals that follow each other quickly share one record.
+        return sum(each.get("count", 1) for each in admin.items("/v1/audit", action="login", outcome="unauthenticated"))
+
+    wait_until(lambda: refused_logins() >= 3, "all logins are recorded")
     records = json.dumps(admin.items("/v1/audit", limit=1000))
     for secret in ("a-wrong-password", "a-password-as-name", "a-wrong-token", ADMIN_PASSWORD):
         assert secret not in node.log() + records
