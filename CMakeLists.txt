@@ -61,7 +61,7 @@ if(BUILD_TESTING)
   endif()
 endif()
 
-# Asio with its TLS part, and Beast, are compiled once, in src/base and src/http.
+# Asio with its TLS part, and Beast, are compiled once, in src/base and src/net/http.
 add_compile_definitions(SPDLOG_SHARED_LIB BOOST_ASIO_SEPARATE_COMPILATION BOOST_BEAST_SEPARATE_COMPILATION BOOST_ASIO_NO_DEPRECATED
   BOOST_ASIO_DISABLE_BOOST_REGEX BOOST_ASIO_DISABLE_BOOST_DATE_TIME SPDLOG_FMT_EXTERNAL SPDLOG_COMPILED_LIB)
 # Asio reuses freed blocks of any size, so thousands of waiting connections would each use a block that is too large.

@@ -1,43 +1,58 @@
-# Which folder may link and include which, as data. A folder of src/ may use the folders on
-# its line and nothing else; third-party libraries are confined to the folders that
-# name them. cc_library() refuses anything else at configure time, and the test
-# `layers` (script/check_layers.py) checks every #include against the same list.
+# The libraries of src/, and which may link and include which, as data. A library is a folder with a CMakeLists.txt, and
+# is named after the last part of its path. It may use the libraries on its line and nothing else; third-party libraries
+# are confined to those that name them. cc_library() refuses anything else at configure time, and the test `layers`
+# (script/check_layers.py) checks every #include against the same list.
 #
-#   CC_LAYER_<folder>    folders of src/ it may use
-#   CC_EXTERNAL_<folder> third-party header prefixes that only the folders naming them may include
+#   CC_FOLDERS          the folders, from the bottom to the top; each uses only those before it
+#   CC_LAYER_<name>     the libraries that it may use
+#   CC_EXTERNAL_<name>  third-party header prefixes that only the libraries naming them may include
 
-set(CC_FOLDERS base proto model lint schema state consensus view sealing identity archive redis backup notifications service http grpc monitor api node deploy playground drill agent importers cli)
+set(CC_FOLDERS
+  base
+  model
+  documents documents/lint documents/schema
+  net/http net/grpc net/monitor
+  store/proto store/state store/consensus store/view store/sealing
+  server/identity server/archive server/redis server/backup server/notifications server/service server/api server/node
+  client/agent client/importers
+  operations/deploy operations/playground operations/drill
+  cli)
 
 set(CC_LAYER_base "")
-set(CC_LAYER_proto "")
 set(CC_LAYER_model base)
-set(CC_LAYER_lint base model)
-set(CC_LAYER_schema base model lint)
-set(CC_LAYER_state base proto model)
-set(CC_LAYER_consensus base model)
-set(CC_LAYER_view base model)
-set(CC_LAYER_sealing base model)
-set(CC_LAYER_identity base model)
-set(CC_LAYER_archive base model state)
-set(CC_LAYER_redis base model state)
-set(CC_LAYER_backup base proto model state sealing)
-set(CC_LAYER_notifications base model state sealing identity)
-set(CC_LAYER_service base proto model lint schema state consensus view sealing identity archive redis notifications)
+set(CC_LAYER_documents base model)
+set(CC_LAYER_lint base model documents)
+set(CC_LAYER_schema base model documents lint)
 set(CC_LAYER_http base model)
 set(CC_LAYER_grpc base model http)
 set(CC_LAYER_monitor base model)
-set(CC_LAYER_api base model state consensus view sealing identity archive redis notifications service http grpc)
-set(CC_LAYER_node base proto model state consensus view sealing identity archive redis backup notifications service http grpc monitor api)
-set(CC_LAYER_deploy base model backup monitor)
+set(CC_LAYER_proto "")
+set(CC_LAYER_state base model documents proto)
+set(CC_LAYER_consensus base model)
+set(CC_LAYER_view base model)
+set(CC_LAYER_sealing base model documents)
+set(CC_LAYER_identity base model)
+set(CC_LAYER_archive base model state)
+set(CC_LAYER_redis base model state)
+set(CC_LAYER_backup base model proto state sealing)
+set(CC_LAYER_notifications base model documents state sealing identity)
+set(CC_LAYER_service base model documents lint schema proto state consensus view sealing identity archive redis notifications)
+set(CC_LAYER_api base model documents http grpc state consensus view sealing identity archive redis notifications service)
+set(CC_LAYER_node base model documents http grpc monitor proto state consensus view sealing identity archive redis backup notifications service api)
+set(CC_LAYER_agent base model documents http)
+set(CC_LAYER_importers base model documents http)
+set(CC_LAYER_deploy base model documents monitor backup)
 set(CC_LAYER_playground base model deploy)
-set(CC_LAYER_drill base model identity http deploy playground)
-set(CC_LAYER_agent base model http)
-set(CC_LAYER_importers base model http)
-set(CC_LAYER_cli base model lint schema backup identity http monitor node deploy playground drill agent importers)
+set(CC_LAYER_drill base model http identity deploy playground)
+set(CC_LAYER_cli base model documents lint schema http monitor identity backup node agent importers deploy playground drill)
 
 set(CC_EXTERNAL_base spdlog/ sodium openssl/ boost/asio/ssl archive.h archive_entry.h boost/process zlib unicode/)
-set(CC_EXTERNAL_model yaml-cpp/ toml++/ pugixml absl/)
+set(CC_EXTERNAL_model absl/)
+set(CC_EXTERNAL_documents yaml-cpp/ toml++/ pugixml)
 set(CC_EXTERNAL_schema re2/)
+set(CC_EXTERNAL_http boost/beast openssl/ boost/asio/ssl zlib zstd)
+set(CC_EXTERNAL_grpc nghttp2/ openssl/)
+set(CC_EXTERNAL_monitor prometheus/ yaml-cpp/)
 set(CC_EXTERNAL_state SQLiteCpp/ sqlite3)
 set(CC_EXTERNAL_consensus uv openssl/ boost/asio/ssl)
 set(CC_EXTERNAL_view absl/)
@@ -47,11 +62,8 @@ set(CC_EXTERNAL_archive pqxx zlib)
 set(CC_EXTERNAL_redis hiredis/ openssl/)
 set(CC_EXTERNAL_backup archive.h archive_entry.h sodium absl/ curl/ openssl/ pugixml)
 set(CC_EXTERNAL_notifications curl/ openssl/)
-set(CC_EXTERNAL_http boost/beast openssl/ boost/asio/ssl zlib zstd)
-set(CC_EXTERNAL_grpc nghttp2/ openssl/)
-set(CC_EXTERNAL_monitor prometheus/ yaml-cpp/)
 set(CC_EXTERNAL_api google/protobuf/io/)
 set(CC_EXTERNAL_node yaml-cpp/)
-set(CC_EXTERNAL_deploy yaml-cpp/)
 set(CC_EXTERNAL_agent kainjow/ yaml-cpp/)
+set(CC_EXTERNAL_deploy yaml-cpp/)
 set(CC_EXTERNAL_cli CLI/ boost/locale)

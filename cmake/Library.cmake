@@ -2,7 +2,7 @@
 #
 # PRECOMPILED: headers that most of its files include, beside those that all have precompiled.
 #
-# One static library per folder of src/, from every *.cc below it; every *_test.cc
+# The static library of a folder of cmake/Layers.cmake, from every *.cc below it; every *_test.cc
 # beside them becomes <folder>_test, every test_*.cc a library for the tests, cc_<folder>_testing. It links all folders that cmake/Layers.cmake
 # allows it, and no other.
 #
@@ -20,15 +20,16 @@ endif()
 # For code in which a request spends little time. Inlining only small functions saves a third of the compile time.
 add_library(cc_less_inlining INTERFACE)
 target_compile_options(cc_less_inlining INTERFACE "SHELL:-mllvm -inline-threshold=25" "SHELL:-mllvm -inlinehint-threshold=50")
-set(CC_HOT_FOLDERS base model view state consensus identity service http grpc api)
+set(CC_HOT_FOLDERS base model documents view state consensus identity service http grpc api)
 
 function(cc_check_layer folder)
-  if(NOT folder IN_LIST CC_FOLDERS)
-    message(FATAL_ERROR "layers: src/${folder} is not in cmake/Layers.cmake; add a line that says what it may use")
+  list(TRANSFORM CC_FOLDERS REPLACE ".*/" "" OUTPUT_VARIABLE names)
+  if(NOT folder IN_LIST names)
+    message(FATAL_ERROR "layers: ${folder} is not in cmake/Layers.cmake; add a line that says what it may use")
   endif()
-  list(FIND CC_FOLDERS ${folder} mine)
+  list(FIND names ${folder} mine)
   foreach(used IN LISTS CC_LAYER_${folder})
-    list(FIND CC_FOLDERS ${used} theirs)
+    list(FIND names ${used} theirs)
     if(theirs EQUAL -1 OR NOT theirs LESS mine)
       message(FATAL_ERROR "layers: ${folder} may not use ${used}: includes go downward only")
     endif()

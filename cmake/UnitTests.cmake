@@ -3,7 +3,7 @@
 # Registers the GoogleTest program <target> as the tests <name>/1, <name>/2 …: GoogleTest distributes its tests among
 # these processes. With a sanitizer a process takes 0.25 s to start, which is longer than most tests run.
 #
-# One test by its name: build/release/src/model/model_test --gtest_filter='Format*'
+# One test by its name: build/release/src/documents/documents_test --gtest_filter='Format*'
 set(CC_TESTS_OF_A_PROCESS 30)
 
 function(cc_unit_tests target name)

@@ -1,5 +1,5 @@
 // pack_files.mjs SITE DIST OUT: the files below DIST, each as gzip, one after the other in OUT/SITE.bin, and OUT/SITE.cc,
-// which puts them into the program and gives them to src/api/console/embedded_files.h as Site::SITE. OUT is the folder SITE of the
+// which puts them into the program and gives them to src/server/api/console/embedded_files.h as Site::SITE. OUT is the folder SITE of the
 // build folder.
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -32,7 +32,7 @@ writeFileSync(join(out, `${site}.bin`), Buffer.concat(packed));
 writeFileSync(
   join(out, `${site}.cc`),
   `// Made by cmake/pack_files.mjs. The compiler runs in the build folder.
-#include "api/console/embedded_files.h"
+#include "server/api/console/embedded_files.h"
 
 __asm__(".section .rodata\\n.global cc_${site}\\ncc_${site}:\\n.incbin \\"${site}/${site}.bin\\"\\n.previous\\n");
 extern "C" const char cc_${site}[${size}];

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Compares the calls of host_script() in C++ with src/deploy/scripts: each file and function exists, each variable that
+"""Compares the calls of host_script() in C++ with src/operations/deploy/scripts: each file and function exists, each variable that
 a function needs is set, and nothing is unused. Also finds shell in C++ strings, which shellcheck would not read."""
 
 import pathlib
@@ -7,7 +7,7 @@ import re
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-SCRIPTS = ROOT / "src/deploy/scripts"
+SCRIPTS = ROOT / "src/operations/deploy/scripts"
 FUNCTION = re.compile(r"^(\w+)\(\) [{(](.*?)(?=^\w+\(\) [{(]|\Z)", re.M | re.S)
 CALL = re.compile(r'host_script\(\s*"(\w+)",\s*"(\w+)"')
 VARIABLE = re.compile(r'(?:\{|emplace_back\()"([a-z_0-9]+)",')
@@ -73,14 +73,16 @@ def main():
             for name in needs_of(function, scripts[file]) - given:
                 problems.add(f"{path}: {function} of {file}.sh needs the variable {name}")
         # The files for containers do not run on hosts.
-        if str(path).startswith(("src/deploy/", "src/cli/deployment/", "src/drill/")) and "container" not in str(path):
+        if str(path).startswith(
+            ("src/operations/deploy/", "src/cli/deployment/", "src/operations/drill/")
+        ) and "container" not in str(path):
             for number, line in enumerate((ROOT / path).read_text().splitlines(), 1):
                 if SHELL.search(line.split("// ")[0]) and path.name != "shell_script.cc":
-                    problems.add(f"{path}:{number}: shell belongs in src/deploy/scripts")
+                    problems.add(f"{path}:{number}: shell belongs in src/operations/deploy/scripts")
     in_cpp = set(re.findall(r'"(\w+)"', "".join(sources.values())))
     in_shell = {word for each in scripts.values() for body in each.values() for word in re.findall(r"\w+", body)}
     for name in {name for each in scripts.values() for name in each} - in_cpp - in_shell:
-        problems.add(f"src/deploy/scripts: the function {name} is not used")
+        problems.add(f"src/operations/deploy/scripts: the function {name} is not used")
     for problem in sorted(problems):
         print(problem)
     return 1 if problems else 0

@@ -19,15 +19,21 @@ ONE_WAY = [
 
 
 def read_layers():
+    """By the path of each library below src/: those that it may use. By prefix of a header: those that may include it."""
     text = (ROOT / "cmake/Layers.cmake").read_text()
     values = dict(re.findall(r'^set\((\w+) ?"?([^")]*)"?\)', text, re.M))
-    folders = values["CC_FOLDERS"].split()
-    allowed = {folder: set(values[f"CC_LAYER_{folder}"].split()) | {folder} for folder in folders}
-    owners = {}
-    for folder in folders:
-        for prefix in values.get(f"CC_EXTERNAL_{folder}", "").split():
+    folders = {folder.split("/")[-1]: folder for folder in values["CC_FOLDERS"].split()}
+    allowed, owners = {}, {}
+    for name, folder in folders.items():
+        allowed[folder] = {folders[used] for used in values[f"CC_LAYER_{name}"].split()} | {folder}
+        for prefix in values.get(f"CC_EXTERNAL_{name}", "").split():
             owners.setdefault(prefix, set()).add(folder)
     return allowed, owners
+
+
+def library_of(name, folders):
+    """The innermost of the folders that has this file, which is named as in an #include. None: it is not ours."""
+    return max((folder for folder in folders if name.startswith(folder + "/")), key=len, default=None)
 
 
 def includes_of(path):
@@ -38,8 +44,9 @@ def includes_of(path):
 
 
 def missing_files_in_comments(path, files, folders):
-    """Without a folder, a name may be of any file in the same folder of src/."""
-    top = ROOT / "src" / path.relative_to(ROOT / "src").parts[0]
+    """Without a folder, a name may be of any file in the same library."""
+    top = ROOT / "src" / library_of(path.relative_to(ROOT / "src").as_posix(), folders)
+    first_parts = {"src", *(part for folder in folders for part in folder.split("/"))}
     for number, line in enumerate(path.read_text().splitlines(), 1):
         comment = re.search(r"(?:^|\s)//(.*)", line)
         for name in NAMED_FILE.findall(comment.group(1)) if comment else ():
@@ -48,7 +55,7 @@ def missing_files_in_comments(path, files, folders):
                 found = any(file.name == name and file.is_relative_to(top) for file in files)
             else:
                 found = any((folder / name).exists() for folder in (ROOT, ROOT / "src", path.parent))
-            if not found and (not slash or first in folders or first == "src"):
+            if not found and (not slash or first in first_parts):
                 yield number, name
 
 
@@ -78,11 +85,11 @@ def main():
     leaks = headers_that_leak(files, owners)
     for path in files:
         name = path.relative_to(ROOT).as_posix()
-        folder = path.relative_to(ROOT / "src").parts[0]
+        folder = library_of(name.removeprefix("src/"), allowed)
         if path.parent == ROOT / "src":  # the programs
             continue
-        if folder not in allowed:
-            complaints.append(f"{name}: src/{folder} is not in cmake/Layers.cmake")
+        if folder is None:
+            complaints.append(f"{name}: its folder is not in cmake/Layers.cmake")
             continue
         is_test = name.endswith("_test.cc")
         for number, line in enumerate(path.read_text().splitlines(), 1):
@@ -94,10 +101,10 @@ def main():
             for number, file in missing_files_in_comments(path, files, allowed)
         ]
         for number, header in includes_of(path):
-            target = header.split("/")[0]
-            if target in allowed and target not in allowed[folder] and "/" in header:
+            target = library_of(header, allowed)
+            if target and target not in allowed[folder]:
                 complaints.append(f"{name}:{number}: {folder} may not include {header}")
-            if target in allowed and target != folder and header in leaks:
+            if target and target != folder and header in leaks:
                 complaints.append(f"{name}:{number}: {header} brings in <{leaks[header]}>, which stays in {target}")
             for prefix, folders in owners.items():
                 if header.startswith(prefix) and folder not in folders:

@@ -1,7 +1,7 @@
 // config-center-agent: the commands `agent` and `run` as a small program of their own, for images without libraries.
 #include "cli/cli.h"
 #include "cli/commands.h"
-#include "http/transport/static_build.h"
+#include "net/http/transport/static_build.h"
 
 namespace {
 constexpr cc::cli::Command kCommands[] = {

@@ -12,12 +12,12 @@ CREATE TABLE position (
   applied_crc INTEGER NOT NULL,       -- CRC-32 of that command
   revision INTEGER NOT NULL,
   cluster_id TEXT NOT NULL,
-  version INTEGER NOT NULL DEFAULT 1, -- of the commands that the cluster may use: src/state/command_version.h
+  version INTEGER NOT NULL DEFAULT 1, -- of the commands that the cluster may use: src/store/state/command_version.h
   running_hash INTEGER NOT NULL       -- of the results of all commands; the nodes compare it
 ) STRICT;
 INSERT INTO position VALUES (1, 0, 0, 0, '', 1, 0);
 
--- A clock that is equal on all nodes (src/state/cluster_clock.h): the newest revision and audit record at some times.
+-- A clock that is equal on all nodes (src/store/state/cluster_clock.h): the newest revision and audit record at some times.
 CREATE TABLE elapsed (
   ms INTEGER PRIMARY KEY,
   revision INTEGER NOT NULL,
@@ -44,12 +44,12 @@ CREATE TABLE number_floor (
 INSERT INTO number_floor VALUES (1, 0, 0, 0);
 
 -- The outcomes of requests, for idempotency keys, oldest first; sequences have no gaps. A map in memory finds them
--- (src/state/apply/idempotency_keys.h): an index over random ids would write one page for each request.
+-- (src/store/state/apply/idempotency_keys.h): an index over random ids would write one page for each request.
 CREATE TABLE answered (
   sequence INTEGER PRIMARY KEY,
   actor TEXT NOT NULL,
   request_id TEXT NOT NULL,
-  subject INTEGER NOT NULL,         -- 64 bits of a hash of the request: src/state/apply/request_fingerprint.h
+  subject INTEGER NOT NULL,         -- 64 bits of a hash of the request: src/store/state/apply/request_fingerprint.h
   time INTEGER NOT NULL,
   outcome BLOB NOT NULL,            -- log.Outcome
   clock INTEGER NOT NULL DEFAULT 0  -- for its age: a clock of the log, which does not jump with a leader's clock
@@ -77,7 +77,7 @@ CREATE TABLE application (
   description TEXT NOT NULL,
   revision INTEGER NOT NULL,
   created INTEGER NOT NULL,
-  readers TEXT NOT NULL DEFAULT ''  -- the parsers that read its configs (src/lint/check.h), separated by commas
+  readers TEXT NOT NULL DEFAULT ''  -- the parsers that read its configs (src/documents/lint/check.h), separated by commas
 ) STRICT, WITHOUT ROWID;
 
 -- Its environment and its application always exist.
@@ -103,7 +103,7 @@ CREATE TABLE config (
   created INTEGER NOT NULL DEFAULT 0,  -- the revision of its first release since the last deletion
   flags INTEGER NOT NULL DEFAULT 0     -- a number that clients store with it
 ) STRICT, WITHOUT ROWID;
--- The change feed reads releases in their own order (src/state/feed/projection_feed.h), and needs their keys.
+-- The change feed reads releases in their own order (src/store/state/feed/projection_feed.h), and needs their keys.
 CREATE UNIQUE INDEX config_by_number ON config (number);
 
 -- Releases and tombstones, in order of commit; the oldest versions of a config are deleted. A tombstone has the version
@@ -153,7 +153,7 @@ CREATE TABLE draft (
   secret INTEGER NOT NULL DEFAULT 0  -- its config becomes secret when it is published
 ) STRICT;
 
--- The keyring that encrypts secret configs and drafts: src/sealing/keyring.h. One row, from the first command on.
+-- The keyring that encrypts secret configs and drafts: src/store/sealing/keyring.h. One row, from the first command on.
 CREATE TABLE keyring (
   number INTEGER PRIMARY KEY,  -- grows with each change
   wrapped BLOB NOT NULL        -- empty after a restore with another encryption key, until the leader replaces it
@@ -360,7 +360,7 @@ CREATE TABLE stranger_attempt (
   count INTEGER NOT NULL
 ) STRICT;
 
--- === Notifications (src/notifications) ===
+-- === Notifications (src/server/notifications) ===
 
 CREATE TABLE subscription (
   name TEXT PRIMARY KEY,

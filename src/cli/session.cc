@@ -17,7 +17,7 @@
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
-#include "identity/token.h"
+#include "server/identity/token.h"
 
 namespace cc::cli {
 namespace {

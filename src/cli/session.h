@@ -14,7 +14,7 @@
 #include "base/result.h"
 #include "base/text/table.h"
 #include "cli/users/credentials.h"
-#include "http/client/client.h"
+#include "net/http/client/client.h"
 
 namespace CLI {
 class App;

@@ -180,8 +180,8 @@ struct GraySteps {
   std::chrono::milliseconds every{0};
   std::string prometheus{}, query{};  // server address and query: any result means a problem
   std::string webhook{};
-  // The whole address of the guard and its token, encrypted: service/configs/gray_guard.h. In the log and the state,
-  // `prometheus` and `webhook` contain only its server.
+  // The whole address of the guard and its token, encrypted: server/service/gray/gray_guard.h. In the log and the
+  // state, `prometheus` and `webhook` contain only its server.
   std::string sealed_guard{};
   bool abandon = false;  // what to do at a problem: end the gray release; otherwise pause it
   bool promote = false;  // publish the content after the last step

@@ -75,7 +75,7 @@ struct User {
 struct AccessKey {
   std::string id;           // public part, "ck_…"
   std::string secret_hash;  // SHA-256 hex of the whole key text
-  std::string sealed;       // the text, encrypted (identity/token.h)
+  std::string sealed;       // the text, encrypted (server/identity/token.h)
   std::string description;
   std::vector<std::string> applications;  // sorted; empty for all, and then there is an environment
   std::string environment;                // empty for all

@@ -35,7 +35,7 @@ Result<Language> parse_language(std::string_view text);
 struct Subscription {
   std::string name{};
   std::string environment{}, application{};  // empty for all
-  std::vector<std::string> events{};         // event groups, see notifications/events.h
+  std::vector<std::string> events{};         // event groups, see server/notifications/events.h
   MessageForm form = MessageForm::webhook;
   Language language = Language::english;
   bool shows_values = true;         // messages contain the values of changed keys, not only the names

@@ -138,7 +138,8 @@ struct Environment {
   std::uint32_t order = 0;  // position in lists, from 1; 0 for after all environments with a position
   std::string color;        // one of kEnvironmentColors, or ""
   bool production = false;  // changes affect users: user interfaces highlight the environment
-  std::vector<std::string> refuse_warnings{};  // codes of warnings that block a publication (lint/check.h), or "all"
+  std::vector<std::string>
+      refuse_warnings{};        // codes of warnings that block a publication (documents/lint/check.h), or "all"
   std::uint32_t approvals = 0;  // number of approvals that a change of its published configs requires; 0 for none
   std::vector<Freeze> freezes{};
 };
@@ -148,7 +149,7 @@ struct Application {
   Wall created{};
   std::vector<std::string> readers{};  // the parsers that read its configs, such as "spring-boot@3.5"; empty if unknown
 };
-// Patterns for environment-specific keys (model/keys/property_pattern.h), for one application or for all.
+// Patterns for environment-specific keys (documents/keys/property_pattern.h), for one application or for all.
 struct EnvironmentKeys {
   std::string application;  // "" for all
   std::vector<std::string> patterns;

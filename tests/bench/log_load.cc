@@ -10,7 +10,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/log.h"
-#include "consensus/log.h"
+#include "store/consensus/log.h"
 
 namespace {
 

@@ -34,7 +34,7 @@
 #include <fmt/format.h>
 #include <nghttp2/nghttp2.h>
 
-#include "grpc/message.h"
+#include "net/grpc/message.h"
 
 namespace {
 

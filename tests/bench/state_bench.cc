@@ -7,9 +7,9 @@
 
 #include "base/crypto/crypto.h"
 #include "base/system/file.h"
-#include "proto/command.pb.h"
-#include "state/queries/queries.h"
-#include "state/state.h"
+#include "store/proto/command.pb.h"
+#include "store/state/queries/queries.h"
+#include "store/state/state.h"
 
 namespace {
 

@@ -1,6 +1,6 @@
 """The end of a node's log: finds the batches of entries in its open segment, and damages them.
 
-src/consensus/storage/segment_format.h has the format."""
+src/store/consensus/storage/segment_format.h has the format."""
 
 import contextlib
 import dataclasses

@@ -1,5 +1,5 @@
 """Rolling upgrades of three nodes. With CC_TEST_NEXT_RELEASE, the program knows a newer version of the log's commands, as
-the next release will: src/state/command_version.h."""
+the next release will: src/store/state/command_version.h."""
 
 import contextlib
 import sqlite3

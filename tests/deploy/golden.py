@@ -1,4 +1,4 @@
-"""The golden files: the files of each host in the installation of examples/topologies/full.yaml. src/deploy/*_test.cc
+"""The golden files: the files of each host in the installation of examples/topologies/full.yaml. src/operations/deploy/*_test.cc
 compare the program with them; the tests here run the programs that use them."""
 
 import dataclasses

@@ -1,4 +1,4 @@
-"""The files for containers: the golden files of src/deploy/container/container_test.cc, checked with the schema of the
+"""The files for containers: the golden files of src/operations/deploy/container/container_test.cc, checked with the schema of the
 compose specification and with additional rules."""
 
 import json

@@ -49,7 +49,7 @@ def certificate(tmp_path_factory):
 
 @pytest.mark.parametrize("file", golden.files(), ids=str)
 def test_files_with_secrets_are_readable_by_one_user(file):
-    # As the secrets of tests are called, in src/deploy/test_installation.cc.
+    # As the secrets of tests are called, in src/operations/deploy/test_installation.cc.
     if "secrets/" in file.path or re.search(r"\w+OfTests|vrrpPass", file.here.read_text()):
         assert file.mode & 0o007 == 0, "everybody may read it"
 
@@ -159,7 +159,7 @@ def test_every_secret_setting_of_a_node_is_marked_as_secret():
     secret = {
         each["name"] for each in json.loads(output_of(BINARY, "config", "reference", "-o", "json")) if each["secret"]
     }
-    source = (pasted.ROOT / "src/deploy/files/node_files.cc").read_text()
+    source = (pasted.ROOT / "src/operations/deploy/files/node_files.cc").read_text()
     known = set(re.findall(r'"([\w.]+)"', re.search(r"kSecretSettings = \{(.*?)\};", source, re.S)[1]))
     assert known == secret
 

@@ -32,7 +32,7 @@ endfunction()
 
 cc_fuzz(fuzz_format LINK cc_lint)
 cc_fuzz(fuzz_schema LINK cc_schema)
-cc_fuzz(fuzz_key LINK cc_model)
+cc_fuzz(fuzz_key LINK cc_documents)
 cc_fuzz(fuzz_http LINK cc_http OpenSSL::SSL)
 cc_fuzz(fuzz_grpc LINK cc_grpc)
 cc_fuzz(fuzz_settings LINK cc_node)

@@ -21,17 +21,17 @@
 
 #include <boost/json.hpp>
 
-#include "api/apollo/open_api.h"
-#include "api/apollo/routes.h"
-#include "api/native/routes.h"
-#include "api/spring/routes.h"
 #include "base/text/text.h"
 #include "cost_limit.h"
-#include "http/connection_manager.h"
 #include "must.h"
-#include "service/configs/configs.h"
-#include "service/configs/drafts.h"
-#include "service/test_node.h"
+#include "net/http/connection_manager.h"
+#include "server/api/apollo/open_api.h"
+#include "server/api/apollo/routes.h"
+#include "server/api/native/routes.h"
+#include "server/api/spring/routes.h"
+#include "server/service/configs/configs.h"
+#include "server/service/configs/drafts.h"
+#include "server/service/test_node.h"
 
 namespace {
 

@@ -8,13 +8,13 @@
 
 #include <boost/json.hpp>
 
-#include "api/consul/request.h"
-#include "api/consul/responses.h"
-#include "api/consul/transaction.h"
 #include "base/text/text.h"
 #include "cost_limit.h"
-#include "identity/caller.h"
 #include "must.h"
+#include "server/api/consul/request.h"
+#include "server/api/consul/responses.h"
+#include "server/api/consul/transaction.h"
+#include "server/identity/caller.h"
 
 namespace {
 

@@ -9,13 +9,13 @@
 
 #include "base/text/text.h"
 #include "cost_limit.h"
-#include "lint/check.h"
-#include "model/formats/format.h"
-#include "model/keys/flat_keys.h"
-#include "model/keys/key_positions.h"
-#include "model/keys/nested_keys.h"
-#include "model/keys/properties_text.h"
-#include "model/keys/text_search.h"
+#include "documents/formats/format.h"
+#include "documents/keys/flat_keys.h"
+#include "documents/keys/key_positions.h"
+#include "documents/keys/nested_keys.h"
+#include "documents/keys/properties_text.h"
+#include "documents/keys/text_search.h"
+#include "documents/lint/check.h"
 #include "must.h"
 
 namespace {

@@ -4,9 +4,9 @@
 #include <string>
 
 #include "cost_limit.h"
-#include "grpc/http2.h"
-#include "grpc/message.h"
 #include "must.h"
+#include "net/grpc/http2.h"
+#include "net/grpc/message.h"
 
 namespace {
 

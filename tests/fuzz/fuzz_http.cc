@@ -15,10 +15,10 @@
 
 #include "base/text/text.h"
 #include "cost_limit.h"
-#include "http/connection_manager.h"
-#include "http/message/etag.h"
-#include "http/router.h"
 #include "must.h"
+#include "net/http/connection_manager.h"
+#include "net/http/message/etag.h"
+#include "net/http/router.h"
 
 namespace {
 

@@ -4,10 +4,10 @@
 #include <string>
 #include <string_view>
 
-#include "api/nacos/payload.h"
-#include "api/nacos/request.h"
 #include "cost_limit.h"
 #include "must.h"
+#include "server/api/nacos/payload.h"
+#include "server/api/nacos/request.h"
 
 namespace {
 

@@ -3,9 +3,9 @@
 #include <string>
 
 #include "base/text/text.h"
-#include "consensus/transport/framing.h"
 #include "cost_limit.h"
 #include "must.h"
+#include "store/consensus/transport/framing.h"
 
 namespace {
 

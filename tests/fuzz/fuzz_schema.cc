@@ -7,10 +7,10 @@
 
 #include "base/text/text.h"
 #include "cost_limit.h"
-#include "model/formats/format.h"
+#include "documents/formats/format.h"
+#include "documents/schema/generate.h"
+#include "documents/schema/schema.h"
 #include "must.h"
-#include "schema/generate.h"
-#include "schema/schema.h"
 
 using cc::fuzz::must;
 

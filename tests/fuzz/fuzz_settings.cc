@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "cost_limit.h"
-#include "node/settings/settings.h"
+#include "server/node/settings/settings.h"
 
 namespace {
 

@@ -5,7 +5,7 @@ import functools
 import sqlite3
 import struct
 
-PAGE, CONTENT = 4096, 4080  # bytes; the checksum is in the rest: src/state/sqlite/page_checksums.cc
+PAGE, CONTENT = 4096, 4080  # bytes; the checksum is in the rest: src/store/state/sqlite/page_checksums.cc
 
 
 def _mix(hash_, word):

@@ -1,4 +1,4 @@
-"""Nacos' protocols: the parts that unit tests of src/api/nacos cannot cover. Real clients run in test_nacos_clients.py."""
+"""Nacos' protocols: the parts that unit tests of src/server/api/nacos cannot cover. Real clients run in test_nacos_clients.py."""
 
 import concurrent.futures
 import json

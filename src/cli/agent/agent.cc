@@ -7,7 +7,6 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "agent/managed_files.h"
 #include "base/log.h"
 #include "base/text/text.h"
 #include "cli/agent/agent_options.h"
@@ -15,6 +14,7 @@
 #include "cli/session.h"
 #include "cli/signals.h"
 #include "cli/translated.h"
+#include "client/agent/managed_files.h"
 
 namespace cc::cli {
 namespace {

@@ -4,9 +4,9 @@
 #include <chrono>
 #include <string>
 
-#include "agent/configs.h"
-#include "agent/server_pool.h"
 #include "cli/session.h"
+#include "client/agent/configs.h"
+#include "client/agent/server_pool.h"
 
 namespace cc::cli {
 

@@ -1,11 +1,11 @@
 #include <CLI/CLI.hpp>
 
-#include "agent/action.h"
-#include "agent/program.h"
 #include "base/text/text.h"
 #include "cli/agent/agent_options.h"
 #include "cli/commands.h"
 #include "cli/session.h"
+#include "client/agent/action.h"
+#include "client/agent/program.h"
 
 namespace cc::cli {
 namespace {

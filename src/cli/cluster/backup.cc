@@ -1,12 +1,9 @@
-#include "backup/backup.h"
+#include "server/backup/backup.h"
 
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "backup/backup_catalog.h"
-#include "backup/changes_since_json.h"
-#include "backup/cron.h"
 #include "base/system/thread_priority.h"
 #include "base/text/text.h"
 #include "cli/address.h"
@@ -18,11 +15,14 @@
 #include "cli/terminal.h"
 #include "cli/transfer/config_folder.h"
 #include "cli/translated.h"
-#include "node/backup/postgres_history_backup.h"
-#include "node/backup/restore.h"
-#include "node/backup/scheduled_backups.h"
-#include "node/backup/trial_restore.h"
-#include "node/control_socket.h"
+#include "server/backup/backup_catalog.h"
+#include "server/backup/changes_since_json.h"
+#include "server/backup/cron.h"
+#include "server/node/backup/postgres_history_backup.h"
+#include "server/node/backup/restore.h"
+#include "server/node/backup/scheduled_backups.h"
+#include "server/node/backup/trial_restore.h"
+#include "server/node/control_socket.h"
 
 namespace cc::cli {
 namespace {

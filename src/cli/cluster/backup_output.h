@@ -7,10 +7,10 @@
 
 #include <boost/json/object.hpp>
 
-#include "backup/backup.h"
-#include "backup/backup_catalog.h"
-#include "backup/changes_since_json.h"
 #include "cli/terminal.h"
+#include "server/backup/backup.h"
+#include "server/backup/backup_catalog.h"
+#include "server/backup/changes_since_json.h"
 
 namespace cc::cli {
 

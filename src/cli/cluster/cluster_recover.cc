@@ -6,7 +6,7 @@
 #include "cli/commands.h"
 #include "cli/session.h"
 #include "cli/translated.h"
-#include "node/lost_majority.h"
+#include "server/node/lost_majority.h"
 
 namespace cc::cli {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "base/result.h"
-#include "node/settings/settings.h"
+#include "server/node/settings/settings.h"
 
 namespace CLI {
 class App;

@@ -5,7 +5,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "identity/probe_signature.h"
+#include "server/identity/probe_signature.h"
 
 namespace cc::cli {
 namespace {

@@ -1,5 +1,5 @@
-// Writes and reads probes (service/cluster/probes.h) through one node or load balancer. Needs no user, and leaves
-// nothing that users see. Not thread-safe, except interrupt().
+// Writes and reads probes (server/service/cluster/probes.h) through one node or load balancer. Needs no user, and
+// leaves nothing that users see. Not thread-safe, except interrupt().
 #pragma once
 
 #include <chrono>
@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "base/result.h"
-#include "http/client/client.h"
 #include "model/types.h"
+#include "net/http/client/client.h"
 
 namespace cc::cli {
 

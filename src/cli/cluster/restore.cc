@@ -1,18 +1,18 @@
-#include "node/backup/restore.h"
+#include "server/node/backup/restore.h"
 
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "backup/backup.h"
 #include "base/text/text.h"
 #include "cli/cluster/backup_output.h"
 #include "cli/cluster/node_settings.h"
 #include "cli/commands.h"
 #include "cli/session.h"
 #include "cli/translated.h"
-#include "node/backup/postgres_history_backup.h"
-#include "node/backup/scheduled_backups.h"
+#include "server/backup/backup.h"
+#include "server/node/backup/postgres_history_backup.h"
+#include "server/node/backup/scheduled_backups.h"
 
 namespace cc::cli {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "cli/commands.h"
 #include "cli/session.h"
-#include "node/run.h"
+#include "server/node/run.h"
 
 namespace cc::cli {
 namespace {

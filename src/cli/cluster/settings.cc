@@ -1,4 +1,4 @@
-#include "node/settings/settings.h"
+#include "server/node/settings/settings.h"
 
 #include <csignal>
 #include <cstdlib>
@@ -10,9 +10,9 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "node/server_access.h"
-#include "node/settings/certificate_warnings.h"
-#include "node/settings/security_warnings.h"
+#include "server/node/server_access.h"
+#include "server/node/settings/certificate_warnings.h"
+#include "server/node/settings/security_warnings.h"
 
 namespace cc::cli {
 namespace {

@@ -1,12 +1,12 @@
-// The errors of src/node/settings are English. This test finds those about invalid values that have no translation: see
-// translated_report().
+// The errors of src/server/node/settings are English. This test finds those about invalid values that have no
+// translation: see translated_report().
 #include <string>
 
 #include <gtest/gtest.h>
 
 #include "cli/language.h"
 #include "cli/translated.h"
-#include "node/settings/settings.h"
+#include "server/node/settings/settings.h"
 
 namespace cc::cli {
 namespace {

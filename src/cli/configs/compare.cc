@@ -9,7 +9,7 @@
 #include "cli/table_output.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
-#include "model/diff.h"
+#include "documents/diff/diff.h"
 
 namespace cc::cli {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "model/formats/format.h"
+#include "documents/formats/format.h"
 
 namespace cc::cli {
 

@@ -1,4 +1,4 @@
-#include "model/diff.h"
+#include "documents/diff/diff.h"
 
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>

@@ -10,7 +10,7 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "model/keys/properties_text.h"
+#include "documents/keys/properties_text.h"
 
 namespace cc::cli {
 namespace {

@@ -11,9 +11,9 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "lint/check.h"
+#include "documents/lint/check.h"
+#include "documents/schema/schema.h"
 #include "model/types.h"
-#include "schema/schema.h"
 
 namespace cc::cli {
 namespace {

@@ -7,9 +7,9 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "cli/change_requests/open_change_request.h"
 #include "cli/commands.h"
 #include "cli/configs/older_drafts.h"
-#include "cli/configs/open_change_request.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/warnings_output.h"
 #include "cli/session.h"
@@ -17,7 +17,7 @@
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
-#include "model/keys/property_pattern.h"
+#include "documents/keys/property_pattern.h"
 
 namespace cc::cli {
 namespace {

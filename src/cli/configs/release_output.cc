@@ -10,7 +10,7 @@
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
-#include "model/diff.h"
+#include "documents/diff/diff.h"
 
 namespace cc::cli {
 namespace {

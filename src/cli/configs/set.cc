@@ -12,8 +12,8 @@
 #include "cli/session.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
-#include "model/diff.h"
-#include "model/keys/set_value.h"
+#include "documents/diff/diff.h"
+#include "documents/keys/set_value.h"
 
 namespace cc::cli {
 namespace {

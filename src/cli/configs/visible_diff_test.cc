@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "model/diff.h"
+#include "documents/diff/diff.h"
 
 namespace cc::cli {
 namespace {

@@ -6,7 +6,7 @@
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
-#include "lint/problem.h"
+#include "documents/lint/problem.h"
 
 namespace cc::cli {
 namespace {

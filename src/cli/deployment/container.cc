@@ -1,4 +1,4 @@
-#include "deploy/container/container.h"
+#include "operations/deploy/container/container.h"
 
 #include <filesystem>
 

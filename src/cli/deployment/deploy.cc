@@ -14,7 +14,7 @@
 #include "cli/deployment/topology_file.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "deploy/files/load_balancer.h"
+#include "operations/deploy/files/load_balancer.h"
 
 namespace cc::cli {
 namespace {

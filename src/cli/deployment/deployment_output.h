@@ -3,8 +3,8 @@
 
 #include <boost/json/object.hpp>
 
-#include "deploy/steps/deployment_record.h"
-#include "deploy/steps/executor.h"
+#include "operations/deploy/steps/deployment_record.h"
+#include "operations/deploy/steps/executor.h"
 
 namespace cc::cli {
 

@@ -1,5 +1,5 @@
-// The texts of src/deploy are English, and many come from scripts on the hosts. So only this test finds those without a
-// translation: see translated_report().
+// The texts of src/operations/deploy are English, and many come from scripts on the hosts. So only this test finds
+// those without a translation: see translated_report().
 #include <algorithm>
 #include <chrono>
 #include <iterator>
@@ -10,14 +10,14 @@
 
 #include "cli/language.h"
 #include "cli/translated.h"
-#include "deploy/hosts/external_servers.h"
-#include "deploy/hosts/host_check.h"
-#include "deploy/hosts/verify.h"
-#include "deploy/steps/deployment_order.h"
-#include "deploy/steps/failover.h"
-#include "deploy/steps/maintenance.h"
-#include "deploy/steps/removal.h"
-#include "deploy/topology/topology_templates.h"
+#include "operations/deploy/hosts/external_servers.h"
+#include "operations/deploy/hosts/host_check.h"
+#include "operations/deploy/hosts/verify.h"
+#include "operations/deploy/steps/deployment_order.h"
+#include "operations/deploy/steps/failover.h"
+#include "operations/deploy/steps/maintenance.h"
+#include "operations/deploy/steps/removal.h"
+#include "operations/deploy/topology/topology_templates.h"
 
 namespace cc::cli {
 namespace {

@@ -1,4 +1,4 @@
-#include "drill/drill.h"
+#include "operations/drill/drill.h"
 
 #include <algorithm>
 #include <csignal>

@@ -6,7 +6,7 @@
 
 #include <boost/json/value.hpp>
 
-#include "drill/drill.h"
+#include "operations/drill/drill.h"
 
 namespace cc::cli {
 

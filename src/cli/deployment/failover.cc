@@ -1,4 +1,4 @@
-#include "deploy/steps/failover.h"
+#include "operations/deploy/steps/failover.h"
 
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
@@ -8,8 +8,8 @@
 #include "cli/deployment/topology_file.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "deploy/files/database.h"
-#include "deploy/topology/topology_edit.h"
+#include "operations/deploy/files/database.h"
+#include "operations/deploy/topology/topology_edit.h"
 
 namespace cc::cli {
 namespace {

@@ -10,9 +10,9 @@
 #include "cli/deployment/topology_file.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "deploy/files/node_service.h"
-#include "deploy/steps/removal.h"
-#include "deploy/steps/shell_script.h"
+#include "operations/deploy/files/node_service.h"
+#include "operations/deploy/steps/removal.h"
+#include "operations/deploy/steps/shell_script.h"
 
 namespace cc::cli {
 namespace {

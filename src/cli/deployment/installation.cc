@@ -14,8 +14,8 @@
 #include "cli/signals.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "deploy/hosts/external_servers.h"
-#include "deploy/steps/failover.h"
+#include "operations/deploy/hosts/external_servers.h"
+#include "operations/deploy/steps/failover.h"
 
 namespace cc::cli {
 namespace {

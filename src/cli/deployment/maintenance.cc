@@ -1,4 +1,4 @@
-#include "deploy/steps/maintenance.h"
+#include "operations/deploy/steps/maintenance.h"
 
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
@@ -14,7 +14,7 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "node/maintenance.h"
+#include "server/node/maintenance.h"
 
 namespace cc::cli {
 namespace {

@@ -1,4 +1,4 @@
-#include "deploy/files/monitoring.h"
+#include "operations/deploy/files/monitoring.h"
 
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
@@ -8,8 +8,8 @@
 #include "cli/deployment/rendered_files.h"
 #include "cli/deployment/topology_file.h"
 #include "cli/session.h"
-#include "deploy/files/secrets.h"
-#include "monitor/catalog.h"
+#include "net/monitor/catalog.h"
+#include "operations/deploy/files/secrets.h"
 
 namespace cc::cli {
 namespace {

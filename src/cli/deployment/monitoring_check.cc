@@ -1,4 +1,4 @@
-#include "deploy/hosts/monitoring_check.h"
+#include "operations/deploy/hosts/monitoring_check.h"
 
 #include <algorithm>
 

@@ -5,7 +5,7 @@
 #include "base/crypto/crypto.h"
 #include "cli/deployment/topology_file.h"
 #include "cli/translated.h"
-#include "deploy/files/monitoring_tls.h"
+#include "operations/deploy/files/monitoring_tls.h"
 
 namespace cc::cli {
 

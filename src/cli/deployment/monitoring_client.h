@@ -5,7 +5,7 @@
 
 #include "base/result.h"
 #include "cli/session.h"
-#include "deploy/topology/topology.h"
+#include "operations/deploy/topology/topology.h"
 
 namespace cc::cli {
 

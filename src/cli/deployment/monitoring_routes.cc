@@ -9,9 +9,9 @@
 #include "cli/deployment/topology_file.h"
 #include "cli/session.h"
 #include "cli/translated.h"
-#include "deploy/files/monitoring.h"
-#include "deploy/hosts/alert_delivery.h"
-#include "deploy/hosts/monitoring_check.h"
+#include "operations/deploy/files/monitoring.h"
+#include "operations/deploy/hosts/alert_delivery.h"
+#include "operations/deploy/hosts/monitoring_check.h"
 
 namespace cc::cli {
 namespace {

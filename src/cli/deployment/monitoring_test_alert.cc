@@ -12,7 +12,7 @@
 #include "cli/deployment/topology_file.h"
 #include "cli/session.h"
 #include "cli/translated.h"
-#include "deploy/hosts/alert_delivery.h"
+#include "operations/deploy/hosts/alert_delivery.h"
 
 namespace cc::cli {
 namespace {

@@ -18,8 +18,8 @@
 #include "cli/signals.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "playground/folder.h"
-#include "playground/supervisor.h"
+#include "operations/playground/folder.h"
+#include "operations/playground/supervisor.h"
 
 namespace cc::cli {
 namespace {

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "base/result.h"
-#include "playground/component_group.h"
-#include "playground/folder.h"
+#include "operations/playground/component_group.h"
+#include "operations/playground/folder.h"
 
 namespace cc::cli {
 

@@ -6,7 +6,7 @@
 #include "base/system/file.h"
 #include "cli/deployment/topology_file.h"
 #include "cli/translated.h"
-#include "deploy/files/secrets.h"
+#include "operations/deploy/files/secrets.h"
 
 namespace cc::cli {
 

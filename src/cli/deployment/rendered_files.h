@@ -4,7 +4,7 @@
 #include <string>
 
 #include "cli/session.h"
-#include "deploy/files/rendered_files.h"
+#include "operations/deploy/files/rendered_files.h"
 
 namespace cc::cli {
 

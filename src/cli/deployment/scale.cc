@@ -5,7 +5,7 @@
 #include "cli/deployment/topology_file.h"
 #include "cli/option_checks.h"
 #include "cli/translated.h"
-#include "deploy/topology/topology_edit.h"
+#include "operations/deploy/topology/topology_edit.h"
 
 namespace cc::cli {
 namespace {

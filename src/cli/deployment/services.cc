@@ -9,8 +9,8 @@
 #include "cli/option_checks.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "deploy/hosts/verify.h"
-#include "deploy/steps/shell_script.h"
+#include "operations/deploy/hosts/verify.h"
+#include "operations/deploy/steps/shell_script.h"
 
 namespace cc::cli {
 namespace {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/clock.h"
-#include "playground/supervisor.h"
+#include "operations/playground/supervisor.h"
 
 namespace cc::cli {
 

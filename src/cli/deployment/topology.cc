@@ -1,4 +1,4 @@
-#include "deploy/topology/topology.h"
+#include "operations/deploy/topology/topology.h"
 
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
@@ -12,13 +12,13 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "deploy/files/cache.h"
-#include "deploy/files/database.h"
-#include "deploy/files/load_balancer.h"
-#include "deploy/files/rendered_files.h"
-#include "deploy/files/secrets.h"
-#include "deploy/topology/ports.h"
-#include "deploy/topology/topology_templates.h"
+#include "operations/deploy/files/cache.h"
+#include "operations/deploy/files/database.h"
+#include "operations/deploy/files/load_balancer.h"
+#include "operations/deploy/files/rendered_files.h"
+#include "operations/deploy/files/secrets.h"
+#include "operations/deploy/topology/ports.h"
+#include "operations/deploy/topology/topology_templates.h"
 
 namespace cc::cli {
 namespace {

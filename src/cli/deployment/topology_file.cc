@@ -9,7 +9,7 @@
 #include "base/text/text.h"
 #include "cli/session.h"
 #include "cli/translated.h"
-#include "node/settings/settings.h"
+#include "server/node/settings/settings.h"
 
 namespace cc::cli {
 namespace {

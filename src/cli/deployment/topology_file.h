@@ -5,8 +5,8 @@
 
 #include "base/result.h"
 #include "base/system/file.h"
-#include "deploy/files/secrets.h"
-#include "deploy/topology/topology.h"
+#include "operations/deploy/files/secrets.h"
+#include "operations/deploy/topology/topology.h"
 
 namespace CLI {
 class App;

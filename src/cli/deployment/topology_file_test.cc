@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "node/settings/settings.h"
+#include "server/node/settings/settings.h"
 
 namespace cc::cli {
 namespace {

@@ -7,8 +7,8 @@
 #include "base/result.h"
 #include "base/system/file.h"
 #include "base/system/zip.h"
-#include "model/import/export_manifest.h"
-#include "model/import/third_party_export.h"
+#include "documents/import/export_manifest.h"
+#include "documents/import/third_party_export.h"
 
 namespace cc::cli {
 

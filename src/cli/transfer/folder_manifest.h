@@ -7,7 +7,7 @@
 
 #include "base/result.h"
 #include "base/system/file.h"
-#include "model/import/export_manifest.h"
+#include "documents/import/export_manifest.h"
 
 namespace cc::cli {
 

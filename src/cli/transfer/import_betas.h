@@ -8,7 +8,7 @@
 
 #include "base/result.h"
 #include "cli/session.h"
-#include "importers/source.h"
+#include "client/importers/source.h"
 
 namespace cc::cli {
 

@@ -14,7 +14,7 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "importers/source.h"
+#include "client/importers/source.h"
 
 namespace cc::cli {
 namespace {

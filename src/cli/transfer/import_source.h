@@ -11,7 +11,7 @@
 #include "cli/transfer/config_folder.h"
 #include "cli/transfer/import_betas.h"
 #include "cli/users/password_option.h"
-#include "importers/source.h"
+#include "client/importers/source.h"
 
 namespace CLI {
 class App;

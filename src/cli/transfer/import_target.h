@@ -3,7 +3,7 @@
 
 #include "cli/address.h"
 #include "cli/session.h"
-#include "model/import/third_party_export.h"
+#include "documents/import/third_party_export.h"
 
 namespace cc::cli {
 

@@ -20,10 +20,10 @@
 #include "cli/transfer/import_target.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
-#include "identity/signed_request.h"
-#include "importers/server.h"
-#include "importers/spring_files.h"
-#include "importers/verification.h"
+#include "client/importers/server.h"
+#include "client/importers/spring_files.h"
+#include "client/importers/verification.h"
+#include "server/identity/signed_request.h"
 
 namespace cc::cli {
 namespace {

@@ -13,7 +13,7 @@
 #include "cli/users/grants_output.h"
 #include "cli/users/password_option.h"
 #include "cli/yaml.h"
-#include "node/control_socket.h"
+#include "server/node/control_socket.h"
 
 namespace cc::cli {
 namespace {

@@ -1,0 +1,137 @@
+#include "cli/gray/gray_rollout.h"
+
+#include <cstdlib>
+#include <optional>
+#include <utility>
+
+#include <CLI/CLI.hpp>
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "cli/option_checks.h"
+#include "cli/session.h"
+#include "cli/terminal.h"
+#include "cli/translated.h"
+#include "cli/yaml.h"
+#include "model/quote.h"
+
+namespace cc::cli {
+namespace {
+
+// "20", "20%", "12.5".
+Result<double> percent_of(std::string text) {
+  if (text.ends_with('%')) text.pop_back();
+  char* end = nullptr;
+  const double percent = std::strtod(text.c_str(), &end);
+  if (text.empty() || *end != '\0' || !(percent > 0 && percent <= 100))
+    return wrong_usage(
+        translated("{} is not a valid percentage: use a number up to 100, such as 20 or 12.5", quote(text)));
+  return percent;
+}
+
+boost::json::array texts(const std::vector<std::string>& all) {
+  boost::json::array out;
+  for (const std::string& each : all)
+    out.emplace_back(each);
+  return out;
+}
+
+// nullopt without steps.
+Result<std::optional<boost::json::object>> steps_of(const GrayRollout& rollout, std::vector<double> percents) {
+  const bool guarded = !rollout.prometheus.empty() || !rollout.webhook.empty() || !rollout.token_file.empty();
+  if (percents.empty() && !rollout.then_promote) {
+    if (guarded || !rollout.every.empty() || !rollout.on_failure.empty())
+      return wrong_usage(translated("--every requires steps: --steps 5%,25%,100% --every 30m"));
+    return std::nullopt;
+  }
+  if (rollout.every.empty()) return wrong_usage(translated("the duration of the steps is missing: --every 30m"));
+  boost::json::array coming;
+  for (const double percent : percents)
+    coming.emplace_back(percent);
+  boost::json::object steps{
+      {"percents", std::move(coming)}, {"every", rollout.every}, {"then_promote", rollout.then_promote}};
+  if (!rollout.prometheus.empty()) steps["prometheus"] = rollout.prometheus;
+  if (!rollout.query.empty()) steps["query"] = rollout.query;
+  if (!rollout.webhook.empty()) steps["webhook"] = rollout.webhook;
+  if (!rollout.token_file.empty()) {
+    TRY(const std::string text, read_file_or_input(rollout.token_file));
+    const std::string token(trim(std::string_view(text).substr(0, text.find_first_of("\r\n"))));
+    if (token.empty()) return wrong_usage(translated("the first line of {} contains no token", rollout.token_file));
+    steps["token"] = token;
+  }
+  if (!rollout.on_failure.empty()) steps["on_failure"] = rollout.on_failure;
+  return steps;
+}
+
+}  // namespace
+
+void add_rollout(CLI::App& command, GrayRollout& rollout) {
+  command
+      .add_option("--percent", rollout.percent,
+                  "Percentage of instances; raising it keeps the instances that already have the gray release")
+      ->type_name("PERCENT");
+  command
+      .add_option("--label", rollout.labels, "Only instances with this label, or with another given label or address")
+      ->allow_extra_args(false)
+      ->type_name("LABEL");
+  command
+      .add_option("--address", rollout.addresses,
+                  "Only instances with these addresses: 10.0.0.7, 10.0.0.0/24, 10.0.0.10-10.0.0.20")
+      ->allow_extra_args(false)
+      ->type_name("ADDRESS");
+  command.add_option("--steps", rollout.steps, "Increase the percentage automatically in these steps: 5%,25%,100%")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->type_name("PERCENTS");
+  command.add_option("--every", rollout.every, "Duration of each step")->type_name("TIME");
+  command.add_flag("--then-promote", rollout.then_promote,
+                   "After the last step, publish the content for all instances");
+  CLI::Option* prometheus = command
+                                .add_option("--guard-prometheus", rollout.prometheus,
+                                            "URL of a Prometheus server that is queried before and during each step")
+                                ->type_name("URL");
+  command.add_option("--guard-query", rollout.query, "Query that returns results only if there is a problem")
+      ->needs(prometheus)
+      ->type_name("PROMQL");
+  command
+      .add_option("--guard-webhook", rollout.webhook, "URL to check instead: status 200 means success, 409 a problem")
+      ->excludes(prometheus)
+      ->type_name("URL");
+  command
+      .add_option("--guard-token-file", rollout.token_file,
+                  "File with a bearer token for the guard; a password goes into its URL: https://USER:PASSWORD@HOST")
+      ->type_name("FILE");
+  command.add_option("--on-failure", rollout.on_failure, "Action if there is a problem: hold (default) or abandon")
+      ->check(one_of({"hold", "abandon"}))
+      ->type_name("WHAT");
+}
+
+Result<boost::json::object> json_of(const GrayRollout& rollout, bool starts) {
+  boost::json::object body;
+  std::vector<double> percents;
+  for (const std::string& step : rollout.steps) {
+    TRY(percents.emplace_back(), percent_of(step));
+  }
+  if (!rollout.percent.empty()) {
+    TRY(const double percent, percent_of(rollout.percent));
+    body["percent"] = percent;
+  } else if (!percents.empty() && starts) {  // the first step starts now
+    body["percent"] = percents.front();
+    percents.erase(percents.begin());
+  }
+  TRY(auto steps, steps_of(rollout, std::move(percents)));
+  if (steps) body["steps"] = *std::move(steps);
+  if (!rollout.labels.empty() || !rollout.addresses.empty()) {
+    body["labels"] = texts(rollout.labels);
+    body["addresses"] = texts(rollout.addresses);
+  }
+  return body;
+}
+
+void warn_if_no_instance(Session& session, const boost::json::value& answer, const std::string& name) {
+  if (member_text(answer, "selects_no_instance") == "true")
+    session.add_notice(translated("warning: {} selects none of the instances that this server knows", name));
+}
+
+}  // namespace cc::cli

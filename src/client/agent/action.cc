@@ -1,0 +1,135 @@
+#include "client/agent/action.h"
+
+#include <fcntl.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <system_error>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <csignal>
+#include <cstring>
+#include <thread>
+#include <utility>
+
+#include <fmt/format.h>
+#include <spawn.h>
+
+#include "base/clock.h"
+#include "base/system/exec_arguments.h"
+#include "base/text/text.h"
+
+namespace cc::agent {
+namespace {
+
+constexpr std::size_t kMostOutput = 2000;  // maximum length of a command's output in a message
+constexpr int kMostSignals = 64;
+constexpr std::chrono::milliseconds kBetweenLooks{10};  // interval for checking whether a command has exited
+
+Result<> send_signal(const Action& action) {
+  auto text = read_file(action.pid_file);
+  if (!text) return fail(std::move(text).error());
+  const auto process = parse_uint(trim(*text), "process");
+  if (!process || *process <= 1) {
+    return fail(Code::invalid_argument, fmt::format("{} contains no process ID", action.pid_file.string()));
+  }
+  if (::kill(static_cast<pid_t>(*process), action.signal) == 0) return {};
+  return fail(Code::internal, fmt::format("process {}: {}", *process, std::system_category().message(errno)));
+}
+
+// Captures the output of a command in a memory file. A pipe would stay open if the command starts a service.
+class CapturedOutput {
+ public:
+  CapturedOutput() : fd_(::memfd_create("output", MFD_CLOEXEC)) {}
+  ~CapturedOutput() {
+    if (fd_ >= 0) ::close(fd_);
+  }
+  CapturedOutput(const CapturedOutput&) = delete;
+  CapturedOutput& operator=(const CapturedOutput&) = delete;
+
+  int fd() const { return fd_; }
+  // The end of the output, which usually contains the error.
+  std::string last() const {
+    std::string text(kMostOutput, '\0');
+    const off_t size = ::lseek(fd_, 0, SEEK_END);
+    const ssize_t count = ::pread(fd_, text.data(), text.size(), std::max<off_t>(0, size - off_t(kMostOutput)));
+    text.resize(static_cast<std::size_t>(std::max<ssize_t>(0, count)));
+    return std::string(trim(text));
+  }
+
+ private:
+  int fd_;
+};
+
+Result<pid_t> start_command(const std::vector<std::string>& command, const ProcessVariables& variables, int output) {
+  std::vector<std::string> words = command;
+  std::vector<std::string> environment = environment_with(variables);
+  posix_spawn_file_actions_t files;
+  posix_spawn_file_actions_init(&files);
+  posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+  posix_spawn_file_actions_adddup2(&files, output, STDOUT_FILENO);
+  posix_spawn_file_actions_adddup2(&files, output, STDERR_FILENO);
+  // The command gets its own process group, so that all its processes can be killed.
+  posix_spawnattr_t attributes;
+  posix_spawnattr_init(&attributes);
+  posix_spawnattr_setpgroup(&attributes, 0);
+  posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP);
+  pid_t child = 0;
+  const int error = ::posix_spawnp(&child, words.front().c_str(), &files, &attributes,
+                                   null_terminated_array(words).data(), null_terminated_array(environment).data());
+  posix_spawnattr_destroy(&attributes);
+  posix_spawn_file_actions_destroy(&files);
+  if (error == 0) return child;
+  return fail(Code::not_found, fmt::format("start {}: {}", command.front(), std::system_category().message(error)));
+}
+
+}  // namespace
+
+std::vector<std::string> shell_command(std::string line) {
+  return {"/bin/sh", "-c", std::move(line)};
+}
+
+std::string signal_name(int signal) {
+  const char* const name = ::sigabbrev_np(signal);
+  return name != nullptr ? fmt::format("SIG{}", name) : fmt::format("signal {}", signal);
+}
+
+Result<int> parse_signal(std::string_view name) {
+  const std::string_view bare = name.starts_with("SIG") ? name.substr(3) : name;
+  for (int signal = 1; signal <= kMostSignals; ++signal) {
+    const char* const known = ::sigabbrev_np(signal);
+    if ((known != nullptr && bare == known) || name == std::to_string(signal)) return signal;
+  }
+  return fail(Code::invalid_argument, fmt::format("\"{}\" is not a signal; use for example HUP, USR1 or TERM", name));
+}
+
+std::string Action::text() const {
+  if (signal != 0) return fmt::format("{} to the process in {}", signal_name(signal), pid_file.string());
+  const bool is_shell = command.size() == 3 && command[0] == "/bin/sh" && command[1] == "-c";
+  return is_shell ? command[2] : fmt::format("{}", fmt::join(command, " "));
+}
+
+Result<> carry_out(const Action& action, std::chrono::milliseconds at_most, const ProcessVariables& variables) {
+  if (action.signal != 0) return send_signal(action);
+  const CapturedOutput output;
+  TRY(const pid_t child, start_command(action.command, variables, output.fd()));
+  const Mono until = mono_now() + at_most;
+  int status = 0;
+  while (::waitpid(child, &status, WNOHANG) == 0) {
+    if (mono_now() >= until) {
+      ::kill(-child, SIGKILL);
+      ::waitpid(child, &status, 0);
+      return fail(Code::timeout, fmt::format("not finished within {}, so it was killed", format_duration(at_most)));
+    }
+    std::this_thread::sleep_for(kBetweenLooks);
+  }
+  if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return {};
+  const std::string said = output.last();
+  return fail(Code::internal, fmt::format("{}{}{}",
+                                          WIFEXITED(status) ? fmt::format("exit status {}", WEXITSTATUS(status))
+                                                            : fmt::format("ended by {}", signal_name(WTERMSIG(status))),
+                                          said.empty() ? "" : ": ", said));
+}
+
+}  // namespace cc::agent

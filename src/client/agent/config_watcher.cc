@@ -1,0 +1,139 @@
+#include "client/agent/config_watcher.h"
+
+#include <poll.h>
+#include <sys/eventfd.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <random>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/async/backoff.h"
+#include "base/clock.h"
+#include "client/agent/logger.h"
+
+namespace cc::agent {
+namespace {
+
+// All configs are read again after this time. Servers list an instance for 15 minutes after a read, and permissions may
+// have changed.
+constexpr std::chrono::minutes kReadAgain{10};
+constexpr std::chrono::milliseconds kFirstPause{100}, kLongestPause{2'000};
+
+std::string first_line(const Error& error) {
+  return error.message.substr(0, error.message.find('\n'));
+}
+
+void save(const LastCopy& copy, const Configs& configs) {
+  if (const auto saved = copy.save(configs); !saved) {
+    log.warn("cannot save a copy of the configs; a start without a server will fail", {{"reason", saved.error()}});
+  }
+}
+
+}  // namespace
+
+void wait_readable(std::vector<int> fds, std::chrono::milliseconds at_most) {
+  std::vector<pollfd> polled;
+  polled.reserve(fds.size());
+  for (const int fd : fds)
+    polled.push_back({.fd = fd, .events = POLLIN, .revents = 0});
+  ::poll(polled.data(), polled.size(), static_cast<int>(at_most.count()));
+}
+
+bool is_readable(int fd) {
+  pollfd polled{.fd = fd, .events = POLLIN, .revents = 0};
+  return ::poll(&polled, 1, 0) > 0;
+}
+
+Result<FirstConfigs> first_configs(ServerPool& servers, const std::vector<std::string>& names, const LastCopy& copy,
+                                   std::chrono::milliseconds start_timeout, int stop) {
+  const Mono until = mono_now() + start_timeout;
+  std::minstd_rand random{std::random_device()()};
+  for (auto pause = kFirstPause;; pause = std::min(pause * 2, kLongestPause)) {
+    auto configs = read_configs(servers, names);
+    if (configs) {
+      save(copy, *configs);
+      return FirstConfigs{.configs = *std::move(configs)};
+    }
+    if (!is_temporary(configs.error())) return fail(std::move(configs).error());
+    if (mono_now() < until) {
+      // A random time between half and all of `pause`, so that many instances do not reconnect at the same time.
+      wait_readable({stop}, pause / 2 + pause / 2 * random() / decltype(random)::max());
+      if (stop < 0 || !is_readable(stop)) continue;
+      return fail(Code::unavailable, "stopped before a server responded");
+    }
+    auto kept = copy.load();
+    if (!kept) {
+      return fail(configs.error().code, fmt::format("{}; {}", first_line(configs.error()), kept.error().message));
+    }
+    log.warn("no server responds; using the last copy of the configs",
+             {{"revision", kept->revision}, {"copy", copy.file().string()}, {"reason", first_line(configs.error())}});
+    return FirstConfigs{.configs = *std::move(kept), .from_disk = true};
+  }
+}
+
+ConfigWatcher::ConfigWatcher(ServerPool& servers, std::vector<std::string> names, LastCopy copy, FirstConfigs first)
+    : servers_(servers),
+      names_(std::move(names)),
+      copy_(std::move(copy)),
+      changed_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)),
+      thread_([this, configs = std::move(first.configs), from_disk = first.from_disk](const std::stop_token& stop) {
+        run(stop, configs, from_disk);
+      }) {}
+
+ConfigWatcher::~ConfigWatcher() {
+  thread_.request_stop();
+  servers_.interrupt();
+  thread_.join();
+  ::close(changed_);
+}
+
+std::optional<Configs> ConfigWatcher::take() {
+  std::uint64_t count = 0;
+  const std::scoped_lock lock(mutex_);
+  if (::read(changed_, &count, sizeof count) < 0) count = 0;  // it was not readable
+  return std::exchange(newest_, std::nullopt);
+}
+
+void ConfigWatcher::tell(const Configs& configs) {
+  save(copy_, configs);
+  const std::scoped_lock lock(mutex_);
+  newest_ = configs;
+  const std::uint64_t one = 1;
+  if (::write(changed_, &one, sizeof one) < 0) return;  // it is already readable
+}
+
+void ConfigWatcher::run(const std::stop_token& stop, Configs configs, bool from_disk) {
+  Backoff backoff;
+  Mono read = mono_now();
+  for (bool failing = from_disk; !stop.stop_requested();) {
+    Result<bool> changed = false;
+    if (mono_now() >= read + kReadAgain || from_disk) {
+      auto now = read_configs(servers_, names_, configs.revision);
+      changed = now ? Result<bool>(now->by_key != configs.by_key) : fail(now.error());
+      if (now) {
+        configs = *std::move(now);
+        read = mono_now();
+      }
+    } else {
+      changed = await_change(servers_, names_, configs);
+    }
+    if (stop.stop_requested()) return;
+    if (!changed) {
+      if (!std::exchange(failing, true) || !is_temporary(changed.error()))
+        log.warn("cannot check for changes of the configs; keeping the current ones",
+                 {{"reason", first_line(changed.error())}});
+      backoff.wait(stop);
+      continue;
+    }
+    if (std::exchange(failing, false)) log.info("connected to a server again", {{"revision", configs.revision}});
+    from_disk = false;
+    backoff.reset();
+    if (*changed) tell(configs);
+  }
+}
+
+}  // namespace cc::agent

@@ -1,0 +1,208 @@
+#include "client/agent/configs.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "base/text/text.h"
+
+namespace cc::agent {
+namespace {
+
+namespace json = boost::json;
+using std::chrono::milliseconds;
+
+constexpr milliseconds kLongPoll{60'000};
+constexpr milliseconds kCatchUp{10'000};  // how long a server waits for min_revision
+constexpr int kMostRounds = 100;          // maximum rounds if configs change while they are read
+
+std::string path_of_config(std::string_view key) {
+  const KeyParts parts = parts_of(key);
+  return fmt::format("/v1/configs/{}/{}/{}/{}", percent_encode(parts.environment), percent_encode(parts.application),
+                     percent_encode(parts.cluster), percent_encode(parts.name, true));
+}
+
+std::uint64_t number_in(const http::ClientResponse& answer, std::string_view header) {
+  return parse_uint(answer.header(header), header).value_or(0);
+}
+
+// Reads a config at `revision` or later.
+Result<Config> read_config(ServerPool& servers, const std::string& key, Revision revision) {
+  std::string target = path_of_config(key);
+  if (revision != 0) target += fmt::format("?min_revision={}", revision);
+  TRY(http::ClientResponse answer, servers.ask({.target = std::move(target)}));
+  if (!answer.header("X-Config-Masked").empty()) {
+    return fail(Code::permission_denied,
+                fmt::format("no permission to read the secret config {}: use an access key of the application", key));
+  }
+  return Config{.key = key,
+                .format = parse_format(answer.header("X-Config-Format")).value_or(Format::text),
+                .revision = number_in(answer, "X-Config-Revision"),
+                .version = number_in(answer, "X-Config-Version"),
+                .secret = answer.header("X-Config-Secret") == "true",
+                .content = std::move(answer.body)};
+}
+
+struct ChangedConfig {
+  std::string key;
+  Revision revision = 0;
+  bool deleted = false;
+};
+struct ChangedConfigs {
+  Revision revision = 0;
+  std::vector<ChangedConfig> items;
+};
+
+Result<ChangedConfigs> changes_of(const std::string& body) {
+  // at() and as_…() throw if the response has another structure.
+  try {
+    const json::value answer = json::parse(body);
+    ChangedConfigs changes{.revision = answer.at("revision").to_number<Revision>()};
+    for (const json::value& each : answer.at("changes").as_array()) {
+      const json::object& change = each.as_object();
+      const json::value* const deleted = change.if_contains("deleted");
+      changes.items.push_back({.key = std::string(change.at("key").as_string()),
+                               .revision = change.at("revision").to_number<Revision>(),
+                               .deleted = deleted != nullptr && deleted->is_bool() && deleted->as_bool()});
+    }
+    return changes;
+  } catch (const std::exception& e) {
+    return fail(Code::internal, fmt::format("unexpected response; is this a config-center server? ({})", e.what()));
+  }
+}
+
+Result<ChangedConfigs> watch_configs(ServerPool& servers, std::span<const std::string> names, Revision after,
+                                     milliseconds wait, Revision at_least = 0) {
+  json::array items;
+  for (const std::string& name : names)
+    items.push_back({{is_prefix(name) ? "prefix" : "key", name}, {"revision", after}});
+  const json::value body{{"wait", format_duration(wait)}, {"items", std::move(items)}};
+  std::string target = at_least == 0 ? "/v1/watch" : fmt::format("/v1/watch?min_revision={}", at_least);
+  TRY(const http::ClientResponse answer, servers.ask({.method = "POST",
+                                                      .target = std::move(target),
+                                                      .headers = {{"Content-Type", "application/json"}},
+                                                      .body = json::serialize(body),
+                                                      .wait = wait + (at_least == 0 ? milliseconds(0) : kCatchUp)}));
+  return changes_of(answer.body);
+}
+
+// Reads the changed configs, and those that are published meanwhile. So configs that were published together are
+// updated together.
+Result<bool> take_changes(ServerPool& servers, std::span<const std::string> names, ChangedConfigs changes,
+                          Configs& configs) {
+  const bool any = !changes.items.empty();
+  for (int round = 0;; ++round) {
+    for (const ChangedConfig& change : changes.items) {
+      auto config = change.deleted ? Result<Config>(fail(Code::not_found, ""))
+                                   : read_config(servers, change.key, change.revision);
+      if (config) {
+        configs.by_key.insert_or_assign(change.key, *std::move(config));
+      } else if (config.error().code == Code::not_found) {
+        configs.by_key.erase(change.key);
+      } else {
+        return fail(std::move(config).error());
+      }
+    }
+    configs.revision = std::max(configs.revision, changes.revision);
+    if (changes.items.empty() || round == kMostRounds) return any;
+    TRY(changes, watch_configs(servers, names, configs.revision, milliseconds(0)));
+  }
+}
+
+}  // namespace
+
+bool is_prefix(std::string_view name) {
+  return name.ends_with('/');
+}
+
+Result<> check_name_of_configs(std::string_view name) {
+  if (!is_prefix(name)) {
+    if (auto key = ConfigKey::parse(name); !key) return fail(std::move(key).error());
+    return {};
+  }
+  for (const std::string_view part : split(name.substr(0, name.size() - 1), '/'))
+    TRYV(check_name(part, "a config key prefix"));
+  return {};
+}
+
+std::vector<const Config*> select(const Configs& configs, std::span<const std::string> names) {
+  std::vector<const Config*> found;
+  for (const std::string& name : names) {
+    for (auto at = configs.by_key.lower_bound(name); at != configs.by_key.end(); ++at) {
+      if (is_prefix(name) ? !at->first.starts_with(name) : at->first != name) break;
+      std::erase(found, &at->second);
+      found.push_back(&at->second);
+    }
+  }
+  return found;
+}
+
+Result<Configs> read_configs(ServerPool& servers, std::span<const std::string> names, Revision at_least) {
+  Configs configs;
+  TRY(ChangedConfigs all, watch_configs(servers, names, 0, milliseconds(0), at_least));
+  TRYV(take_changes(servers, names, std::move(all), configs));
+  return configs;
+}
+
+Result<bool> await_change(ServerPool& servers, std::span<const std::string> names, Configs& configs) {
+  TRY(ChangedConfigs changes, watch_configs(servers, names, configs.revision, kLongPoll));
+  // A copy, so that a lost connection does not leave a partial update.
+  Configs next = configs;
+  TRY(const bool any, take_changes(servers, names, std::move(changes), next));
+  configs = std::move(next);
+  return any;
+}
+
+LastCopy::LastCopy(const Path& folder, std::span<const std::string> servers, std::span<const std::string> names) {
+  const std::set<std::string> sorted(servers.begin(), servers.end());
+  const std::set<std::string> wanted(names.begin(), names.end());
+  std::string identity = fmt::format("{}\n\n{}", fmt::join(sorted, "\n"), fmt::join(wanted, "\n"));
+  for (const auto& [header, value] : http::instance_headers())
+    identity += fmt::format("\n\n{}: {}", header, value);
+  file_ = folder / fmt::format("{}.json", sha256_hex(identity).substr(0, 32));
+}
+
+Result<> LastCopy::save(const Configs& configs) const {
+  if (file_.empty()) return {};
+  json::array items;
+  for (const auto& [key, config] : configs.by_key) {
+    items.push_back({{"key", key},
+                     {"format", to_string(config.format)},
+                     {"revision", config.revision},
+                     {"version", config.version},
+                     {"secret", config.secret},
+                     {"content", config.content}});
+  }
+  TRYV(make_directories(file_.parent_path(), 0700));
+  return write_file(file_, json::serialize(json::value{{"revision", configs.revision}, {"configs", std::move(items)}}),
+                    0600);
+}
+
+Result<Configs> LastCopy::load() const {
+  if (file_.empty()) return fail(Code::not_found, "saving a copy is disabled");
+  if (!std::filesystem::exists(file_))
+    return fail(Code::not_found, fmt::format("there is no copy in {}", file_.string()));
+  TRY(const std::string text, read_file(file_));
+  try {
+    const json::value root = json::parse(text);
+    Configs configs{.revision = root.at("revision").to_number<Revision>()};
+    for (const json::value& each : root.at("configs").as_array()) {
+      Config config{.key = std::string(each.at("key").as_string()),
+                    .format = parse_format(std::string_view(each.at("format").as_string())).value_or(Format::text),
+                    .revision = each.at("revision").to_number<Revision>(),
+                    .version = each.at("version").to_number<Version>(),
+                    .secret = each.at("secret").as_bool(),
+                    .content = std::string(each.at("content").as_string())};
+      configs.by_key.emplace(config.key, std::move(config));
+    }
+    return configs;
+  } catch (const std::exception& e) {
+    return fail(Code::corruption, fmt::format("the copy in {} is damaged: {}", file_.string(), e.what()));
+  }
+}
+
+}  // namespace cc::agent

@@ -1,0 +1,124 @@
+#include "client/agent/environment_variables.h"
+
+#include <algorithm>
+#include <cstdlib>
+
+#include <fmt/format.h>
+
+#include "documents/keys/nested_keys.h"
+
+namespace cc::agent {
+namespace {
+
+// Any byte of a UTF-8 character except the first.
+constexpr bool is_continuation(char c) {
+  return (static_cast<unsigned char>(c) & 0xC0) == 0x80;
+}
+
+// In double quotes, shells and systemd need backslashes, which Node.js and dotenv do not remove. All of them read
+// single quotes alike. These cannot contain a single quote, and old versions of systemd remove backslashes there.
+std::string quoted_value(std::string_view value) {
+  constexpr std::string_view kSpecial = "\"\\$`";
+  if (value.find_first_of(kSpecial) != value.npos && value.find_first_of("'\\") == value.npos) {
+    return fmt::format("'{}'", value);
+  }
+  std::string out = "\"";
+  for (const char c : value) {
+    if (kSpecial.contains(c)) out += '\\';
+    out += c;
+  }
+  return out + '"';
+}
+
+}  // namespace
+
+std::string variable_name(std::string_view key) {
+  std::string name;
+  for (const char c : key) {
+    if (c >= 'a' && c <= 'z') {
+      name += static_cast<char>(c - ('a' - 'A'));
+    } else if ((c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9')) {
+      name += c;
+    } else if (c != '-' && c != ']' && !is_continuation(c)) {
+      name += '_';
+    }
+  }
+  return name;
+}
+
+Result<FlatKeys> resolve_with_variables(const FlatKeys& keys, const PlaceholderVariables& rules) {
+  std::map<std::string_view, const FlatKey*> by_name;
+  for (const FlatKey& one : keys)
+    by_name.emplace(one.key, &one);
+  std::map<std::string, FlatKey> used;
+  const auto variable = [&](const std::string& name) -> const FlatKey* {
+    const char* const value = name.starts_with("CONFIG_CENTER_") ? nullptr : std::getenv(name.c_str());
+    // With "$", it is not taken for a key that refers to itself.
+    return value == nullptr ? nullptr : &used.try_emplace(name, FlatKey{"$" + name, value}).first->second;
+  };
+  return resolve_placeholders(keys, [&](std::string_view name) -> const FlatKey* {
+    if (const auto key = by_name.find(name); key != by_name.end()) {
+      if (rules.win_with_prefix)
+        if (const FlatKey* set = variable(*rules.win_with_prefix + variable_name(name))) return set;
+      // PORT: ${PORT:80} can only mean the variable.
+      const std::string& value = key->second->value;
+      if (!value.contains(fmt::format("${{{}:", name)) && !value.contains(fmt::format("${{{}}}", name)))
+        return key->second;
+      const FlatKey* const set = variable(std::string(name));
+      return set != nullptr ? set : key->second;
+    }
+    if (name.contains(':')) return nullptr;  // with its default value
+    std::string spelling(name);
+    const FlatKey* found = variable(spelling);
+    if (found != nullptr || !rules.spring_names) return found;
+    found = variable(variable_name(spelling));
+    std::ranges::replace(spelling, '-', '_');
+    return found != nullptr ? found : variable(variable_name(spelling));
+  });
+}
+
+Variables variables_of(const FlatKeys& keys, std::string_view prefix) {
+  Variables variables;
+  std::map<std::string, std::string_view> key_of;
+  for (const auto& [key, value, type] : keys) {
+    const std::string name = std::string(prefix) + variable_name(key);
+    if (name.empty()) continue;
+    if (name.starts_with("LD_")) {
+      variables.warnings.push_back(fmt::format("{} is not set: names that begin with LD_ are not allowed", name));
+      continue;
+    }
+    if (value.contains('\0')) {
+      variables.warnings.push_back(fmt::format("{} is not set: its value contains a null character", name));
+      continue;
+    }
+    const auto [at, is_new] = key_of.emplace(name, key);
+    if (!is_new) {
+      variables.warnings.push_back(fmt::format(
+          "{} is set from \"{}\" and not from \"{}\", because both keys result in this name", name, key, at->second));
+      at->second = key;
+    }
+    variables.values[name] = value;
+  }
+  return variables;
+}
+
+Variables variables_for_file(const FlatKeys& keys) {
+  Variables variables = variables_of(keys, "");
+  std::erase_if(variables.values, [&](const auto& each) {
+    if (each.first.front() < '0' || each.first.front() > '9') return false;
+    variables.warnings.push_back(
+        fmt::format("{} is not set: shells and systemd refuse names that begin with a digit", each.first));
+    return true;
+  });
+  return variables;
+}
+
+std::string variables_file(const Variables& variables) {
+  std::string out;
+  for (const auto& [name, value] : variables.values) {
+    out += fmt::format("{}={}\n", name, quoted_value(value));
+  }
+  return out;
+}
+
+}  // namespace cc::agent

@@ -1,0 +1,291 @@
+#include "client/agent/managed_files.h"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <list>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "client/agent/config_watcher.h"
+#include "client/agent/environment_variables.h"
+#include "client/agent/logger.h"
+#include "client/agent/merged_configs.h"
+#include "client/agent/template.h"
+#include "documents/keys/properties_text.h"
+
+namespace cc::agent {
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr milliseconds kFirstRetry{1'000};
+constexpr milliseconds kLastRetry{60'000};
+constexpr milliseconds kNoTimeout{-1};
+constexpr std::string_view kNotUpdated = "cannot update the file";
+
+unsigned mode_of_new_files() {
+  const mode_t mask = ::umask(0);
+  ::umask(mask);
+  return 0666 & ~mask;
+}
+
+Result<> find_missing(const FileSettings& file, const Configs& configs) {
+  for (const std::string& name : file.configs) {
+    if (!is_prefix(name) && !configs.by_key.contains(name))
+      return fail(Code::not_found, fmt::format("there is no config {}", name));
+  }
+  if (select(configs, file.configs).empty())
+    return fail(Code::not_found, fmt::format("there are no configs below {}", fmt::join(file.configs, ", ")));
+  return {};
+}
+
+bool belong_together(const FileSettings& one, const FileSettings& other, const Configs& configs) {
+  if (one.path == other.path || (!one.on_change.is_none() && one.on_change == other.on_change)) return true;
+  // Files with the same configs are independent: each has all of a revision.
+  const auto of_one = select(configs, one.configs), of_other = select(configs, other.configs);
+  return std::ranges::any_of(of_one, [&](const Config* a) {
+    return std::ranges::any_of(of_other, [&](const Config* b) {
+      return a->revision == b->revision && (std::ranges::count(of_other, a) == 0 || std::ranges::count(of_one, b) == 0);
+    });
+  });
+}
+
+}  // namespace
+
+Result<std::string> content_of(const FileSettings& file, const Configs& configs,
+                               const std::vector<std::string>& profiles) {
+  TRYV(find_missing(file, configs));
+  if (file.make == Make::copy) return select(configs, file.configs).front()->content;
+  std::vector<std::string> names = file.configs;
+  if (file.make == Make::from_template) {  // it can insert the whole content of a config without keys
+    std::erase_if(names, [&](const std::string& name) {
+      return !is_prefix(name) && !has_flat_keys(configs.by_key.at(name).format);
+    });
+  }
+  TRY(const MergedConfigs merged, merge_configs(configs, names, profiles));
+  for (const std::string& warning : merged.warnings)
+    log.warn(warning, {{"file", file.path.string()}});
+  TRY(const FlatKeys keys, resolve_with_variables(merged.keys, {}));
+  if (file.make == Make::from_template) {
+    TRY(const std::string text, read_file(file.template_file));
+    std::map<std::string, std::string_view> contents;
+    for (const Config* config : select(configs, file.configs))
+      contents.emplace(config->key, config->content);
+    auto rendered = render_template(text, keys, contents);
+    if (!rendered) return fail(std::move(rendered).error().with_context(file.template_file.string()));
+    return rendered;
+  }
+  if (file.make == Make::json) return merged_document(merged.documents, Format::json, merged.keys, keys);
+  if (file.make == Make::yaml) return merged_document(merged.documents, Format::yaml, merged.keys, keys);
+  if (file.make == Make::properties) return properties_text(keys);
+  const Variables variables = variables_for_file(keys);
+  for (const std::string& warning : variables.warnings)
+    log.warn(warning, {{"file", file.path.string()}});
+  return variables_file(variables);
+}
+
+ManagedFiles::ManagedFiles(const AgentSettings& settings, Path marks)
+    : settings_(settings), marks_(std::move(marks)), usual_mode_(mode_of_new_files()) {
+  if (marks_.empty()) return;
+  std::error_code error;
+  for (const FileSettings& file : settings_.files)
+    if (std::filesystem::exists(mark_of(file), error)) pending_.insert(file.path.string());
+}
+
+// The name depends only on the path, so that the mark stays valid when the settings change.
+Path ManagedFiles::mark_of(const FileSettings& file) const {
+  return marks_ / fmt::format("{}.owed", sha256_hex(file.path.string()).substr(0, 32));
+}
+
+void ManagedFiles::problem(std::string_view sentence, const std::string& about, const std::string& message) {
+  std::string& known = problems_[about];
+  if (known == message) return;
+  known = message;
+  log.error(sentence, {{"what", about}, {"reason", message}});
+}
+
+void ManagedFiles::no_problem(const std::string& about) {
+  if (problems_.erase(about) != 0) log.info("succeeded now", {{"what", about}});
+}
+
+void ManagedFiles::save_pending_commands() const {
+  if (marks_.empty()) return;
+  for (const FileSettings& file : settings_.files) {
+    const Path mark = mark_of(file);
+    std::error_code error;
+    if (!pending_.contains(file.path.string())) {
+      std::filesystem::remove(mark, error);
+    } else if (!std::filesystem::exists(mark, error)) {
+      const auto saved = write_file(mark, file.path.string() + "\n", 0600);
+      if (!saved) log.debug("cannot save that a command is pending", {{"reason", saved.error()}});
+    }
+  }
+}
+
+// Returns nullopt if the file is up to date.
+std::optional<ManagedFiles::Change> ManagedFiles::prepare(const FileSettings& file, const Configs& configs) const {
+  auto content = content_of(file, configs, settings_.profiles);
+  if (!content) return Change{&file, fail(std::move(content).error())};
+  Access access = file.access;
+  const auto used = select(configs, file.configs);
+  access.new_mode = std::ranges::any_of(used, &Config::secret) ? 0600 : usual_mode_;
+  if (is_up_to_date(file.path, *content, access)) return std::nullopt;
+  auto next = AtomicFile::write(file.path, *content, access);
+  if (next && !file.check.is_none()) {
+    const auto right =
+        carry_out(file.check, settings_.command_timeout, {{"CONFIG_CENTER_FILE", next->path().string()}});
+    if (!right) {
+      return Change{&file, fail(Code::invalid_argument, fmt::format("the check \"{}\" rejected the new content: {}",
+                                                                    file.check.text(), right.error().message))};
+    }
+  }
+  return Change{&file, std::move(next)};
+}
+
+// requires: one of them has failed
+void ManagedFiles::report_failure(const std::vector<Change>& changes) {
+  std::map<std::string, std::string> reasons;
+  for (const Change& change : changes)
+    if (!change.next) reasons.emplace(change.file->path.string(), change.next.error().message);
+  const std::string waits = fmt::format("it is replaced only together with {}", reasons.begin()->first);
+  for (const Change& change : changes)
+    reasons.emplace(change.file->path.string(), waits);
+  for (const auto& [path, reason] : reasons)
+    problem(kNotUpdated, path, reason);
+}
+
+bool ManagedFiles::replace_together(std::vector<Change> changes, Revision revision) {
+  if (!std::ranges::all_of(changes, [](const Change& change) { return change.next.has_value(); })) {
+    report_failure(changes);
+    return false;
+  }
+  // Saved first: if the process is killed now, it runs the commands after its restart.
+  const std::set<std::string> before = pending_;
+  for (const Change& change : changes)
+    if (!change.file->on_change.is_none()) pending_.insert(change.file->path.string());
+  if (pending_ != before) save_pending_commands();
+  // A retry begins with the file that failed, so that the others are not replaced and restored each time.
+  std::ranges::partition(changes, [&](const Change& each) { return not_replaceable_.contains(each.file->path); });
+  std::set<Path> replaced;
+  std::vector<FileBackup> backups;
+  for (Change& change : changes) {
+    const Path& path = change.file->path;
+    // A file that is there twice, for two commands, has one new file beside it.
+    if (!replaced.insert(path).second) continue;
+    const auto done = [&]() -> Result<> {
+      if (changes.size() > 1) {
+        TRY(FileBackup backup, FileBackup::read(path));
+        backups.push_back(std::move(backup));
+      }
+      return change.next->replace();
+    }();
+    if (done) continue;
+    not_replaceable_.insert(path);
+    change.next = fail(done.error());
+    report_failure(changes);
+    for (const FileBackup& backup : backups)
+      if (const auto back = backup.restore(); !back) log.error("cannot restore a file", {{"reason", back.error()}});
+    pending_ = before;
+    save_pending_commands();
+    return false;
+  }
+  for (const Path& path : replaced) {
+    log.info("file replaced", {{"file", path.string()}, {"revision", revision}});
+    no_problem(path.string());
+    not_replaceable_.erase(path);
+  }
+  return true;
+}
+
+bool ManagedFiles::run_pending_commands() {
+  bool good = true;
+  std::vector<std::pair<const Action*, bool>> tried;  // with their results
+  std::set<std::string> left;
+  for (const FileSettings& file : settings_.files) {
+    const Action& action = file.on_change;
+    if (!pending_.contains(file.path.string()) || action.is_none()) continue;
+    auto before = std::ranges::find_if(tried, [&](const auto& other) { return *other.first == action; });
+    if (before == tried.end()) {
+      const std::string about = action.text();
+      const auto carried_out = carry_out(action, settings_.command_timeout);
+      if (carried_out) {
+        log.info("command succeeded after a change", {{"command", about}});
+        no_problem(about);
+      } else {
+        problem("command failed; retrying later", about, carried_out.error().message);
+      }
+      before = tried.emplace(tried.end(), &action, carried_out.has_value());
+    }
+    if (before->second) continue;
+    left.insert(file.path.string());
+    good = false;
+  }
+  if (left != pending_) {
+    pending_ = std::move(left);
+    save_pending_commands();
+  }
+  return good;
+}
+
+bool ManagedFiles::update(const Configs& configs) {
+  std::list<Change> left;
+  for (const FileSettings& file : settings_.files) {
+    if (auto change = prepare(file, configs)) {
+      left.push_back(*std::move(change));
+    } else {
+      no_problem(file.path.string());
+    }
+  }
+  bool good = true;
+  while (!left.empty()) {
+    std::vector<Change> together;
+    const auto take = [&](std::list<Change>::iterator change) {
+      together.push_back(std::move(*change));
+      return left.erase(change);
+    };
+    take(left.begin());
+    for (std::size_t i = 0; i < together.size(); ++i) {
+      for (auto other = left.begin(); other != left.end();)
+        other = belong_together(*together[i].file, *other->file, configs) ? take(other) : std::next(other);
+    }
+    good &= replace_together(std::move(together), configs.revision);
+  }
+  return run_pending_commands() && good;
+}
+
+Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const LastCopy& copy, bool once, int stop) {
+  const std::vector<std::string> names = settings.all_configs();
+  auto first = first_configs(servers, names, copy, settings.start_timeout, stop);
+  while (!first && !once && is_temporary(first.error()) && !is_readable(stop)) {
+    log.error("no server responds; files are not updated", {{"reason", first.error()}});
+    first = first_configs(servers, names, copy, kLastRetry, stop);
+  }
+  if (!first) {
+    if (is_readable(stop)) return true;
+    return fail(std::move(first).error());
+  }
+  ManagedFiles files(settings, copy.file().parent_path());
+  Configs configs = first->configs;
+  bool good = files.update(configs);
+  if (once) return good;
+
+  ConfigWatcher follower(servers, names, copy, *std::move(first));
+  milliseconds retry = kFirstRetry;
+  while (!is_readable(stop)) {
+    wait_readable({stop, follower.readable_when_changed()}, good ? kNoTimeout : retry);
+    if (is_readable(stop)) break;
+    if (auto newest = follower.take()) {
+      configs = *std::move(newest);
+      retry = kFirstRetry;
+    } else {
+      retry = std::min(retry * 2, kLastRetry);
+    }
+    good = files.update(configs);
+  }
+  return true;
+}
+
+}  // namespace cc::agent

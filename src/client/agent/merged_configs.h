@@ -1,0 +1,31 @@
+// The keys and values of several configs, selected and merged by the rules of the server.
+#pragma once
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "client/agent/configs.h"
+#include "documents/keys/flat_keys.h"
+#include "documents/keys/merged_document.h"
+
+namespace cc::agent {
+
+// Valid while the configs exist.
+struct MergedConfigs {
+  FlatKeys keys;                        // placeholders are not replaced
+  std::vector<DocumentText> documents;  // the first wins
+  std::vector<std::string> warnings;    // sentences about configs that are left out
+};
+
+// A later name wins. Prefixes that follow each other are like the applications of one request to the server: their
+// `application` configs are selected by select_sources(). The other configs of a prefix have a lower precedence than
+// its `application` configs. NAME-PROFILE.yml is left out if that profile is not active, and NAME is `application`, or
+// there are `profiles` and another config with that NAME.
+//
+// A format without keys is an error if the config is named by its key. Such configs are skipped if they match a prefix.
+Result<MergedConfigs> merge_configs(const Configs& configs, std::span<const std::string> names,
+                                    std::span<const std::string> profiles);
+
+}  // namespace cc::agent

@@ -1,0 +1,40 @@
+// A program with configs as environment variables.
+#pragma once
+
+#include <chrono>
+#include <csignal>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "client/agent/configs.h"
+
+namespace cc::agent {
+
+enum class OnChange { nothing, restart, signal };
+
+struct ProgramSettings {
+  std::vector<std::string> command;
+  std::vector<std::string> configs;  // config keys or prefixes; a later one wins
+  std::vector<std::string> profiles;
+  std::string prefix;                               // prefix of the variable names
+  bool replace_set = false;                         // also replace variables that are already set
+  std::chrono::milliseconds start_timeout{10'000};  // if no server answers
+  OnChange on_change = OnChange::nothing;
+  int change_signal = SIGHUP;                      // for OnChange::signal
+  int stop_signal = SIGTERM;                       // for OnChange::restart
+  std::chrono::milliseconds stop_timeout{30'000};  // before SIGKILL
+  std::chrono::milliseconds splay{0};  // random delay up to this time, so that not all instances restart together
+};
+
+// The variables that the program gets in addition to those of this process. not_found if a config does not exist.
+Result<std::map<std::string, std::string>> variables_for(const ProgramSettings& settings, const Configs& configs);
+
+// Without OnChange, the program replaces this process, and the call returns only on an error. Otherwise it returns the
+// program's exit status, or 128 + N if signal N ended it. Signals to this process are forwarded to the program. A
+// restart and the return wait until the program's whole process group has ended. 127: the program does not exist. 126:
+// it cannot be started.
+Result<int> run_program(const ProgramSettings& settings, ServerPool& servers, const LastCopy& copy);
+
+}  // namespace cc::agent

@@ -1,0 +1,49 @@
+// Settings of the agent, from a YAML file or from options of the command line.
+#pragma once
+
+#include <chrono>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "base/system/file.h"
+#include "client/agent/action.h"
+#include "client/agent/atomic_file.h"
+
+namespace cc::agent {
+
+enum class Make { copy, from_template, variables, properties, json, yaml };
+
+struct FileSettings {
+  Path path;
+  std::vector<std::string> configs;  // config keys or prefixes; a later one wins
+  Make make = Make::copy;            // copy: the unchanged content of a single config
+  Path template_file;
+  Access access;
+  Action check;      // must succeed before the file is replaced
+  Action on_change;  // after the file was replaced
+};
+
+struct AgentSettings {
+  std::vector<std::string> servers;                 // empty: from the command line
+  std::string ca_file, cert_file, key_file;         // empty: from the command line
+  Path token_file;                                  // contains the access key; empty: from the command line
+  Path copies;                                      // folder for the last copy; empty: the default one
+  std::chrono::milliseconds start_timeout{10'000};  // if no server answers at the start
+  std::chrono::milliseconds command_timeout{60'000};
+  std::vector<std::string> profiles;  // of Spring: they select configs below a prefix, and documents
+  std::vector<FileSettings> files;
+
+  std::vector<std::string> all_configs() const;  // configs of all files, without duplicates
+};
+
+// Returns invalid_argument with the line of each error.
+Result<AgentSettings> parse_agent_settings(const std::string& text, const std::string& file_name);
+// Applies the same rules to a file from command line options.
+Result<> check_file(const FileSettings& file);
+// Returns invalid_argument if the last file has the same path as another one with other configs: they would replace
+// each other.
+Result<> check_last_path(const std::vector<FileSettings>& files);
+
+}  // namespace cc::agent

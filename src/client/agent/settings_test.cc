@@ -1,0 +1,82 @@
+#include "client/agent/settings.h"
+
+#include <csignal>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace cc::agent {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+
+std::string mistakes_in(const std::string& text) {
+  const auto settings = parse_agent_settings(text, "agent.yaml");
+  return settings ? "" : settings.error().message;
+}
+
+TEST(AgentSettings, ParsesServersAndFiles) {
+  const auto settings = parse_agent_settings(R"(
+servers: [https://one:8848, https://two:8848]
+start_timeout: 3s
+files:
+  - path: /etc/nginx/nginx.conf
+    config: prod/shop/default/nginx.conf
+    mode: 0640
+    owner: 0:0
+    check: nginx -t -c "$CONFIG_CENTER_FILE"
+    command: [nginx, -s, reload]
+  - path: /etc/shop.env
+    configs: [prod/base/default/, prod/shop/default/application.yaml]
+    format: env
+    signal: HUP
+    pid_file: /run/shop.pid
+)",
+                                             "agent.yaml");
+  ASSERT_TRUE(settings) << settings.error().message;
+  EXPECT_EQ(settings->servers.size(), 2u);
+  EXPECT_EQ(settings->start_timeout, std::chrono::seconds(3));
+  EXPECT_THAT(settings->all_configs(),
+              ElementsAre("prod/base/default/", "prod/shop/default/application.yaml", "prod/shop/default/nginx.conf"));
+  const FileSettings& nginx = settings->files[0];
+  EXPECT_EQ(nginx.access.mode, 0640u);
+  EXPECT_EQ(nginx.access.user, 0u);
+  EXPECT_THAT(nginx.check.command, ElementsAre("/bin/sh", "-c", "nginx -t -c \"$CONFIG_CENTER_FILE\""));
+  EXPECT_THAT(nginx.on_change.command, ElementsAre("nginx", "-s", "reload"));
+  EXPECT_EQ(settings->files[1].make, Make::variables);
+  EXPECT_EQ(settings->files[1].on_change.signal, SIGHUP);
+}
+
+TEST(AgentSettings, ReportsTheLineOfEachError) {
+  EXPECT_THAT(mistakes_in("severs: [x]\nfiles:\n- path: /a\n  config: dev/shop/default/a\n  mode: 0999\n"),
+              AllOf(HasSubstr("agent.yaml line 1: unknown key \"severs\"; did you mean \"servers\"?"),
+                    HasSubstr("agent.yaml line 5: mode: \"0999\" is not a valid mode")));
+  EXPECT_THAT(mistakes_in("files: [\n"), HasSubstr("agent.yaml line"));
+  EXPECT_THAT(mistakes_in(""), HasSubstr("agent.yaml line 1"));
+}
+
+TEST(AgentSettings, RejectsTwoFilesWithTheSamePath) {
+  EXPECT_THAT(mistakes_in("files:\n- {path: /a, config: dev/shop/default/a}\n- {path: /b, config: dev/shop/default/a}\n"
+                          "- {path: /a, config: dev/shop/default/b}\n"),
+              HasSubstr("agent.yaml line 4: /a is there twice"));
+  EXPECT_EQ(mistakes_in("files:\n- {path: /a, config: dev/shop/default/a, command: x}\n"
+                        "- {path: /a, config: dev/shop/default/a, command: y}\n"),
+            "");
+}
+
+TEST(AgentSettings, RejectsFilesThatCannotBeWritten) {
+  const auto mistake = [](const std::string& file) { return mistakes_in("files:\n- {" + file + "}\n"); };
+  EXPECT_EQ(mistake("path: /a, config: dev/shop/default/a"), "");
+  EXPECT_THAT(mistake("config: dev/shop/default/a"), HasSubstr("path is missing"));
+  EXPECT_THAT(mistake("path: a, config: dev/shop/default/a"), HasSubstr("absolute"));
+  EXPECT_THAT(mistake("path: /a"), HasSubstr("config is missing"));
+  EXPECT_THAT(mistake("path: /a, config: dev/shop"), HasSubstr("dev/shop"));
+  EXPECT_THAT(mistake("path: /a, config: dev/shop/default/"), HasSubstr("require a template or a format"));
+  EXPECT_THAT(mistake("path: /a, config: dev/shop/default/a, signal: HUP"), HasSubstr("pid_file"));
+  EXPECT_THAT(mistake("path: /a, config: dev/shop/default/a, signal: HUPP, pid_file: /b"), HasSubstr("not a signal"));
+}
+
+}  // namespace
+}  // namespace cc::agent

@@ -1,0 +1,73 @@
+#include "client/agent/template.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace cc::agent {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::HasSubstr;
+
+const FlatKeys kShop = {{"server.port", "8080"},    {"server.name", "a & b"}, {"ratio", "1.50"},
+                        {"hosts[0]", "one"},        {"hosts[1]", "two"},      {"nodes[0].host", "n1"},
+                        {"nodes[0].port", "1"},     {"nodes[1].host", "n2"},  {"nodes[1].port", "2"},
+                        {"debug", "false"},         {"cache", "true"},        {"logging.level.root", "info"},
+                        {"logging.level.org.x", ""}};
+
+std::string rendered(std::string_view text) {
+  const auto out = render_template(text, kShop, {{"dev/shop/default/motd.txt", "hello {{x}}"}});
+  return out ? *out : "error: " + out.error().message;
+}
+
+TEST(Template, InsertsValuesUnchanged) {
+  EXPECT_EQ(rendered("listen {{server.port}};\nname {{ server.name }};\n"), "listen 8080;\nname a & b;\n");
+  EXPECT_EQ(rendered("{{ratio}} {{{server.name}}}"), "1.50 a & b");
+}
+
+TEST(Template, RepeatsSectionsForLists) {
+  EXPECT_EQ(rendered("{{#hosts}}\nserver {{.}};\n{{/hosts}}\n"), "server one;\nserver two;\n");
+  EXPECT_EQ(rendered("{{#nodes}}{{host}}:{{port}} {{server.port}},{{/nodes}}"), "n1:1 8080,n2:2 8080,");
+}
+
+TEST(Template, UsesSectionsAsConditions) {
+  EXPECT_EQ(rendered("{{#cache}}on{{/cache}}{{^cache}}off{{/cache}}"), "on");
+  EXPECT_EQ(rendered("{{#debug}}on{{/debug}}{{^debug}}off{{/debug}} {{debug}}"), "off false");
+}
+
+TEST(Template, RejectsSectionsOfMissingNames) {
+  EXPECT_THAT(rendered("{{#hots}}{{.}}{{/hots}}"), AllOf(HasSubstr("there is no \"hots\""), HasSubstr("{{#hots?}}")));
+  EXPECT_THAT(rendered("{{^cahce}}off{{/cahce}}"), HasSubstr("there is no \"cahce\""));
+  EXPECT_THAT(rendered("{{#loging.*}}{{key}}{{/loging.*}}"), HasSubstr("there is no \"loging.*\""));
+}
+
+TEST(Template, SkipsOptionalSectionsOfMissingNames) {
+  EXPECT_EQ(rendered("{{# unknown? }}on{{/ unknown? }}{{^unknown?}}off{{/unknown?}}"), "off");
+  EXPECT_EQ(rendered("{{#hosts?}}{{.}} {{/hosts?}}{{#unknown.*?}}{{key}}{{/unknown.*?}}"), "one two ");
+}
+
+TEST(Template, RepeatsSectionsForKeys) {
+  EXPECT_EQ(rendered("{{#logging.level.*}}\n{{key}}={{value}} {{variable}}\n{{/logging.level.*}}\n"),
+            "root=info LOGGING_LEVEL_ROOT\norg.x= LOGGING_LEVEL_ORG_X\n");
+}
+
+TEST(Template, InsertsWholeConfigs) {
+  EXPECT_EQ(rendered("{{dev/shop/default/motd.txt}}!"), "hello {{x}}!");
+}
+
+TEST(Template, RejectsMissingNames) {
+  EXPECT_THAT(rendered("{{server.prot}} {{user}}"),
+              AllOf(HasSubstr("there is no \"server.prot\""), HasSubstr("there is no \"user\"")));
+  EXPECT_THAT(rendered("{{hosts}}"), HasSubstr("use {{#hosts}}"));
+  EXPECT_THAT(rendered("{{> other}}"), HasSubstr("is not supported"));
+}
+
+TEST(Template, ReportsTheLineOfAnError) {
+  EXPECT_EQ(rendered("a\n{{#hosts}}\n"), "error: line 2: Unclosed section \"hosts\"");
+  EXPECT_EQ(rendered("a\nb\n{{server.port"), "error: line 3: Unclosed tag");
+  EXPECT_THAT(rendered("{{"), HasSubstr("error"));
+  EXPECT_THAT(rendered("{{/hosts}}"), HasSubstr("line 1: Unopened section \"hosts\""));
+}
+
+}  // namespace
+}  // namespace cc::agent

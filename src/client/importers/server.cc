@@ -1,0 +1,107 @@
+#include "client/importers/server.h"
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+
+namespace cc::importers {
+namespace {
+
+namespace json = boost::json;
+
+const json::array kNoItems;
+constexpr std::size_t kQuoted = 200;  // length of a quoted error response
+
+std::string_view without_query(std::string_view path) {
+  return path.substr(0, path.find('?'));
+}
+
+}  // namespace
+
+Result<Server> Server::make(const std::string& url, const std::string& ca_file) {
+  const std::size_t host = url.find("://") + 3;
+  if (url.find_first_of("@?#") != std::string::npos) {
+    return fail(Code::invalid_argument,
+                "the server's address contains a user, a query or a fragment: use only host, port and path");
+  }
+  const std::size_t slash = url.find('/', host);
+  std::string base = slash == std::string::npos ? "" : url.substr(slash);
+  while (base.ends_with('/'))
+    base.pop_back();
+  const std::string origin = url.substr(0, slash);
+  TRY(http::Client client, http::Client::make({.url = origin, .ca_file = ca_file}));
+  return Server(std::move(client), origin, std::move(base));
+}
+
+void Server::add_header(std::string name, std::string value) {
+  headers_.emplace_back(std::move(name), std::move(value));
+}
+
+Result<http::ClientResponse> Server::send(std::string_view method, const std::string& path, std::string body,
+                                          const Headers& more) {
+  http::ClientRequest request{
+      .method = std::string(method), .target = base_ + path, .headers = headers_, .body = std::move(body)};
+  request.headers.insert(request.headers.end(), more.begin(), more.end());
+  return client_.send(request);
+}
+
+Error Server::refused(const std::string& path, const http::ClientResponse& answer, std::string_view advice) const {
+  const bool denied = answer.status == 401 || answer.status == 403;
+  const Code code = denied                 ? Code::permission_denied
+                    : answer.status == 404 ? Code::not_found
+                    : answer.status >= 500 ? Code::unavailable
+                                           : Code::invalid_argument;
+  const std::string_view text = trim(answer.body);
+  return {.code = code,
+          .message = fmt::format("{}{}{} answered {}{}{}{}", url_, base_, without_query(path), answer.status,
+                                 text.empty() ? "" : ": ", printable(text, kQuoted),
+                                 denied && !advice.empty() ? fmt::format("; {}", advice) : "")};
+}
+
+Result<std::optional<std::string>> Server::find(const std::string& path, std::string_view advice) {
+  TRY(http::ClientResponse answer, send("GET", path));
+  if (answer.status == 404) return std::nullopt;
+  if (answer.status != 200) return fail(refused(path, answer, advice));
+  return std::move(answer.body);
+}
+
+Result<std::optional<json::value>> Server::find_json(const std::string& path, std::string_view advice) {
+  TRY(const std::optional<std::string> text, find(path, advice));
+  if (!text) return std::nullopt;
+  boost::system::error_code broken;
+  json::value value = json::parse(*text, broken);
+  if (broken) {
+    return fail(Code::invalid_argument, fmt::format("the response of {}{}{} is not JSON; is the address correct?", url_,
+                                                    base_, without_query(path)));
+  }
+  return value;
+}
+
+Result<json::value> Server::get_json(const std::string& path, std::string_view advice) {
+  TRY(std::optional<json::value> value, find_json(path, advice));
+  if (value) return *std::move(value);
+  return fail(Code::not_found, fmt::format("{}{}{} returned 404; is the address correct?", url_, base_,  //
+                                           without_query(path)));
+}
+
+std::string text_of(const json::value& object, std::string_view member) {
+  const json::value* const value = object.is_object() ? object.get_object().if_contains(member) : nullptr;
+  if (value == nullptr || value->is_null()) return {};
+  return value->is_string() ? std::string(value->get_string()) : json::serialize(*value);
+}
+
+const json::array& array_of(const json::value& value) {
+  return value.is_array() ? value.get_array() : kNoItems;
+}
+
+const json::array& array_of(const json::value& object, std::string_view member) {
+  const json::value* const value = object.is_object() ? object.get_object().if_contains(member) : nullptr;
+  return value != nullptr ? array_of(*value) : kNoItems;
+}
+
+bool flag_of(const json::value& object, std::string_view member, std::string_view other) {
+  return text_of(object, member) == "true" || text_of(object, other) == "true";
+}
+
+}  // namespace cc::importers

@@ -1,0 +1,60 @@
+// A running server of another product. Only reads. Errors contain the path, but not the query, the headers or the body,
+// which may contain secrets.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <boost/json/value.hpp>
+
+#include "base/result.h"
+#include "net/http/client/client.h"
+
+namespace cc::importers {
+
+using Headers = std::vector<std::pair<std::string, std::string>>;
+
+class Server {
+ public:
+  // `url` may contain a path, which is the prefix for all requests.
+  static Result<Server> make(const std::string& url, const std::string& ca_file);
+
+  // Sends this header with all later requests.
+  void add_header(std::string name, std::string value);
+
+  // The path of the URL: "/nacos" or "".
+  const std::string& base() const { return base_; }
+
+  // `path` begins with '/'. Returns responses with any status.
+  Result<http::ClientResponse> send(std::string_view method, const std::string& path, std::string body = {},
+                                    const Headers& more = {});
+  // Returns the response with status 200, or nullopt for 404. `advice` is appended to the errors for 401 and 403.
+  Result<std::optional<std::string>> find(const std::string& path, std::string_view advice = {});
+  // Like find(), and parses the JSON.
+  Result<std::optional<boost::json::value>> find_json(const std::string& path, std::string_view advice = {});
+  // Returns not_found for 404.
+  Result<boost::json::value> get_json(const std::string& path, std::string_view advice = {});
+
+  Error refused(const std::string& path, const http::ClientResponse& answer, std::string_view advice) const;
+
+ private:
+  Server(http::Client client, std::string url, std::string base)
+      : client_(std::move(client)), url_(std::move(url)), base_(std::move(base)) {}
+
+  http::Client client_;
+  std::string url_, base_;  // "http://host:8500", "/path" or ""
+  Headers headers_;
+};
+
+// Members of a JSON object. Empty if they are missing or have another type.
+std::string text_of(const boost::json::value& object, std::string_view member);
+const boost::json::array& array_of(const boost::json::value& object, std::string_view member);
+const boost::json::array& array_of(const boost::json::value& value);
+// Whether the member is true under one of the two names: Java's JSON libraries write isPublic as `isPublic` or
+// `public`.
+bool flag_of(const boost::json::value& object, std::string_view member, std::string_view other);
+
+}  // namespace cc::importers

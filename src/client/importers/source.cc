@@ -1,0 +1,85 @@
+#include "client/importers/source.h"
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/text/text.h"
+
+namespace cc::importers {
+namespace {
+
+constexpr std::size_t kMostNamed = 10;
+
+std::string listed(const std::set<std::string>& names) {
+  std::vector<std::string> some;
+  for (const std::string& name : names) {
+    if (some.size() == kMostNamed) break;
+    some.push_back(printable(name, 80));
+  }
+  const std::string more = names.size() > some.size() ? fmt::format(" and {} more", names.size() - some.size()) : "";
+  return fmt::format("{}{}", fmt::join(some, ", "), more);
+}
+
+// Selects a value of `member` in the configs: the wanted one, or the only one.
+Result<std::string> chosen(const std::vector<Config>& configs, std::string Config::* member, const std::string& wanted,
+                           std::string_view what) {
+  std::set<std::string> there;
+  for (const Config& each : configs)
+    there.insert(each.*member);
+  if (there.contains(wanted)) return wanted;
+  if (there.size() == 1) return *there.begin();
+  return fail(Code::invalid_argument, fmt::format("the source has several {}s ({}), but none with the name {}", what,
+                                                  listed(there), printable(wanted)));
+}
+
+Result<> keep_one(std::vector<Config>& configs, std::string Config::* member, const std::string& wanted,
+                  std::string_view what) {
+  if (configs.empty()) return {};
+  TRY(const std::string found, chosen(configs, member, wanted, what));
+  std::erase_if(configs, [&](const Config& each) { return each.*member != found; });
+  for (Config& each : configs)
+    each.*member = wanted;
+  return {};
+}
+
+}  // namespace
+
+Result<> map_to_target(ImportedConfigs& found, const ImportTarget& target) {
+  if (target.application.empty()) return {};
+  if (target.application != target.shared_application) {
+    const auto is_shared = [&](const Config& each) { return each.application == target.shared_application; };
+    std::ranges::copy_if(found.configs, std::back_inserter(found.skipped), is_shared);
+    const std::size_t shared = std::erase_if(found.configs, is_shared);
+    if (shared > 0) {
+      found.notes.push_back(fmt::format("skipped {} for all applications: to include them, import {}",
+                                        shared == 1 ? "1 config" : fmt::format("{} configs", shared),
+                                        target.environment));
+    }
+  }
+  TRYV(keep_one(found.configs, &Config::application, target.application, "application"));
+  return target.cluster.empty() ? Result<>() : keep_one(found.configs, &Config::cluster, target.cluster, "cluster");
+}
+
+Result<ImportedConfigs> read_source(Kind kind, const Options& options, std::vector<ZipEntry> files) {
+  const auto read = kind == Kind::apollo   ? read_apollo
+                    : kind == Kind::consul ? read_consul
+                    : kind == Kind::nacos  ? read_nacos
+                                           : read_spring;
+  TRY(ImportedConfigs found, read(options, std::move(files)));
+  // The reader of Nacos has applied both the selection and the target.
+  if (!options.applications.empty() && kind != Kind::nacos) {
+    std::erase_if(found.configs, [&](const Config& each) {
+      return each.application != options.target.shared_application &&
+             std::ranges::find(options.applications, each.application) == options.applications.end();
+    });
+  }
+  if (kind != Kind::nacos) TRYV(map_to_target(found, options.target));
+  std::ranges::sort(found.configs, {}, &Config::path);
+  return found;
+}
+
+}  // namespace cc::importers

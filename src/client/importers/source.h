@@ -1,0 +1,88 @@
+// Imports configs of other products. Each product has a source file in this folder, which reads its exports and running
+// servers. It does not change them.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "base/system/zip.h"
+#include "documents/import/third_party_export.h"
+#include "model/types.h"
+
+namespace cc::importers {
+
+class Server;
+
+enum class Kind { apollo, consul, nacos, spring };
+
+// How to interpret Consul's keys.
+enum class Layout {
+  guess,   // spring if a key has such a name, otherwise values
+  values,  // each value is a config
+  spring,  // Spring Cloud Consul: NAME[,PROFILE]/data, or one key for each property
+};
+
+struct Options {
+  std::string url;      // of a running server; empty: reads an export
+  ImportTarget target;  // where to import; empty members: same names as in the source
+  // Selects an environment (Apollo) or a namespace (Nacos) of the source; empty: the one with the target's name.
+  std::string environment;
+  std::vector<std::string> applications;  // only these; required for a Spring server, which cannot list them
+  std::vector<std::string> profiles;      // Spring: also these profiles
+  std::string label;                      // Spring: a branch or tag
+  std::string strip;                      // Consul: only keys with this prefix, which is removed
+  Layout layout = Layout::guess;          // Consul
+  std::string user, password, token;      // empty: no authentication
+  std::string ca_file;                    // PEM; empty: the system's CA certificates
+};
+
+// Content that a running Nacos gives to the clients with these addresses.
+struct Beta {
+  std::string content;
+  std::vector<std::string> addresses;
+};
+
+struct Config {
+  std::string source;  // its name there: "config/shop,dev/data"
+  std::string application, cluster, name;
+  std::string content;
+  std::optional<Format> format = {};  // nullopt: determined by the name
+  bool secret = false;
+  std::optional<Beta> beta = {};
+  std::uint64_t flags = 0;  // Consul; they are not imported
+
+  std::string path() const { return application + "/" + cluster + "/" + name; }
+};
+
+struct ImportedConfigs {
+  std::vector<Config> configs;
+  std::vector<std::string> notes;  // messages for users: what was skipped, and how data were interpreted
+  bool has_all_betas = false;      // a config without a beta release has none in the source
+
+  // For the verification.
+  std::vector<Config> skipped = {};             // shared configs that applications read, but that are not imported
+  std::vector<std::string> gray_releases = {};  // Apollo: the namespaces that have one
+  std::string nacos_namespace = {};             // as clients send it
+  std::shared_ptr<Server> server = {};          // the source, logged in; null unless applications read from it
+};
+
+constexpr const char* kDefaultCluster = "default";
+
+// `files`: the export if `url` is empty. Names may be invalid as config keys; the caller must check them.
+Result<ImportedConfigs> read_source(Kind kind, const Options& options, std::vector<ZipEntry> files);
+
+Result<ImportedConfigs> read_apollo(const Options& options, std::vector<ZipEntry> files);
+Result<ImportedConfigs> read_consul(const Options& options, std::vector<ZipEntry> files);
+Result<ImportedConfigs> read_nacos(const Options& options, std::vector<ZipEntry> files);
+Result<ImportedConfigs> read_spring(const Options& options, std::vector<ZipEntry> files);
+
+// Keeps the configs that belong to the target. If the source has only one application or cluster, it gets the target's
+// name. Otherwise the one with that name is selected; invalid_argument if there is none. Configs for all applications
+// are skipped with a note if the target is another application.
+Result<> map_to_target(ImportedConfigs& found, const ImportTarget& target);
+
+}  // namespace cc::importers

@@ -1,0 +1,46 @@
+#include "documents/formats/format_check.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "model/quote.h"
+
+namespace cc {
+
+Position position_of(std::string_view content, std::size_t offset) {
+  offset = std::min(offset, content.size());
+  Position position;
+  for (std::size_t i = 0; i < offset; ++i) {
+    const char c = content[i];
+    if (c == '\n' || (c == '\r' && (i + 1 == content.size() || content[i + 1] != '\n'))) {
+      ++position.line;
+      position.column = 1;
+    } else if ((static_cast<unsigned char>(c) & 0xC0) != 0x80) {
+      ++position.column;
+    }
+  }
+  return position;
+}
+
+std::string duplicate_key(std::string_view content, std::string_view key, std::size_t first_offset) {
+  return fmt::format("duplicate key {} (first on line {})", quote(key), position_of(content, first_offset).line);
+}
+
+std::string too_deep() {
+  return fmt::format("deeper than {} levels of nesting", kDeepest);
+}
+
+std::size_t find_control_character(std::string_view content) {
+  const auto found = std::ranges::find_if(content, [](char c) {
+    const auto byte = static_cast<unsigned char>(c);
+    return (byte < 0x20 && c != '\t' && c != '\n' && c != '\r') || byte == 0x7F;
+  });
+  return found == content.end() ? std::string_view::npos : static_cast<std::size_t>(found - content.begin());
+}
+
+std::string control_character(char c) {
+  return fmt::format("control character U+{:04X}", static_cast<unsigned>(static_cast<unsigned char>(c)));
+}
+
+}  // namespace cc

@@ -1,0 +1,95 @@
+#include <gtest/gtest.h>
+
+#include "documents/formats/format_test.h"
+
+namespace cc {
+namespace {
+
+std::string json(std::string_view content) {
+  return verdict(Format::json, content);
+}
+
+TEST(CheckJson, AcceptsEveryKindOfValueAtTheTopLevel) {
+  for (const std::string_view content : {"null", "true", "-1.5e3", "\"中\"", "{}", "[]", " [1, {\"a\": [null]}] \n"}) {
+    EXPECT_EQ(json(content), "accepted") << content;
+  }
+}
+
+TEST(CheckJson, AcceptsNumbersOfAnySize) {
+  EXPECT_EQ(json("[123456789012345678901234567890, 1e400, 0.1e-400]"), "accepted");
+}
+
+TEST(CheckJson, RejectsADuplicateKeyInOneObject) {
+  EXPECT_EQ(json("{\"a\": 1, \"b\": 2, \"a\": 3}"), "line 1, column 18: duplicate key \"a\" (first on line 1)");
+  EXPECT_EQ(json("{\"x\": [\"a\", {\"a\": 1,\n\"a\" : 2}]}"),
+            "line 2, column 1: duplicate key \"a\" (first on line 1)");
+}
+
+TEST(CheckJson, ComparesUnescapedKeys) {
+  EXPECT_EQ(json("{\"a\\\"\": 1,\n \"\\u0061\\u0022\": 2}"),
+            "line 2, column 2: duplicate key \"a\\\"\" (first on line 1)");
+}
+
+TEST(CheckJson, AcceptsTheSameKeyInDifferentObjects) {
+  EXPECT_EQ(json("{\"a\": {\"a\": {\"a\": 1}}, \"b\": [{\"a\": 1}, {\"a\": 1}]}"), "accepted");
+  EXPECT_EQ(json("{\"a\": 1, \"A\": 2, \"\": 3}"), "accepted");
+}
+
+TEST(CheckJson, RejectsATrailingComma) {
+  EXPECT_EQ(json("{\"a\": 1,\n}"), "line 2, column 1: trailing comma");
+  EXPECT_EQ(json("[1, ]"), "line 1, column 5: trailing comma");
+}
+
+TEST(CheckJson, RejectsComments) {
+  EXPECT_EQ(json("// why\n{}"), "line 1, column 1: comments are not JSON");
+  EXPECT_EQ(json("{\n  /* why */ \"a\": 1}"), "line 2, column 3: comments are not JSON");
+  EXPECT_EQ(json("# why\n{}"), "line 1, column 1: comments are not JSON");
+}
+
+TEST(CheckJson, RejectsOtherDialects) {
+  EXPECT_EQ(json("{'a': 1}"), "line 1, column 2: strings must be in double quotation marks");
+  EXPECT_EQ(json("{a: 1}"), "line 1, column 2: syntax error at \"a\"");
+  EXPECT_EQ(json("[01]"), "line 1, column 3: syntax error at \"1\"");
+  EXPECT_EQ(json("[NaN]"), "line 1, column 2: syntax error at \"N\"");
+  EXPECT_EQ(json("[+1]"), "line 1, column 2: syntax error at \"+\"");
+}
+
+TEST(CheckJson, RejectsTextAfterTheDocument) {
+  EXPECT_EQ(json("{}\n {}"), "line 2, column 2: text after the end of the document");
+}
+
+TEST(CheckJson, RejectsATruncatedDocument) {
+  EXPECT_EQ(json("{\"a\": [1,\n 2"), "line 2, column 3: unexpected end of the document");
+  EXPECT_EQ(json("\"a"), "line 1, column 3: unexpected end of the document");
+}
+
+TEST(CheckJson, RejectsInvalidStrings) {
+  EXPECT_EQ(json("[\"a\nb\"]"), "line 1, column 4: syntax error at \"\\x0A\"");
+  EXPECT_EQ(json("[\"\\x\"]"), "line 1, column 4: syntax error at \"x\"");
+  EXPECT_EQ(json("[\"\\ud800\"]"), "line 1, column 9: syntax error at \"\\\"\"");
+}
+
+TEST(CheckJson, AcceptsUpTo100Levels) {
+  EXPECT_EQ(json(repeat("[", 100) + repeat("]", 100)), "accepted");
+  EXPECT_EQ(json(repeat("[", 101) + repeat("]", 101)), "line 1, column 101: deeper than 100 levels of nesting");
+  EXPECT_EQ(json(repeat("{\"a\":", 100) + "1" + repeat("}", 100)), "accepted");
+  EXPECT_EQ(json(repeat("{\"a\":", 101)), "line 1, column 501: deeper than 100 levels of nesting");
+}
+
+TEST(JsonWithComments, IsDistinguishedFromJsonAndInvalidText) {
+  for (const char* with :
+       {"{\n  // why\n  \"a\": 1\n}\n", "/* c */ {}", "{\"a\": [1, 2,],} // end", "\xEF\xBB\xBF{} // end\n"})
+    EXPECT_TRUE(is_json_with_comments(with)) << with;
+  for (const char* not_so :
+       {"{}", "{\"a\": [1, 2,],}", "", "// alone", "{ // open\n", "{\"a\": 1, \"a\": 2} // twice", "# yaml\na: 1\n"})
+    EXPECT_FALSE(is_json_with_comments(not_so)) << not_so;
+}
+
+TEST(BlankText, HasNoContentForAnApplication) {
+  for (const char* blank : {"", "\n", " \t\r\n", "\xEF\xBB\xBF\n"})
+    EXPECT_TRUE(is_blank_text(blank));
+  EXPECT_FALSE(is_blank_text("# a comment\n"));
+}
+
+}  // namespace
+}  // namespace cc

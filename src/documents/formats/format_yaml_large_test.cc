@@ -1,0 +1,28 @@
+#include <gtest/gtest.h>
+
+#include "documents/formats/format_test.h"
+
+namespace cc {
+namespace {
+
+std::string yaml(std::string_view content) {
+  return verdict(Format::yaml, content);
+}
+
+TEST(CheckYaml, LimitsItemsInATreeToAboutTwoHundredThousand) {
+  const std::string refused = "more than 200000 items in one […] or {…}; divide it";
+  EXPECT_EQ(yaml("[" + repeat("1,", 200'000) + "]"), "accepted");
+  EXPECT_EQ(yaml("- a\n- [" + repeat("1,", 210'000) + "]"), "line 1, column 3: " + refused);
+  EXPECT_EQ(yaml("{a: [" + repeat("1,", 210'000) + "]}"), "line 1, column 1: " + refused);
+  EXPECT_EQ(yaml(repeat("[\n", 210'000)), "line 1, column 1: " + refused);
+  EXPECT_EQ(yaml("[ # ]\n" + repeat("[ # ]\n", 210'000)), "line 1, column 1: " + refused);
+}
+
+TEST(CheckYaml, AcceptsAnyNumberOfItemsInAVisitor) {
+  EXPECT_EQ(yaml("a: [" + repeat("1,", 400'000) + "]"), "accepted");
+  EXPECT_EQ(yaml(repeat("- [a, b]\n", 100'000)), "accepted");
+  EXPECT_EQ(yaml("csv: |\n" + repeat("  1,2,3,4,5,6,7,8\n", 50'000)), "accepted");
+}
+
+}  // namespace
+}  // namespace cc

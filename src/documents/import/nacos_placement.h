@@ -1,0 +1,24 @@
+// Where an import puts configs of Nacos, so that clients find them by the same names.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "documents/import/third_party_export.h"
+#include "model/name_mappings.h"
+#include "model/types.h"
+
+namespace cc {
+
+struct NacosPlacement {
+  ConfigKey key;
+  // Empty if a client of the target environment reads `key`. Otherwise a message that says why none does, and what to
+  // do. It is equal for all configs with the same problem.
+  std::string problem;
+};
+
+// The application and the cluster of `target`, if it has them, take precedence over the mappings.
+NacosPlacement place_nacos_config(const NameMappings& mappings, const ImportTarget& target, std::string_view group,
+                                  std::string_view data_id);
+
+}  // namespace cc

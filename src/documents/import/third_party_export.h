@@ -1,0 +1,47 @@
+// Converts exports of other configuration centers to the tree of files of config-center: the zips of Nacos (1 to 3)
+// and of Apollo's portal.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "base/system/zip.h"
+#include "documents/import/export_manifest.h"
+#include "model/name_mappings.h"
+
+namespace cc {
+
+// The target of an import. The first folders of the tree provide the levels that are empty here: applications,
+// clusters.
+struct ImportTarget {
+  std::string environment, application, cluster;
+  std::string shared_application = "application";  // readable by all applications; empty if there is none
+  // Returns the mappings of the cluster. Only called for configs of Nacos, because it may send a request.
+  std::function<Result<NameMappings>()> mappings = [] { return NameMappings(); };
+};
+
+// Renames the files, removes those that only hold metadata, and lists the formats given by the metadata. Returns the
+// origin of the export: "Nacos", "Apollo", or "" for any other tree, which is not changed. A tree with a manifest is
+// never changed.
+//   Nacos:  each config goes where clients read it (nacos_placement.h); invalid_argument if the target does not allow
+//   that. Apollo: of several environments, the one with the target's name is used, and likewise of several
+//   applications;
+//           invalid_argument if there is none. Public namespaces go to the shared application if the target has none.
+Result<std::string> convert_third_party_export(std::vector<ZipEntry>& tree, ExportManifest& listing,
+                                               const ImportTarget& target);
+
+// Whether the tree has the metadata file of a Nacos export. If so, removes it, and lists its formats by GROUP/dataId.
+bool extract_nacos_metadata(std::vector<ZipEntry>& tree, ExportManifest& listing);
+
+// The format of a config whose type in Nacos is `type`. Nacos also reports `text` if the user chose no type or an
+// unsupported one, such as `yml`. In that case the file name decides, if the content is valid in that format.
+Format format_of_nacos(const std::string& type, std::string_view name, std::string_view content);
+// Whether Nacos stores the content of this config encrypted.
+bool is_encrypted_in_nacos(std::string_view data_id);
+
+// Whether the file, at the top of a tree, may be a metadata file of a Nacos export.
+bool is_third_party_metadata(std::string_view name);
+
+}  // namespace cc

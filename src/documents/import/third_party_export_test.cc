@@ -1,0 +1,147 @@
+#include "documents/import/third_party_export.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace cc {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+std::vector<std::string> names_of(const std::vector<ZipEntry>& tree) {
+  std::vector<std::string> names;
+  for (const ZipEntry& each : tree)
+    names.push_back(each.name);
+  return names;
+}
+
+const std::vector<ZipEntry> kNacos = {
+    {"DEFAULT_GROUP/order-service", "pool: 5\n"},
+    {"DEFAULT_GROUP/cipher-aes-pay.properties", "key=1\n"},
+    {".metadata.yml",
+     "metadata:\n- {dataId: order-service, group: DEFAULT_GROUP, type: yaml, appName: '', desc: ''}\n"
+     "- {dataId: cipher-aes-pay.properties, group: DEFAULT_GROUP, type: properties}\n"}};
+
+ImportTarget mapped(ImportTarget target, const std::vector<Mapping>& mappings) {
+  target.mappings = [mappings] { return NameMappings(mappings); };
+  return target;
+}
+const Mapping kToShop{MappingKind::nacos_group, "DEFAULT_GROUP", "shop"};
+
+TEST(ThirdPartyExport, MapsNacosGroupsToApplicationsWithFormats) {
+  auto tree = kNacos;
+  ExportManifest listing;
+  EXPECT_EQ(convert_third_party_export(tree, listing, {"dev", "", ""}).value(), "Nacos");
+  EXPECT_THAT(names_of(tree),
+              ElementsAre("DEFAULT_GROUP/default/order-service", "DEFAULT_GROUP/default/cipher-aes-pay.properties"));
+  EXPECT_EQ(*listing.find(tree[0].name), (ManifestEntry{.format = Format::yaml}));
+  EXPECT_EQ(*listing.find(tree[1].name), (ManifestEntry{.format = Format::properties, .secret = true}));
+}
+
+TEST(ThirdPartyExport, PutsConfigsOfNacosWhereClientsReadThem) {
+  for (const auto& [target, name] : {std::pair(ImportTarget{"dev", "", ""}, "shop/default/a.yaml"),
+                                     std::pair(ImportTarget{"dev", "shop", ""}, "default/a.yaml"),
+                                     std::pair(ImportTarget{"dev", "shop", "default"}, "a.yaml")}) {
+    auto tree = kNacos;
+    ExportManifest listing;
+    ASSERT_TRUE(convert_third_party_export(
+        tree, listing, mapped(target, {kToShop, {MappingKind::nacos_data_id, "order-service", "a.yaml"}})));
+    EXPECT_EQ(tree[0].name, name);
+    EXPECT_NE(listing.find(name), nullptr);
+  }
+}
+
+TEST(ThirdPartyExport, RefusesConfigsOfNacosThatNoClientWouldFind) {
+  const Mapping collision{MappingKind::nacos_data_id, "cipher-aes-pay.properties", "order-service"};
+  for (const auto& [target, advice] :
+       {std::pair(ImportTarget{"dev", "shop", ""}, "mapping set nacos-group DEFAULT_GROUP shop"),
+        std::pair(mapped({"dev", "shop", "north"}, {kToShop}), "the cluster default"),
+        std::pair(mapped({"dev", "", ""}, {collision}), "are both mapped to")}) {
+    auto tree = kNacos;
+    ExportManifest listing;
+    const auto refused = convert_third_party_export(tree, listing, target);
+    ASSERT_FALSE(refused) << advice;
+    EXPECT_THAT(refused.error().message, testing::HasSubstr(advice));
+  }
+}
+
+TEST(ThirdPartyExport, ListsOnlyApplicationsForNacos1) {
+  std::vector<ZipEntry> tree = {{"G/a.yaml", "a: 1\n"}, {".meta.yml", "G.a~yaml.app=shop\r\n"}};
+  ExportManifest listing;
+  EXPECT_EQ(convert_third_party_export(tree, listing, {"dev", "", ""}).value(), "Nacos");
+  EXPECT_THAT(names_of(tree), ElementsAre("G/default/a.yaml"));
+}
+
+TEST(ThirdPartyExport, IgnoresSimilarTrees) {
+  for (const char* content : {"metadata: 1\n", "metadata: [1]\n", "a: 1\n", "{", "metadata:\n- {dataId: x}\n"}) {
+    std::vector<ZipEntry> tree = {{"G/a.yaml", "a: 1\n"}, {".metadata.yml", content}};
+    ExportManifest listing;
+    EXPECT_EQ(convert_third_party_export(tree, listing, {"dev", "shop", ""}).value(), "") << content;
+    EXPECT_EQ(tree.size(), 2u);
+  }
+}
+
+const std::vector<ZipEntry> kApollo = {{"apollo/shop/app.metadata", "{}"},
+                                       {"shop+application.appnamespace.metadata", "{}"},
+                                       {"apollo/shop/DEV/default.cluster.metadata", "{}"},
+                                       {"apollo/shop/DEV/shop+default+application.properties", "a = dev\n"},
+                                       {"apollo/shop/PRO/shop+default+application.properties", "a = pro\n"},
+                                       {"apollo/shop/PRO/shop+beijing+routes.yml", "a: 1\n"}};
+
+TEST(ThirdPartyExport, SelectsTheImportedEnvironmentOfApollo) {
+  auto tree = kApollo;
+  ExportManifest listing;
+  EXPECT_EQ(convert_third_party_export(tree, listing, {"pro", "", ""}).value(), "Apollo");
+  EXPECT_THAT(names_of(tree), ElementsAre("shop/default/application.properties", "shop/beijing/routes.yml"));
+  EXPECT_EQ(tree[0].content, "a = pro\n");
+
+  tree = kApollo;
+  EXPECT_TRUE(convert_third_party_export(tree, listing, {"dev", "orders", ""})) << "there is only one application";
+  EXPECT_THAT(names_of(tree), ElementsAre("default/application.properties"));
+
+  tree = kApollo;
+  const auto refused = convert_third_party_export(tree, listing, {"staging", "shop", ""});
+  ASSERT_FALSE(refused);
+  EXPECT_THAT(refused.error().message, HasSubstr("DEV, PRO"));
+}
+
+// The format of the portal of Apollo 2.5.2.
+TEST(ThirdPartyExport, ReadsItemsAndPublicNamespacesOfApollo2) {
+  std::vector<ZipEntry> tree = {
+      {"shop+TEST.common.appnamespace.metadata",
+       R"({"name":"TEST.common","appId":"shop","format":"properties","isPublic":true})"},
+      {"shop+rules.yaml.appnamespace.metadata",
+       R"({"name":"rules.yaml","appId":"shop","format":"yaml","isPublic":false})"},
+      {"apollo/shop/PRO/shop+default+TEST.common.properties", R"([{"key":"currency","value":"EUR","lineNum":1}])"},
+      {"apollo/shop/PRO/shop+default+rules.yaml", R"([{"key":"content","value":"a: 1\n","lineNum":1}])"},
+      {"apollo/shop/PRO/shop+north+TEST.common.properties", "[]"},
+      {"apollo/shop/PRO/shop+north+rules.yaml", ""}};
+  ExportManifest listing;
+  ASSERT_EQ(convert_third_party_export(tree, listing, {"pro", "", ""}).value(), "Apollo");
+  EXPECT_THAT(names_of(tree), ElementsAre("application/default/TEST.common.properties", "shop/default/rules.yaml"));
+  EXPECT_EQ(tree[0].content, "currency=EUR\n");
+  EXPECT_EQ(tree[1].content, "a: 1\n");
+}
+
+TEST(ThirdPartyExport, HasNoOwnerForASingleClusterOfApollo) {
+  std::vector<ZipEntry> tree = {{"shop/PRO/shop+default+a.json", R"([{"key":"content","value":"{}","lineNum":1}])"}};
+  ExportManifest listing;
+  ASSERT_EQ(convert_third_party_export(tree, listing, {"pro", "shop", ""}).value(), "Apollo");
+  EXPECT_THAT(names_of(tree), ElementsAre("default/a.json"));
+}
+
+TEST(ThirdPartyExport, KeepsOurOwnExportsAndTreesWithSimilarNames) {
+  auto tree = kApollo;
+  ExportManifest ours{.origin = {.cluster_id = "01ma", .place = "dev"}, .configs = {}};
+  EXPECT_EQ(convert_third_party_export(tree, ours, {"dev", "shop", ""}).value(), "");
+  EXPECT_EQ(names_of(tree), names_of(kApollo));
+
+  tree = {{"a/b/a+c+d", "x"}, {"a/b/e.txt", "y"}};
+  ExportManifest none;
+  EXPECT_EQ(convert_third_party_export(tree, none, {"dev", "shop", ""}).value(), "");
+  EXPECT_THAT(names_of(tree), ElementsAre("a/b/a+c+d", "a/b/e.txt"));
+}
+
+}  // namespace
+}  // namespace cc

@@ -1,0 +1,300 @@
+#include "documents/keys/flat_keys.h"
+
+#include <algorithm>
+#include <numeric>
+#include <optional>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "documents/keys/flat_tree.h"
+#include "model/quote.h"
+
+namespace cc {
+namespace {
+
+constexpr std::string_view kActivate = "spring.config.activate.";
+
+std::string java_text(const TreeNode& node);
+
+// The result of Java's toString() for a list or a map that is used as a key.
+std::string java_text_of_items(const TreeNode& node) {
+  std::string out;
+  for (const auto& [key, value] : node.items) {
+    if (!out.empty()) out += ", ";
+    if (key) out += java_text(*key) + "=";
+    out += java_text(*value);
+  }
+  return out;
+}
+
+std::string java_text(const TreeNode& node) {
+  if (node.kind == TreeKind::map) return "{" + java_text_of_items(node) + "}";
+  if (node.kind == TreeKind::list) return "[" + java_text_of_items(node) + "]";
+  return node.text;
+}
+
+Error too_many_flat_keys() {
+  return {.code = Code::exhausted,
+          .message = fmt::format(
+              "the keys and values of this config have more than {} MiB; use shorter keys, or fewer aliases",
+              kLargestFlatKeys >> 20)};
+}
+
+ValueType value_type_of(const TreeNode& node) {
+  if (node.kind == TreeKind::null) return ValueType::null;
+  if (node.kind == TreeKind::list) return ValueType::empty_list;
+  if (node.kind == TreeKind::map) return ValueType::empty_map;
+  if (node.kind == TreeKind::text) return ValueType::text;
+  if (node.text == "true" || node.text == "false") return ValueType::boolean;
+  // Infinity, NaN, and numbers in other bases that are too long to be converted.
+  const bool is_text =
+      node.text.find_first_not_of("0123456789-.E") != std::string::npos ||
+      (node.text.size() > 1 && !node.text.contains('.') && (node.text.starts_with('0') || node.text.starts_with("-0")));
+  return is_text ? ValueType::text : ValueType::number;
+}
+
+// Flattens the documents of one config. The limit is for all of them together.
+class Flattener {
+ public:
+  Result<FlatKeys> flatten(const TreeNode& root) {
+    path_.clear();
+    if (root.kind == TreeKind::map) {
+      add_items(root);
+    } else {
+      path_ = "document";
+      add(root, false);
+    }
+    if (size_ > kLargestFlatKeys) return fail(too_many_flat_keys());
+    return std::exchange(keys_, {});
+  }
+
+ private:
+  void add_items(const TreeNode& node) {
+    const std::size_t length = path_.size();
+    const bool is_top = path_.find_first_not_of(' ') == std::string::npos;
+    std::size_t index = 0;
+    for (const auto& [key, value] : node.items) {
+      if (size_ > kLargestFlatKeys) return;
+      if (is_top) path_.clear();
+      if (node.kind == TreeKind::list) {
+        path_ += fmt::format("[{}]", index++);
+      } else {
+        const std::string text = key_text(*key);
+        if (!is_top && !text.starts_with('[')) path_ += '.';
+        path_ += text;
+      }
+      add(*value, node.kind == TreeKind::list);
+      path_.resize(length);
+    }
+  }
+
+  void add(const TreeNode& node, bool in_list) {
+    // Also counts nodes without a key, so that repeated aliases reach the limit.
+    size_ += path_.size() + node.text.size() + 1;
+    const bool is_collection = node.kind == TreeKind::map || node.kind == TreeKind::list;
+    if (is_collection && !node.items.empty()) {
+      add_items(node);
+    } else if (node.kind != TreeKind::map || in_list) {
+      keys_.push_back({path_, node.text, value_type_of(node)});
+    }
+  }
+
+  std::string path_;
+  std::size_t size_ = 0;
+  FlatKeys keys_;
+};
+
+// Of equal keys the last value is kept, at the position of the first.
+void remove_repeated(FlatKeys& keys) {
+  std::vector<std::size_t> order(keys.size());
+  std::iota(order.begin(), order.end(), 0);
+  std::ranges::sort(order, {}, [&](std::size_t i) { return std::pair(std::string_view(keys[i].key), i); });
+  std::vector<bool> repeated(keys.size());
+  bool any = false;
+  for (std::size_t i = 0, first = 0; i < order.size(); ++i) {
+    if (i == 0 || keys[order[i]].key != keys[order[first]].key) {
+      first = i;
+      continue;
+    }
+    keys[order[first]].value = std::move(keys[order[i]].value);
+    keys[order[first]].type = keys[order[i]].type;
+    repeated[order[i]] = any = true;
+  }
+  if (!any) return;
+  std::size_t kept = 0;
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    if (repeated[i]) continue;
+    if (kept != i) keys[kept] = std::move(keys[i]);
+    ++kept;
+  }
+  keys.resize(kept);
+}
+
+// "onProfile[0]" becomes "onprofile", as Spring binds names.
+std::string bound_name(std::string_view name) {
+  std::string out;
+  for (const char c : name.substr(0, name.find('['))) {
+    if (c != '-' && c != '_') out.push_back(lower(c));
+  }
+  return out;
+}
+
+bool is_directive(std::string_view key) {
+  const std::string_view name = key.substr(0, key.find('['));
+  return name == "spring.profiles.include" || name == "spring.config.import" || name == "spring.profiles.group" ||
+         name.starts_with("spring.profiles.group.");
+}
+
+FlatDocument document_of(FlatKeys keys) {
+  remove_repeated(keys);
+  FlatDocument document{.keys = std::move(keys)};
+  std::vector<std::string> by_old_key;
+  const auto add_expressions = [](std::vector<std::string>& expressions, std::string_view list) {
+    if (trim(list).empty()) return;
+    for (const std::string_view expression : split(list, ','))
+      expressions.emplace_back(trim(expression));
+  };
+  for (const FlatKey& one : document.keys) {
+    if (is_directive(one.key)) document.directives.push_back(one);
+    if (is_old_profile_key(one.key)) add_expressions(by_old_key, one.value);
+    if (!one.key.starts_with(kActivate)) continue;
+    const std::string name = bound_name(std::string_view(one.key).substr(kActivate.size()));
+    if (name == "oncloudplatform") document.never = true;
+    if (name == "onprofile") add_expressions(document.on_profile, one.value);
+  }
+  document.has_old_profile_key = document.on_profile.empty() && !by_old_key.empty();
+  if (document.has_old_profile_key) document.on_profile = std::move(by_old_key);
+  return document;
+}
+
+// Evaluates: profile | !expression | (expression) | a & b | a | b. Expressions that mix both operators need
+// parentheses.
+class ProfileExpression {
+ public:
+  ProfileExpression(std::string_view text, std::span<const std::string> active) : rest_(text), active_(active) {}
+
+  // Returns nullopt if the expression is invalid.
+  std::optional<bool> evaluate() {
+    const bool value = any_or_all(0);
+    if (broken_ || peek() != '\0') return std::nullopt;
+    return value;
+  }
+
+ private:
+  static constexpr int kMostNested = 100;
+
+  char peek() {
+    rest_ = trim(rest_);
+    return rest_.empty() ? '\0' : rest_.front();
+  }
+
+  bool any_or_all(int depth) {
+    bool value = one(depth);
+    const char first = peek();
+    while (!broken_ && (peek() == '&' || peek() == '|')) {
+      if (rest_.front() != first) broken_ = true;
+      rest_.remove_prefix(1);
+      const bool next = one(depth);
+      value = first == '&' ? value && next : value || next;
+    }
+    return value;
+  }
+
+  bool one(int depth) {
+    const char first = peek();
+    if (first == '\0' || first == ')' || first == '&' || first == '|' || depth > kMostNested) {
+      broken_ = true;
+      return false;
+    }
+    if (first == '!') {
+      rest_.remove_prefix(1);
+      return !one(depth + 1);
+    }
+    if (first == '(') {
+      rest_.remove_prefix(1);
+      const bool value = any_or_all(depth + 1);
+      if (peek() != ')') broken_ = true;
+      if (!broken_) rest_.remove_prefix(1);
+      return value;
+    }
+    const std::size_t end = std::min(rest_.find_first_of("()&|!"), rest_.size());
+    const std::string_view name = trim(rest_.substr(0, end));
+    rest_.remove_prefix(end);
+    return std::ranges::find(active_, name) != active_.end();
+  }
+
+  std::string_view rest_;
+  std::span<const std::string> active_;
+  bool broken_ = false;
+};
+
+}  // namespace
+
+std::string key_text(const TreeNode& key) {
+  if (key.kind == TreeKind::text) return key.text;
+  return "[" + (key.kind == TreeKind::null ? std::string("null") : java_text(key)) + "]";
+}
+
+Result<FlatDocuments> flatten(Format format, std::string_view content) {
+  if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
+  FlatDocuments documents;
+  if (format == Format::properties) {
+    std::size_t size = 0;
+    for (FlatKeys& keys : flat_properties(content)) {
+      for (const FlatKey& one : keys)
+        size += one.key.size() + one.value.size();
+      if (size > kLargestFlatKeys) return fail(too_many_flat_keys());
+      documents.push_back(document_of(std::move(keys)));
+    }
+    return documents;
+  }
+  std::vector<TreePtr> trees;
+  if (format == Format::yaml) trees = yaml_trees(content);
+  if (format == Format::json) trees.push_back(json_tree(content));
+  if (format == Format::toml) trees.push_back(toml_tree(content));
+  Flattener flattener;
+  for (const TreePtr& tree : trees) {
+    if (!tree || tree->kind == TreeKind::null) continue;
+    TRY(FlatKeys keys, flattener.flatten(*tree));
+    documents.push_back(document_of(std::move(keys)));
+  }
+  return documents;
+}
+
+bool is_old_profile_key(std::string_view key) {
+  constexpr std::string_view kItem = "spring.profiles[";
+  if (!key.starts_with(kItem)) return key == "spring.profiles";
+  return key.ends_with(']') && key.find_first_not_of("0123456789", kItem.size()) == key.size() - 1;
+}
+
+Result<> check_profile_expressions(const FlatDocument& document) {
+  for (const std::string& expression : document.on_profile) {
+    if (ProfileExpression(expression, {}).evaluate().has_value()) continue;
+    return fail(
+        Code::invalid_argument,
+        fmt::format("{} is not a valid profile expression. Write it like `!dev & (eu | us)`", quote(expression)));
+  }
+  return {};
+}
+
+bool applies(const FlatDocument& document, std::span<const std::string> profiles) {
+  if (document.never) return false;
+  return document.on_profile.empty() || std::ranges::any_of(document.on_profile, [&](const std::string& expression) {
+           return ProfileExpression(expression, profiles).evaluate().value_or(false);
+         });
+}
+
+void merge(FlatKeys& keys, std::span<const FlatDocument> documents, std::span<const std::string> profiles) {
+  const bool is_first = keys.empty();
+  std::size_t merged = 0;
+  for (const FlatDocument& document : documents) {
+    if (!document.has_old_profile_key && !applies(document, profiles)) continue;
+    keys.insert(keys.end(), document.keys.begin(), document.keys.end());
+    ++merged;
+  }
+  if (merged > 1 || !is_first) remove_repeated(keys);
+}
+
+}  // namespace cc

@@ -1,0 +1,168 @@
+#include "documents/keys/flat_keys.h"
+
+#include <fstream>
+#include <sstream>
+
+#include <boost/json.hpp>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "documents/formats/format.h"
+
+namespace cc {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+FlatKeys keys_of(Format format, std::string_view content) {
+  const auto documents = flatten(format, content).value();
+  return documents.empty() ? FlatKeys{} : documents.front().keys;
+}
+
+std::string value_of(std::string_view yaml_value) {
+  return keys_of(Format::yaml, "a: " + std::string(yaml_value) + "\n").at(0).value;
+}
+
+// tests/data/flat-keys.json: documents, and the keys that Spring Boot 3.5.16 reads from them.
+TEST(FlatKeysTest, MatchThoseOfSpringBoot) {
+  std::ifstream file(CC_SOURCE_DIR "/tests/data/flat-keys.json");
+  std::stringstream text;
+  text << file.rdbuf();
+  const auto cases = boost::json::parse(text.str()).as_array();
+  ASSERT_GT(cases.size(), 100U);
+  std::size_t refused = 0;
+  for (const auto& one : cases) {
+    if (one.get_object().contains("ours")) continue;  // the reason for a different result
+    const std::string content(one.at("content").as_string());
+    const Format format = parse_format(one.at("format").as_string()).value();
+    // Spring Boot accepts more than check_format(): common parsers disagree on such content, or reject it.
+    if (!check_format(format, content)) {
+      ++refused;
+      continue;
+    }
+    boost::json::array documents;
+    for (const FlatDocument& document : flatten(format, content).value()) {
+      boost::json::object keys;
+      for (const auto& [key, value, type] : document.keys)
+        keys.emplace(key, value);
+      documents.emplace_back(std::move(keys));
+    }
+    EXPECT_EQ(documents, one.at("documents").as_array()) << content;
+  }
+  EXPECT_LT(refused, cases.size() / 10);
+}
+
+TEST(FlatKeysTest, KeepTheOrderOfTheDocument) {
+  const FlatKeys expected{{"z", "1"}, {"b.y", "2"}, {"b.a[0]", "x"}, {"b.a[1].c", "3"}, {"a", ""}};
+  EXPECT_EQ(keys_of(Format::yaml, "z: 1\nb:\n  y: 2\n  a: [x, {c: 3}]\na: []\n"), expected);
+  EXPECT_EQ(keys_of(Format::json, R"({"z":1,"b":{"y":2,"a":["x",{"c":3}]},"a":[]})"), expected);
+  EXPECT_EQ(keys_of(Format::toml, "z = 1\nb.y = 2\nb.a = ['x', {c = 3}]\na = []\n"), expected);
+  EXPECT_EQ(keys_of(Format::properties, "z=1\nb.y=2\nb.a[0]=x\nb.a[1].c=3\na=\n"), expected);
+}
+
+TEST(FlatKeysTest, FormatNumbersLikeJava) {
+  EXPECT_EQ(value_of("1e3"), "1000.0");
+  EXPECT_EQ(value_of("1.50"), "1.5");
+  EXPECT_EQ(value_of("12345678.5"), "1.23456785E7");
+  EXPECT_EQ(value_of("0.0001"), "1.0E-4");
+  EXPECT_EQ(value_of("0xFFFFFFFFFFFFFFFFFFFF"), "1208925819614629174706175");
+  EXPECT_EQ(value_of("1.0e+400"), "Infinity");
+  EXPECT_EQ(value_of("12:30:45"), "45045");
+  EXPECT_EQ(value_of("2026-12-18"), "2026-12-18");
+  EXPECT_EQ(keys_of(Format::toml, "a = 1e3\nb = 2026-12-18T10:11:12Z\nc = 0x1F\n"),
+            (FlatKeys{{"a", "1000.0"}, {"b", "2026-12-18T10:11:12Z"}, {"c", "31"}}));
+  EXPECT_EQ(keys_of(Format::json, "{\"a\":1e3,\"b\":12345678901234567890,\"c\":null,\"d\":true}"),
+            (FlatKeys{{"a", "1000.0"}, {"b", "12345678901234567890"}, {"c", ""}, {"d", "true"}}));
+}
+
+TEST(FlatKeysTest, OmitAnEmptyMapButKeepItsPositionInAList) {
+  EXPECT_EQ(keys_of(Format::yaml, "m: {}\nl: [x, {}, y]\n"), (FlatKeys{{"l[0]", "x"}, {"l[1]", ""}, {"l[2]", "y"}}));
+}
+
+TEST(FlatKeysTest, ContainBlockTextsAfterAnAnchorOrATag) {
+  EXPECT_EQ(keys_of(Format::yaml, "l:\n- &a |\n  make\n   it\n- !!str |-\n  - &b |\n  x\n- *a\n"),
+            (FlatKeys{{"l[0]", "make\n it\n"}, {"l[1]", "- &b |\nx"}, {"l[2]", "make\n it\n"}}));
+}
+
+TEST(FlatKeysTest, ReadPropertiesAsUtf8WithEscapes) {
+  EXPECT_EQ(keys_of(Format::properties, "a=你好\nb=\\u4f60\\ud83d\\ude00\nc\\:d = x \ne=1\\\n   2\n"),
+            (FlatKeys{{"a", "你好"}, {"b", "你😀"}, {"c:d", "x "}, {"e", "12"}}));
+}
+
+TEST(FlatKeysTest, AreEmptyForTextAndXml) {
+  EXPECT_THAT(flatten(Format::text, "a=1").value(), IsEmpty());
+  EXPECT_THAT(flatten(Format::xml, "<a/>").value(), IsEmpty());
+  EXPECT_FALSE(has_flat_keys(Format::xml));
+}
+
+TEST(FlatKeysTest, RejectDocumentsThatWouldExhaustTheMemory) {
+  std::string json = "{\"" + std::string(100'000, 'k') + "\":{\"k\":1";
+  for (int i = 0; i < 1000; ++i)
+    json += ",\"k" + std::to_string(i) + "\":1";
+  json += "}}";
+  ASSERT_TRUE(check_format(Format::json, json));
+  const auto flat = flatten(Format::json, json);
+  ASSERT_FALSE(flat);
+  EXPECT_EQ(flat.error().code, Code::exhausted);
+}
+
+TEST(FlatKeysTest, HaveOneLimitForAllDocuments) {
+  // Each document has keys of 20 MB.
+  const std::string key(1000, 'k');
+  std::string items = "1";
+  for (int i = 1; i < 20'000; ++i)
+    items += ",1";
+  const std::string yaml = key + ": [" + items + "]\n", properties = key + "[]=" + items + "\n";
+  EXPECT_TRUE(flatten(Format::yaml, yaml));
+  EXPECT_TRUE(flatten(Format::properties, properties));
+  for (const auto& flat : {flatten(Format::yaml, yaml + "---\n" + yaml),
+                           flatten(Format::properties, properties + "#---\n" + properties)}) {
+    ASSERT_FALSE(flat);
+    EXPECT_EQ(flat.error().code, Code::exhausted);
+  }
+}
+
+// All keys of this list would have 250 GB.
+TEST(FlatKeysTest, StopExpandingAListOfPropertiesAtTheLimit) {
+  const auto flat = flatten(Format::properties, std::string(500'000, 'k') + "[]=" + std::string(500'000, ','));
+  ASSERT_FALSE(flat);
+  EXPECT_EQ(flat.error().code, Code::exhausted);
+}
+
+TEST(FlatKeysTest, SelectDocumentsByProfile) {
+  const auto holds = [](std::string_view expression, std::vector<std::string> profiles) {
+    const auto documents =
+        flatten(Format::yaml, "spring.config.activate.on-profile: \"" + std::string(expression) + "\"\n").value();
+    return applies(documents.at(0), profiles);
+  };
+  EXPECT_TRUE(holds("dev", {"dev"}));
+  EXPECT_FALSE(holds("dev", {"default"}));
+  EXPECT_TRUE(holds("!dev", {"default"}));
+  EXPECT_TRUE(holds("a, b", {"b"}));
+  EXPECT_TRUE(holds("a & !(b | c)", {"a", "d"}));
+  EXPECT_FALSE(holds("a & !(b | c)", {"a", "c"}));
+  EXPECT_TRUE(holds("blue green", {"blue green"}));
+  for (const std::string_view broken : {"a & b | a", "(a", "a)", "&a", "a !b"})
+    EXPECT_FALSE(holds(broken, {"a", "b"})) << broken;
+  EXPECT_TRUE(holds("", {"a"})) << "an empty value is no condition";
+  EXPECT_TRUE(applies(FlatDocument{}, {}));
+}
+
+TEST(FlatKeysTest, KeepTheFirstPositionAndTheLastValueWhenMerged) {
+  const auto documents = flatten(Format::yaml,
+                                 "a: 1\nb: 1\n---\nspring.config.activate.on-profile: dev\nb: 2\n---\n"
+                                 "c: 3\na: 3\n---\nspring.config.activate.on-cloud-platform: kubernetes\nc: 4\n")
+                             .value();
+  ASSERT_EQ(documents.size(), 4U);
+  const std::vector<std::string> none{"default"}, dev{"dev"};
+  FlatKeys keys;
+  merge(keys, documents, none);
+  EXPECT_THAT(keys, ElementsAre(FlatKey{"a", "3"}, FlatKey{"b", "1"}, FlatKey{"c", "3"}));
+  merge(keys, documents, dev);
+  EXPECT_THAT(keys, ElementsAre(FlatKey{"a", "3"}, FlatKey{"b", "2"}, FlatKey{"c", "3"},
+                                FlatKey{"spring.config.activate.on-profile", "dev"}));
+}
+
+}  // namespace
+}  // namespace cc

@@ -1,0 +1,59 @@
+// Documents as trees whose scalars are text in the form that Spring Boot writes. Only for the parsers in this folder;
+// other code uses document_tree.h.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "documents/keys/flat_keys.h"
+
+namespace cc {
+
+struct TreeNode;
+using TreePtr = std::shared_ptr<const TreeNode>;  // shared by the aliases of YAML
+
+enum class TreeKind { text, value, null, list, map };  // value: a number, true or false
+struct TreeNode {
+  TreeKind kind = TreeKind::null;
+  std::string text{};
+  std::vector<std::pair<TreePtr, TreePtr>> items{};  // key, value; the keys of a list are null
+  std::uint64_t place = 0;                           // position in the text, for offset_of() in document_tree.h
+};
+
+TreePtr text_node(std::string text, std::uint64_t place = 0);
+TreePtr value_node(std::string text, std::uint64_t place = 0);
+TreePtr null_node(std::uint64_t place = 0);
+// An unquoted scalar of YAML 1.1: a number, true, false, null or text.
+TreePtr plain_node(std::string_view text, std::uint64_t place = 0);
+// A function like plain_node(), for the rules of another parser.
+using PlainReader = std::function<TreePtr(std::string_view text, std::uint64_t place)>;
+// Convert the values of !!int and !!float. nullopt if the text is not such a number.
+std::optional<std::string> yaml_int(std::string_view text);
+std::optional<std::string> yaml_float(std::string_view text);
+// In the format of java.lang.Double: "1000.0", "1.0E10", "Infinity".
+std::string java_double(double value);
+
+// The key of a map as a part of a flat key. One that is not a text is in brackets: "[404]".
+std::string key_text(const TreeNode& key);
+
+// Each function takes content that passes check_format(), without its byte order mark.
+std::vector<TreePtr> yaml_trees(std::string_view content,
+                                const PlainReader& read_plain = plain_node);  // without empty documents
+TreePtr json_tree(std::string_view content, bool with_places = false);  // positions need a second pass over the text
+TreePtr toml_tree(std::string_view content);
+// `offsets`, if not null, receives the start of the line of each key, in the order of the keys. Once the keys
+// of lists exceed kLargestFlatKeys, the rest of each list is one item.
+std::vector<FlatKeys> flat_properties(std::string_view content, std::vector<std::size_t>* offsets = nullptr);
+
+// Converts flat keys to nested ones, as nested_keys.h does; the last of equal keys is used. `offsets`: the position
+// of each key.
+TreePtr nested_tree(const FlatKeys& keys, std::span<const std::size_t> offsets);
+
+}  // namespace cc

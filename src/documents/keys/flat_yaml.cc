@@ -1,0 +1,151 @@
+// Documents of YAML as trees. Aliases and merge keys are expanded as SnakeYAML does.
+#include <algorithm>
+#include <map>
+#include <sstream>
+
+#include <yaml-cpp/eventhandler.h>
+#include <yaml-cpp/mark.h>
+#include <yaml-cpp/parser.h>
+
+#include "documents/formats/yaml_cpp_workarounds.h"
+#include "documents/keys/flat_tree.h"
+
+namespace cc {
+namespace {
+
+constexpr std::string_view kYamlTag = "tag:yaml.org,2002:";
+
+std::uint64_t place_of(const YAML::Mark& mark) {
+  return static_cast<std::uint64_t>(std::max(mark.pos, 0));
+}
+
+TreePtr tagged_node(std::string_view tag, const std::string& text, std::uint64_t place) {
+  if (!tag.starts_with(kYamlTag)) return text_node(text, place);
+  tag.remove_prefix(kYamlTag.size());
+  std::optional<std::string> number;
+  if (tag == "int") number = yaml_int(text);
+  if (tag == "float") number = yaml_float(text);
+  if (number) return value_node(*std::move(number), place);
+  return tag == "bool" || tag == "null" ? plain_node(text, place) : text_node(text, place);
+}
+
+class TreeBuilder : public YAML::EventHandler {
+ public:
+  explicit TreeBuilder(const PlainReader& read_plain) : read_plain_(read_plain) {}
+
+  std::vector<TreePtr> documents;
+
+  void OnDocumentStart(const YAML::Mark&) override {
+    anchors_.clear();
+    root_ = nullptr;
+  }
+  void OnDocumentEnd() override {
+    if (root_ && root_->kind != TreeKind::null) documents.push_back(std::move(root_));
+  }
+  void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override { add(anchor, null_node(place_of(mark))); }
+  void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
+                const std::string& told) override {
+    const std::string text = scalar_text(told);
+    const bool merges = tag == "?" && text == "<<" && !open_.empty() && open_.back().is_key_next();
+    if (merges) open_.back().merge = true;
+    add(anchor, tag == "?" ? read_plain_(text, place_of(mark)) : tagged_node(tag, text, place_of(mark)));
+  }
+  void OnAlias(const YAML::Mark&, YAML::anchor_t anchor) override {
+    const auto found = anchors_.find(anchor);
+    add(YAML::NullAnchor, found == anchors_.end() ? std::make_shared<const TreeNode>() : found->second);
+  }
+  void OnSequenceStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t anchor,
+                       YAML::EmitterStyle::value) override {
+    open_.push_back({.node = {.kind = TreeKind::list, .place = place_of(mark)}, .anchor = anchor});
+  }
+  void OnMapStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
+                  YAML::EmitterStyle::value) override {
+    open_.push_back({.node = {.kind = TreeKind::map, .place = place_of(mark)},
+                     .anchor = anchor,
+                     .is_set = tag == std::string(kYamlTag) + "set"});
+  }
+  void OnSequenceEnd() override { end(); }
+  void OnMapEnd() override { end(); }
+
+ private:
+  struct Open {
+    TreeNode node;
+    YAML::anchor_t anchor;
+    bool is_set = false;
+    TreePtr key{};
+    bool merge = false;                                                // whether the key is <<
+    std::map<std::pair<TreeKind, std::string>, std::size_t> places{};  // indexes of the keys in `items`
+
+    bool is_key_next() const { return node.kind == TreeKind::map && !key; }
+  };
+
+  void add(YAML::anchor_t anchor, TreePtr node) {
+    if (anchor != YAML::NullAnchor) anchors_[anchor] = node;
+    if (open_.empty()) {
+      root_ = std::move(node);
+      return;
+    }
+    Open& around = open_.back();
+    if (around.node.kind == TreeKind::list) {
+      around.node.items.emplace_back(nullptr, std::move(node));
+    } else if (!around.key) {
+      around.key = std::move(node);
+    } else if (std::exchange(around.merge, false)) {
+      around.key = nullptr;
+      merge(around, *node);
+    } else {
+      put(around, std::exchange(around.key, nullptr), std::move(node), false);
+    }
+  }
+
+  // A map's own keys override merged keys, and earlier merged keys override later ones.
+  static void put(Open& map, TreePtr key, TreePtr value, bool merged) {
+    const bool is_scalar = key->kind != TreeKind::list && key->kind != TreeKind::map;
+    const auto [at, is_new] = is_scalar ? map.places.try_emplace({key->kind, key->text}, map.node.items.size())
+                                        : std::pair(map.places.end(), true);
+    if (is_new) {
+      map.node.items.emplace_back(std::move(key), std::move(value));
+    } else if (!merged) {
+      map.node.items[at->second].second = std::move(value);
+    }
+  }
+
+  static void merge(Open& map, const TreeNode& from) {
+    for (const auto& [key, value] : from.items) {
+      if (from.kind == TreeKind::map) {
+        put(map, key, value, true);
+      } else if (value->kind == TreeKind::map) {
+        merge(map, *value);
+      }
+    }
+  }
+
+  void end() {
+    Open closed = std::move(open_.back());
+    open_.pop_back();
+    if (closed.is_set) {
+      closed.node.kind = TreeKind::list;
+      for (auto& [key, value] : closed.node.items)
+        value = std::exchange(key, nullptr);
+    }
+    add(closed.anchor, std::make_shared<const TreeNode>(std::move(closed.node)));
+  }
+
+  const PlainReader& read_plain_;
+  std::vector<Open> open_;
+  std::map<YAML::anchor_t, TreePtr> anchors_;
+  TreePtr root_;
+};
+
+}  // namespace
+
+std::vector<TreePtr> yaml_trees(std::string_view content, const PlainReader& read_plain) {
+  TreeBuilder builder(read_plain);
+  std::istringstream stream{for_yaml_parser(content)};
+  YAML::Parser parser(stream);
+  while (parser.HandleNextDocument(builder)) {
+  }
+  return std::move(builder.documents);
+}
+
+}  // namespace cc

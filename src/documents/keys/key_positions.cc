@@ -1,0 +1,214 @@
+#include "documents/keys/key_positions.h"
+
+#include <algorithm>
+#include <sstream>
+#include <string>
+#include <vector>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+#include <yaml-cpp/eventhandler.h>
+#include <yaml-cpp/exceptions.h>
+#include <yaml-cpp/mark.h>
+#include <yaml-cpp/parser.h>
+
+#include "base/text/text.h"
+#include "documents/formats/line_counter.h"
+#include "documents/formats/toml.h"
+#include "documents/formats/yaml_cpp_workarounds.h"
+#include "documents/keys/block_yaml.h"
+#include "documents/keys/flat_tree.h"
+#include "documents/keys/json_token.h"
+
+namespace cc {
+namespace {
+
+using VisitKey = std::function<void(const KeyPosition&)>;
+
+// Tracks the path through the maps and lists of a document. Each key costs its length once, at any depth.
+class KeyPath {
+ public:
+  explicit KeyPath(const VisitKey& visit) : visit_(visit) {}
+
+  bool at_key() const { return !open_.empty() && open_.back().is_map && open_.back().key_next; }
+
+  void key(const std::string& name, std::size_t line) {
+    Open& map = open_.back();
+    path_.resize(map.length);
+    if (!path_.empty() && !name.starts_with('[')) path_ += '.';
+    path_ += name;
+    map.key_next = false;
+    visit_({.path = path_, .own = map.length, .line = line});
+  }
+  // Called at the beginning of a value, which can be a map or a list.
+  void value(std::size_t line) {
+    if (open_.empty()) return;
+    Open& around = open_.back();
+    if (around.is_map) {
+      around.key_next = true;
+      return;
+    }
+    path_.resize(around.length);
+    path_ += fmt::format("[{}]", around.index++);
+    visit_({.path = path_, .own = around.length, .line = line});
+  }
+  void open(bool is_map) { open_.push_back({.is_map = is_map, .key_next = is_map, .length = path_.size()}); }
+  void close() {
+    path_.resize(open_.back().length);
+    open_.pop_back();
+  }
+
+ private:
+  struct Open {
+    bool is_map, key_next;
+    std::size_t length;  // length of the path to it
+    std::size_t index = 0;
+  };
+  const VisitKey& visit_;
+  std::string path_;
+  std::vector<Open> open_;
+};
+
+class YamlKeys : public YAML::EventHandler {
+ public:
+  explicit YamlKeys(const VisitKey& visit) : path_(visit) {}
+
+  void OnDocumentStart(const YAML::Mark&) override {}
+  void OnDocumentEnd() override {}
+  void OnNull(const YAML::Mark& mark, YAML::anchor_t) override { scalar(mark, "[null]"); }
+  void OnAlias(const YAML::Mark& mark, YAML::anchor_t) override { scalar(mark, "[alias]"); }
+  void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t, const std::string& told) override {
+    if (inside_key_ != 0) return;
+    if (!path_.at_key()) return path_.value(line_of(mark));
+    const std::string text = scalar_text(told);
+    const bool is_text = tag != "?" || plain_node(text)->kind == TreeKind::text;
+    path_.key(is_text ? text : "[" + text + "]", line_of(mark));
+  }
+  void OnSequenceStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t, YAML::EmitterStyle::value) override {
+    begin(mark, false);
+  }
+  void OnMapStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t, YAML::EmitterStyle::value) override {
+    begin(mark, true);
+  }
+  void OnSequenceEnd() override { end(); }
+  void OnMapEnd() override { end(); }
+
+ private:
+  static std::size_t line_of(const YAML::Mark& mark) { return static_cast<std::size_t>(std::max(mark.line, 0)) + 1; }
+
+  void scalar(const YAML::Mark& mark, const char* as_key) {
+    if (inside_key_ != 0) return;
+    if (path_.at_key()) {
+      path_.key(as_key, line_of(mark));
+    } else {
+      path_.value(line_of(mark));
+    }
+  }
+  // A key can be a map or a list; such a key gets no name here.
+  void begin(const YAML::Mark& mark, bool is_map) {
+    if (inside_key_ != 0 || path_.at_key()) {
+      if (inside_key_++ == 0) key_line_ = line_of(mark);
+      return;
+    }
+    path_.value(line_of(mark));
+    path_.open(is_map);
+  }
+  void end() {
+    if (inside_key_ == 0) return path_.close();
+    if (--inside_key_ == 0) path_.key("[]", key_line_);
+  }
+
+  KeyPath path_;
+  std::size_t inside_key_ = 0, key_line_ = 1;
+};
+
+void each_parsed_yaml_key(std::string_view content, const VisitKey& visit) {
+  YamlKeys keys(visit);
+  std::istringstream stream{for_yaml_parser(content)};
+  try {
+    YAML::Parser parser(stream);
+    while (parser.HandleNextDocument(keys)) {
+    }
+  } catch (const YAML::Exception&) {
+    return;  // the remaining positions are unknown
+  }
+}
+
+std::string text_of_json(std::string_view quoted) {
+  if (!quoted.contains('\\')) return std::string(quoted.substr(1, quoted.size() - 2));
+  boost::system::error_code none;
+  const boost::json::value text = boost::json::parse(quoted, none);
+  return text.is_string() ? std::string(text.get_string()) : std::string();
+}
+
+void each_json_key(std::string_view content, const VisitKey& visit) {
+  KeyPath path(visit);
+  LineCounter lines(content);
+  std::size_t end = 0;
+  for (std::size_t begin = find_json_token(content, 0); begin < content.size(); begin = find_json_token(content, end)) {
+    const char c = content[begin];
+    end = end_of_json_token(content, begin);
+    if (c == '}' || c == ']') {
+      path.close();
+      continue;
+    }
+    if (path.at_key()) {
+      path.key(text_of_json(content.substr(begin, end - begin)), lines.line_of(begin));
+      continue;
+    }
+    path.value(lines.line_of(begin));
+    if (c == '{' || c == '[') path.open(c == '{');
+  }
+}
+
+void each_toml_key(const toml::node& node, KeyPath& path) {
+  if (const toml::array* const array = node.as_array()) {
+    path.open(false);
+    for (const toml::node& item : *array) {
+      path.value(item.source().begin.line);
+      each_toml_key(item, path);
+    }
+    path.close();
+  } else if (const toml::table* const table = node.as_table()) {
+    std::vector<std::pair<const toml::key*, const toml::node*>> items;
+    for (auto&& [key, value] : *table)
+      items.emplace_back(&key, &value);
+    std::ranges::sort(items, {}, [](const auto& item) {
+      const toml::source_position& at = item.first->source().begin;
+      return std::pair(at.line, at.column);
+    });
+    path.open(true);
+    for (const auto& [key, value] : items) {
+      path.key(std::string(key->str()), key->source().begin.line);
+      path.value(key->source().begin.line);
+      each_toml_key(*value, path);
+    }
+    path.close();
+  }
+}
+
+void each_property(std::string_view content, const VisitKey& visit) {
+  std::vector<std::size_t> offsets;
+  LineCounter lines(content);
+  const std::vector<FlatKeys> documents = flat_properties(content, &offsets);
+  auto offset = offsets.begin();
+  for (const FlatKeys& keys : documents) {
+    for (const FlatKey& one : keys)
+      visit({.path = one.key, .line = lines.line_of(*offset++)});
+  }
+}
+
+}  // namespace
+
+void each_key(Format format, std::string_view content, const VisitKey& visit) {
+  if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
+  if (format == Format::yaml && !each_block_yaml_key(content, visit)) each_parsed_yaml_key(content, visit);
+  if (format == Format::json) each_json_key(content, visit);
+  if (format == Format::properties) each_property(content, visit);
+  if (format != Format::toml) return;
+  const toml::parse_result parsed = toml::parse(content);
+  KeyPath path(visit);
+  if (parsed) each_toml_key(parsed.table(), path);
+}
+
+}  // namespace cc

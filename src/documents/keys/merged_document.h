@@ -1,0 +1,33 @@
+// Several documents as one document of JSON or YAML, for programs that read data and not flat keys. It keeps what flat
+// keys lose: types, empty lists and maps, and names with dots.
+#pragma once
+
+#include <cstddef>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "documents/keys/flat_keys.h"
+#include "model/types.h"
+
+namespace cc {
+
+struct DocumentText {
+  Format format = Format::yaml;
+  std::string_view content;  // of the whole config
+  std::size_t number = 0;    // the index in the result of flatten()
+};
+
+// The first of `documents` wins. Maps are merged; any other value, also a list, replaces the one with the same flat
+// key. `as`: json or yaml. `keys` and `resolved`: the merged keys before and after resolve_placeholders(), or both
+// empty.
+//
+// A value of properties, and an unquoted value of YAML with a placeholder, has no type. It is written as a number or a
+// boolean if it looks like one, unless it replaces a string. Other unquoted values of YAML keep their spelling in YAML.
+//
+// Of several documents, one that is not a map becomes the member `document`, as in flat keys. Returns exhausted if the
+// replaced placeholders are too large. requires: flatten() accepts each content
+Result<std::string> merged_document(std::span<const DocumentText> documents, Format as, const FlatKeys& keys = {},
+                                    const FlatKeys& resolved = {});
+
+}  // namespace cc

@@ -1,0 +1,52 @@
+// Promotes the text of a config from one environment to another.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/async/deadline.h"
+#include "base/result.h"
+#include "documents/keys/property_pattern.h"
+#include "model/types.h"
+
+namespace cc {
+
+struct PromotionRules {
+  // Whether a key is environment-specific: then the target keeps its value. `value`: the value in the source.
+  std::function<bool(std::string_view key, std::string_view value)> stays;
+  PropertyPatterns chosen{};  // promotes only these keys; empty for the whole text
+  // Values for the target, by key; the items of a list are separated by commas. Nothing: removes the key from the
+  // target.
+  std::map<std::string, std::optional<std::string>, std::less<>> values{};
+  // Converts such a value to the text that replaces `old`, for example if `old` is encrypted.
+  std::function<std::string(std::string_view old, std::string value)> write_value{};
+};
+
+struct PromotedText {
+  std::string content;
+  // Keys have the names that flatten() returns. In documents after the first, they include the number: "server.port
+  // (document 2)".
+  std::vector<std::string> kept;     // environment-specific keys that keep their value in the target
+  std::vector<std::string> missing;  // missing in the target: `content` has the source's values
+  std::set<std::string> given{};     // the keys of `values` that were used
+};
+
+// Without `chosen` keys, the result is the source's text with the target's environment-specific values. With chosen
+// keys, it is the target's text in which these keys are set, added or removed. `target`: nothing if the config does
+// not exist there.
+//
+// Two list items correspond to each other if their members `id`, `name` or `key` are equal, or otherwise if
+// everything except environment-specific keys is equal. A text without keys (XML, text) is one value, whose key is
+// `name`.
+//
+// requires: both texts pass check_format(). invalid_argument if the result cannot be written: see copy_keys().
+Result<PromotedText> promote_text(Format format, std::string_view name, std::string_view source,
+                                  std::optional<std::string_view> target, const PromotionRules& rules,
+                                  const Deadline& until = {});
+
+}  // namespace cc

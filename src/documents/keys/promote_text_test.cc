@@ -1,0 +1,232 @@
+#include "documents/keys/promote_text.h"
+
+#include <random>
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+
+#include "documents/keys/flat_keys.h"
+#include "documents/keys/nested_keys.h"
+#include "documents/keys/properties_text.h"
+
+namespace cc {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+PromotionRules rules(const std::vector<std::string>& stays = {"*.url", "*password"},
+                     const std::vector<std::string>& chosen = {}) {
+  return {.stays = [patterns = PropertyPatterns(stays)](std::string_view key,
+                                                        std::string_view) { return patterns.select(key); },
+          .chosen = PropertyPatterns(chosen)};
+}
+
+PromotedText promoted(Format format, std::string_view source, std::optional<std::string_view> target,
+                      const PromotionRules& by = rules()) {
+  auto result = promote_text(format, "application.yaml", source, target, by);
+  if (!result) return {.content = "error: " + result.error().message, .kept = {}, .missing = {}};
+  return *std::move(result);
+}
+
+TEST(PromoteText, KeepsEnvironmentSpecificKeysOfTheTarget) {
+  const PromotedText text = promoted(Format::yaml,
+                                     "# staging\n"
+                                     "db:\n"
+                                     "  pool: 20  # raised\n"
+                                     "  url: jdbc:staging\n",
+                                     "db.url: jdbc:prod\n"
+                                     "db.password: secret\n"
+                                     "db.pool: 10\n");
+  EXPECT_EQ(text.content,
+            "# staging\n"
+            "db:\n"
+            "  pool: 20  # raised\n"
+            "  url: jdbc:prod\n"
+            "db.password: secret\n");
+  EXPECT_THAT(text.kept, ElementsAre("db.url", "db.password"));
+  EXPECT_THAT(text.missing, IsEmpty());
+}
+
+TEST(PromoteText, ReportsMissingEnvironmentSpecificKeys) {
+  constexpr auto kSource = "db:\n  url: a\n  password: b\n  pool: 1\n";
+  EXPECT_THAT(promoted(Format::yaml, kSource, std::nullopt).missing, ElementsAre("db.url", "db.password"));
+  PromotionRules by = rules();
+  by.values = {{"db.url", "jdbc:prod"}, {"db.password", std::nullopt}, {"db.pool", "30"}};
+  const PromotedText text = promoted(Format::yaml, kSource, std::nullopt, by);
+  EXPECT_EQ(text.content, "db:\n  url: jdbc:prod\n  pool: 30\n");
+  EXPECT_THAT(text.missing, IsEmpty());
+  EXPECT_THAT(text.given, ElementsAre("db.password", "db.pool", "db.url"));
+}
+
+TEST(PromoteText, ChangesOnlySelectedKeys) {
+  const PromotedText text = promoted(Format::yaml, "a: 1\nb: 2\nc: {d: 3}\nx.url: s\n", "# prod\na: 9\nold: 1\nz: 1\n",
+                                     rules({"*.url"}, {"a", "c.*", "old"}));
+  EXPECT_EQ(text.content, "# prod\na: 1\nc:\n  d: 3\nz: 1\n");
+  EXPECT_THAT(text.missing, IsEmpty()) << "x.url is not promoted";
+  EXPECT_EQ(promoted(Format::json, R"({"a": 1, "b": 2})", std::nullopt, rules({}, {"a"})).content, "{\n  \"a\": 1\n}");
+  EXPECT_THAT(promoted(Format::yaml, "x.url: s\n", "a: 1\n", rules({"*.url"}, {"x.*"})).missing, ElementsAre("x.url"));
+}
+
+TEST(PromoteText, MatchesItemsOfListsByName) {
+  const PromotedText text = promoted(Format::yaml,
+                                     "routes:\n"
+                                     "- id: new\n"
+                                     "  url: s0\n"
+                                     "- id: a\n"
+                                     "  url: s1\n"
+                                     "  weight: 2\n",
+                                     "routes:\n"
+                                     "- id: b\n"
+                                     "  url: p2\n"
+                                     "- id: a\n"
+                                     "  url: p1\n"
+                                     "  weight: 1\n");
+  EXPECT_EQ(text.content,
+            "routes:\n"
+            "- id: new\n"
+            "  url: s0\n"
+            "- id: a\n"
+            "  url: p1\n"
+            "  weight: 2\n");
+  EXPECT_THAT(text.missing, ElementsAre("routes[0].url"));
+  EXPECT_THAT(text.kept, ElementsAre("routes[1].url"));
+}
+
+TEST(PromoteText, KeepsAnEnvironmentSpecificListCompletely) {
+  EXPECT_EQ(promoted(Format::yaml, "a: 1\nhosts: [s1, s2]\n", "hosts:\n  - p1\n", rules({"hosts"})).content,
+            "a: 1\nhosts:\n  - p1\n");
+  // No member of the items is the same in both environments.
+  EXPECT_THAT(
+      promoted(Format::yaml, "db:\n- url: s1\n  password: x\n", "db:\n- url: p1\n  password: y\n- url: p2\n").kept,
+      ElementsAre("db"));
+}
+
+TEST(PromoteText, MatchesDocumentsByProfile) {
+  constexpr auto kSource = "db.url: s\n---\nspring.config.activate.on-profile: eu\ndb.url: s-eu\nx: 2\n";
+  constexpr auto kTarget =
+      "db.url: p\n---\nspring.config.activate.on-profile: us\nx: 1\n---\n"
+      "spring.config.activate.on-profile: eu\ndb.url: p-eu\n";
+  const PromotedText text = promoted(Format::yaml, kSource, kTarget);
+  EXPECT_EQ(text.content, "db.url: p\n---\nspring.config.activate.on-profile: eu\ndb.url: p-eu\nx: 2\n");
+  EXPECT_THAT(text.kept, ElementsAre("db.url", "db.url (document 2)"));
+  EXPECT_THAT(promoted(Format::yaml, "a: 1\n", "a: 1\n---\nspring.config.activate.on-profile: us\ndb.url: p\n").content,
+              HasSubstr("profile us"));
+}
+
+TEST(PromoteText, TreatsTextWithoutKeysAsOneValue) {
+  const PromotionRules certificates = rules({"*.pem"});
+  const auto result = [&](std::string_view name, std::optional<std::string_view> target) {
+    return promote_text(Format::text, name, "staging", target, certificates).value();
+  };
+  EXPECT_EQ(result("motd.txt", "prod").content, "staging");
+  EXPECT_EQ(result("tls.pem", "prod").content, "prod");
+  EXPECT_THAT(result("tls.pem", std::nullopt).missing, ElementsAre("tls.pem"));
+}
+
+// A copy of the key for each of its indexes would take gigabytes.
+TEST(PromoteText, AcceptsAKeyWithManyListIndexes) {
+  std::string line = "a";
+  for (int i = 0; i < 30'000; ++i)
+    line += "[0]";
+  line += "=1\n";
+  EXPECT_EQ(promoted(Format::properties, line + "x.url=s\n", "x.url=p\n").content, line + "x.url=p\n");
+}
+
+// --- properties of all results ---
+
+class RandomConfigs {
+ public:
+  explicit RandomConfigs(unsigned seed) : random_(seed) {}
+
+  std::string yaml() { return map(0); }
+  static FlatKeys keys_of(const std::string& yaml) {
+    const FlatDocuments documents = flatten(Format::yaml, yaml).value();
+    return documents.empty() ? FlatKeys() : documents.front().keys;
+  }
+
+ private:
+  std::size_t below(std::size_t bound) { return std::uniform_int_distribution<std::size_t>(0, bound - 1)(random_); }
+  std::string value() {
+    static const std::vector<std::string> kValues{"1",   "true",       "text",       "\"8080\"", "'it''s'",
+                                                  "0.5", "[x, 'y z']", "http://h?x", "~",        "\"a: b\""};
+    return kValues[below(kValues.size())];
+  }
+  // A map in one text is also a map in the other. Otherwise it could not be distinguished from `password: {length:
+  // 1}`.
+  std::string map(std::size_t depth) {
+    static const std::vector<std::string> kNames{"url",   "db",        "password", "port",
+                                                 "hosts", "cache.ttl", "server",   "items"};
+    std::string out;
+    const std::string blanks(2 * depth, ' ');
+    for (const std::string& name : kNames) {
+      if (below(3) == 0) continue;
+      if (below(5) == 0) out += blanks + "# about " + name + "\n";
+      if (name == "items") {
+        out += blanks + name + ":\n";
+        for (std::size_t i = 0; i <= below(3); ++i)
+          out += fmt::format("{0}- id: {1}\n{0}  url: u{2}\n", blanks, i, below(9));
+      } else if (name != "db" && name != "server") {
+        out += fmt::format("{}{}: {}{}\n", blanks, name, value(), below(4) == 0 ? "  # why" : "");
+      } else if (depth < 2) {
+        const std::string inner = map(depth + 1);
+        if (inner.contains(": ")) out += blanks + name + ":\n" + inner;
+      }
+    }
+    return out;
+  }
+
+  std::mt19937 random_;
+};
+
+// Returns each key of both texts with its values.
+std::map<std::string, std::string> flat(Format format, std::string_view content) {
+  std::map<std::string, std::string> keys;
+  const FlatDocuments documents = flatten(format, content).value();
+  for (const FlatDocument& document : documents)
+    for (const FlatKey& key : document.keys)
+      keys.emplace(key.key, key.value);
+  return keys;
+}
+
+// Checks the promises of promote_text() for two valid texts. Returns false if promoting was refused.
+bool holds(Format format, const std::string& source, const std::string& target) {
+  const PropertyPatterns stays(std::vector<std::string>{"*url", "*password"});
+  const PromotionRules by = rules({"*url", "*password"});
+  const auto result = promote_text(format, "a", source, target, by);
+  if (!result) return false;
+  SCOPED_TRACE(fmt::format("--- source\n{}\n--- target\n{}\n--- result\n{}", source, target, result->content));
+  const auto from = flat(format, source), there = flat(format, target), now = flat(format, result->content);
+  for (const auto& [key, value] : now) {
+    const auto in_source = from.find(key), in_target = there.find(key);
+    if (!stays.select(key)) {
+      EXPECT_TRUE(in_source != from.end() && in_source->second == value) << key;
+    } else if (in_target != there.end() && find_list_index(key) == std::string::npos) {
+      EXPECT_EQ(in_target->second, value) << key;
+    }
+  }
+  for (const auto& [key, value] : from)
+    EXPECT_TRUE(stays.select(key) || now.contains(key)) << key;
+  if (!result->missing.empty()) return true;
+  const auto again = promote_text(format, "a", source, result->content, by);
+  EXPECT_TRUE(again && again->content == result->content) << "doing it again changes nothing";
+  return true;
+}
+
+TEST(PromoteText, LeavesOnlyEnvironmentSpecificDifferences) {
+  int refused = 0;
+  for (unsigned seed = 0; seed < 100; ++seed) {
+    SCOPED_TRACE(fmt::format("seed {}", seed));
+    RandomConfigs random(seed);
+    const std::string source = random.yaml(), target = random.yaml();
+    const FlatKeys from = random.keys_of(source), there = random.keys_of(target);
+    refused += holds(Format::yaml, source, target) ? 0 : 1;
+    refused += holds(Format::json, nested_json(from), nested_json(there)) ? 0 : 1;
+    refused += holds(Format::properties, properties_text(from), properties_text(there)) ? 0 : 1;
+  }
+  EXPECT_EQ(refused, 0);
+}
+
+}  // namespace
+}  // namespace cc

@@ -1,0 +1,127 @@
+#include "documents/keys/property_pattern.h"
+
+#include <algorithm>
+#include <array>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "model/quote.h"
+
+namespace cc {
+namespace {
+
+constexpr std::size_t kMostPatterns = 200, kLongestPattern = 256;
+
+std::string without_case(std::string_view text) {
+  std::string out;
+  for (const char c : text) {
+    if (c != '-' && c != '_') out.push_back(lower(c));
+  }
+  return out;
+}
+
+// The time is at most proportional to the product of both lengths.
+bool matches_wildcard(std::string_view pattern, std::string_view text) {
+  std::size_t p = 0, t = 0, star = std::string_view::npos, resume = 0;
+  while (t < text.size()) {
+    if (p < pattern.size() && pattern[p] == '*') {
+      star = p++;
+      resume = t;
+    } else if (p < pattern.size() && pattern[p] == text[t]) {
+      ++p;
+      ++t;
+    } else if (star != std::string_view::npos) {
+      p = star + 1;
+      t = ++resume;
+    } else {
+      return false;
+    }
+  }
+  return pattern.find_first_not_of('*', p) == std::string_view::npos;
+}
+
+}  // namespace
+
+PropertyPatterns::PropertyPatterns(std::span<const std::string> patterns) {
+  for (const std::string_view each : patterns) {
+    const bool excludes = each.starts_with('!');
+    patterns_.push_back({.text = without_case(each.substr(excludes ? 1 : 0)), .excludes = excludes});
+  }
+}
+
+bool PropertyPatterns::matches(std::string_view key) const {
+  const std::string text = without_case(key);
+  for (auto each = patterns_.rbegin(); each != patterns_.rend(); ++each) {
+    const std::string_view pattern = each->text;
+    if (matches_wildcard(pattern, text) || (pattern.starts_with("*.") && matches_wildcard(pattern.substr(2), text)))
+      return !each->excludes;
+  }
+  return false;
+}
+
+bool PropertyPatterns::select(std::string_view key) const {
+  for (const std::size_t at : list_indexes(key)) {
+    if (matches(key.substr(0, at))) return true;
+  }
+  return matches(key);
+}
+
+Result<> check_key_patterns(std::span<const std::string> patterns) {
+  if (patterns.size() > kMostPatterns) {
+    return fail(Code::invalid_argument, fmt::format("there are {} patterns: give at most {}; * matches any text",
+                                                    patterns.size(), kMostPatterns));
+  }
+  for (const std::string_view each : patterns) {
+    if (without_case(each.substr(each.starts_with('!') ? 1 : 0)).empty() || each.size() > kLongestPattern ||
+        each != trim(each) || find_invalid_utf8(each) != std::string_view::npos ||
+        std::ranges::any_of(each, [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7F; })) {
+      return fail(Code::invalid_argument,
+                  fmt::format("{} is not a valid pattern: use one such as *.password, with at most {} bytes",
+                              quote(each), kLongestPattern));
+    }
+  }
+  return {};
+}
+
+std::span<const std::string> usual_environment_keys() {
+  static const std::array<std::string, 19> kKeys{"*password",
+                                                 "*passwd",
+                                                 "*secret",
+                                                 "*secret-key",
+                                                 "*access-key",
+                                                 "*api-key",
+                                                 "*private-key",
+                                                 "*token",
+                                                 "*.pem",
+                                                 "*username",
+                                                 "*url",
+                                                 "*uri",
+                                                 "*host",
+                                                 "*hosts",
+                                                 "*hostname",
+                                                 "*address",
+                                                 "*addresses",
+                                                 "*endpoint",
+                                                 "*bootstrap-servers"};
+  return kKeys;
+}
+
+std::size_t find_list_index(std::string_view key, std::size_t from) noexcept {
+  for (std::size_t at = key.find('[', from); at != std::string_view::npos; at = key.find('[', at + 1)) {
+    const std::size_t end = key.find_first_not_of("0123456789", at + 1);
+    if (end != std::string_view::npos && end > at + 1 && key[end] == ']') return at;
+  }
+  return std::string_view::npos;
+}
+
+std::vector<std::size_t> list_indexes(std::string_view key) {
+  constexpr std::size_t kMostIndexes = 10;
+  std::vector<std::size_t> found;
+  for (std::size_t at = find_list_index(key); at != std::string_view::npos && found.size() < kMostIndexes;
+       at = find_list_index(key, at + 1))
+    found.push_back(at);
+  return found;
+}
+
+}  // namespace cc

@@ -1,0 +1,69 @@
+// Selects and orders the configs of an application as Spring Cloud Config Server does. For the profile `dev`:
+//
+//   application-dev of the application, application-dev of the shared one, application, application of the shared one
+//
+// Each in all formats that have keys, and of each config the last document first. The first that has a key wins.
+// spring.profiles.include and spring.profiles.group.* add profiles; spring.config.import adds configs.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "documents/keys/flat_keys.h"
+
+namespace cc {
+
+// The prefixes of the configs of one application: {"prod/shop/north/", "prod/shop/default/"}. A config hides those with
+// the same name in later folders.
+using ConfigFolders = std::vector<std::string>;
+
+struct SourceQuery {
+  std::vector<ConfigFolders> applications{};        // the last one wins
+  ConfigFolders shared{};                           // of the shared application, which has the lowest precedence
+  std::vector<std::string> profiles{"default"};     // the last one wins
+  std::vector<std::string> configs{"application"};  // without profile and extension; the last one wins
+};
+
+// The documents of the config with this key; null if there is no such config, or if its format has no keys. They must
+// outlive the selection.
+using FindDocuments = std::function<const FlatDocuments*(const std::string& key)>;
+
+// "db/pool" for "db/pool.yml"; nullopt for a name with an extension that select_sources() does not search for.
+std::optional<std::string_view> source_stem(std::string_view name);
+
+struct SelectedDocument {
+  std::string config;  // its key
+  const FlatDocument* document = nullptr;
+  std::size_t number = 0, of = 1;  // its index among the documents of the config, and their count
+};
+// "prod/shop/default/application.yml", with " (document #1)" if the config has several.
+std::string source_name(const SelectedDocument& selected);
+
+// Where a config is, or would be, in the order of precedence.
+struct ConfigPlace {
+  std::string key;
+  std::size_t end = 0;  // the number of selected documents that are its own, or win over it
+};
+
+struct SourceSelection {
+  std::vector<SelectedDocument> documents;  // the first wins
+  std::vector<ConfigPlace> configs;         // each key that was searched for, once; the first wins
+  std::vector<std::string> profiles;        // with included ones and the members of groups; the last one wins
+};
+
+// An import names a config of the same application, or else of the shared one. Imports of missing configs and of other
+// locations, such as `classpath:`, are skipped. Returns invalid_argument for what Spring's server refuses too, such as
+// spring.profiles.include in a config for one profile, and for too many profiles or imports.
+Result<SourceSelection> select_sources(const SourceQuery& query, const FindDocuments& find);
+
+// Each key once, with the value of the first document that has it. A list is taken completely from the first document
+// that has items of it. Leaves out `spring.profiles`, with which Spring Boot 3 does not start.
+FlatKeys merge_documents(std::span<const FlatDocument* const> documents);
+
+}  // namespace cc

@@ -1,0 +1,103 @@
+#include "documents/keys/source_selection.h"
+
+#include <map>
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace cc {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+class SourceSelectionTest : public testing::Test {
+ protected:
+  void put(const std::string& key, std::string_view yaml) { configs[key] = flatten(Format::yaml, yaml).value(); }
+  Result<SourceSelection> select(std::vector<std::string> profiles) {
+    return select_sources(
+        {.applications = {{"shop/"}}, .shared = {"all/"}, .profiles = std::move(profiles)},
+        [this](const std::string& key) { return configs.contains(key) ? &configs.at(key) : nullptr; });
+  }
+  std::vector<std::string> names(std::vector<std::string> profiles) {
+    const SourceSelection selection = select(std::move(profiles)).value();
+    std::vector<std::string> names;
+    for (const SelectedDocument& one : selection.documents)
+      names.push_back(source_name(one));
+    return names;
+  }
+
+  std::map<std::string, FlatDocuments> configs;
+};
+
+TEST_F(SourceSelectionTest, ReadsTheOldProfileKeyAsAConditionAndLeavesItOut) {
+  put("shop/application.yml", "db: local\n---\nspring.profiles: dev\ndb: d\n---\nspring.profiles: [prod]\ndb: p\n");
+  EXPECT_THAT(names({"dev"}), ElementsAre("shop/application.yml (document #1)", "shop/application.yml (document #0)"));
+  const std::vector<const FlatDocument*> prod{select({"prod"})->documents.at(0).document};
+  EXPECT_THAT(merge_documents(prod), ElementsAre(FlatKey{"db", "p"}));
+}
+
+TEST_F(SourceSelectionTest, AddsIncludedProfilesAndTheMembersOfGroups) {
+  put("shop/application.yml", "spring.profiles: {include: '${queue:mq}', group: {prod: [db, eu], db: 'prod, pool'}}");
+  put("all/application.yml", "spring.profiles: {include: [log], group: {prod: hidden}}");
+  EXPECT_THAT(select({"prod"})->profiles, ElementsAre("prod", "db", "pool", "eu", "mq", "log"));
+}
+
+TEST_F(SourceSelectionTest, LimitsTheNumberOfDocuments) {
+  configs["shop/application.yml"].resize(10'001);
+  const auto selection = select({"dev"});
+  ASSERT_FALSE(selection);
+  EXPECT_THAT(selection.error().message, HasSubstr("more than 10000 documents"));
+}
+
+TEST_F(SourceSelectionTest, ImportsWinOverTheDocumentThatNamesThem) {
+  put("shop/application.yml", "spring.config.import: [db/pool.yml, 'classpath:x.yml', missing.yml]");
+  put("shop/db/pool.yml", "spring.config.import: ../log.yml");
+  put("shop/db/pool-dev.yml", "a: 1");
+  put("all/log.yml", "spring.config.import: db/pool.yml");
+  EXPECT_THAT(names({"dev"}),
+              ElementsAre("shop/db/pool-dev.yml", "all/log.yml", "shop/db/pool.yml", "shop/application.yml"));
+}
+
+TEST_F(SourceSelectionTest, ImportsDoNotLeaveTheApplication) {
+  put("shop/application.yml", "spring.config.import: ../bank/application.yml");
+  put("shop/../bank/application.yml", "a: 1");
+  EXPECT_THAT(names({"dev"}), ElementsAre("shop/application.yml"));
+}
+
+TEST_F(SourceSelectionTest, RefusesWhatItCannotFollow) {
+  for (const auto& [yaml, advice] : std::map<std::string, std::string>{
+           {"spring.profiles.include: a", "spring.profiles.group.PROFILE"},
+           {"spring.config.activate.on-profile: a & b | c", "not a valid profile expression"},
+           {"spring.config.import: '*/a.yml'", "wildcard"},
+           {"spring.config.import: a.txt", "must end with"}}) {
+    put("shop/application-dev.yml", yaml);
+    EXPECT_THAT(select({"dev"}).error().message,
+                testing::AllOf(HasSubstr("shop/application-dev.yml"), HasSubstr(advice)));
+  }
+}
+
+TEST_F(SourceSelectionTest, LimitsItsWork) {
+  std::string many = "spring.profiles.include:\n";
+  for (int i = 0; i < 1000; ++i)
+    many += fmt::format("- p{}\n", i);
+  put("shop/application.yml", many);
+  EXPECT_THAT(select({"dev"}).error().message, HasSubstr("profiles are active"));
+  put("shop/application.yml", "spring.config.import: 0.yml");
+  for (int i = 0; i < 20; ++i)
+    put(fmt::format("shop/{}.yml", i), fmt::format("spring.config.import: {}.yml", i + 1));
+  EXPECT_THAT(select({"dev"}).error().message, HasSubstr("nested"));
+}
+
+TEST(FlatKeyTypes, AreThoseOfTheDocument) {
+  const FlatDocuments documents = flatten(Format::yaml, "[off, 010, -0.5, '7', .inf, ~, [], {}]").value();
+  std::vector<ValueType> types;
+  for (const FlatKey& one : documents.at(0).keys)
+    types.push_back(one.type);
+  using enum ValueType;
+  EXPECT_THAT(types, ElementsAre(boolean, number, number, text, text, null, empty_list, empty_map));
+}
+
+}  // namespace
+}  // namespace cc

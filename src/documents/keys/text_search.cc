@@ -1,0 +1,129 @@
+#include "documents/keys/text_search.h"
+
+#include <algorithm>
+#include <map>
+
+#include "base/text/text.h"
+#include "documents/formats/line_counter.h"
+#include "documents/keys/key_positions.h"
+
+namespace cc {
+namespace {
+
+constexpr bool is_continuation(char c) {
+  return (static_cast<unsigned char>(c) & 0xC0) == 0x80;
+}
+
+// Moves `at` backward or forward to the start of a character.
+std::size_t back(std::string_view text, std::size_t at) {
+  do
+    --at;
+  while (at > 0 && is_continuation(text[at]));
+  return at;
+}
+std::size_t forth(std::string_view text, std::size_t at) {
+  do
+    ++at;
+  while (at < text.size() && is_continuation(text[at]));
+  return at;
+}
+
+// The whole line if it is short; otherwise a part that begins a little before `at`.
+std::string shown(std::string_view line, std::size_t at) {
+  constexpr std::size_t kBefore = 40;
+  std::size_t begin = 0;
+  if (line.size() > TextSearch::kLongestShown) {
+    begin = std::min(at, line.size());
+    for (std::size_t i = 0; i < kBefore && begin > 0; ++i)
+      begin = back(line, begin);
+  }
+  std::size_t end = begin;
+  for (std::size_t i = 0; i < TextSearch::kLongestShown && end < line.size(); ++i)
+    end = forth(line, end);
+  return std::string(line.substr(begin, end - begin));
+}
+
+std::string_view line_at(std::string_view content, std::size_t number) {
+  std::size_t begin = 0;
+  for (std::size_t line = 1; line < number && begin < content.size(); ++line) {
+    begin = std::min(content.find_first_of("\r\n", begin), content.size());
+    begin += content.substr(begin).starts_with("\r\n") ? 2 : 1;
+  }
+  begin = std::min(begin, content.size());
+  return content.substr(begin, std::min(content.find_first_of("\r\n", begin), content.size()) - begin);
+}
+
+}  // namespace
+
+TextSearch::TextSearch(std::string_view wanted, bool exact) : exact_(exact), wanted_(wanted) {
+  if (!exact) std::ranges::transform(wanted_, wanted_.begin(), lower);
+  std::string part;
+  const auto end_part = [&] {
+    const bool is_index = std::ranges::all_of(part, [](char c) { return c >= '0' && c <= '9'; });
+    if (!is_index) parts_.push_back(part);
+    part.clear();
+  };
+  for (const char c : wanted_) {
+    if (c == '.' || c == '[' || c == ']') {
+      end_part();
+    } else {
+      part += c;
+    }
+  }
+  end_part();
+}
+
+std::size_t TextSearch::find(std::string_view text, std::string_view wanted) const {
+  if (exact_) return text.find(wanted);
+  const auto found = std::ranges::search(text, wanted, [](char c, char small) { return lower(c) == small; });
+  if (found.empty() && !wanted.empty()) return std::string_view::npos;
+  return static_cast<std::size_t>(found.begin() - text.begin());
+}
+
+bool TextSearch::is_in(std::string_view text) const {
+  return find(text, wanted_) != std::string_view::npos;
+}
+
+std::vector<TextMatch> TextSearch::lines(std::string_view content) const {
+  std::vector<TextMatch> found;
+  if (wanted_.empty()) return found;
+  LineCounter counter(content);
+  for (std::size_t from = 0; found.size() < kMostMatches;) {
+    const std::size_t hit = find(content.substr(from), wanted_);
+    if (hit == std::string_view::npos) break;
+    const std::size_t at = from + hit;
+    const std::size_t before = content.substr(0, at).find_last_of("\r\n");
+    const std::size_t begin = before == std::string_view::npos ? 0 : before + 1;
+    const std::size_t end = std::min(content.find_first_of("\r\n", at), content.size());
+    found.push_back(
+        {.line = counter.line_of(at), .text = shown(content.substr(begin, end - begin), at - begin), .key = {}});
+    from = std::max(end, at + 1);
+  }
+  return found;
+}
+
+std::vector<TextMatch> TextSearch::keys(Format format, std::string_view content) const {
+  std::vector<TextMatch> found;
+  const auto stands_there = [&](const std::string& part) { return find(content, part) != std::string_view::npos; };
+  if (wanted_.empty() || !std::ranges::all_of(parts_, stands_there)) return found;
+  each_key(format, content, [&](const KeyPosition& key) {
+    if (found.size() == kMostMatches) return;
+    // A match that ends before this key's own part was already reported for the parent key.
+    const std::size_t from = key.own - std::min(key.own, wanted_.size() - 1);
+    if (!is_in(key.path.substr(from))) return;
+    found.push_back({.line = key.line, .text = {}, .key = shown(key.path, from)});
+  });
+  for (TextMatch& match : found)
+    match.text = shown(line_at(content, match.line), 0);
+  return found;
+}
+
+void add_keys(std::vector<TextMatch>& matches, Format format, std::string_view content) {
+  std::map<std::size_t, int> keys_of_line;
+  each_key(format, content, [&](const KeyPosition& key) {
+    const auto match = std::ranges::find(matches, key.line, &TextMatch::line);
+    if (match != matches.end()) match->key = keys_of_line[key.line]++ == 0 ? shown(key.path, key.own) : "";
+  });
+}
+
+}  // namespace cc

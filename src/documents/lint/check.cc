@@ -1,0 +1,191 @@
+#include "documents/lint/check.h"
+
+#include <algorithm>
+
+#include <boost/json.hpp>
+
+#include "base/text/text.h"
+#include "documents/formats/format.h"
+#include "documents/lint/format_rules.h"
+
+namespace cc::lint {
+namespace {
+
+constexpr std::string_view kFirstMark = "\xEF\xBB\xBF";
+
+const Rule kByteOrderMarkRule{"byte-order-mark",
+                              "byte order mark at the beginning",
+                              "save the file as UTF-8 without it",
+                              {{"java-properties", "part of the first key"},
+                               {"spring-boot", "part of the first key"},
+                               {"go-json"},
+                               {"javascript-json"},
+                               {"serde_json"},
+                               {"tomllib"},
+                               {"tomli"},
+                               {"go-toml"}}};
+
+// After a byte order mark serde_yaml counts columns wrongly, and refuses the next unindented line.
+const Rule kYamlMark{kByteOrderMarkRule.code, kByteOrderMarkRule.message, kByteOrderMarkRule.write, {{"serde_yaml"}}};
+
+bool is_indented_by_mark(std::string_view content) {
+  if (content.empty() || std::string_view("# \t\r\n{[").contains(content[0])) return false;
+  for (std::size_t at = content.find('\n'); at != std::string_view::npos; at = content.find('\n', at + 1)) {
+    if (at + 1 < content.size() && !std::string_view("# \t\r\n").contains(content[at + 1])) return true;
+  }
+  return false;
+}
+
+Problem problem_of(const Error& error) {
+  Problem problem{.severity = Severity::error, .code = kSyntax, .message = error.message};
+  boost::system::error_code none;
+  const boost::json::value details = boost::json::parse(error.details.empty() ? "{}" : error.details, none);
+  const boost::json::object* const object = none ? nullptr : details.if_object();
+  if (object != nullptr && object->contains("reason")) {
+    problem.line = object->at("line").to_number<std::size_t>();
+    problem.column = object->at("column").to_number<std::size_t>();
+    problem.message = std::string(object->at("reason").as_string());
+  }
+  return problem;
+}
+
+Result<> lint_format(Format format, Problems& problems) {
+  if (format == Format::yaml) {
+    TRYV(lint_yaml(problems));
+    lint_key_case(format, problems);
+    lint_spring_profiles(format, problems);
+    return {};
+  }
+  TRYV(check_format(format, problems.content()));
+  switch (format) {
+    case Format::properties:
+      lint_properties(problems);
+      lint_spring_profiles(format, problems);
+      break;
+    case Format::json:
+      lint_json(problems);
+      break;
+    case Format::toml:
+      lint_toml(problems);
+      lint_key_case(format, problems);
+      break;
+    case Format::xml:
+      lint_xml(problems);
+      break;
+    case Format::yaml:
+    case Format::text:
+      break;
+  }
+  return {};
+}
+
+// The line at `at`, shortened to kLongestText bytes.
+std::string line_around(std::string_view content, std::size_t at) {
+  constexpr std::size_t kBefore = 80, kLongestText = 160;
+  const auto is_inside = [&](std::size_t i) { return (static_cast<unsigned char>(content[i]) & 0xC0) == 0x80; };
+  at = std::min(at, content.size());
+  std::size_t begin = at, end = at;
+  while (begin > 0 && content[begin - 1] != '\n' && content[begin - 1] != '\r' &&
+         (at - begin < kBefore || is_inside(begin)))
+    --begin;
+  while (end < content.size() && content[end] != '\n' && content[end] != '\r' &&
+         (end - begin < kLongestText || is_inside(end)))
+    ++end;
+  return std::string(content.substr(begin, end - begin));
+}
+
+std::size_t make_changes(std::string& content, const std::vector<Problem>& problems) {
+  std::vector<const Replacement*> fixes;
+  for (const Problem& problem : problems) {
+    if (problem.fix) fixes.push_back(&*problem.fix);
+  }
+  std::ranges::sort(fixes, {}, &Replacement::offset);
+  std::string out;
+  std::size_t at = 0, changes = 0;
+  for (const Replacement* fix : fixes) {
+    if (fix->offset < at) continue;  // overlaps the previous change
+    out.append(content, at, fix->offset - at);
+    out += fix->text;
+    at = fix->offset + fix->size;
+    ++changes;
+  }
+  content = out.append(content, at);
+  return changes;
+}
+
+}  // namespace
+
+std::string_view to_string(Verdict verdict) noexcept {
+  switch (verdict) {
+    case Verdict::ok:
+      return "ok";
+    case Verdict::warn:
+      return "warn";
+    case Verdict::refuse:
+      break;
+  }
+  return "refuse";
+}
+
+Verdict verdict_of(const std::vector<Problem>& problems) noexcept {
+  Verdict verdict = Verdict::ok;
+  for (const Problem& problem : problems) {
+    if (problem.severity == Severity::error) return Verdict::refuse;
+    if (problem.severity == Severity::warning) verdict = Verdict::warn;
+  }
+  return verdict;
+}
+
+void find_lines(std::string_view content, std::vector<Problem>& problems) {
+  std::size_t at = 0, line = 1, column = 1;
+  for (Problem& problem : problems) {
+    for (; at < problem.offset && at < content.size(); ++at) {
+      const char c = content[at];
+      if (c == '\n' || (c == '\r' && !content.substr(at + 1).starts_with('\n'))) {
+        ++line;
+        column = 1;
+      } else if ((static_cast<unsigned char>(c) & 0xC0) != 0x80) {
+        ++column;
+      }
+    }
+    problem.line = line;
+    problem.column = column;
+    problem.text = line_around(content, problem.offset);
+  }
+}
+
+std::vector<Problem> check(Format format, std::string_view content, const ClientParsers& readers) {
+  const std::size_t mark = content.starts_with(kFirstMark) ? kFirstMark.size() : 0;
+  Problems problems(content.substr(mark), parsers_of(format, readers));
+  if (auto checked = lint_format(format, problems); !checked) return {problem_of(checked.error())};
+  std::vector<Problem> found = problems.take();
+  std::ranges::sort(found, {}, [](const Problem& problem) { return std::pair(problem.offset, problem.code); });
+  find_lines(problems.content(), found);
+  for (Problem& problem : found) {
+    problem.offset += mark;
+    if (problem.fix) problem.fix->offset += mark;
+  }
+  const bool is_yaml = format == Format::yaml;
+  if (mark != 0 && format != Format::xml && format != Format::text &&
+      (!is_yaml || is_indented_by_mark(problems.content()))) {
+    Problems first(content, parsers_of(format, readers));
+    first.add(is_yaml ? kYamlMark : kByteOrderMarkRule, 0, Replacement{0, mark, ""});
+    std::vector<Problem> begin = first.take();
+    found.insert(found.begin(), std::make_move_iterator(begin.begin()), std::make_move_iterator(begin.end()));
+  }
+  return found;
+}
+
+Corrected correct(Format format, std::string_view content, const ClientParsers& readers) {
+  const Corrected unchanged{.content = std::string(content), .problems = check(format, content, readers)};
+  Corrected corrected = unchanged;
+  // check() reports a limited number of problems, and changes may overlap.
+  while (std::ranges::any_of(corrected.problems, [](const Problem& problem) { return problem.fix.has_value(); })) {
+    corrected.changes += make_changes(corrected.content, corrected.problems);
+    corrected.problems = check(format, corrected.content, readers);
+  }
+  // Removing the byte order mark can make a key a duplicate.
+  return verdict_of(corrected.problems) > verdict_of(unchanged.problems) ? unchanged : corrected;
+}
+
+}  // namespace cc::lint

@@ -1,0 +1,34 @@
+// Finds differences between common parsers: values that they read differently, refuse, or read otherwise than intended.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "documents/lint/client_parser.h"
+#include "documents/lint/problem.h"
+#include "model/types.h"
+
+namespace cc::lint {
+
+// The most severe problem; ok when there are none, or only notes.
+enum class Verdict { ok, warn, refuse };
+std::string_view to_string(Verdict verdict) noexcept;
+Verdict verdict_of(const std::vector<Problem>& problems) noexcept;
+
+// Sorted by position. When check_format() refuses the document, only that error. Takes O(n log n).
+std::vector<Problem> check(Format format, std::string_view content, const ClientParsers& readers = common_parsers());
+
+// Fills in line, column and text of problems, which are in the order of their offsets. `content`: without a byte order
+// mark.
+void find_lines(std::string_view content, std::vector<Problem>& problems);
+
+// Applies all available fixes. `problems`: those that remain.
+struct Corrected {
+  std::string content;
+  std::size_t changes = 0;
+  std::vector<Problem> problems;
+};
+Corrected correct(Format format, std::string_view content, const ClientParsers& readers = common_parsers());
+
+}  // namespace cc::lint

@@ -1,0 +1,23 @@
+// The lint rules of each format, for check.cc only. Content has no byte order mark and passes check_format(), except
+// YAML, which is checked in the same pass.
+#pragma once
+
+#include "base/result.h"
+#include "documents/lint/rule.h"
+
+namespace cc::lint {
+
+Result<> lint_yaml(Problems& problems);
+void lint_properties(Problems& problems);
+void lint_json(Problems& problems);
+void lint_toml(Problems& problems);
+void lint_xml(Problems& problems);
+
+// Keys in YAML and TOML that differ only in case. Only for Go parsers that are set for the application, because others
+// distinguish them.
+void lint_key_case(Format format, Problems& problems);
+
+// The keys of YAML and properties that say for which profiles a document is.
+void lint_spring_profiles(Format format, Problems& problems);
+
+}  // namespace cc::lint

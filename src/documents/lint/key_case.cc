@@ -1,0 +1,74 @@
+// Keys of one mapping that differ only in case. Many Go programs read them as one key. For JSON: json.cc.
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <unordered_set>
+#include <utility>
+#include <vector>
+
+#include "base/text/unicode.h"
+#include "documents/keys/document_tree.h"
+#include "documents/lint/format_rules.h"
+
+namespace cc::lint {
+namespace {
+
+// go-yaml itself distinguishes them, but viper stores all keys in lower case. Apollo's client agollo uses viper.
+const Rule kYamlCase{"yaml-case",
+                     "key that differs from another one only in case",
+                     "keep one of the two",
+                     {{"go-yaml", "one key when read with viper or agollo"}}};
+const Rule kTomlCase{"toml-case",
+                     "key that differs from another one only in case",
+                     "keep one of the two",
+                     {{"go-toml", "one field of a struct: of two values the last one counts"},
+                      {"go-toml-burntsushi", "one field of a struct: of two values either one counts, by chance"}}};
+
+constexpr std::size_t kMostCaseProblems = 100;  // each position in TOML takes a pass over the text
+
+class KeyCaseFinder {
+ public:
+  void visit(const TreeNode& node) {
+    if (node.items.empty() || !visited_.insert(&node).second) return;  // an alias is the same node again
+    std::vector<std::pair<std::string, std::uint64_t>> keys;           // in lower case, with their places
+    for (const auto& [key, value] : node.items) {
+      // Numbers, true and null are no texts. The tree has them in one form, so `NO` beside `no` is not found.
+      if (key != nullptr && key->kind == TreeKind::text) keys.emplace_back(to_lower_case(key->text), key->place);
+      visit(*value);
+    }
+    std::ranges::sort(keys);
+    for (std::size_t i = 1; i < keys.size(); ++i) {
+      if (keys[i].first == keys[i - 1].first) places_.push_back(keys[i].second);
+    }
+  }
+
+  // Places as in TreeNode, in the order of the text. A key that is merged into several mappings has one.
+  std::vector<std::uint64_t> take() {
+    std::ranges::sort(places_);
+    const auto repeated = std::ranges::unique(places_);
+    places_.erase(repeated.begin(), repeated.end());
+    return std::move(places_);
+  }
+
+ private:
+  std::unordered_set<const TreeNode*> visited_;
+  std::vector<std::uint64_t> places_;
+};
+
+}  // namespace
+
+void lint_key_case(Format format, Problems& problems) {
+  const Rule& rule = format == Format::toml ? kTomlCase : kYamlCase;
+  if (std::ranges::none_of(problems.readers(), &ClientParser::is_named) || !problems.concerns(rule)) return;
+  const DocumentTree tree = read_tree(format, problems.content());
+  KeyCaseFinder finder;
+  for (const TreePtr& document : tree.documents)
+    finder.visit(*document);
+  std::vector<std::uint64_t> places = finder.take();
+  if (places.size() > kMostCaseProblems) places.resize(kMostCaseProblems);
+  for (const std::uint64_t place : places)
+    problems.add(rule, offset_of(format, problems.content(), place));
+}
+
+}  // namespace cc::lint

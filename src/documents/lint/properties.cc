@@ -1,0 +1,267 @@
+// Properties files: text that java.util.Properties and Spring Boot read in an unexpected way.
+#include <algorithm>
+#include <charconv>
+#include <cstdint>
+#include <vector>
+
+#include "documents/lint/format_rules.h"
+#include "documents/lint/spring_key.h"
+
+namespace cc::lint {
+namespace {
+
+const Rule kNoKey{"properties-no-key", "a value without a key", "write a key", {{"spring-boot", "nothing"}}};
+const Rule kTrailingBlank{"properties-trailing-blank", "blank at the end, which belongs to the value",
+                          "remove it, or write \\u0020"};
+const Rule kUrlKey{"properties-url-key", "the colon ends the key", "write \\: in the key"};
+const Rule kPath{"properties-path", "backslash that begins an escape: \\t is a tab, \\n a line end",
+                 "write \\\\ for a backslash"};
+const Rule kPathEnd{"properties-path-end", "backslash at the end, which joins the next line",
+                    "write \\\\ for a backslash"};
+const Rule kCommentInside{"properties-comment-inside", "# in a continued value is not a comment",
+                          "move the comment above the key"};
+const Rule kDocuments{"properties-documents",
+                      "line that separates documents",
+                      "write one file for each",
+                      {{"java-properties", "a comment"}}};
+const Rule kNoSeparator{"properties-no-separator",
+                        "separates no documents: beside a comment, or with words after it",
+                        "write #--- alone between two properties",
+                        {{"spring-boot", "a comment"}}};
+const Rule kBrackets{"properties-brackets",
+                     "key that ends with []",
+                     "write [0], [1]",
+                     {{"spring-boot", "a list, which replaces items of the one before"}}};
+const Rule kNotAscii{"properties-not-ascii",
+                     "character beyond ASCII",
+                     "write \\uXXXX",
+                     {{"spring-boot", "other characters: it reads ISO-8859-1"},
+                      {"java-properties", "other characters when it reads a stream"},
+                      {"jackson-properties", "other characters when it reads bytes"}}};
+
+const Rule kRepeated{
+    "properties-duplicate-key", "duplicate key: the last value is used", "keep one of the two", {}, Severity::note};
+
+const Rule kParentKey{"properties-parent-key",
+                      "key with a value, and with other keys below it",
+                      "rename one of them",
+                      {{"typesafe-config", "no value"},
+                       {"jackson-properties", "the value is below an empty key, or the first item of a list"}}};
+// log and log[0]. Typesafe Config has no lists in properties.
+const Rule kListParent{kParentKey.code,
+                       "key with a value, and with items of a list below it",
+                       kParentKey.write,
+                       {{"jackson-properties", "the value is the first item"}}};
+
+const Rule kListGap{"spring-list-gap",
+                    "an item of the list is missing before this one",
+                    "number items from 0 without a gap",
+                    {{"spring-boot", "refused where a List is expected"}}};
+
+constexpr std::uint64_t kHashOfNothing = 0xCBF29CE484222325;
+
+bool is_blank(char c) {
+  return c == ' ' || c == '\t' || c == '\f';
+}
+
+bool ends_key(char c) {
+  return is_blank(c) || c == ':' || c == '=' || c == '\r' || c == '\n';
+}
+
+class PropertiesLinter {
+ public:
+  explicit PropertiesLinter(Problems& problems)
+      : problems_(problems),
+        content_(problems.content()),
+        is_named_(std::ranges::any_of(problems.readers(), &ClientParser::is_named)),
+        reads_tree_(problems.concerns(kParentKey)),
+        has_cr_(content_.contains('\r')),
+        is_ascii_(std::ranges::all_of(content_, [](char c) { return static_cast<unsigned char>(c) < 0x80; })) {}
+
+  void run() {
+    while (at_ < content_.size()) {
+      const std::size_t line = at_;
+      const std::size_t first = std::min(content_.find_first_not_of(" \t\f", line), content_.size());
+      const std::size_t end = line_end(first);
+      if (first == end) {
+        after_comment_ = false;
+      } else if (content_[first] == '#' || content_[first] == '!') {
+        comment(line, first, end);
+      } else {
+        property(first);
+        after_comment_ = false;
+        continue;
+      }
+      at_ = after_line(end);
+    }
+    find_repeated();
+    find_parents();
+  }
+
+ private:
+  void find_repeated() {
+    std::ranges::sort(keys_);
+    for (std::size_t i = 1; i < keys_.size(); ++i) {
+      if (keys_[i].first == keys_[i - 1].first) problems_.add(kRepeated, keys_[i].second);
+    }
+    keys_.clear();
+    find_gaps();
+  }
+
+  // Values of keys that are also the beginning of others: log and log.level. #--- is a comment for these parsers.
+  void find_parents() {
+    std::ranges::sort(parents_);
+    std::ranges::sort(lists_);
+    for (const Key& key : values_) {
+      if (std::ranges::binary_search(parents_, key.first)) {
+        problems_.add(kParentKey, key.second);
+      } else if (std::ranges::binary_search(lists_, key.first)) {
+        problems_.add(kListParent, key.second);
+      }
+    }
+  }
+
+  // Missing indexes: p[0] and p[2], or only p[1]. Larger gaps are keys of a Map: status[404].
+  void find_gaps() {
+    std::ranges::sort(items_);
+    for (std::size_t i = 0; i < items_.size(); ++i) {
+      const bool is_first = i == 0 || items_[i - 1].list != items_[i].list;
+      const std::uint32_t expected = is_first ? 0 : items_[i - 1].number + 1;
+      if (items_[i].number == expected + 1) problems_.add(kListGap, items_[i].offset);
+    }
+    items_.clear();
+  }
+
+  std::size_t line_end(std::size_t at) const {
+    return std::min(has_cr_ ? content_.find_first_of("\r\n", at) : content_.find('\n', at), content_.size());
+  }
+  std::size_t after_line(std::size_t end) const { return end + (content_.substr(end).starts_with("\r\n") ? 2 : 1); }
+
+  void comment(std::size_t line, std::size_t first, std::size_t end) {
+    const std::string_view text = content_.substr(first + 1, end - first - 1);
+    const bool was_after_comment = std::exchange(after_comment_, true);
+    if (first != line || !text.starts_with("---") || text.starts_with("----")) return;
+    const std::size_t next = after_line(end);
+    const bool is_before_comment = next < content_.size() && (content_[next] == '#' || content_[next] == '!');
+    if (text.find_first_not_of(" \t", 3) != std::string_view::npos || was_after_comment || is_before_comment) {
+      problems_.add(kNoSeparator, first);
+    } else {
+      problems_.add(kDocuments, first);
+      find_repeated();
+    }
+  }
+
+  // A property with its continuation lines.
+  void property(std::size_t start) {
+    std::size_t separator = start;
+    while (separator < content_.size() && !ends_key(content_[separator]))
+      separator += content_[separator] == '\\' ? 2 : 1;
+    separator = std::min(separator, content_.size());
+    const std::string_view key = content_.substr(start, separator - start);
+    std::size_t value = separator;
+    while (value < content_.size() && is_blank(content_[value]))
+      ++value;
+    if (value < content_.size() && (content_[value] == '=' || content_[value] == ':')) {
+      if (key.empty()) problems_.add(kNoKey, start);
+      if (content_.substr(value).starts_with("://")) problems_.add(kUrlKey, value);
+      ++value;
+      while (value < content_.size() && is_blank(content_[value]))
+        ++value;
+    }
+    if (key.ends_with("[]")) problems_.add(kBrackets, start);
+    if (is_named_) lint_spring_key(problems_, key, start);
+    remember(key, start);
+    lines(start, value);
+  }
+
+  void remember(std::string_view key, std::size_t start) {
+    std::uint64_t hash = kHashOfNothing;  // of the key up to `at`, so that a key with many parts takes one pass
+    for (std::size_t at = 0; at < key.size(); ++at) {
+      // log\.level is log.level.
+      if (key[at] == '\\' && at + 1 < key.size() && !std::string_view("tnrfu").contains(key[at + 1])) ++at;
+      if (key[at] == '[') remember_item(hash, key.substr(at + 1), start);
+      if (key[at] == '.' && reads_tree_) parents_.push_back(hash);
+      hash = (hash ^ static_cast<unsigned char>(key[at])) * 0x100000001B3;
+    }
+    keys_.emplace_back(hash, start);
+    if (reads_tree_) values_.emplace_back(hash, start);
+  }
+
+  // `index`: the key after the opening bracket.
+  void remember_item(std::uint64_t list, std::string_view index, std::size_t start) {
+    std::uint32_t number = 0;
+    const char* const end = index.data() + index.size();
+    const auto [last, error] = std::from_chars(index.data(), end, number);
+    if (error != std::errc() || last == end || *last != ']') return;
+    items_.push_back({list, number, start});
+    if (reads_tree_) lists_.push_back(list);
+  }
+
+  void lines(std::size_t start, std::size_t value) {
+    const std::string_view rest = content_.substr(value);
+    const bool is_path = rest.size() > 3 && std::isalpha(static_cast<unsigned char>(rest[0])) != 0 &&
+                         rest.substr(1, 2) == ":\\" && rest[3] != '\\';
+    bool is_first = true;
+    for (std::size_t line = start;; is_first = false) {
+      const std::size_t end = line_end(line);
+      const std::string_view text = content_.substr(line, end - line);
+      if (!is_ascii_) {  // reported only once
+        const auto other = std::ranges::find_if(text, [](char c) { return static_cast<unsigned char>(c) >= 0x80; });
+        is_ascii_ = other != text.end();
+        if (is_ascii_) problems_.add(kNotAscii, line + static_cast<std::size_t>(other - text.begin()));
+      }
+      if (!is_first && text.starts_with('#')) problems_.add(kCommentInside, line);
+      const std::size_t last = text.find_last_not_of('\\');
+      const std::size_t backslashes = text.size() - (last == std::string_view::npos ? 0 : last + 1);
+      at_ = after_line(end);
+      if (backslashes % 2 == 1 && at_ < content_.size()) {
+        if (is_path && is_first) return go_on_from_path(end);
+        line = std::min(content_.find_first_not_of(" \t\f", at_), content_.size());
+        continue;
+      }
+      if (!text.empty() && is_blank(text.back()) && end > value && !text.ends_with("\\ ")) {
+        const std::size_t blanks = line + text.find_last_not_of(" \t\f") + 1;
+        problems_.add(kTrailingBlank, blanks);
+      }
+      if (is_path && is_first) {
+        const std::string_view path = content_.substr(value, end - value);
+        for (std::size_t i = path.find('\\'); i != std::string_view::npos && i + 1 < path.size();
+             i = path.find('\\', i + 2)) {
+          if (std::string_view("tnrf").contains(path[i + 1])) return problems_.add(kPath, value + i);
+        }
+      }
+      return;
+    }
+  }
+
+  void go_on_from_path(std::size_t end) {
+    problems_.add(kPathEnd, end - 1);
+    at_ = after_line(line_end(at_));
+  }
+
+  Problems& problems_;
+  std::string_view content_;
+  bool is_named_, reads_tree_, has_cr_, is_ascii_;
+  std::size_t at_ = 0;
+  bool after_comment_ = false;
+  using Key = std::pair<std::uint64_t, std::size_t>;  // hash, offset
+  std::vector<Key> keys_;                             // of this document
+  std::vector<Key> values_;                           // of all documents, if `reads_tree_`
+  std::vector<std::uint64_t> parents_;                // hashes of what stands before a dot, if `reads_tree_`
+  std::vector<std::uint64_t> lists_;                  // and before [0]
+  struct Item {
+    std::uint64_t list;  // hash of the list's name
+    std::uint32_t number;
+    std::size_t offset;
+    auto operator<=>(const Item&) const = default;
+  };
+  std::vector<Item> items_;
+};
+
+}  // namespace
+
+void lint_properties(Problems& problems) {
+  PropertiesLinter(problems).run();
+}
+
+}  // namespace cc::lint

@@ -1,0 +1,25 @@
+#include "documents/lint/spring_key.h"
+
+#include <algorithm>
+#include <cctype>
+
+namespace cc::lint {
+namespace {
+
+const Rule kSpringKey{"spring-key",
+                      "key with characters that are lost when it is bound to a Map",
+                      "write [key], with the brackets; in YAML \"[key]\"",
+                      {{"spring-boot", "letters, digits, - and _ only"}}};
+
+}  // namespace
+
+void lint_spring_key(Problems& problems, std::string_view key, std::size_t offset) {
+  bool is_in_brackets = false;
+  const bool is_kept = std::ranges::all_of(key, [&](char c) {
+    if (c == '[' || c == ']') is_in_brackets = c == '[';
+    return is_in_brackets || std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view("-_.]").contains(c);
+  });
+  if (!is_kept && std::ranges::any_of(problems.readers(), &ClientParser::is_named)) problems.add(kSpringKey, offset);
+}
+
+}  // namespace cc::lint

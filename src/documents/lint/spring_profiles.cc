@@ -1,0 +1,79 @@
+// Keys about profiles with which Spring Boot does not start.
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/text/text.h"
+#include "documents/keys/document_tree.h"
+#include "documents/keys/flat_keys.h"
+#include "documents/lint/format_rules.h"
+
+namespace cc::lint {
+namespace {
+
+const Rule kOldProfileKey{"spring-old-profile-key",
+                          "spring.profiles is the old name of spring.config.activate.on-profile",
+                          "use the new name, which Spring Boot knows since 2.4",
+                          {{"spring-boot", "refused", {3, 0}}}};
+const Rule kProfileExpression{"spring-profile-expression",
+                              "invalid profile expression",
+                              "write it like !dev & (eu | us), with parentheses if it has both & and |",
+                              {{"spring-boot"}}};
+const Rule kProfileInclude{"spring-profile-include",
+                           "spring.profiles.include in a document for some profiles",
+                           "use spring.profiles.group.PROFILE in a document for all profiles",
+                           {{"spring-boot"}}};
+
+constexpr std::size_t kMostProfileProblems = 100;  // each position can take a pass over the text
+
+struct ProfileKey {
+  std::uint64_t place = 0;
+  const TreeNode* value = nullptr;
+};
+
+// The key with this path whose value is not a map. Its parts may be nested, or joined by dots.
+std::optional<ProfileKey> find_profile_key(const TreeNode& map, std::string_view path) {
+  if (map.kind != TreeKind::map) return std::nullopt;
+  for (const auto& [key, value] : map.items) {
+    if (key->text == path && value->kind != TreeKind::map) return ProfileKey{key->place, value.get()};
+    if (!path.starts_with(key->text) || !path.substr(key->text.size()).starts_with('.')) continue;
+    if (auto found = find_profile_key(*value, path.substr(key->text.size() + 1))) return found;
+  }
+  return std::nullopt;
+}
+
+bool are_profile_expressions(const TreeNode& value) {
+  FlatDocument document;
+  const auto add = [&document](std::string_view list) {
+    if (trim(list).empty()) return;
+    for (const std::string_view expression : split(list, ','))
+      document.on_profile.emplace_back(expression);
+  };
+  add(value.text);
+  for (const auto& item : value.items)
+    add(item.second->text);
+  return check_profile_expressions(document).has_value();
+}
+
+}  // namespace
+
+void lint_spring_profiles(Format format, Problems& problems) {
+  const std::string_view content = problems.content();
+  if (!content.contains("spring") || !content.contains("profile") || !problems.concerns(kProfileInclude)) return;
+  std::size_t count = 0;
+  const auto add = [&](const Rule& rule, const ProfileKey& key) {
+    if (++count <= kMostProfileProblems) problems.add(rule, offset_of(format, content, key.place));
+  };
+  for (const TreePtr& document : read_tree(format, content).documents) {
+    const auto old = find_profile_key(*document, "spring.profiles");
+    if (old) add(kOldProfileKey, *old);
+    const auto condition = old ? old : find_profile_key(*document, "spring.config.activate.on-profile");
+    if (!condition) continue;
+    if (!are_profile_expressions(*condition->value)) add(kProfileExpression, *condition);
+    if (const auto include = find_profile_key(*document, "spring.profiles.include")) add(kProfileInclude, *include);
+  }
+}
+
+}  // namespace cc::lint

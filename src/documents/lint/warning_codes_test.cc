@@ -1,0 +1,41 @@
+#include "documents/lint/warning_codes.h"
+
+#include <algorithm>
+#include <fstream>
+
+#include <boost/json.hpp>
+#include <gtest/gtest.h>
+
+#include "documents/lint/check.h"
+
+namespace cc::lint {
+namespace {
+
+TEST(WarningCodes, IncludeAllCodesOfTheCases) {
+  std::ifstream file(CC_SOURCE_DIR "/tests/data/readers/cases.json");
+  const std::string text{std::istreambuf_iterator<char>(file), {}};
+  std::size_t seen = 0;
+  for (const boost::json::value& each : boost::json::parse(text).as_array()) {
+    const boost::json::object& one = each.as_object();
+    const Format format = *parse_format(std::string_view(one.at("format").as_string()));
+    for (const Problem& problem : check(format, std::string_view(one.at("content").as_string()))) {
+      if (problem.severity != Severity::warning) continue;
+      ++seen;
+      EXPECT_TRUE(std::ranges::binary_search(warning_codes(), problem.code)) << problem.code;
+    }
+  }
+  EXPECT_GT(seen, 100U);
+}
+
+TEST(WarningCodes, IncludeCodesForGivenParsers) {
+  const auto code = [](Format format, std::string_view content, std::string_view reader) {
+    return check(format, content, {*client_parser(reader)}).at(0).code;
+  };
+  for (const std::string_view each :
+       {code(Format::yaml, "a: 1\nA: 2\n", "go-yaml"), code(Format::toml, "a = 1\nA = 2\n", "go-toml"),
+        code(Format::properties, "a=1\na.b=2\n", "typesafe-config")})
+    EXPECT_TRUE(std::ranges::binary_search(warning_codes(), each)) << each;
+}
+
+}  // namespace
+}  // namespace cc::lint

@@ -1,0 +1,20 @@
+// How YAML parsers read plain scalars (without quotation marks).
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "documents/lint/client_parser.h"
+
+namespace cc::lint {
+
+// A quick check whether parsers may differ. May return true when they agree.
+bool may_differ(std::string_view text) noexcept;
+
+// `420`, `"0644"`, `true`, "a date" or "refused". Two parsers that read the same value return the same text.
+std::string read_plain(const ClientParser& reader, std::string_view text);
+
+// Whether read_plain() gives the same for both parsers, for every text.
+bool read_plain_alike(const ClientParser& one, const ClientParser& other);
+
+}  // namespace cc::lint

@@ -1,0 +1,38 @@
+// Structures that YAML forbids and nearly all parsers refuse, but yaml-cpp accepts, for lint_yaml(). They are errors of
+// lint and not of check_format(), so that configs that were published with them stay readable.
+#pragma once
+
+#include <cstddef>
+#include <string_view>
+#include <vector>
+
+#include "documents/formats/yaml_visitor.h"
+#include "documents/lint/rule.h"
+
+namespace cc::lint {
+
+class YamlStructureLint {
+ public:
+  explicit YamlStructureLint(Problems& problems) : problems_(problems), content_(problems.content()) {}
+
+  void node(const YamlNode& node, bool has_properties);  // `has_properties`: an anchor or a tag
+  void end() { open_.pop_back(); }
+
+ private:
+  struct Open {
+    bool is_map, is_flow;
+    std::size_t column;            // of its keys or dashes; 0 between brackets
+    bool has_omitted_key = false;  // the current line begins with ":", and no "?" belongs to it
+  };
+
+  void block_key(const YamlNode& node, bool has_properties);
+  void block_value(const YamlNode& node, bool has_properties);
+
+  Problems& problems_;
+  std::string_view content_;
+  std::vector<Open> open_;
+  std::size_t previous_ = 0;  // offset of the last node before the current offset
+  std::size_t current_ = 0;
+};
+
+}  // namespace cc::lint

@@ -1,0 +1,137 @@
+#include "documents/lint/yaml_tags.h"
+
+#include <algorithm>
+#include <array>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "documents/lint/yaml_tagged_scalar.h"
+#include "documents/lint/yaml_text_scan.h"
+
+namespace cc::lint {
+namespace {
+
+const Rule kEmptyTag{"yaml-empty-tag",
+                     "! begins a tag: the value is empty",
+                     "quote the text",
+                     {{"spring-boot"}, {"pyyaml"}, {"js-yaml"}, {"go-yaml", "empty"}, {"serde_yaml", "empty"}}};
+const Rule kTag{"yaml-tag",
+                "tag that most readers do not know",
+                "quote the text, or remove the tag",
+                {{"spring-boot"}, {"pyyaml"}, {"js-yaml"}}};
+const Rule kRareTag{"yaml-rare-tag",
+                    "tag that readers read differently",
+                    "remove the tag",
+                    {{"js-yaml", "refused", {5, 0}}, {"serde_yaml", "without the tag"}, {"go-yaml", "a text"}}};
+const Rule kTagName{"yaml-tag-name",
+                    "tag with a bracket or a special character in its name",
+                    "write a blank after the tag",
+                    {},
+                    Severity::error};
+const Rule kTagHandle{
+    "yaml-tag-handle", "tag with a handle, such as !a!b, without %TAG", "remove it", {}, Severity::error};
+const Rule kTagKind{
+    "yaml-tag-kind",
+    "tag of another kind of value",
+    "remove the tag",
+    {{"spring-boot"}, {"pyyaml"}, {"js-yaml"}, {"go-yaml", "without the tag"}, {"serde_yaml", "without the tag"}}};
+const Rule kTaggedNumber{
+    "yaml-tagged-number",
+    "number with a leading zero",
+    "write the decimal number",
+    {{"spring-boot", "octal"}, {"pyyaml", "octal"}, {"go-yaml", "octal"}, {"js-yaml", "decimal"}, {"serde_yaml"}}};
+
+}  // namespace
+
+YamlTagLint::YamlTagLint(Problems& problems)
+    : problems_(problems),
+      content_(problems.content()),
+      is_named_(std::ranges::any_of(problems.readers(), &ClientParser::is_named)) {}
+
+void YamlTagLint::document(std::size_t offset) {
+  // Only comments can be between a directive and its document.
+  std::string_view before = content_.substr(0, offset), line;
+  do {
+    before = before.substr(0, before.find_last_not_of(" \t\r\n") + 1);
+    line = before.substr(before.size() - column_of(before, before.size()));
+    before.remove_suffix(line.size());
+  } while (trim(line).starts_with('#'));
+  has_directive_ = line.starts_with('%');
+}
+
+// The tag as written, at `at` or after the anchor.
+std::string_view YamlTagLint::tag_source(std::size_t at) const {
+  at = std::min(content_.find('!', at), content_.size());
+  return content_.substr(at, content_.find_first_of(" \t\r\n", at) - at);
+}
+
+// Returns whether it reported a problem.
+bool YamlTagLint::has_wrong_name(const YamlNode& node) {
+  const std::string_view source = tag_source(node.offset);
+  if (source.starts_with("!<")) return false;
+  const auto is_wrong = [](char c) { return static_cast<signed char>(c) < 0 || std::string_view("[]{}").contains(c); };
+  // yaml-cpp applies the %TAG of one document to the following ones.
+  const std::string_view name = source.substr(0, node.is_in_flow ? source.find(',') : std::string_view::npos);
+  const bool is_open = (node.tag.starts_with('!') && node.tag.find('!', 1) != std::string_view::npos) ||
+                       (!has_directive_ && !name.starts_with("!!") && name.find('!', 1) != std::string_view::npos);
+  if (std::ranges::any_of(source, is_wrong) || name.find_first_of("\\\"|^`<>") != std::string_view::npos) {
+    problems_.add(kTagName, node.offset);
+  } else if (is_open) {
+    problems_.add(kTagHandle, node.offset);
+  } else {
+    return false;
+  }
+  return true;
+}
+
+void YamlTagLint::value(const YamlNode& node, std::string_view name) {
+  const auto refuse = [&](const ClientParsers& readers) {
+    return std::ranges::count_if(
+        readers, [&](const ClientParser& reader) { return read_tagged(reader, name, node.text) == "refused"; });
+  };
+  if (refuse(problems_.readers()) == 0) return;
+  static const ClientParsers usual = parsers_of(Format::yaml, common_parsers());
+  const bool is_error = refuse(usual) + 1 >= std::ssize(usual);
+  problems_.add(
+      {.severity = is_error ? Severity::error : Severity::warning,
+       .code = "yaml-tag-value",
+       .offset = node.offset,
+       .message = fmt::format("value {} with the tag !!{}", shortened(node.text), name),
+       .readings = problems_.readings([&](const ClientParser& reader) { return read_tagged(reader, name, node.text); }),
+       .write = "remove the tag, or write such a value"});
+}
+
+void YamlTagLint::node(const YamlNode& node) {
+  constexpr std::string_view kCore = "tag:yaml.org,2002:";
+  if (has_wrong_name(node)) return;
+  if (!node.tag.starts_with(kCore)) {
+    if (node.text.empty() && (node.kind == YamlNode::Kind::plain || node.kind == YamlNode::Kind::null))
+      return empty_tags_.push_back(node.offset);
+    if (tags_++ == 0) first_tag_ = node.offset;
+    return;
+  }
+  const std::string_view name = node.tag.substr(kCore.size());
+  static constexpr std::array<std::string_view, 7> known = {"str", "int", "float", "bool", "null", "map", "seq"};
+  if (std::ranges::find(known, name) == known.end()) return problems_.add(kRareTag, node.offset);
+  const bool is_collection = node.kind == YamlNode::Kind::list || node.kind == YamlNode::Kind::map;
+  if (is_collection || name == "map" || name == "seq") {
+    if (name != (node.kind == YamlNode::Kind::list ? "seq" : "map") || !is_collection)
+      problems_.add(kTagKind, node.offset);
+    return;
+  }
+  if (name == "int" && node.text.size() > 1 && node.text[0] == '0' && node.text[1] <= '9')
+    return problems_.add(kTaggedNumber, node.offset);
+  value(node, name);
+}
+
+void YamlTagLint::finish() {
+  // A document with several tags is written for a parser that knows them.
+  if (tags_ == 1 || (is_named_ && tags_ > 0)) problems_.add(kTag, first_tag_);
+  if (tags_ < 2 || is_named_) {
+    for (const std::size_t tag : empty_tags_)
+      problems_.add(kEmptyTag, tag);
+  }
+}
+
+}  // namespace cc::lint

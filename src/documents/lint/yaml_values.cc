@@ -1,0 +1,123 @@
+#include "documents/lint/yaml_values.h"
+
+#include <algorithm>
+#include <charconv>
+#include <cstdint>
+#include <string>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "documents/lint/yaml_plain_scalar.h"
+
+namespace cc::lint {
+namespace {
+
+std::string_view code_of(std::string_view text) {
+  if (text.contains(':') && !text.contains('-')) return "yaml-base-60";
+  if (text.size() >= 8 && text[4] == '-') return "yaml-date";
+  if (text.contains('_')) return "yaml-underscore";
+  if (text.starts_with("-.") || text.starts_with("+.")) return "yaml-leading-dot";
+  if (lower(text[0]) == 'y' || lower(text[0]) == 'n' || lower(text[0]) == 'o') return "yaml-yes-no";
+  if (text == "=") return "yaml-equals-sign";
+  const std::string_view digits = text.substr(text.find_first_of("0123456789"));
+  if (digits.starts_with("0x") || digits.find_first_of("eE") == std::string_view::npos) {
+    return digits.starts_with('0') && digits.size() > 1 ? "yaml-leading-zero" : "yaml-large-number";
+  }
+  return "yaml-exponent";
+}
+
+// Converts 0o17 to decimal: the prefix is used only for octal numbers.
+std::optional<std::string> octal_number(std::string_view text) {
+  if (!text.starts_with("0o") || text.size() > 20) return std::nullopt;
+  std::uint64_t value = 0;
+  const auto [end, error] = std::from_chars(text.data() + 2, text.data() + text.size(), value, 8);
+  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  return fmt::format("{}", value);
+}
+
+}  // namespace
+
+YamlValueLint::YamlValueLint(Problems& problems)
+    : problems_(problems),
+      content_(problems.content()),
+      is_named_(std::ranges::any_of(problems.readers(), &ClientParser::is_named)) {}
+
+bool YamlValueLint::looks_like_version(std::string_view text, std::size_t key_offset) const {
+  const std::size_t dot = text.find('.');
+  if (dot == std::string_view::npos || text[0] < '1' || text[0] > '9') return false;
+  const std::string_view minor = text.substr(dot + 1);
+  if (text.find_first_not_of("0123456789") != dot || minor.size() < 2 || minor.size() > 3 || minor[0] == '0' ||
+      minor.find_first_not_of("0123456789") != std::string_view::npos)
+    return false;
+  if (key_says(key_offset, {"version"})) return true;
+  if (key_says(key_offset,
+               {"price", "cost",  "amount", "total", "tax",   "fee",    "rate",   "ratio",  "percent", "factor",
+                "lat",   "lon",   "lng",    "coord", "width", "height", "size",   "weight", "scale",   "speed",
+                "score", "limit", "thresh", "min",   "max",   "time",   "second", "delay",  "value",   "balance"}))
+    return false;
+  if (key_says(key_offset, {"tag", "image", "release", "python", "node", "java", "php", "ruby"})) return true;
+  return dot == 1 && minor.size() == 2;
+}
+
+bool YamlValueLint::key_says(std::size_t key_offset, std::initializer_list<std::string_view> words) const {
+  const std::string_view key = content_.substr(key_offset, content_.find_first_of(":\r\n", key_offset) - key_offset);
+  return std::ranges::any_of(words, [&](std::string_view word) {
+    return !std::ranges::search(key, word, {}, [](char c) { return lower(c); }).empty();
+  });
+}
+
+std::optional<Replacement> YamlValueLint::quotes(std::string_view text, std::size_t at) const {
+  if (!content_.substr(at).starts_with(text)) return std::nullopt;
+  return Replacement{at, text.size(), fmt::format("\"{}\"", text)};
+}
+
+void YamlValueLint::check(const YamlNode& node, std::size_t at, std::size_t key_offset) {
+  const std::string_view code = code_of(node.text);
+  if (problems_.is_full(Severity::warning, code)) return;
+  std::vector<Reading> read =
+      problems_.readings([&](const ClientParser& reader) { return read_plain(reader, node.text); });
+  if (read.size() < 2) return changed(node, at, std::move(read));
+  if (code == "yaml-date" && !is_named_ && is_date_meant(read, key_offset)) return;
+  const bool is_text = code == "yaml-base-60" || code == "yaml-date" || code == "yaml-equals-sign";
+  const std::optional<std::string> octal = octal_number(node.text);
+  problems_.add(
+      {.severity = Severity::warning,
+       .code = code,
+       .offset = at,
+       .message = fmt::format("{} {} is read differently", node.is_key ? "key" : "value", shortened(node.text)),
+       .readings = std::move(read),
+       .write = octal ? fmt::format("write {}", *octal) : fmt::format("\"{}\" if it is a text", shortened(node.text)),
+       .fix = octal     ? std::optional(Replacement{at, node.text.size(), *octal})
+              : is_text ? quotes(node.text, at)
+                        : std::nullopt});
+}
+
+// date: 2026-12-18 and created_at: are correct as a date and as a string.
+bool YamlValueLint::is_date_meant(const std::vector<Reading>& readings, std::size_t key_offset) const {
+  return key_says(key_offset, {"date", "time", "created", "modified"}) &&
+         std::ranges::all_of(readings, [](const Reading& reading) {
+           return reading.reads == "a date" || reading.reads.starts_with('"');
+         });
+}
+
+// A text that all parsers of the application read as another value: 0644 as 420, 12:30 as 750.
+void YamlValueLint::changed(const YamlNode& node, std::size_t at, std::vector<Reading> readings) {
+  if (!is_named_ || readings.empty() || readings[0].reads.starts_with('"')) return;
+  const std::string_view text = node.text, code = code_of(text);
+  const bool is_octal = code == "yaml-leading-zero" && text.find_first_of("xbo") == std::string_view::npos;
+  const bool is_telephone = text.starts_with('+') && text.size() > 8;
+  const bool is_word = code == "yaml-yes-no" &&
+                       (node.is_key || text.size() == 1 || (text[0] < 'a' && text[1] < 'a'));  // y, NO, but not no
+  const bool is_id = code == "yaml-exponent" && !text.contains('.');                           // 1e3
+  if (!is_octal && !is_telephone && !is_word && !is_id && code != "yaml-base-60") return;
+  problems_.add({.severity = Severity::warning,
+                 .code = code,
+                 .offset = at,
+                 .message = fmt::format("{} {} is no text", node.is_key ? "key" : "value", shortened(text)),
+                 .readings = std::move(readings),
+                 .write = fmt::format("\"{}\" if it is a text", shortened(text))});
+}
+
+}  // namespace cc::lint

@@ -1,0 +1,111 @@
+#include "documents/schema/canonical.h"
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+#include <limits>
+#include <vector>
+
+#include <fmt/format.h>
+
+namespace cc::schema {
+namespace {
+
+// The same notation as in the trees of documents: documents/keys/flat_tree.h.
+double special_number(std::string_view text) {
+  if (text == "NaN") return std::numeric_limits<double>::quiet_NaN();
+  return text.starts_with('-') ? -std::numeric_limits<double>::infinity() : std::numeric_limits<double>::infinity();
+}
+
+bool is_whole_text(std::string_view text) {
+  return text.find_first_not_of("-0123456789") == std::string_view::npos;
+}
+
+void append(std::string& out, const TreeNode& node);
+
+void append_text(std::string& out, std::string_view text) {
+  out += fmt::format("{}:", text.size());
+  out += text;
+}
+
+void append_members(std::string& out, const TreeNode& node) {
+  std::vector<std::string> members;
+  members.reserve(node.items.size());
+  for (const auto& [key, value] : node.items) {
+    std::string& member = members.emplace_back();
+    append_text(member, key_name(*key).value_or("?"));
+    append(member, *value);
+  }
+  std::ranges::sort(members);
+  for (const std::string& member : members)
+    out += member;
+}
+
+void append_number(std::string& out, const TreeNode& node, double number) {
+  constexpr double kFits = 9.2e18;  // limit of 64 bits
+  if (!is_whole_text(node.text) && is_integer(node, number) && std::abs(number) < kFits) {
+    out += fmt::format("n{};", static_cast<std::int64_t>(number));
+  } else if (is_whole_text(node.text)) {
+    out.append("n").append(node.text == "-0" ? "0" : node.text).append(";");
+  } else {
+    out += fmt::format("n{};", number);
+  }
+}
+
+void append(std::string& out, const TreeNode& node) {
+  switch (node.kind) {
+    case TreeKind::text:
+      out += 's';
+      append_text(out, node.text);
+      break;
+    case TreeKind::value:
+      if (const auto number = number_of(node)) {
+        append_number(out, node, *number);
+      } else {
+        out += node.text == "true" ? 't' : 'f';
+      }
+      break;
+    case TreeKind::null:
+      out += '0';
+      break;
+    case TreeKind::list:
+      out += '[';
+      for (const auto& [unused, value] : node.items)
+        append(out, *value);
+      out += ']';
+      break;
+    case TreeKind::map:
+      out += '{';
+      append_members(out, node);
+      out += '}';
+      break;
+  }
+}
+
+}  // namespace
+
+std::optional<double> number_of(const TreeNode& node) {
+  if (node.kind != TreeKind::value || node.text == "true" || node.text == "false") return std::nullopt;
+  double number = 0;
+  const char* const end = node.text.data() + node.text.size();
+  const auto [stopped, error] = std::from_chars(node.text.data(), end, number);
+  if (error == std::errc() && stopped == end && !std::isnan(number)) return number;
+  return special_number(node.text);
+}
+
+bool is_integer(const TreeNode& node, double number) {
+  return is_whole_text(node.text) || (std::isfinite(number) && std::trunc(number) == number);
+}
+
+std::string canonical(const TreeNode& node) {
+  std::string out;
+  append(out, node);
+  return out;
+}
+
+std::optional<std::string_view> key_name(const TreeNode& key) {
+  if (key.kind == TreeKind::list || key.kind == TreeKind::map) return std::nullopt;
+  return key.kind == TreeKind::null ? std::string_view("null") : std::string_view(key.text);
+}
+
+}  // namespace cc::schema

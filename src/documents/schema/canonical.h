@@ -1,0 +1,21 @@
+// Canonical texts of values. They are equal if JSON Schema treats the values as equal, such as 1 and 1.0, or objects
+// with another order.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "documents/keys/flat_tree.h"
+
+namespace cc::schema {
+
+// The number of a node; nullopt if it is not a number.
+std::optional<double> number_of(const TreeNode& node);
+bool is_integer(const TreeNode& node, double number);
+
+std::string canonical(const TreeNode& node);
+
+// The name of a key in an object; nullopt for a list or a map as key, which is possible in YAML.
+std::optional<std::string_view> key_name(const TreeNode& key);
+
+}  // namespace cc::schema

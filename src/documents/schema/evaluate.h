@@ -1,0 +1,32 @@
+// Validates a document against a schema. Internal to this folder.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "documents/keys/document_tree.h"
+#include "documents/schema/schema.h"
+#include "documents/schema/subschema.h"
+
+namespace cc::schema {
+
+struct Violation {
+  std::uint64_t place = 0;      // see TreeNode
+  std::string message;          // "server.port must be an integer, not "eighty""
+  std::uint8_t types = 0;       // allowed types; 0: the type is not the problem
+  bool is_wrong_value = false;  // another type or value would be valid
+  std::size_t depth = 0;        // levels below the root of the document
+};
+
+// Several documents in one file complement each other: each value is checked, and required keys can be in any of them.
+// `quotes_values`: messages can contain values of the document.
+//
+// Texts with `${…}` and encrypted texts satisfy every schema, because their values are unknown here.
+//
+// If the budget is used up, the result is a single violation with this reason.
+std::vector<Violation> evaluate(const Subschemas& schema, const DocumentTree& tree, bool quotes_values, Budget& budget);
+
+inline constexpr std::uint64_t kMostSteps = 10'000'000;  // takes about half a second
+
+}  // namespace cc::schema

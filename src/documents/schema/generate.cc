@@ -1,0 +1,182 @@
+#include "documents/schema/generate.h"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <memory>
+#include <vector>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "documents/keys/document_tree.h"
+#include "documents/schema/canonical.h"
+#include "documents/schema/describe.h"
+#include "documents/schema/readings.h"
+#include "documents/schema/schema.h"
+#include "documents/schema/subschema.h"
+
+namespace cc::schema {
+namespace {
+
+namespace json = boost::json;
+
+constexpr std::size_t kMostKeys = 5000;
+
+constexpr std::array<std::string_view, 7> kLogLevels{"OFF", "FATAL", "ERROR", "WARN", "INFO", "DEBUG", "TRACE"};
+
+// The common properties of the values at one place in all samples.
+struct Shape {
+  std::uint8_t types = 0;
+  std::size_t objects = 0;  // number of values that are objects
+  struct Member {
+    std::size_t count = 0;
+    std::unique_ptr<Shape> shape;
+  };
+  std::vector<std::string> names;  // in the order of the samples
+  std::map<std::string, Member, std::less<>> members;
+  std::unique_ptr<Shape> items;
+  bool only_upper_levels = true, only_lower_levels = true;  // all texts are log levels in upper or lower case
+};
+
+bool is_level(std::string_view text, bool upper) {
+  return std::ranges::any_of(kLogLevels, [&](std::string_view level) {
+    return upper ? text == level : equal_ignoring_case(text, level) && text[0] >= 'a';
+  });
+}
+
+class Proposal {
+ public:
+  void add(const DocumentTree& tree, Shape& into) {
+    only_texts_ = tree.only_texts;
+    for (const TreePtr& document : tree.documents)
+      add(*document, into);
+  }
+
+  bool is_too_large() const { return keys_ > kMostKeys; }
+
+  static json::object json_of(const Shape& shape, std::string_view name) {
+    json::object out;
+    json::array types;
+    for (const auto& [bit, type] : kTypes) {
+      if ((shape.types & bit) != 0 && (bit != kInteger || (shape.types & kNumber) == 0)) types.emplace_back(type);
+    }
+    if (types.size() == 1) {
+      out["type"] = types.front();
+    } else if (!types.empty()) {
+      out["type"] = std::move(types);
+    }
+    add_levels(shape, name, out);
+    if (shape.items && shape.items->types != 0) out["items"] = json_of(*shape.items, name);
+    if (shape.objects == 0) return out;
+    json::object properties;
+    json::array required;
+    for (const std::string& each : shape.names) {
+      const Shape::Member& member = shape.members.find(each)->second;
+      // logging.level.org.example: the name that describes the value can be that of a parent.
+      const bool says_more = each.contains("level") || !name.contains("level");
+      properties[each] = json_of(*member.shape, says_more ? std::string_view(each) : name);
+      if (member.count == shape.objects) required.emplace_back(each);
+    }
+    out["properties"] = std::move(properties);
+    if (!required.empty()) out["required"] = std::move(required);
+    return out;
+  }
+
+ private:
+  static constexpr std::array<std::pair<std::uint8_t, std::string_view>, 7> kTypes{{{kObject, "object"},
+                                                                                    {kArray, "array"},
+                                                                                    {kString, "string"},
+                                                                                    {kNumber, "number"},
+                                                                                    {kInteger, "integer"},
+                                                                                    {kBoolean, "boolean"},
+                                                                                    {kNull, "null"}}};
+
+  void add(const TreeNode& node, Shape& into) {
+    if (node.kind == TreeKind::text && is_unknown(node.text)) return;
+    if (only_texts_ && node.kind == TreeKind::text) {
+      const TreePtr meaning = plain_node(node.text);
+      const bool is_value = meaning->kind == TreeKind::value && meaning->text == node.text;
+      return add_scalar(is_value ? *meaning : node, into);
+    }
+    if (node.kind == TreeKind::list) {
+      into.types |= kArray;
+      if (!into.items) into.items = std::make_unique<Shape>();
+      for (const auto& [unused, item] : node.items)
+        add(*item, *into.items);
+    } else if (node.kind == TreeKind::map) {
+      add_object(node, into);
+    } else {
+      add_scalar(node, into);
+    }
+  }
+
+  static void add_scalar(const TreeNode& node, Shape& into) {
+    into.types |= types_of(node);
+    if (node.kind != TreeKind::text) return;
+    into.only_upper_levels = into.only_upper_levels && is_level(node.text, true);
+    into.only_lower_levels = into.only_lower_levels && is_level(node.text, false);
+  }
+
+  void add_object(const TreeNode& node, Shape& into) {
+    into.types |= kObject;
+    ++into.objects;
+    for (const auto& [key, value] : node.items) {
+      const auto name = key_name(*key);
+      if (!name || is_too_large()) continue;
+      const auto [member, is_new] = into.members.try_emplace(std::string(*name));
+      if (is_new) {
+        into.names.emplace_back(*name);
+        member->second.shape = std::make_unique<Shape>();
+        ++keys_;
+      }
+      ++member->second.count;
+      add(*value, *member->second.shape);
+    }
+  }
+
+  // Log levels are the only texts for which all possible values are known.
+  static void add_levels(const Shape& shape, std::string_view name, json::object& out) {
+    if (shape.types != kString || !name.contains("level") || (!shape.only_upper_levels && !shape.only_lower_levels))
+      return;
+    json::array levels;
+    for (const std::string_view level : kLogLevels) {
+      std::string text(level);
+      if (!shape.only_upper_levels) std::ranges::transform(text, text.begin(), lower);
+      levels.emplace_back(text);
+    }
+    out["enum"] = std::move(levels);
+  }
+
+  bool only_texts_ = false;
+  std::size_t keys_ = 0;
+};
+
+}  // namespace
+
+Result<std::string> propose(std::span<const Sample> samples) {
+  Shape shape;
+  Proposal proposal;
+  for (const Sample& sample : samples) {
+    for_each_reading(sample.format, sample.content, sample.readers, [&](const DocumentTree& tree) {
+      proposal.add(tree, shape);
+      return true;
+    });
+  }
+  if (shape.objects == 0) {
+    return fail(Code::invalid_argument, "these configs have no keys: use configs in YAML, JSON, TOML or properties");
+  }
+  json::object out{{"$schema", "https://json-schema.org/draft/2020-12/schema"}};
+  for (auto& member : Proposal::json_of(shape, ""))
+    out[member.key()] = std::move(member.value());
+  std::string text = json::serialize(out);
+  if (!proposal.is_too_large() && Schema::parse(text)) return text;
+  return fail(
+      Code::exhausted,
+      fmt::format(
+          "the configs are nested too deeply, or have too many keys for a schema, which can have {} with {} in total",
+          kMostKeys, format_size(kLargestSchema)));
+}
+
+}  // namespace cc::schema

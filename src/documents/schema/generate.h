@@ -1,0 +1,25 @@
+// Generates a schema from existing configs, as a starting point for users. It contains the types, the keys that all
+// configs have, and values only if no others are possible.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+#include "documents/lint/client_parser.h"
+#include "model/types.h"
+
+namespace cc::schema {
+
+struct Sample {
+  Format format = Format::yaml;
+  std::string_view content;       // passes check_format()
+  lint::ClientParsers readers{};  // as for Schema::check()
+};
+
+// Returns the schema as JSON. It contains keys and types, but no values of the samples. Returns exhausted if
+// Schema::parse() would refuse it, and invalid_argument if no sample is an object.
+Result<std::string> propose(std::span<const Sample> samples);
+
+}  // namespace cc::schema

@@ -1,0 +1,71 @@
+#include "documents/schema/generate.h"
+
+#include <vector>
+
+#include <gtest/gtest.h>
+
+#include "documents/schema/schema.h"
+
+namespace cc::schema {
+namespace {
+
+constexpr std::string_view kBegin = R"({"$schema":"https://json-schema.org/draft/2020-12/schema",)";
+
+std::string proposed(const std::vector<Sample>& samples) {
+  const auto text = propose(samples);
+  if (!text) return text.error().message;
+  const auto schema = Schema::parse(*text);
+  EXPECT_TRUE(schema) << *text;
+  for (const Sample& sample : samples)
+    EXPECT_TRUE(schema->check(sample.format, sample.content).empty()) << "each sample satisfies what is made of it";
+  EXPECT_TRUE(text->starts_with(kBegin));
+  return text->substr(std::min(kBegin.size(), text->size()));
+}
+
+TEST(Propose, DerivesTypesAndRequiredKeys) {
+  EXPECT_EQ(
+      proposed({{Format::yaml, "port: 80\nhost: a\nratio: 1\n"},
+                {Format::json, R"({"port": 90, "ratio": 0.5, "on": true})"}}),
+      R"("type":"object","properties":{"port":{"type":"integer"},"host":{"type":"string"},"ratio":{"type":"number"},)"
+      R"("on":{"type":"boolean"}},"required":["port","ratio"]})");
+}
+
+TEST(Propose, CombinesTheItemsOfAList) {
+  EXPECT_EQ(proposed({{Format::yaml, "users: [{name: a, age: 1}, {name: b}]\n"}}),
+            R"("type":"object","properties":{"users":{"type":"array","items":{"type":"object","properties":{)"
+            R"("name":{"type":"string"},"age":{"type":"integer"}},"required":["name"]}}},"required":["users"]})");
+}
+
+TEST(Propose, ReadsPropertiesLikeSpring) {
+  EXPECT_EQ(proposed({{Format::properties, "a.port=80\na.name=x\n"}}),
+            R"("type":"object","properties":{"a":{"type":"object","properties":{"port":{"type":"integer"},)"
+            R"("name":{"type":"string"}},"required":["port","name"]}},"required":["a"]})");
+}
+
+// For other texts, the possible values are unknown.
+TEST(Propose, EnumeratesOnlyLogLevels) {
+  EXPECT_EQ(
+      proposed({{Format::yaml, "level: INFO\nmode: fast\n"}}),
+      R"("type":"object","properties":{"level":{"type":"string","enum":["OFF","FATAL","ERROR","WARN","INFO","DEBUG",)"
+      R"("TRACE"]},"mode":{"type":"string"}},"required":["level","mode"]})");
+}
+
+TEST(Propose, GivesPlaceholdersNoType) {
+  EXPECT_EQ(proposed({{Format::yaml, "port: ${PORT}\n"}}),
+            R"("type":"object","properties":{"port":{}},"required":["port"]})");
+}
+
+TEST(Propose, RejectsDeeplyNestedConfigs) {
+  std::string content = "1";
+  for (int i = 0; i < 90; ++i)
+    content = "{\"a\":" + content + "}";
+  EXPECT_EQ(propose(std::vector<Sample>{{Format::json, content}}).error().code, Code::exhausted);
+}
+
+TEST(Propose, RejectsConfigsWithoutKeys) {
+  EXPECT_EQ(propose(std::vector<Sample>{{Format::yaml, "[1]"}}).error().code, Code::invalid_argument);
+  EXPECT_EQ(propose(std::vector<Sample>{}).error().code, Code::invalid_argument);
+}
+
+}  // namespace
+}  // namespace cc::schema

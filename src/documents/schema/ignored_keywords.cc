@@ -1,0 +1,72 @@
+#include "documents/schema/ignored_keywords.h"
+
+#include <algorithm>
+#include <cstddef>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/text/text.h"
+#include "documents/keys/document_tree.h"
+#include "documents/lint/check.h"
+
+namespace cc::schema {
+namespace {
+
+constexpr std::size_t kMostWarnings = 20;
+
+// Others, such as description, default and definitions, are useful next to $ref.
+constexpr std::string_view kRestricting =
+    "type enum const minimum maximum exclusiveMinimum exclusiveMaximum multipleOf minLength maxLength pattern items "
+    "additionalItems contains minItems maxItems uniqueItems properties patternProperties additionalProperties "
+    "propertyNames minProperties maxProperties required dependencies allOf anyOf oneOf not if";
+
+// The text of a member; empty if there is none, or if it is no text.
+std::string_view member_text_of(const TreeNode& object, std::string_view name) {
+  for (const auto& [key, value] : object.items) {
+    if (key != nullptr && key->text == name && value->kind == TreeKind::text) return value->text;
+  }
+  return {};
+}
+
+void find_ignored(const TreeNode& node, std::vector<lint::Problem>& problems) {
+  if (!member_text_of(node, "$ref").empty()) {
+    const std::vector<std::string_view> restricting = split(kRestricting, ' ');
+    std::vector<std::string_view> ignored;
+    std::size_t first = 0;
+    for (const auto& [key, value] : node.items) {
+      if (std::ranges::find(restricting, key->text) == restricting.end()) continue;
+      if (ignored.empty()) first = key->place;
+      ignored.push_back(key->text);
+    }
+    if (!ignored.empty()) {
+      problems.push_back({.code = kIgnoredKeywords,
+                          .offset = first,
+                          .message = fmt::format("up to draft 7, JSON Schema ignores keywords beside $ref: {}",
+                                                 fmt::join(ignored, ", ")),
+                          .write = "put the $ref into allOf"});
+    }
+  }
+  for (const auto& [key, value] : node.items)
+    find_ignored(*value, problems);
+}
+
+}  // namespace
+
+std::vector<lint::Problem> ignored_keywords(std::string_view schema) {
+  std::vector<lint::Problem> problems;
+  const DocumentTree tree = read_tree(Format::json, schema);
+  // Only these drafts have such a name, and a schema without $schema is of the latest draft.
+  if (tree.documents.empty() || !member_text_of(*tree.documents.front(), "$schema").contains("json-schema.org/draft-0"))
+    return problems;
+  find_ignored(*tree.documents.front(), problems);
+  std::ranges::sort(problems, {}, &lint::Problem::offset);
+  if (problems.size() > kMostWarnings) problems.resize(kMostWarnings);
+  const std::size_t mark = schema.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0;
+  lint::find_lines(schema.substr(mark), problems);
+  for (lint::Problem& problem : problems)
+    problem.offset += mark;
+  return problems;
+}
+
+}  // namespace cc::schema

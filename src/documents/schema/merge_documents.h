@@ -1,0 +1,14 @@
+// Merges several YAML documents in one file. Internal to this folder.
+#pragma once
+
+#include <span>
+
+#include "documents/keys/flat_tree.h"
+
+namespace cc::schema {
+
+// Merges documents that complement each other: maps are merged, and for other values the last one is used.
+// requires: `all` is not empty
+TreePtr merged(std::span<const TreePtr> all);
+
+}  // namespace cc::schema

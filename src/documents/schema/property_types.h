@@ -1,0 +1,14 @@
+// The types that a text can have in a properties file, where every value is a text. Internal to this folder.
+#pragma once
+
+#include <vector>
+
+#include "documents/keys/flat_tree.h"
+
+namespace cc::schema {
+
+// The possible typed values of a text: first the type that it looks like, then the types to which Spring Boot can
+// convert it.
+std::vector<TreeNode> possible_types(const TreeNode& text);
+
+}  // namespace cc::schema

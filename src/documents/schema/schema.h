@@ -1,0 +1,70 @@
+// Validates configs in YAML, JSON, TOML and properties against JSON Schema.
+//
+// It supports the drafts 4, 6, 7, 2019-09 and 2020-12, except unevaluatedProperties, unevaluatedItems and $dynamicRef.
+// `format` is not checked, as in the default of the standard. References must stay within the document; nothing is
+// fetched.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/async/deadline.h"
+#include "base/result.h"
+#include "documents/lint/client_parser.h"
+#include "documents/lint/problem.h"
+#include "model/types.h"
+
+namespace cc::schema {
+
+struct Subschema;
+
+// The code of problems that are violations of a schema.
+inline constexpr std::string_view kSchema = "schema";
+
+inline constexpr std::size_t kLargestSchema = 256 * 1024;  // bytes
+
+// Whether a format supports schemas. Configs in other formats satisfy every schema.
+bool has_schema(Format format) noexcept;
+
+// The work that has been done for one config. All checks with the same budget together take about half a second at
+// most, and end at the deadline. Then they report that the config takes too long to be checked.
+struct Budget {
+  Deadline until{};
+  std::uint64_t steps = 0;
+  std::uint64_t compared = 0;  // pairs of characters, for suggestions
+};
+
+class Schema {
+ public:
+  // Returns invalid_argument if the schema is invalid or uses unsupported keywords, and exhausted if it is too large.
+  static Result<Schema> parse(std::string_view text);
+
+  // Returns at most 100 errors in the order of the text. `quotes_values`: messages can contain values of the content.
+  // YAML must be valid as each of `readers` reads it; without a reader of YAML, as Spring Boot does.
+  // Takes at most half a second. requires: `content` passes check_format()
+  std::vector<lint::Problem> check(Format format, std::string_view content, bool quotes_values = true,
+                                   const lint::ClientParsers& readers = {}) const;
+
+  // The same for several schemas, with one budget. Ignores texts that parse() refuses: a newer version has saved them.
+  static std::vector<lint::Problem> check_all(std::span<const std::string_view> texts, Format format,
+                                              std::string_view content, bool quotes_values, Budget& budget,
+                                              const lint::ClientParsers& readers = {});
+
+ private:
+  explicit Schema(std::deque<Subschema> all);
+  std::shared_ptr<const std::deque<Subschema>> all_;
+};
+
+// Merges two lists of problems that are in the order of the text.
+void add_problems(std::vector<lint::Problem>& to, std::vector<lint::Problem> more);
+
+// Combines schemas into one that requires all of them. requires: `texts` pass Schema::parse()
+std::string combine(std::span<const std::string_view> texts);
+
+}  // namespace cc::schema

@@ -1,0 +1,69 @@
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "documents/schema/schema_test.h"
+
+namespace cc::schema {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+TEST(Schema, StopsAfterALimitOfSteps) {
+  std::string schema = R"({"$ref": "#/$defs/s0", "$defs": {)";
+  for (int i = 0; i < 40; ++i)
+    schema +=
+        fmt::format(R"("s{0}": {{"allOf": [{{"$ref": "#/$defs/s{1}"}}, {{"$ref": "#/$defs/s{1}"}}]}}, )", i, i + 1);
+  schema += R"("s40": {"type": "object"}}})";
+  EXPECT_THAT(problems(schema, "a: 1\n"), ElementsAre(HasSubstr("takes too long to be checked")));
+}
+
+TEST(Schema, HasOneBudgetForAllSchemasOfAConfig) {
+  // About two million steps: a fifth of the budget.
+  std::string text = R"({"$ref": "#/$defs/s0", "$defs": {)";
+  for (int i = 0; i < 19; ++i)
+    text += fmt::format(R"("s{0}": {{"allOf": [{{"$ref": "#/$defs/s{1}"}}, {{"$ref": "#/$defs/s{1}"}}]}}, )", i, i + 1);
+  text += R"("s19": {"type": "object"}}})";
+  const std::vector<std::string_view> one(1, text), many(1000, text);
+  Budget for_one, for_many;
+  EXPECT_TRUE(Schema::check_all(one, Format::json, "{}", true, for_one).empty());
+  const auto found = Schema::check_all(many, Format::json, "{}", true, for_many);
+  ASSERT_EQ(found.size(), 1u);
+  EXPECT_THAT(found[0].message, HasSubstr("takes too long to be checked"));
+}
+
+// Comparing a long unknown key with all known ones would take minutes.
+TEST(Schema, SuggestsNamesInLimitedTime) {
+  std::string schema = R"({"additionalProperties": false, "properties": {)";
+  for (int i = 0; i < 900; ++i)
+    schema += fmt::format(R"("{}{}": {{}}, )", std::string(200, 'p'), i);
+  schema += R"("port": {}}})";
+  EXPECT_THAT(problems(schema, R"({"prot": 1})", Format::json), ElementsAre(HasSubstr("did you mean \"port\"?")));
+  const std::string name(1'000'000, 'x');
+  EXPECT_EQ(problems(schema, "{\"" + name + "\": 1}", Format::json).size(), 1);
+}
+
+// Each message contains a path of 9 KB. Writing all of them would take many seconds.
+TEST(Schema, DescribesProblemsInLimitedTime) {
+  std::string content = "1";
+  for (int i = 0; i < 300'000; ++i)
+    content += ",1";
+  content = "[" + content + "]";
+  for (int i = 0; i < 90; ++i)
+    content.insert(0, "{\"" + std::string(100, 'k') + "\":").push_back('}');
+  constexpr std::string_view kTexts = R"({"additionalProperties": {"$ref": "#"}, "items": {"type": "string"}})";
+  EXPECT_EQ(problems(kTexts, content, Format::json).size(), 100);
+  constexpr std::string_view kEither = R"({"additionalProperties": {"$ref": "#"},
+      "items": {"anyOf": [{"type": "string"}, {"type": "integer"}]}})";
+  EXPECT_THAT(problems(kEither, content, Format::json), ElementsAre(HasSubstr("takes too long to be checked")));
+  EXPECT_THAT(problems(kEither, R"({"a": [1, "b"]})", Format::json), IsEmpty());
+}
+
+}  // namespace
+}  // namespace cc::schema

@@ -1,0 +1,258 @@
+#include "documents/schema/schema.h"
+
+#include <string>
+#include <vector>
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "documents/schema/schema_test.h"
+
+namespace cc::schema {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+std::string refusal(std::string_view schema) {
+  const auto parsed = Schema::parse(schema);
+  EXPECT_FALSE(parsed);
+  return parsed ? "" : parsed.error().message;
+}
+
+constexpr std::string_view kServer = R"({
+  "type": "object",
+  "properties": {
+    "server": {
+      "type": "object",
+      "properties": {
+        "port": {"type": "integer", "minimum": 1, "maximum": 65535},
+        "hosts": {"type": "array", "items": {"type": "string", "pattern": "^[a-z]+$"}, "minItems": 1},
+        "tls": {"type": "boolean"}
+      },
+      "required": ["port"],
+      "additionalProperties": false
+    }
+  },
+  "required": ["server"]
+})";
+
+TEST(Schema, ReportsEachProblemWithPositionAndRequirement) {
+  EXPECT_THAT(problems(kServer, "server:\n  port: eighty\n  hosts: [a, B1]\n  tls: 1\n  prot: 1\n"),
+              ElementsAre("2:9: server.port must be an integer, not \"eighty\"",
+                          "3:14: server.hosts[1] must match the pattern ^[a-z]+$, not \"B1\"",
+                          "4:8: server.tls must be true or false, not 1",
+                          "5:3: server.prot is not known; did you mean \"port\"?"));
+  EXPECT_THAT(
+      problems(kServer, "server:\n  port: 0\n  hosts: []\n"),
+      ElementsAre("2:9: server.port must be at least 1, not 0", "3:3: server.hosts must have at least 1 item, not 0"));
+  EXPECT_THAT(problems(kServer, "other: 1\nserver:\n  tls: true\n"), ElementsAre("2:1: server.port is missing"));
+  EXPECT_THAT(problems(kServer, "other: 1\n"), ElementsAre("1:1: server is missing"));
+  EXPECT_THAT(problems(kServer, "server:\n  port: 80\n"), IsEmpty());
+}
+
+TEST(Schema, AppliesEquallyToEachFormat) {
+  EXPECT_THAT(problems(kServer, R"({"server": {"port": "80"}})", Format::json),
+              ElementsAre("1:21: server.port must be an integer, not \"80\""));
+  EXPECT_THAT(problems(kServer, "\xEF\xBB\xBF{\"server\":\n{\"port\": 1.5}}", Format::json),
+              ElementsAre("2:10: server.port must be an integer, not 1.5"));
+  EXPECT_THAT(problems(kServer, "[server]\nport = \"80\"\n", Format::toml),
+              ElementsAre("2:8: server.port must be an integer, not \"80\""));
+  EXPECT_THAT(problems(kServer, "# one\nserver.port=eighty\n", Format::properties),
+              ElementsAre("2:1: server.port must be an integer, not \"eighty\""));
+}
+
+TEST(Schema, DoesNotApplyToTextAndXml) {
+  EXPECT_THAT(problems(kServer, "anything", Format::text), IsEmpty());
+  EXPECT_THAT(problems(kServer, "<a/>", Format::xml), IsEmpty());
+}
+
+TEST(Schema, ReportsMissingKeysInAnEmptyDocument) {
+  EXPECT_THAT(problems(kServer, ""), ElementsAre("1:1: server is missing"));
+  EXPECT_THAT(problems(R"({"type": "object"})", ""), IsEmpty());
+}
+
+TEST(Schema, ConvertsPropertiesToTheRequiredType) {
+  EXPECT_THAT(problems(kServer, "server.port=80\nserver.hosts=a,b\nserver.tls=on\n", Format::properties), IsEmpty());
+  EXPECT_THAT(problems(kServer, "server.port=80\nserver.hosts[0]=a\n", Format::properties), IsEmpty());
+  EXPECT_THAT(problems(kServer, "server.port=0\n", Format::properties),
+              ElementsAre("1:1: server.port must be at least 1, not 0"));
+  constexpr std::string_view kCode = R"({"properties": {"code": {"type": "string", "maxLength": 3}}})";
+  EXPECT_THAT(problems(kCode, "code=123\n", Format::properties), IsEmpty());
+  EXPECT_THAT(problems(kCode, "code=1234\n", Format::properties),
+              ElementsAre("1:1: code must have at most 3 characters, not 4"));
+  EXPECT_THAT(problems(R"({"properties": {"n": {"enum": [1, "a"]}}})", "n=1\n", Format::properties), IsEmpty());
+  EXPECT_THAT(problems(R"({"properties": {"n": {"minLength": 5}}})", "n=abc\n", Format::properties),
+              ElementsAre("1:1: n must have at least 5 characters, not 3"));
+  EXPECT_THAT(problems(R"({"not": {"properties": {"n": {"type": "integer"}}}})", "n=x\n", Format::properties),
+              IsEmpty());
+}
+
+TEST(Schema, AcceptsDotsInKeysOfAMapInProperties) {
+  constexpr std::string_view kLevels =
+      R"({"properties": {"level": {"additionalProperties": {"enum": ["info", "debug"]}}}})";
+  EXPECT_THAT(problems(kLevels, "level.org.example=info\nlevel.root=debug\n", Format::properties), IsEmpty());
+  EXPECT_THAT(problems(kLevels, "level.org.example=loud\n", Format::properties),
+              ElementsAre("1:1: level.org.example must be one of \"info\", \"debug\", not \"loud\""));
+}
+
+TEST(Schema, IgnoresPlaceholders) {
+  EXPECT_THAT(problems(kServer, "server:\n  port: ${PORT:8080}\n"), IsEmpty());
+  EXPECT_THAT(problems(kServer, "server.port=${PORT}\n", Format::properties), IsEmpty());
+  EXPECT_THAT(problems(R"({"not": {"properties": {"a": {"const": 1}}, "required": ["a"]}})", "a: ${A}\n"), IsEmpty());
+  EXPECT_THAT(problems(R"({"properties": {"key": {"minLength": 200}}})", "key: SEALED(AAAA)\n"), IsEmpty());
+}
+
+TEST(Schema, AppliesNoBranchIfAPlaceholderDecidesTheCondition) {
+  constexpr std::string_view kTls = R"({"if": {"properties": {"tls": {"const": true}}, "required": ["tls", "port"]},
+                                        "then": {"required": ["cert"]}, "else": {"required": ["plain"]}})";
+  EXPECT_THAT(problems(kTls, "port: 1\ntls: ${TLS:false}\n"), IsEmpty());
+  EXPECT_THAT(problems(kTls, "port: ${PORT}\ntls: true\n"), ElementsAre("1:1: cert is missing"));
+  EXPECT_THAT(problems(kTls, "tls: ${TLS:false}\n"), ElementsAre("1:1: plain is missing")) << "false without a port";
+}
+
+TEST(Schema, IgnoresPlaceholdersInListsThatAreComparedOrCounted) {
+  constexpr std::string_view kOneLeader = R"({"contains": {"const": "leader"}, "maxContains": 1})";
+  EXPECT_THAT(problems(kOneLeader, "- leader\n- ${ROLE}\n"), IsEmpty());
+  EXPECT_THAT(problems(kOneLeader, "- ${ROLE}\n"), IsEmpty());
+  EXPECT_EQ(problems(kOneLeader, "- leader\n- ${ROLE}\n- leader\n").size(), 1);
+  EXPECT_THAT(problems(R"({"const": [1, 2]})", "- 1\n- ${B}\n"), IsEmpty());
+  EXPECT_EQ(problems(R"({"enum": [1, 2]})", "- ${B}\n").size(), 1) << "a list is no number";
+}
+
+TEST(Schema, AcceptsNamedGroupsInPatterns) {
+  constexpr std::string_view kVersion = R"x({"pattern": "^(?<major>[0-9]+)[.](?<$minor>[0-9]+)[(?<a>]?$"})x";
+  EXPECT_THAT(problems(kVersion, "'1.2'"), IsEmpty());
+  EXPECT_THAT(problems(kVersion, "1.2a"), IsEmpty()) << "between brackets it is no group";
+  EXPECT_EQ(problems(kVersion, "one").size(), 1);
+  for (const char* schema : {R"x({"pattern": "(?<=a>)b"})x", R"x({"pattern": "(?<a>b)\\k<a>"})x"})
+    EXPECT_FALSE(Schema::parse(schema)) << schema;
+}
+
+TEST(Schema, ReadsYamlAsEachReaderOfTheApplication) {
+  const auto read_by = [](std::initializer_list<std::string_view> names, std::string_view content) {
+    lint::ClientParsers readers;
+    for (const std::string_view name : names)
+      readers.push_back(*lint::client_parser(name));
+    return problems(R"({"properties": {"on": {"type": "string"}, "mode": {"const": 644}, "tls": {"type": "boolean"}},
+                        "additionalProperties": false})",
+                    content, Format::yaml, true, readers);
+  };
+  EXPECT_THAT(read_by({"js-yaml"}, "on: off\nmode: 0644\ntls: true\n"), IsEmpty());
+  EXPECT_THAT(read_by({"js-yaml"}, "on: 2026-12-24\n"), IsEmpty());
+  EXPECT_EQ(read_by({"js-yaml"}, "tls: off\n").size(), 1);
+  EXPECT_THAT(read_by({"go-yaml@2"}, "tls: y\n"), IsEmpty());
+  EXPECT_THAT(read_by({"js-yaml", "pyyaml"}, "mode: 0644\n"), ElementsAre("1:7: mode must be 644, not 420"));
+  EXPECT_THAT(read_by({}, "tls: off\n"), IsEmpty());
+  EXPECT_THAT(read_by({"jackson"}, "tls: off\n"), IsEmpty()) << "it reads no YAML";
+}
+
+TEST(Schema, DoesNotQuoteValuesOfSecretConfigs) {
+  const std::string_view content = "server:\n  port: secret\n  hosts: [SECRET]\n";
+  for (const std::string& problem : problems(kServer, content, Format::yaml, false)) {
+    EXPECT_THAT(problem, testing::Not(HasSubstr("secret")));
+    EXPECT_THAT(problem, testing::Not(HasSubstr("SECRET")));
+  }
+  EXPECT_THAT(problems(R"({"properties": {"a": {"minLength": 9}}})", "a: secret\n", Format::yaml, false),
+              ElementsAre("1:4: a must have at least 9 characters"));
+}
+
+TEST(Schema, CombinesTheDocumentsOfAFile) {
+  EXPECT_THAT(problems(kServer, "server:\n  tls: true\n---\nserver:\n  port: 80\n"), IsEmpty());
+  EXPECT_THAT(problems(kServer, "server:\n  port: eighty\n---\nserver:\n  port: 80\n"),
+              ElementsAre("2:9: server.port must be an integer, not \"eighty\""));
+  EXPECT_THAT(problems(kServer, "server:\n  tls: true\n---\nserver:\n  tls: false\n"),
+              ElementsAre("1:1: server.port is missing"));
+}
+
+TEST(Schema, ReportsTheErrorsOfTheClosestAlternative) {
+  constexpr std::string_view kPort = R"({"properties": {"port": {"anyOf": [{"type": "integer"}, {"type": "null"}]}}})";
+  EXPECT_THAT(problems(kPort, "port: x\n"), ElementsAre("1:7: port must be an integer or null, not \"x\""));
+  constexpr std::string_view kStore = R"({"properties": {"store": {"oneOf": [
+      {"type": "string"},
+      {"type": "object", "required": ["url"], "properties": {"url": {"type": "string"}}}]}}})";
+  EXPECT_THAT(problems(kStore, "store:\n  url: 5\n"), ElementsAre("2:8: store.url must be a string, not 5"));
+  constexpr std::string_view kOne = R"({"oneOf": [{"required": ["a"]}, {"required": ["b"]}]})";
+  EXPECT_THAT(
+      problems(kOne, "a: 1\nb: 2\n"),
+      ElementsAre(
+          "1:1: the document matches 2 of the alternatives under oneOf in its schema, but must match exactly one"));
+}
+
+TEST(Schema, ResolvesOnlyReferencesWithinTheDocument) {
+  constexpr std::string_view kTree = R"({"$defs": {"node": {"type": "object", "properties": {
+      "children": {"type": "array", "items": {"$ref": "#/$defs/node"}}, "name": {"type": "string"}}}},
+      "$ref": "#/$defs/node"})";
+  EXPECT_THAT(problems(kTree, "children: [{children: [{name: 1}]}]\n"),
+              ElementsAre("1:31: children[0].children[0].name must be a string, not 1"));
+  EXPECT_EQ(refusal(R"({"properties": {"a": {"$ref": "https://example.com/a.json"}}})"),
+            "at /properties/a: refers to \"https://example.com/a.json\", which is not in this document. Nothing is "
+            "fetched: copy it into $defs");
+  EXPECT_EQ(refusal(R"({"$ref": "#/definitions/none"})"), "refers to \"#/definitions/none\", which does not exist");
+}
+
+TEST(Schema, RejectsInvalidSchemas) {
+  EXPECT_THAT(refusal("{\"type\": \"object\",}"), HasSubstr("line 1, column 19"));
+  EXPECT_THAT(refusal(R"({"properties": {"a": {"type": "int"}}})"),
+              HasSubstr("at /properties/a: type must be null, boolean"));
+  EXPECT_EQ(refusal(R"({"required": true})"), "required must be a list of names");
+  EXPECT_EQ(refusal("[]"), "a schema is an object, true or false");
+  EXPECT_THAT(refusal(R"({"$schema": "http://json-schema.org/draft-03/schema#"})"),
+              HasSubstr("known are the drafts 4, 6, 7"));
+  EXPECT_EQ(refusal(R"({"unevaluatedProperties": false})"),
+            "unevaluatedProperties is not supported; use additionalProperties");
+  EXPECT_THAT(refusal(R"x({"pattern": "^(?!x)"})x"),
+              HasSubstr("Look-ahead, look-behind and back references are not supported"));
+}
+
+// --- hostile schemas and documents ---
+
+TEST(Schema, RejectsInfiniteRecursion) {
+  EXPECT_THAT(refusal(R"({"$ref": "#"})"), HasSubstr("has no end"));
+  EXPECT_THAT(refusal(R"({"$defs": {"a": {"allOf": [{"$ref": "#/$defs/b"}]}, "b": {"not": {"$ref": "#/$defs/a"}}},
+                          "properties": {"x": {"$ref": "#/$defs/a"}}})"),
+              HasSubstr("has no end"));
+  std::string chain = R"({"$ref": "#/$defs/s0", "$defs": {)";
+  for (int i = 0; i < 4000; ++i)
+    chain += fmt::format(R"("s{}": {{"$ref": "#/$defs/s{}"}}, )", i, i + 1);
+  EXPECT_THAT(refusal(chain + R"("s4000": {}}})"), HasSubstr("has no end"));
+}
+
+TEST(Schema, MatchesPatternsInLinearTime) {
+  const std::string schema = R"({"properties": {"a": {"pattern": "^(a+)+$"}}})";
+  EXPECT_EQ(problems(schema, "a: " + std::string(500'000, 'a') + "!\n").size(), 1);
+  EXPECT_THAT(refusal(R"({"pattern": "((a{1,100}){1,100}){1,100}"})"), HasSubstr("cannot be used"));
+}
+
+// Each schema refers twice to the next one, so the number of steps grows exponentially.
+TEST(Schema, HandlesDeepDocumentsAndSchemas) {
+  constexpr std::string_view kDeep =
+      R"({"$defs": {"n": {"allOf": [{"anyOf": [{"oneOf": [{"additionalProperties": {"$ref": "#/$defs/n"},
+      "items": {"$ref": "#/$defs/n"}}]}]}]}}, "$ref": "#/$defs/n"})";
+  const std::string content = std::string(99, '[') + std::string(99, ']');
+  EXPECT_THAT(problems(kDeep, content), ElementsAre(HasSubstr("nested too deeply")));
+  constexpr std::string_view kUsual = R"({"items": {"$ref": "#"}, "type": "array"})";
+  EXPECT_THAT(problems(kUsual, content), IsEmpty());
+}
+
+TEST(Schema, LimitsTheSize) {
+  EXPECT_EQ(Schema::parse(std::string(kLargestSchema + 1, ' ')).error().code, Code::exhausted);
+  std::string many = R"({"properties": {)";
+  for (int i = 0; i < 6000; ++i)
+    many += fmt::format(R"("p{}": {{}}, )", i);
+  EXPECT_EQ(Schema::parse(many + R"("last": {}}})").error().code, Code::exhausted);
+}
+
+TEST(Schema, CombinesSeveralSchemas) {
+  const std::vector<std::string_view> texts{
+      R"({"$defs": {"n": {"type": "integer"}}, "properties": {"a": {"$ref": "#/$defs/n"}}})", R"({"required": ["b"]})"};
+  EXPECT_THAT(problems(combine(texts), "a: x\n"),
+              ElementsAre("1:1: b is missing", "1:4: a must be an integer, not \"x\""));
+  EXPECT_EQ(combine({}), "{}");
+  EXPECT_EQ(combine(std::span(texts).first(1)), texts[0]);
+}
+
+}  // namespace
+}  // namespace cc::schema

@@ -1,0 +1,31 @@
+// For the tests of schemas: the result of a check as strings.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include "documents/schema/schema.h"
+
+namespace cc::schema {
+
+// "line:column: message" of each problem.
+inline std::vector<std::string> problems(std::string_view schema, std::string_view content,
+                                         Format format = Format::yaml, bool quotes_values = true,
+                                         const lint::ClientParsers& readers = {}) {
+  const auto parsed = Schema::parse(schema);
+  EXPECT_TRUE(parsed) << parsed.error().message;
+  std::vector<std::string> out;
+  if (!parsed) return out;
+  for (const lint::Problem& problem : parsed->check(format, content, quotes_values, readers)) {
+    EXPECT_EQ(problem.severity, lint::Severity::error);
+    EXPECT_EQ(problem.code, kSchema);
+    out.push_back(fmt::format("{}:{}: {}", problem.line, problem.column, problem.message));
+  }
+  return out;
+}
+
+}  // namespace cc::schema

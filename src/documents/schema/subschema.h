@@ -1,0 +1,67 @@
+// A compiled schema within a document of JSON Schema. Internal to this folder.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "documents/schema/pattern.h"
+
+namespace cc::schema {
+
+// Bits of Subschema::types.
+enum Type : std::uint8_t {
+  kNull = 1,
+  kBoolean = 2,
+  kInteger = 4,
+  kNumber = 8,
+  kString = 16,
+  kArray = 32,
+  kObject = 64,
+};
+
+struct Subschema {
+  using Ptr = const Subschema*;
+  using Size = std::optional<std::uint64_t>;
+
+  bool never = false;                                       // the schema `false`
+  std::uint8_t types = 0;                                   // allowed types; 0: any
+  bool has_values = false;                                  // the value must be one of `values`
+  std::vector<std::pair<std::string, std::string>> values;  // canonical(), and the text in the schema
+
+  std::optional<double> minimum, above, maximum, below, multiple_of;
+  Size min_length, max_length, min_items, max_items, min_properties, max_properties, min_contains, max_contains;
+  std::optional<Pattern> pattern;
+  bool unique_items = false;
+
+  std::vector<Ptr> first_items;  // prefixItems
+  Ptr items = nullptr;           // those after `first_items`
+  Ptr contains = nullptr;
+
+  std::map<std::string, Ptr, std::less<>> properties;
+  std::vector<std::pair<Pattern, Ptr>> pattern_properties;
+  Ptr additional = nullptr;
+  Ptr property_names = nullptr;
+  std::vector<std::string> required;
+  std::vector<std::pair<std::string, std::vector<std::string>>> dependent_required;
+  std::vector<std::pair<std::string, Ptr>> dependent_schemas;
+
+  Ptr ref = nullptr;
+  std::vector<Ptr> all_of, any_of, one_of;
+  Ptr must_not = nullptr;
+  Ptr condition = nullptr, then_schema = nullptr, else_schema = nullptr;
+};
+
+// A deque, because the addresses of its elements are stable. The first one is the whole document.
+using Subschemas = std::deque<Subschema>;
+
+// Compiles a JSON text. Returns invalid_argument if it is not a valid schema, has external references, or uses
+// unsupported keywords, and exhausted if it is too large.
+Result<Subschemas> compile(std::string_view text);
+
+}  // namespace cc::schema

@@ -1,0 +1,94 @@
+#include "net/grpc/message.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace cc::grpc {
+namespace {
+
+constexpr std::size_t kPrefix = 5;
+constexpr std::size_t kMostOfText = 1000;
+constexpr std::size_t kSurelyComes = 64u << 10;  // bytes; then memory for the whole message is allocated
+
+}  // namespace
+
+Status status_of(Code code) {
+  switch (code) {
+    case Code::invalid_argument:
+      return Status::invalid_argument;
+    case Code::not_found:
+      return Status::not_found;
+    case Code::already_exists:
+      return Status::already_exists;
+    case Code::conflict:
+      return Status::aborted;
+    case Code::unauthenticated:
+      return Status::unauthenticated;
+    case Code::permission_denied:
+      return Status::permission_denied;
+    case Code::unavailable:
+      return Status::unavailable;
+    case Code::timeout:
+      return Status::deadline_exceeded;
+    case Code::exhausted:
+      return Status::resource_exhausted;
+    case Code::corruption:
+      return Status::data_loss;
+    case Code::internal:
+      return Status::internal;
+  }
+  return Status::internal;
+}
+
+std::string percent_encoded(std::string_view text) {
+  constexpr std::string_view kDigits = "0123456789ABCDEF";
+  std::size_t end = std::min(text.size(), kMostOfText);
+  while (end > 0 && end < text.size() && (static_cast<unsigned char>(text[end]) & 0xc0u) == 0x80)
+    --end;  // do not cut within a character
+  std::string out;
+  for (const char c : text.substr(0, end)) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (byte >= 0x20 && byte < 0x7f && c != '%') {
+      out += c;
+    } else {
+      out += {'%', kDigits[byte >> 4u], kDigits[byte & 15u]};
+    }
+  }
+  return out;
+}
+
+std::string framed(std::string_view message) {
+  const auto size = static_cast<std::uint32_t>(message.size());
+  const std::array<char, kPrefix> prefix{0, static_cast<char>(size >> 24u), static_cast<char>(size >> 16u),
+                                         static_cast<char>(size >> 8u), static_cast<char>(size)};
+  std::string out;
+  out.reserve(prefix.size() + message.size());
+  return out.append(prefix.data(), prefix.size()).append(message);
+}
+
+MessageReader::Progress MessageReader::take(std::string_view& data, std::size_t most) {
+  while (prefix_size_ < kPrefix) {
+    if (data.empty()) return Progress::partial;
+    prefix_[prefix_size_++] = static_cast<unsigned char>(data.front());
+    data.remove_prefix(1);
+    if (prefix_size_ < kPrefix) continue;
+    for (std::size_t i = 1; i < kPrefix; ++i)
+      announced_ = announced_ << 8u | prefix_[i];
+  }
+  if (prefix_[0] == 1) return Progress::compressed;
+  if (prefix_[0] != 0) return Progress::malformed;
+  if (announced_ > most) return Progress::too_large;
+  const std::size_t size = std::min(data.size(), announced_ - message_.size());
+  if (message_.size() + size > kSurelyComes) message_.reserve(announced_);
+  message_.append(data.substr(0, size));
+  data.remove_prefix(size);
+  return whole() ? Progress::whole : Progress::partial;
+}
+
+std::string MessageReader::release() {
+  prefix_size_ = 0;
+  announced_ = 0;
+  return std::exchange(message_, {});
+}
+
+}  // namespace cc::grpc

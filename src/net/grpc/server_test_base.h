@@ -1,0 +1,155 @@
+// Shared by the tests of the server: a server on its own thread, with a service that echoes.
+#pragma once
+
+#include <atomic>
+#include <future>
+#include <memory>
+#include <optional>
+#include <string>
+#include <thread>
+
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/redirect_error.hpp>
+#include <boost/asio/use_future.hpp>
+#include <gtest/gtest.h>
+
+#include "base/async/wait_fixture.h"
+#include "base/clock.h"
+#include "net/grpc/frame.h"
+#include "net/grpc/hpack.h"
+#include "net/grpc/server.h"
+#include "net/grpc/test_client.h"
+
+namespace cc::grpc {
+
+inline const std::string kCall = "/test.Test/call", kStream = "/test.Test/stream";
+
+// For clients that send arbitrary bytes.
+inline std::string frame(FrameType type, std::uint8_t flags, std::uint32_t stream, std::string_view payload = "") {
+  std::string out;
+  append_frame_header(
+      out, {.length = static_cast<std::uint32_t>(payload.size()), .type = type, .flags = flags, .stream = stream});
+  return out.append(payload);
+}
+inline const std::string kBegin = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(FrameType::settings, 0, 0);
+inline std::string header_of_call() {
+  return HeaderEncoder().encode({{":method", "POST"},
+                                 {":scheme", "http"},
+                                 {":path", kCall},
+                                 {":authority", "a"},
+                                 {"content-type", "application/grpc"}});
+}
+
+struct ServerTest : ::testing::Test {
+  // Responds to "x" with "answer to x"; to "wait" after wake(); to "error" with an Error; to a number with that many
+  // bytes.
+  struct Echo final : Service {
+    Echo(ServerTest& test_, Peer& peer_) : test(test_), peer(peer_) { ++test.services; }
+    ~Echo() override { --test.services; }
+    Result<> admit(std::string_view, std::string_view begun) override {
+      if (begun.starts_with("stranger")) return fail(Code::unauthenticated, "Login required");
+      return {};
+    }
+    Task<Result<std::string>> answer(std::string, std::string message) override {
+      if (message == "error") co_return fail(Code::not_found, "no config \"ä\", 100% sure");
+      if (message == "throw") throw std::runtime_error("as the test wants");
+      if (message == "address") co_return peer.address();
+      if (message == "close") peer.close();
+      if (message == "wait") co_await test.wait();
+      if (!message.empty() && message[0] > '0' && message[0] <= '9') co_return std::string(std::stoul(message), 'x');
+      if (message.size() > 1000) co_return std::to_string(message.size()) + " bytes";
+      co_return "answer to " + message;
+    }
+    void on_message(std::string_view, std::string message) override {
+      if (message == "close") return peer.close();
+      if (message.starts_with("times ")) {
+        while (test.sent < 1000 && peer.send(std::string(std::stoul(message.substr(6)), 'y')))
+          ++test.sent;
+        return;
+      }
+      peer.send("echo of " + message);
+    }
+    void on_stream_closed() override { ++test.closed_streams; }
+
+    ServerTest& test;
+    Peer& peer;
+  };
+
+  ServerTest() {
+    options.port = 0;
+    options.calls = {kCall};
+    options.streams = {kStream};
+    options.make_service = [this](Peer& peer) { return std::make_unique<Echo>(*this, peer); };
+  }
+  ~ServerTest() override {
+    clock.advance(std::chrono::hours(24));
+    stop(std::chrono::seconds(0));
+    work.reset();
+    if (thread.joinable()) thread.join();
+    EXPECT_EQ(usage.connections, 0u);
+    EXPECT_EQ(usage.bodies.used, 0u);
+    EXPECT_EQ(usage.answers.used, 0u);
+    EXPECT_EQ(services, 0);
+  }
+
+  Task<> wait() {
+    struct Count {
+      explicit Count(std::atomic<int>& all_) : all(all_) { ++all; }
+      ~Count() { --all; }
+      std::atomic<int>& all;
+    } count(waiting);
+    boost::system::error_code woken;
+    co_await wakeup.async_wait(asio::redirect_error(asio::use_awaitable, woken));
+  }
+  void wake() {
+    on_thread([&] { wakeup.expires_after(std::chrono::seconds(0)); });
+  }
+
+  void start() {
+    auto listening = Server::listen(io, options, usage, clock);
+    ASSERT_TRUE(listening) << listening.error().message;
+    server = std::move(*listening);
+    server->start();
+    thread = std::thread([this] { io.run(); });
+  }
+  std::future<void> begin_to_stop(std::chrono::milliseconds patience) {
+    stopped = true;
+    return asio::co_spawn(io, server->stop(clock.now() + patience), asio::use_future);
+  }
+  void stop(std::chrono::milliseconds patience) {
+    if (server && !stopped) begin_to_stop(patience).get();
+  }
+  std::uint16_t port() const { return server->port(); }
+  template <class Work>
+  void on_thread(Work work_) {
+    std::promise<void> done;
+    asio::post(io, [&] {
+      work_();
+      done.set_value();
+    });
+    done.get_future().get();
+  }
+  std::size_t connections() {
+    std::size_t count = 0;
+    on_thread([&] { count = server->connections(); });
+    return count;
+  }
+  template <class Condition>
+  void wait_until(Condition condition) {
+    if (!eventually(condition)) throw std::runtime_error("what the test waits for does not come");
+  }
+
+  asio::io_context io{1};
+  std::optional<asio::executor_work_guard<asio::io_context::executor_type>> work{io.get_executor()};
+  asio::steady_timer wakeup{io, Mono::max()};
+  ManualClock clock;  // only advanced by tests
+  http::ResourceUsage usage;
+  Server::Options options;
+  std::atomic<int> services = 0, waiting = 0, closed_streams = 0, sent = 0;
+  std::unique_ptr<Server> server;
+  std::thread thread;
+  bool stopped = false;
+};
+
+}  // namespace cc::grpc

@@ -1,0 +1,195 @@
+// A gRPC client for tests, based on nghttp2's client session: the server is tested against another implementation. It
+// blocks, and fails the test after a time limit.
+#pragma once
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <gtest/gtest.h>
+#include <nghttp2/nghttp2.h>
+
+#include "net/grpc/message.h"
+#include "net/http/server_test_base.h"
+
+namespace cc::grpc {
+
+class Client {
+ public:
+  struct Call {
+    std::map<std::string, std::string> fields;  // of the headers and the trailers
+    std::string received, out;
+    bool ends = true, closed = false, deferred = false;
+    std::uint32_t error = 0;
+
+    std::string status() const { return field("grpc-status"); }
+    std::string message() const { return field("grpc-message"); }
+    std::string field(const std::string& name) const { return fields.contains(name) ? fields.at(name) : ""; }
+    // The messages so far, each followed by a blank.
+    std::string messages() const {
+      std::string all;
+      MessageReader reader;
+      for (std::string_view rest = received; !rest.empty();) {
+        if (reader.take(rest, 100u << 20) != MessageReader::Progress::whole) return all + "...";
+        all += reader.release() + " ";
+      }
+      return all;
+    }
+  };
+
+  // `before`: bytes that a proxy sends first.
+  explicit Client(std::uint16_t port, std::uint32_t window = 65'535, std::string_view before = "") : raw_(port) {
+    raw_.send(before);
+    nghttp2_session_callbacks* callbacks = nullptr;
+    nghttp2_session_callbacks_new(&callbacks);
+    nghttp2_session_callbacks_set_on_header_callback(callbacks, on_header);
+    nghttp2_session_callbacks_set_on_data_chunk_recv_callback(callbacks, on_data);
+    nghttp2_session_callbacks_set_on_stream_close_callback(callbacks, on_close);
+    nghttp2_session_callbacks_set_on_frame_recv_callback(callbacks, on_frame);
+    nghttp2_session_client_new(&session_, callbacks, this);
+    nghttp2_session_callbacks_del(callbacks);
+    const nghttp2_settings_entry settings{NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, window};
+    nghttp2_submit_settings(session_, NGHTTP2_FLAG_NONE, &settings, 1);
+    flush();
+  }
+  ~Client() { nghttp2_session_del(session_); }
+  Client(const Client&) = delete;
+  Client& operator=(const Client&) = delete;
+
+  // Starts a call with these bytes; `ends`: the client sends nothing else.
+  std::int32_t begin(std::string path, std::string bytes, bool ends = true,
+                     std::map<std::string, std::string> more = {}) {
+    std::map<std::string, std::string> fields{
+        {":method", "POST"}, {":path", std::move(path)},           {":scheme", "http"},
+        {":authority", "a"}, {"content-type", "application/grpc"}, {"te", "trailers"}};
+    for (auto& [name, value] : more)
+      fields[name] = value;
+    std::vector<nghttp2_nv> all;
+    const auto text = [](const std::string& one) {
+      return const_cast<std::uint8_t*>(reinterpret_cast<const std::uint8_t*>(one.data()));
+    };
+    for (const auto& [name, value] : fields)
+      all.push_back({text(name), text(value), name.size(), value.size(), NGHTTP2_NV_FLAG_NONE});
+    auto made = std::make_unique<Call>();
+    made->out = std::move(bytes);
+    made->ends = ends;
+    nghttp2_data_provider data{.source = {.ptr = made.get()}, .read_callback = read_data};
+    const std::int32_t id = nghttp2_submit_request(session_, nullptr, all.data(), all.size(), &data, nullptr);
+    calls_[id] = std::move(made);
+    flush();
+    return id;
+  }
+  void send(std::int32_t id, std::string_view bytes, bool ends = false) {
+    Call& call = *calls_.at(id);
+    call.out += bytes;
+    call.ends = ends;
+    nghttp2_session_resume_data(session_, id);
+    flush();
+  }
+  void reset(std::int32_t id) {
+    nghttp2_submit_rst_stream(session_, NGHTTP2_FLAG_NONE, id, NGHTTP2_CANCEL);
+    flush();
+  }
+  void ping() {
+    nghttp2_submit_ping(session_, NGHTTP2_FLAG_NONE, nullptr);
+    flush();
+  }
+
+  // Receives until `condition` is true for the call; false: the connection was closed before.
+  template <class Condition>
+  bool receive_until(std::int32_t id, Condition condition) {
+    while (!condition(*calls_.at(id))) {
+      if (!receive()) return false;
+    }
+    return true;
+  }
+  const Call& result(std::int32_t id) {
+    receive_until(id, [](const Call& call) { return call.closed; });
+    return *calls_.at(id);
+  }
+  const Call& ask(std::string path, std::string message) {
+    return result(begin(std::move(path), framed(std::move(message))));
+  }
+  // Receives messages of a stream until they end with `last`.
+  std::string messages_until(std::int32_t id, std::string_view last) {
+    receive_until(id, [&](const Call& call) { return call.messages().ends_with(last); });
+    return calls_.at(id)->messages();
+  }
+  // Receives until the server closes the connection. Returns the text of GOAWAY.
+  std::string rest() {
+    while (receive()) {
+    }
+    return goaway_;
+  }
+  bool receive() {
+    char buffer[65536];
+    const ssize_t got = ::recv(raw_.socket(), buffer, sizeof buffer, 0);
+    if (got < 0 && (errno == EAGAIN || errno == EWOULDBLOCK)) ADD_FAILURE() << "the server neither answered nor closed";
+    if (got <= 0) return false;
+    const auto used = nghttp2_session_mem_recv(session_, reinterpret_cast<const std::uint8_t*>(buffer),
+                                               static_cast<std::size_t>(got));
+    EXPECT_EQ(used, got) << nghttp2_strerror(static_cast<int>(used));
+    flush();
+    return used == got;
+  }
+  const std::string& goaway() const { return goaway_; }
+  unsigned pings() const { return pings_; }
+  http::RawClient& raw() { return raw_; }
+
+ private:
+  void flush() {
+    for (const std::uint8_t* bytes = nullptr;;) {
+      const auto size = nghttp2_session_mem_send(session_, &bytes);
+      if (size <= 0) return;
+      raw_.send({reinterpret_cast<const char*>(bytes), static_cast<std::size_t>(size)});
+    }
+  }
+  static Client& of(void* client) { return *static_cast<Client*>(client); }
+  static int on_header(nghttp2_session*, const nghttp2_frame* frame, const std::uint8_t* name, std::size_t name_size,
+                       const std::uint8_t* value, std::size_t value_size, std::uint8_t, void* client) {
+    of(client).calls_.at(frame->hd.stream_id)->fields[{reinterpret_cast<const char*>(name), name_size}] = {
+        reinterpret_cast<const char*>(value), value_size};
+    return 0;
+  }
+  static int on_data(nghttp2_session*, std::uint8_t, std::int32_t id, const std::uint8_t* data, std::size_t size,
+                     void* client) {
+    of(client).calls_.at(id)->received.append(reinterpret_cast<const char*>(data), size);
+    return 0;
+  }
+  static int on_close(nghttp2_session*, std::int32_t id, std::uint32_t error, void* client) {
+    Call& call = *of(client).calls_.at(id);
+    call.closed = true;
+    call.error = error;
+    return 0;
+  }
+  static int on_frame(nghttp2_session*, const nghttp2_frame* frame, void* client) {
+    if (frame->hd.type == NGHTTP2_GOAWAY) {
+      const auto& data = frame->goaway;
+      of(client).goaway_ = std::to_string(data.error_code) + " " +
+                           std::string(reinterpret_cast<const char*>(data.opaque_data), data.opaque_data_len);
+    }
+    if (frame->hd.type == NGHTTP2_PING && (frame->hd.flags & NGHTTP2_FLAG_ACK) != 0) ++of(client).pings_;
+    return 0;
+  }
+  static ssize_t read_data(nghttp2_session*, std::int32_t, std::uint8_t* to, std::size_t size, std::uint32_t* flags,
+                           nghttp2_data_source* source, void*) {
+    Call& call = *static_cast<Call*>(source->ptr);
+    if (call.out.empty() && !call.ends) return NGHTTP2_ERR_DEFERRED;
+    const std::size_t count = std::min(size, call.out.size());
+    std::ranges::copy(call.out.substr(0, count), to);
+    call.out.erase(0, count);
+    if (call.out.empty() && call.ends) *flags |= NGHTTP2_DATA_FLAG_EOF;
+    return static_cast<ssize_t>(count);
+  }
+
+  http::RawClient raw_;
+  nghttp2_session* session_ = nullptr;
+  std::map<std::int32_t, std::unique_ptr<Call>> calls_;
+  std::string goaway_;
+  unsigned pings_ = 0;
+};
+
+}  // namespace cc::grpc

@@ -1,0 +1,70 @@
+#include <gmock/gmock.h>
+#include <openssl/ssl.h>
+
+#include "base/crypto/test_certificate.h"
+#include "net/grpc/server_test_base.h"
+
+namespace cc::grpc {
+namespace {
+
+using namespace std::string_literals;
+
+struct GrpcTls : ServerTest {
+  GrpcTls() {
+    authority.issue("server");
+    options.tls = *http::TlsContext::load(authority.certificate_file("server"), authority.key_file("server"));
+  }
+
+  // Calls with this message, and returns the protocol chosen by ALPN and the response up to `end`.
+  std::string ask(const std::string& message, std::string_view protocols, std::string_view end) {
+    std::string request = kBegin + frame(FrameType::headers, kEndHeaders, 1, header_of_call());
+    const std::string data = framed(message);
+    constexpr std::size_t kFrame = 16'384;
+    for (std::size_t at = 0; at < data.size(); at += kFrame) {
+      const std::uint8_t end_of_data = at + kFrame < data.size() ? 0 : kEndStream;
+      request += frame(FrameType::data, end_of_data, 1, data.substr(at, kFrame));
+    }
+
+    http::RawClient client(port());
+    const std::unique_ptr<SSL_CTX, decltype(&SSL_CTX_free)> context(SSL_CTX_new(TLS_client_method()), SSL_CTX_free);
+    const std::unique_ptr<SSL, decltype(&SSL_free)> session(SSL_new(context.get()), SSL_free);
+    SSL_set_alpn_protos(session.get(), reinterpret_cast<const unsigned char*>(protocols.data()),
+                        static_cast<unsigned>(protocols.size()));
+    SSL_set_fd(session.get(), client.socket());
+    if (SSL_connect(session.get()) != 1) return "no handshake";
+    const unsigned char* agreed = nullptr;
+    unsigned size = 0;
+    SSL_get0_alpn_selected(session.get(), &agreed, &size);
+    SSL_write(session.get(), request.data(), static_cast<int>(request.size()));
+    std::string answer;
+    char buffer[4096];
+    while (!answer.contains(end)) {
+      const int got = SSL_read(session.get(), buffer, sizeof buffer);
+      if (got <= 0) return "no answer";
+      answer.append(buffer, static_cast<std::size_t>(got));
+    }
+    return std::string(reinterpret_cast<const char*>(agreed), size) + ": " + std::string(end);
+  }
+
+  TempDirectory directory;
+  TestAuthority authority{directory.path()};
+};
+
+TEST_F(GrpcTls, NegotiatesHttp2) {
+  start();
+  EXPECT_EQ(ask("a", "\x08http/1.1\x02h2", "answer to a"), "h2: answer to a");
+  EXPECT_EQ(ask("a", "", "answer to a"), ": answer to a");
+  EXPECT_EQ(ask(std::string(100'000, 'm'), "\x02h2", "100000 bytes"), "h2: 100000 bytes");
+  EXPECT_EQ(ask("100000", "\x02h2", std::string(10'000, 'x')), "h2: " + std::string(10'000, 'x'));
+}
+
+TEST_F(GrpcTls, ReportsMissingTls) {
+  start();
+  Client client(port());
+  client.begin(kCall, framed("a"));
+  EXPECT_EQ(client.rest(), "12 this port speaks TLS");
+  EXPECT_EQ(services, 0);
+}
+
+}  // namespace
+}  // namespace cc::grpc

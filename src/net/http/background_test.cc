@@ -1,0 +1,135 @@
+// Tests that expensive requests are handled on the background thread, and delay no others.
+#include <atomic>
+#include <latch>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "net/http/message/compression.h"
+#include "net/http/server_test_base.h"
+
+namespace cc::http {
+namespace {
+
+std::string request_for(std::string_view target, std::string_view fields = "") {
+  return "GET " + std::string(target) + " HTTP/1.1\r\nHost: a\r\n" + std::string(fields) + "\r\n";
+}
+
+struct HttpBackground : ServerTest {
+  HttpBackground() {
+    add_routes(router, "home");
+    add_routes(background_router, "background");
+    background = Server::for_background(background_io, options, background_router, usage, clock);
+    server = Server::listen(io, options, router, usage, clock).value();
+    server->use_background(*background);
+    server->start();
+    background->start();
+    thread = std::thread([this] { io.run(); });
+    background_thread = std::thread([this] { background_io.run(); });
+  }
+  ~HttpBackground() override {
+    go_on();
+    stop_background();
+    stop(std::chrono::seconds(0));
+    background_work.reset();
+    background_thread.join();
+    work.reset();
+    thread.join();
+  }
+
+  void add_routes(Router& to, const std::string& name) {
+    const auto say_thread = [name](Request&) -> Task<Response> { co_return Response::text(200, name); };
+    to.add(Method::get, "/cheap", say_thread, Cost::bounded);
+    to.add(Method::get, "/expensive", say_thread);
+    to.add(
+        Method::get, "/deferred",
+        [name](Request& request) -> Task<Response> {
+          co_return Response::text(200, request.defer() ? "discarded" : name);
+        },
+        Cost::bounded);
+    to.add(Method::get, "/blocks", [this](Request&) -> Task<Response> {
+      is_blocked = true;
+      unblocked.wait();
+      co_return Response::text(200, "done");
+    });
+    to.add(
+        Method::get, "/large",
+        [this](Request&) -> Task<Response> { co_return Response::text(200, "").shared_body(large, *large); },
+        Cost::bounded);
+  }
+  void block_background(RawClient& client) {
+    client.send(request_for("/blocks"));
+    wait_until([&] { return is_blocked.load(); });
+  }
+  void go_on() {
+    if (!unblocked.try_wait()) unblocked.count_down();
+  }
+  void stop_background() { asio::co_spawn(background_io, background->stop(clock.now()), asio::use_future).get(); }
+
+  const std::shared_ptr<const std::string> large = std::make_shared<const std::string>(500'000, 'x');
+  std::atomic<bool> is_blocked{false};
+  std::latch unblocked{1};
+  asio::io_context background_io{1};
+  asio::executor_work_guard<asio::io_context::executor_type> background_work{background_io.get_executor()};
+  Router background_router;
+  std::unique_ptr<Server> background;
+  std::thread background_thread;
+};
+
+TEST_F(HttpBackground, OneConnectionGetsEachResponseFromTheRightThreadInOrder) {
+  RawClient client(port());
+  client.send(request_for("/expensive") + request_for("/cheap") + request_for("/deferred") +
+              request_for("/cheap?" + std::string(Server::kSmallRequest, 'a')) + request_for("/cheap"));
+  for (const char* expected : {"background", "home", "background", "background", "home"})
+    EXPECT_EQ(client.answer().body, expected);
+}
+
+TEST_F(HttpBackground, RequestThatHoldsItsThreadDelaysNoCheapOne) {
+  RawClient expensive(port()), cheap(port());
+  block_background(expensive);
+  EXPECT_EQ(cheap.ask(request_for("/cheap")).body, "home");
+  EXPECT_EQ(cheap.ask(request_for("/large")).body, *large);
+  go_on();
+  EXPECT_EQ(expensive.answer().body, "done");
+}
+
+TEST_F(HttpBackground, CompressesALargeBodyOnce) {
+  RawClient client(port()), expensive(port());
+  const std::string request = request_for("/large", "Accept-Encoding: gzip\r\n");
+  EXPECT_EQ(decode_gzip(client.ask(request).body), *large);
+  block_background(expensive);
+  EXPECT_EQ(decode_gzip(client.ask(request).body), *large);
+}
+
+TEST_F(HttpBackground, ConnectionsThatEndThereAreNoLongerCounted) {
+  RawClient closes(port()), resets(port());
+  EXPECT_EQ(closes.ask(request_for("/expensive", "Connection: close\r\n")).body, "background");
+  EXPECT_TRUE(closes.closed_without_more());
+  closes.close();
+  block_background(resets);
+  resets.reset();
+  go_on();
+  wait_until([&] { return usage.connections == 0; });
+}
+
+TEST_F(HttpBackground, StopWaitsForARequestThere) {
+  RawClient client(port());
+  block_background(client);
+  auto stopping = begin_to_stop(std::chrono::seconds(1000));
+  stopped = true;
+  EXPECT_EQ(connections(), 0U);  // returns after the stop has begun
+  EXPECT_EQ(stopping.wait_for(std::chrono::milliseconds(20)), std::future_status::timeout);
+  go_on();
+  EXPECT_EQ(client.answer().body, "done");
+  stopping.get();
+}
+
+TEST_F(HttpBackground, RequestsStayAtHomeWhenItHasStopped) {
+  stop_background();
+  RawClient client(port());
+  EXPECT_EQ(client.ask(request_for("/expensive")).body, "home");
+  EXPECT_EQ(client.ask(request_for("/deferred")).body, "home");
+}
+
+}  // namespace
+}  // namespace cc::http

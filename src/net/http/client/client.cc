@@ -1,0 +1,461 @@
+#include "net/http/client/client.h"
+
+#include <fcntl.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <cerrno>
+#include <cstdlib>
+#include <optional>
+#include <utility>
+
+#include <boost/asio/connect.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/ssl/context.hpp>
+#include <boost/beast/core/flat_buffer.hpp>
+#include <boost/beast/core/tcp_stream.hpp>
+#include <boost/beast/http/buffer_body.hpp>
+#include <boost/beast/http/parser.hpp>
+#include <boost/beast/http/read.hpp>
+#include <boost/beast/ssl/ssl_stream.hpp>
+#include <boost/json.hpp>
+#include <fmt/format.h>
+#include <openssl/x509v3.h>
+
+#include "base/async/task.h"
+#include "base/clock.h"
+#include "base/crypto/certificate.h"
+#include "base/crypto/certificate_authority.h"
+#include "base/text/text.h"
+#include "net/http/client/url.h"
+#include "net/http/message/response_head.h"
+#include "net/http/transport/channel_binding.h"
+#include "net/http/transport/static_build.h"
+#include "net/http/transport/tls.h"
+
+namespace cc::http {
+namespace {
+
+namespace beast = boost::beast;
+namespace beast_http = boost::beast::http;
+namespace ssl = boost::asio::ssl;
+using boost::system::error_code;
+using Plain = beast::tcp_stream;
+using Tls = beast::ssl_stream<beast::tcp_stream>;
+using OnBytes = std::function<bool(std::string_view)>;
+
+constexpr std::uint32_t kMaxHeader = 64u << 10;
+
+bool may_be_repeated(const ClientRequest& request) {
+  if (request.method == "GET" || request.method == "HEAD") return true;
+  return std::ranges::any_of(request.headers,
+                             [](const auto& header) { return equal_ignoring_case(header.first, "Idempotency-Key"); });
+}
+
+// The server refused the connection because the client's certificate is missing or not trusted.
+bool wants_certificate(const error_code& error) {
+  if (error.category() != asio::error::get_ssl_category()) return false;
+  const int reason = ERR_GET_REASON(static_cast<unsigned long>(error.value()));
+  return reason == SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED || reason == SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE ||
+         reason == SSL_R_SSLV3_ALERT_BAD_CERTIFICATE || reason == SSL_R_TLSV1_ALERT_UNKNOWN_CA;
+}
+
+// The response to the TLS handshake was not TLS.
+bool speaks_no_tls(const error_code& error) {
+  if (error.category() != asio::error::get_ssl_category()) return false;
+  const int reason = ERR_GET_REASON(static_cast<unsigned long>(error.value()));
+  return reason == SSL_R_WRONG_VERSION_NUMBER || reason == SSL_R_PACKET_LENGTH_TOO_LONG || reason == SSL_R_HTTP_REQUEST;
+}
+
+// The server closed the connection without a response.
+bool is_hung_up(const error_code& error) {
+  return error == asio::error::connection_reset || error == asio::error::broken_pipe || error == asio::error::eof ||
+         error == beast_http::error::end_of_stream;
+}
+
+// The reason why the server is not trusted: the invalid certificate, which is its own or that of a CA.
+struct Distrust {
+  int reason = X509_V_OK;
+  bool of_authority = false;
+  CertificateInfo facts;
+};
+
+std::string time_text(std::optional<Wall> time) {
+  return time ? format_time(*time) : "an unknown time";
+}
+
+// The reason, and the solution: renew the certificate, use the right CA, or correct a clock.
+std::string explain(const Distrust& why, const ClientOptions& options, const std::string& host) {
+  const std::string clock = fmt::format("the clock of this machine says {}", format_time(SystemClock().wall()));
+  const std::string_view its = why.of_authority ? "the CA that signed its certificate" : "its certificate";
+  switch (why.reason) {
+    case X509_V_ERR_CERT_HAS_EXPIRED:
+      return fmt::format(
+          "{} expired at {}, and {}; {}", its, time_text(why.facts.until), clock,
+          why.of_authority ? "create a new CA, and a new certificate with it" : "renew it on the server");
+    case X509_V_ERR_CERT_NOT_YET_VALID:
+      return fmt::format(
+          "{} is not valid before {}, and {}; correct the wrong clock, here or on the machine that created it", its,
+          time_text(why.facts.from), clock);
+    case X509_V_ERR_HOSTNAME_MISMATCH:
+    case X509_V_ERR_IP_ADDRESS_MISMATCH:
+      return fmt::format(
+          "its certificate is for {}, not for {}; use a name in the certificate, or renew it on the server with this "
+          "name",
+          why.facts.names.empty() ? "no name" : fmt::format("{}", fmt::join(why.facts.names, ", ")), host);
+    case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
+    case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
+    case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
+    case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
+    case X509_V_ERR_CERT_SIGNATURE_FAILURE:
+      return options.ca_file.empty()
+                 ? "its certificate is signed by an unknown CA; give the file of that CA with --ca-file"
+                 : fmt::format(
+                       "its certificate is not signed by the CA in {}; give the file of the right CA with --ca-file",
+                       options.ca_file);
+    default:
+      return fmt::format("{}; renew it on the server, or give the file of its CA with --ca-file",
+                         X509_verify_cert_error_string(why.reason));
+  }
+}
+
+// Requires the certificate to be valid for this name or address.
+bool expect_name(SSL* session, const std::string& host) {
+  error_code no_address;
+  asio::ip::make_address(host, no_address);
+  if (no_address) return SSL_set1_host(session, host.c_str()) == 1;
+  return X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(session), host.c_str()) == 1;
+}
+
+Result<> use_certificate(ssl::context& context, const ClientOptions& options) {
+  if (options.cert_file.empty() && options.key_file.empty()) return {};
+  if (options.cert_file.empty() || options.key_file.empty())
+    return fail(Code::invalid_argument, "a client certificate requires both --cert-file and --key-file");
+  error_code error;
+  context.use_certificate_chain_file(options.cert_file, error);
+  if (!error) context.use_private_key_file(options.key_file, ssl::context::pem, error);
+  if (!error) return {};
+  return fail(Code::invalid_argument,
+              fmt::format("read the certificate {} and the key {}: {}; they must be readable PEM files that belong "
+                          "together",
+                          options.cert_file, options.key_file, error.message()));
+}
+
+}  // namespace
+
+struct Client::Impl {
+  ClientOptions options;
+  ServerUrl url;
+  asio::io_context io{1};
+  std::atomic<bool> interrupted{false};
+  std::optional<ssl::context> tls_context;
+  std::unique_ptr<Plain> plain;  // one of the two is set while connected
+  std::unique_ptr<Tls> tls;
+  beast::flat_buffer buffer;
+
+  bool connected() const { return plain || tls; }
+  void disconnect() {
+    plain.reset();
+    tls.reset();
+    buffer.clear();
+  }
+  beast::tcp_stream& lowest() { return tls ? tls->next_layer() : *plain; }
+
+  // Runs one asynchronous operation to its end. The timeout of the stream limits it.
+  template <class Start>
+  error_code run(Start start) {
+    error_code result = asio::error::operation_aborted;
+    start([&result](const error_code& error, auto&&...) { result = error; });
+    io.restart();
+    // `interrupted` is set before the context is stopped, so either this check sees it, or run() returns immediately.
+    // An operation that was started but did not run refers to `result`. It will never run, because later calls do not
+    // run the context either.
+    if (!interrupted) io.run();
+    return result;
+  }
+
+  Error failure(const error_code& error, std::string_view doing) const;
+  bool server_closed();
+  Result<> connect(Mono deadline);
+  std::string channel();
+  void choose_bearer();
+  Result<ClientResponse> once(const ClientRequest& request, const OnBytes& on_bytes, bool& nothing_received);
+  Result<ClientResponse> repeat_if_stale(const ClientRequest& request, const OnBytes& on_bytes);
+  template <class Stream>
+  Result<ClientResponse> exchange(Stream& stream, const ClientRequest& request, const OnBytes& on_bytes,
+                                  bool& nothing_received);
+  std::string head_of(const ClientRequest& request) const;
+};
+
+Error Client::Impl::failure(const error_code& error, std::string_view doing) const {
+  if (error == beast::error::timeout) {
+    return {Code::timeout,
+            fmt::format("{} {}: no response within {} ms; the server may be overloaded, or the time limit too short",
+                        doing, options.url, options.timeout.count())};
+  }
+  if (wants_certificate(error)) {
+    return {Code::unauthenticated, fmt::format("{} {}: the server requires a client certificate that it trusts ({}); "
+                                               "give one with --cert-file and --key-file",
+                                               doing, options.url, error.message())};
+  }
+  std::string_view advice = "is the server running there, and is the url right?";
+  if (speaks_no_tls(error)) {
+    advice = "the server does not speak https there: write http://";
+  } else if (error.category() == asio::error::get_ssl_category()) {
+    advice = "does the server speak https there? Else write http://";
+  } else if (!url.tls && doing == "ask" && is_hung_up(error)) {
+    advice = "does the server speak https there? Then write https://";
+  } else if (error == beast_http::error::bad_version || error == beast_http::error::end_of_stream) {
+    advice = "is it an HTTP server, and is the url's http or https right?";
+  }
+  return {Code::unavailable, fmt::format("{} {}: {}; {}", doing, options.url, error.message(), advice)};
+}
+
+// Whether the server has closed a kept-alive connection.
+bool Client::Impl::server_closed() {
+  char byte = 0;
+  const ssize_t got = ::recv(lowest().socket().native_handle(), &byte, 1, MSG_PEEK | MSG_DONTWAIT);
+  if (tls) return got == 0 || (got < 0 && errno != EAGAIN);  // pending bytes may be TLS messages, not a response
+  return got >= 0 || errno != EAGAIN;
+}
+
+Result<> Client::Impl::connect(Mono deadline) {
+  error_code error;
+  asio::ip::tcp::resolver resolver(io);
+  const auto addresses = resolver.resolve(url.host, url.port, error);
+  if (error) return fail(failure(error, "find"));
+  auto stream = std::make_unique<Plain>(io);
+  stream->expires_at(deadline);
+  error = run([&](auto done) { stream->async_connect(addresses, done); });
+  if (error) return fail(failure(error, "connect to"));
+  ::fcntl(stream->socket().native_handle(), F_SETFD, FD_CLOEXEC);  // not inherited by child processes
+  stream->socket().set_option(asio::ip::tcp::no_delay(true), error);
+  buffer.clear();
+  if (!url.tls) {
+    plain = std::move(stream);
+    return {};
+  }
+  auto secure = std::make_unique<Tls>(std::move(*stream), *tls_context);
+  if (SSL_set_tlsext_host_name(secure->native_handle(), url.host.c_str()) != 1 ||
+      !expect_name(secure->native_handle(), url.host))
+    return fail(Code::internal, "OpenSSL refused the server's name");
+  secure->next_layer().expires_at(deadline);
+  Distrust distrust;
+  secure->set_verify_callback([&distrust](bool trusted, ssl::verify_context& context) {
+    if (trusted) return true;
+    X509_STORE_CTX* const store = context.native_handle();
+    const X509* const certificate = X509_STORE_CTX_get_current_cert(store);
+    distrust = {.reason = X509_STORE_CTX_get_error(store),
+                .of_authority = X509_STORE_CTX_get_error_depth(store) > 0,
+                .facts = certificate != nullptr ? certificate_info(certificate) : CertificateInfo{}};
+    return false;
+  });
+  error = run([&](auto done) { secure->async_handshake(ssl::stream_base::client, done); });
+  if (error && distrust.reason != X509_V_OK) {
+    return fail(Code::unauthenticated,
+                fmt::format("{} is not trusted: {}", options.url, explain(distrust, options, url.host)));
+  }
+  secure->set_verify_callback([](bool trusted, ssl::verify_context&) { return trusted; });
+  if (error) return fail(failure(error, "speak TLS with"));
+  tls = std::move(secure);
+  return {};
+}
+
+std::string Client::Impl::channel() {
+  error_code error;
+  const auto server = lowest().socket().remote_endpoint(error);
+  if (error) return "";
+  const std::unique_ptr<X509, void (*)(X509*)> certificate(
+      tls ? SSL_get1_peer_certificate(tls->native_handle()) : nullptr, X509_free);
+  return channel_binding(certificate.get(), server);
+}
+
+void Client::Impl::choose_bearer() {
+  options.bearer.clear();
+  const auto ask = [this](const ClientRequest& request) {
+    bool nothing_received = false;
+    auto response =
+        tls ? exchange(*tls, request, {}, nothing_received) : exchange(*plain, request, {}, nothing_received);
+    if (!response) disconnect();
+    return response;
+  };
+  std::string chosen = options.choose_bearer(ask, channel());
+  if (connected()) options.bearer = std::move(chosen);
+}
+
+std::string Client::Impl::head_of(const ClientRequest& request) const {
+  std::string out = fmt::format("{} {} HTTP/1.1\r\nHost: {}\r\n", request.method, request.target, url.authority());
+  if (!options.bearer.empty()) out += fmt::format("Authorization: Bearer {}\r\n", options.bearer);
+  for (const auto* const headers : {&options.headers, &request.headers}) {
+    for (const auto& [name, value] : *headers)
+      out += fmt::format("{}: {}\r\n", name, value);
+  }
+  if (!request.body.empty() || (request.method != "GET" && request.method != "HEAD"))
+    out += fmt::format("Content-Length: {}\r\n", request.body.size());
+  out += "\r\n";
+  return out;
+}
+
+template <class Stream>
+Result<ClientResponse> Client::Impl::exchange(Stream& stream, const ClientRequest& request, const OnBytes& on_bytes,
+                                              bool& nothing_received) {
+  const Mono deadline = Mono::clock::now() + options.timeout + request.wait;
+  lowest().expires_at(deadline);
+  const std::string head = head_of(request);
+  // Not a std::array of two: Asio would continue after an empty first buffer, but Beast's TLS stream stops there.
+  const std::vector<asio::const_buffer> pieces{asio::buffer(head), asio::buffer(request.body)};
+  // A server that refuses a large body responds before reading it: the response counts, not the write error.
+  const error_code unsent = run([&](auto done) { asio::async_write(stream, pieces, done); });
+
+  beast_http::response_parser<beast_http::buffer_body> parser;
+  parser.header_limit(kMaxHeader);
+  parser.body_limit(boost::none);
+  parser.skip(request.method == "HEAD");
+  error_code error = run([&](auto done) { beast_http::async_read_header(stream, buffer, parser, done); });
+  nothing_received = !parser.got_some();
+  if (error) return fail(failure(unsent && !wants_certificate(error) ? unsent : error, "ask"));
+
+  ClientResponse response;
+  response.status = parser.get().result_int();
+  for (const auto& field : parser.get()) {
+    response.headers.emplace_back(std::string_view(field.name_string().data(), field.name_string().size()),
+                                  std::string_view(field.value().data(), field.value().size()));
+  }
+  std::array<char, 16384> piece;
+  while (!parser.is_done()) {
+    parser.get().body().data = piece.data();
+    parser.get().body().size = piece.size();
+    if (on_bytes) lowest().expires_after(options.timeout + request.wait);
+    error = run([&](auto done) { beast_http::async_read_some(stream, buffer, parser, done); });
+    if (error == beast_http::error::need_buffer) error = {};
+    const std::string_view bytes(piece.data(), piece.size() - parser.get().body().size);
+    if (!on_bytes || response.status >= 400) {
+      response.body += bytes;
+    } else if (!bytes.empty() && !on_bytes(bytes)) {
+      disconnect();
+      return response;
+    }
+    // The stream's timeout does not end a read that always receives some bytes.
+    if (!error && !on_bytes && Mono::clock::now() >= deadline) error = beast::error::timeout;
+    if (error) return fail(failure(error, "receive from"));
+    if (response.body.size() > options.most_body)
+      return fail(Code::unavailable,
+                  fmt::format("the response of {} has more than {} bytes", options.url, options.most_body));
+  }
+  if (!parser.get().keep_alive() || unsent) disconnect();
+  return response;
+}
+
+Result<ClientResponse> Client::Impl::once(const ClientRequest& request, const OnBytes& on_bytes,
+                                          bool& nothing_received) {
+  nothing_received = false;
+  if (!connected()) {
+    TRYV(connect(Mono::clock::now() + options.timeout));
+    if (options.choose_bearer) choose_bearer();
+    // The server closed the connection while the token was chosen.
+    if (!connected()) TRYV(connect(Mono::clock::now() + options.timeout));
+  }
+  auto response =
+      tls ? exchange(*tls, request, on_bytes, nothing_received) : exchange(*plain, request, on_bytes, nothing_received);
+  if (!response) disconnect();
+  return response;
+}
+
+// The server may close a kept-alive connection at the moment of the next request.
+Result<ClientResponse> Client::Impl::repeat_if_stale(const ClientRequest& request, const OnBytes& on_bytes) {
+  if (connected() && server_closed()) disconnect();
+  const bool kept = connected();
+  bool nothing_received = false;
+  auto response = once(request, on_bytes, nothing_received);
+  if (response || !kept || !nothing_received || response.error().code == Code::timeout || !may_be_repeated(request))
+    return response;
+  return once(request, on_bytes, nothing_received);
+}
+
+std::string_view ClientResponse::header(std::string_view name) const {
+  const auto found =
+      std::ranges::find_if(headers, [name](const auto& header) { return equal_ignoring_case(header.first, name); });
+  return found == headers.end() ? std::string_view{} : std::string_view(found->second);
+}
+
+Client::Client(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
+Client::Client(Client&&) noexcept = default;
+Client& Client::operator=(Client&&) noexcept = default;
+Client::~Client() = default;
+
+Result<Client> Client::make(ClientOptions options) {
+  auto impl = std::make_unique<Impl>();
+  TRY(impl->url, parse_server_url(options.url));
+  impl->options = std::move(options);
+  if (impl->url.tls) {
+    auto& context = impl->tls_context.emplace(ssl::context::tls_client);
+    SSL_CTX_set_min_proto_version(context.native_handle(), TLS1_2_VERSION);
+    SSL_CTX_set_cipher_list(context.native_handle(), kCiphersOfTls12);
+    context.set_verify_mode(ssl::verify_peer);
+    error_code error;
+    if (const std::string system = other_ca_file(); impl->options.ca_file.empty() && !system.empty()) {
+      context.load_verify_file(system, error);
+    } else if (impl->options.ca_file.empty()) {
+      context.set_default_verify_paths(error);
+    } else {
+      context.load_verify_file(impl->options.ca_file, error);
+    }
+    if (error) {
+      return fail(Code::invalid_argument, fmt::format("read the CA file {}: {}; it must be a readable PEM file",
+                                                      impl->options.ca_file, error.message()));
+    }
+    // On hosts of an installation, its own authority is trusted, too.
+    if (impl->options.ca_file.empty() && ::access(kInstalledCaFile, R_OK) == 0)
+      context.load_verify_file(kInstalledCaFile, error);
+    TRYV(use_certificate(context, impl->options));
+  }
+  return Client(std::move(impl));
+}
+
+Result<ClientResponse> Client::send(const ClientRequest& request) {
+  return impl_->repeat_if_stale(request, {});
+}
+
+Result<ClientResponse> Client::stream(const ClientRequest& request, const OnBytes& on_bytes) {
+  return impl_->repeat_if_stale(request, on_bytes);
+}
+
+void Client::interrupt() {
+  impl_->interrupted = true;
+  impl_->io.stop();
+}
+
+Error error_of(const ClientResponse& response) {
+  boost::system::error_code broken;
+  const auto body = boost::json::parse(response.body, broken);
+  const boost::json::object* const object = broken ? nullptr : body.if_object();
+  const boost::json::value* const member = object != nullptr ? object->if_contains("error") : nullptr;
+  const boost::json::object* const error = member != nullptr ? member->if_object() : nullptr;
+  const boost::json::value* const code = error != nullptr ? error->if_contains("code") : nullptr;
+  const boost::json::value* const message = error != nullptr ? error->if_contains("message") : nullptr;
+  if (code != nullptr && code->is_string() && message != nullptr && message->is_string()) {
+    const boost::json::value* const details = error->if_contains("details");
+    return {code_of(std::string_view(code->as_string())), std::string(message->as_string()),
+            details != nullptr && !details->is_null() ? boost::json::serialize(*details) : std::string{}};
+  }
+  return {code_of_status(response.status),
+          fmt::format("the response {} {} does not come from config-center; check the url", response.status,
+                      reason_of(response.status))};
+}
+
+std::vector<std::pair<std::string, std::string>> instance_headers() {
+  std::vector<std::pair<std::string, std::string>> headers;
+  for (const auto& [variable, header] : {std::pair("CONFIG_CENTER_INSTANCE", "X-Config-Instance"),
+                                         std::pair("CONFIG_CENTER_LABELS", "X-Config-Labels")}) {
+    const char* const value = std::getenv(variable);
+    if (value != nullptr && *value != '\0' && !std::string_view(value).contains('\n'))
+      headers.emplace_back(header, value);
+  }
+  return headers;
+}
+
+}  // namespace cc::http

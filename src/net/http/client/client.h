@@ -1,0 +1,79 @@
+// A blocking HTTP/1.1 client for the command line and benchmarks. Keeps one connection alive, and reopens it when the
+// server has closed it. Not thread-safe, except interrupt().
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <limits>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/result.h"
+
+namespace cc::http {
+
+struct ClientRequest {
+  std::string method = "GET";
+  std::string target = "/";
+  std::vector<std::pair<std::string, std::string>> headers;
+  std::string body;
+  std::chrono::milliseconds wait{0};  // how long the server may wait before it responds (long poll)
+};
+
+struct ClientResponse {
+  unsigned status = 0;
+  std::vector<std::pair<std::string, std::string>> headers;
+  std::string body;
+  std::string_view header(std::string_view name) const;
+};
+
+// Sends a request without a token over the new connection. `channel`: see net/http/transport/channel_binding.h.
+using AskFirst = std::function<Result<ClientResponse>(const ClientRequest&)>;
+using ChooseBearer = std::function<std::string(const AskFirst& ask, const std::string& channel)>;
+
+struct ClientOptions {
+  std::string url = "http://127.0.0.1:8848";  // http://… or https://…
+  std::string bearer;                         // token or access key; empty: none
+  ChooseBearer choose_bearer;                 // called for each new connection, instead of `bearer`
+  std::string ca_file;                        // PEM; empty: the system's authorities
+  std::string cert_file, key_file;            // PEM; certificate of the client; empty: none
+  // For each request, in addition to `wait`. Slightly longer than the server's own time limit, whose error message has
+  // more details.
+  std::chrono::milliseconds timeout{35'000};
+  std::size_t most_body = std::numeric_limits<std::size_t>::max();  // a larger response is an error: unavailable
+  std::vector<std::pair<std::string, std::string>> headers;         // of each request
+};
+
+// The headers X-Config-Instance and X-Config-Labels, by which gray releases select instances. Their values are in the
+// variables CONFIG_CENTER_INSTANCE and CONFIG_CENTER_LABELS.
+std::vector<std::pair<std::string, std::string>> instance_headers();
+
+class Client {
+ public:
+  // invalid_argument for an invalid url, or a file that cannot be used
+  static Result<Client> make(ClientOptions options);
+  Client(Client&&) noexcept;
+  Client& operator=(Client&&) noexcept;
+  ~Client();
+
+  // Returns a response with any status. Errors: unavailable or timeout without a response, with the url and what to do;
+  // unauthenticated when one side does not trust the other's certificate, so that a retry does not help.
+  Result<ClientResponse> send(const ClientRequest& request);
+  // For event streams: `on_bytes` gets the body in pieces. It returns false to stop.
+  Result<ClientResponse> stream(const ClientRequest& request, const std::function<bool(std::string_view)>& on_bytes);
+  // Any thread. Ends the running request and all later ones with `unavailable`. Does not interrupt DNS lookups.
+  void interrupt();
+
+ private:
+  struct Impl;
+  explicit Client(std::unique_ptr<Impl> impl);
+  std::unique_ptr<Impl> impl_;
+};
+
+// The error in the JSON body of a response with status >= 400, otherwise one for its status.
+Error error_of(const ClientResponse& response);
+
+}  // namespace cc::http

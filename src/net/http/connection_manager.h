@@ -1,0 +1,107 @@
+// Manages the connections of one I/O thread: shared buffers, time limits, shutdown.
+//
+// A connection has no timer. A sweep every 500 ms at most closes those whose time limit is over, and aborts requests
+// whose client has disconnected.
+#pragma once
+
+#include <array>
+#include <exception>
+#include <list>
+#include <optional>
+#include <string>
+
+#include <boost/asio/steady_timer.hpp>
+
+#include "base/clock.h"
+#include "net/http/connection.h"
+#include "net/http/message/compression.h"
+#include "net/http/server.h"
+#include "net/http/transport/transport.h"
+
+namespace cc::http {
+
+class ConnectionManager {
+ public:
+  static constexpr std::size_t kReadSize = 16u << 10;
+
+  ConnectionManager(asio::io_context& context, Server::Options options, const Router& router, ResourceUsage& usage,
+                    const Clock& clock);
+  ~ConnectionManager();
+  ConnectionManager(const ConnectionManager&) = delete;
+  ConnectionManager& operator=(const ConnectionManager&) = delete;
+
+  // Serves an accepted connection. At the limit, an idle connection from the address with most connections is closed
+  // instead. When there is none, up to kReserved connections are accepted that answer only health checks, so that
+  // monitoring does not consider the node dead; other requests get 503.
+  void add(Socket socket, std::string remote_address);
+
+  Task<> run_sweeps();  // runs until it is cancelled
+  void use(const Router& router) { router_ = &router; }
+  // See Server.
+  void use_background(ConnectionManager& background) { background_ = &background; }
+  void close_after_answers() { last_answers_ = true; }
+  Task<> stop(Mono deadline);
+  std::size_t size() const { return connections_.size(); }
+
+  // For connections.
+  const Server::Options& options() const { return options_; }
+  const Limits& limits() const { return options_.limits; }
+  const Router& router() const { return *router_; }
+  bool is_probe(std::string_view path) const;
+  bool stopping() const { return stopping_; }
+  bool trusts_proxy(std::string_view address) const { return options_.trusts_proxy && options_.trusts_proxy(address); }
+  void log_untrusted_proxy(std::string_view address);  // logs, at a limited rate, that a proxy is not trusted
+  bool last_answers() const { return last_answers_ || stopping_; }
+  std::string_view date() const { return date_; }
+  std::string next_request_id();
+  Mono now() const { return clock_.now(); }
+  ResourceUsage& usage() { return usage_; }
+  // Scratch buffers: do not use them across a wait.
+  std::array<char, kReadSize>& read_buffer() { return read_buffer_; }
+  std::string& head_buffer() { return head_buffer_; }
+  EncodingCache& encodings() { return encodings_; }
+  bool has_background() const { return background_ != nullptr && !stopping_; }
+  Task<> compress_in_background(Response& response, Coding coding);  // requires: has_background()
+
+ private:
+  // Completion handler of a connection's coroutine. It needs less memory than a lambda with bind_cancellation_slot().
+  struct Ended {
+    using cancellation_slot_type = asio::cancellation_slot;
+    cancellation_slot_type get_cancellation_slot() const noexcept { return connection->signal().slot(); }
+    void operator()(const std::exception_ptr& exception) const;
+
+    ConnectionManager& all;
+    std::list<Connection>::iterator connection;
+  };
+
+  void serve(std::list<Connection>::iterator connection, Task<> task);
+  void ended(std::list<Connection>::iterator connection);
+  void send(std::list<Connection>::iterator connection, ConnectionManager& to);
+  void receive(std::list<Connection> one);
+  void remove(std::list<Connection>::iterator connection);
+  bool is_empty() const { return connections_.empty() && in_background_ == 0; }
+  Task<> until_empty(Mono deadline);
+  void tick();
+  void abort_disconnected_clients();
+  bool evict(bool reserved);
+
+  asio::io_context& context_;
+  Server::Options options_;
+  const Router* router_;
+  ResourceUsage& usage_;
+  const Clock& clock_;
+  const std::chrono::milliseconds period_;
+  std::list<Connection> connections_;
+  ConnectionManager* background_ = nullptr;
+  std::size_t in_background_ = 0;  // connections of this manager that are there, or on their way
+  asio::steady_timer ended_;       // cancelled when a connection ends while stop() waits
+  std::string id_prefix_;
+  std::uint64_t id_count_ = 0;
+  bool last_answers_ = false, stopping_ = false, aborted_ = false;
+  std::optional<Mono> untrusted_proxy_logged_;
+  EncodingCache encodings_;
+  std::string date_, head_buffer_;
+  std::array<char, kReadSize> read_buffer_;
+};
+
+}  // namespace cc::http

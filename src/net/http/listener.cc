@@ -1,0 +1,143 @@
+#include "net/http/listener.h"
+
+#include <sys/socket.h>
+
+#include <map>
+#include <mutex>
+#include <utility>
+
+#include <boost/asio/redirect_error.hpp>
+#include <fmt/format.h>
+
+#include "net/http/logger.h"
+#include "net/http/proxy/forwarded_headers.h"
+
+namespace cc::http {
+namespace {
+
+using asio::ip::tcp;
+
+constexpr std::chrono::milliseconds kAcceptPause{100};
+constexpr std::chrono::seconds kAcceptComplaint{10};
+
+Result<tcp::endpoint> endpoint_of(asio::io_context& context, const std::string& host, std::uint16_t port) {
+  boost::system::error_code error;
+  if (const auto address = asio::ip::make_address(host, error); !error) return tcp::endpoint(address, port);
+  tcp::resolver resolver(context);
+  const auto found = resolver.resolve(host, std::to_string(port), tcp::resolver::passive, error);
+  if (error || found.empty()) {
+    return fail(Code::invalid_argument,
+                fmt::format("cannot listen on host \"{}\": {}; server.host must be an address of this machine", host,
+                            error.message()));
+  }
+  return found.begin()->endpoint();
+}
+
+// SO_REUSEPORT lets the I/O threads of this process share a port, but a second process could also take half of the
+// connections. So the first listener of this process checks that the port is free.
+class PortsInUse {
+ public:
+  bool add(const tcp::endpoint& endpoint, boost::system::error_code& error) {
+    const std::lock_guard lock(mutex_);
+    if (endpoint.port() != 0 && !ports_.contains(endpoint)) {
+      asio::io_context none;
+      tcp::acceptor probe(none);
+      probe.open(endpoint.protocol(), error);
+      if (!error) probe.set_option(tcp::acceptor::reuse_address(true), error);
+      if (!error) probe.bind(endpoint, error);
+      if (error) return false;
+    }
+    return true;
+  }
+  void took(const tcp::endpoint& endpoint) {
+    const std::lock_guard lock(mutex_);
+    ++ports_[endpoint];
+  }
+  void left(const tcp::endpoint& endpoint) {
+    const std::lock_guard lock(mutex_);
+    if (--ports_[endpoint] == 0) ports_.erase(endpoint);
+  }
+
+ private:
+  std::mutex mutex_;
+  std::map<tcp::endpoint, int> ports_;
+};
+
+PortsInUse& ports_in_use() {
+  static PortsInUse ports;
+  return ports;
+}
+
+}  // namespace
+
+Result<> Listener::open(const std::string& host, std::uint16_t port, std::string_view port_setting) {
+  TRY(const tcp::endpoint wanted, endpoint_of(io_, host, port));
+  boost::system::error_code error;
+  const auto refused = [&] {
+    const std::string advice =
+        error == asio::error::address_in_use
+            ? fmt::format("is another server running there? Choose another {}", port_setting)
+        : error == boost::system::errc::address_not_available ? "server.host must be an address of this machine"
+        : error == asio::error::access_denied
+            ? fmt::format("low ports need the capability CAP_NET_BIND_SERVICE; give it, or choose another {}",
+                          port_setting)
+            : fmt::format("correct server.host or {}", port_setting);
+    return fail(Code::unavailable, fmt::format("cannot listen on {}:{}: {}; {}", wanted.address().to_string(),
+                                               wanted.port(), error.message(), advice));
+  };
+  if (!ports_in_use().add(wanted, error)) return refused();
+  acceptor_.open(wanted.protocol(), error);
+  if (error) return refused();
+  const int on = 1;
+  const int socket = acceptor_.native_handle();
+  acceptor_.set_option(tcp::acceptor::reuse_address(true), error);
+  ::setsockopt(socket, SOL_SOCKET, SO_REUSEPORT, &on, sizeof on);
+  acceptor_.set_option(tcp::no_delay(true), error);  // accepted sockets inherit it
+  acceptor_.bind(wanted, error);
+  if (error) return refused();
+  acceptor_.listen(4096, error);
+  if (error) return refused();
+  endpoint_ = acceptor_.local_endpoint(error);
+  if (error) return refused();
+  port_ = endpoint_->port();
+  ports_in_use().took(*endpoint_);
+  return {};
+}
+
+Task<> Listener::accept(OnAccepted on_accepted) {
+  Mono complained{};
+  while (acceptor_.is_open()) {
+    Socket socket(io_);
+    tcp::endpoint peer;
+    boost::system::error_code error;
+    co_await acceptor_.async_accept(socket, peer, asio::redirect_error(asio::use_awaitable, error));
+    if (error == asio::error::operation_aborted || !acceptor_.is_open()) co_return;
+    if (!error) {
+      on_accepted(std::move(socket), text_of(peer.address()));
+      continue;
+    }
+    if (error == asio::error::connection_aborted) continue;
+    // No file descriptors or memory left: existing connections continue, and new ones wait in the kernel.
+    if (const Mono now = clock_.now(); now - complained > kAcceptComplaint) {
+      complained = now;
+      kLog.error("cannot accept connections; raise the limit of open files if it is too low",
+                 {{"reason", error.message()}, {"port", port_}});
+    }
+    asio::steady_timer pause(io_, kAcceptPause);
+    co_await pause.async_wait(asio::redirect_error(asio::use_awaitable, error));
+    if (error) co_return;
+  }
+}
+
+void Listener::close() {
+  boost::system::error_code ignored;
+  acceptor_.close(ignored);
+  leave_port();
+}
+
+void Listener::leave_port() {
+  if (endpoint_) ports_in_use().left(*endpoint_);
+  endpoint_.reset();
+}
+
+}  // namespace cc::http

@@ -1,0 +1,156 @@
+// Requests and responses as handlers see them, without Beast.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <initializer_list>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "net/http/resource_usage.h"
+
+namespace cc::http {
+
+enum class Method { get, head, put, post, delete_, options, other };
+std::string_view to_string(Method method) noexcept;  // "GET", ...
+
+class Transport;
+
+// Exists until its response has been sent, also while a handler waits.
+class Request {
+ public:
+  Method method = Method::get;
+  std::string target;  // as sent, without a fragment: "/v1/configs/prod/a/default/x.yaml?after=3"
+  std::string body;    // decoded from chunks; at most Limits::body
+  MemoryReservation body_share;
+  MemoryReservation answer_share;  // memory for the response, until it is sent
+  ResourceUsage* usage = nullptr;  // budgets for both; null: not counted
+  std::string remote_address;      // "10.0.0.7", without port
+  std::string request_id;          // the client's X-Request-Id if it has 1…64 of [A-Za-z0-9._-], otherwise a new ID
+  bool keep_alive = true;
+  Transport* transport = nullptr;  // the connection of the request
+
+  // Set by the router: the values of {…} in the route, percent-decoded, in order.
+  std::vector<std::string> captures;
+  std::string_view route;  // the pattern that matched: "/v1/configs/{env}/{app}/{cluster}/{name...}"
+
+  std::string_view path() const;                         // without the query, still encoded
+  std::string_view header(std::string_view name) const;  // case-insensitive; "" when absent; the first when repeated
+  std::vector<std::string_view> headers(std::string_view name) const;  // all headers with that name, in order
+  std::optional<std::string> query(std::string_view name) const;       // percent-decoded; the first if repeated
+  // The first query parameter that is not in `known`, to report typing errors.
+  std::optional<std::string> unknown_query(std::span<const std::string_view> known) const;
+  std::optional<std::string> unknown_query(std::initializer_list<std::string_view> known) const {
+    return unknown_query(std::span(known.begin(), known.size()));
+  }
+  std::string channel() const;  // see net/http/transport/channel_binding.h; "" without a connection
+  bool encrypted() const;       // whether the client used TLS
+  bool query_is_utf8() const;   // whether the whole query, percent-decoded, is valid UTF-8
+  // The first parameter that is given more than once.
+  std::optional<std::string> repeated_query() const;
+
+  // Reserves memory for a response before it is built. Afterwards the actual size counts; for a stream, this
+  // reservation. unavailable when the node's budget is used up.
+  Result<> reserve_answer(std::uint64_t bytes);
+
+  // For a handler that finds that this request needs much time. If it returns true, the handler must return at once,
+  // without any effect: its response is discarded, and the request is handled again on a background thread (server.h).
+  bool defer();
+  bool is_deferred() const { return deferral_ == Deferral::deferred; }  // true also during the second handling
+
+  // Headers are stored in one string, so that a waiting request needs little memory.
+  void add_header(std::string_view name, std::string_view value);
+  void reserve_headers(std::size_t bytes);
+  // Call it before waiting for a change. Frees the body and the header fields: afterwards, header() finds only those in
+  // `kept`. Target, captures, address and request id stay. The request's duration no longer counts in the metrics.
+  void begin_to_wait(std::initializer_list<std::string_view> kept = {});
+  bool waits() const { return waits_; }
+  void release();                    // frees the same memory when only the response remains to be sent
+  std::size_t header_bytes() const;  // size in memory
+
+ private:
+  friend class Connection;
+  enum class Deferral : unsigned char { impossible, possible, deferred };
+
+  std::string headers_;  // name '\0' value '\0' ...
+  bool waits_ = false;
+  Deferral deferral_ = Deferral::impossible;
+};
+
+class Response;
+
+// Writes a response of unknown length in pieces (server-sent events).
+class StreamWriter {
+ public:
+  virtual ~StreamWriter() = default;
+  // Returns when the socket has accepted the piece. Error when the client has disconnected or is too slow (write
+  // timeout), or the server is stopping. Buffers only this piece.
+  virtual Task<Result<>> write(std::string piece) = 0;
+  // Aborts the response: the connection ends without a proper end, so that the client notices the error.
+  virtual void abort_stream() {}
+};
+
+// Small, since many coroutine frames contain one.
+class Response {
+ public:
+  unsigned status = 200;
+
+  Response() noexcept;
+  explicit Response(unsigned status_) noexcept;
+  Response(const Response& other);
+  Response(Response&& other) noexcept;
+  Response& operator=(Response other) noexcept;
+  ~Response();
+
+  static Response json(unsigned status, std::string body);  // application/json
+  static Response text(unsigned status, std::string body);  // text/plain; charset=utf-8
+  // Converts an Error to a response: {"error":{"code","message","details"},"request_id"}. The status is that of the
+  // code; 413 for exhausted with "limit_bytes" in its details. 429 and 503 have Retry-After (from "retry_after_seconds"
+  // in the details, otherwise 1), as have others with this detail; 401 has WWW-Authenticate.
+  static Response error(const Error& error, std::string_view request_id);
+  // For errors of HTTP itself, whose status belongs to no code.
+  static Response error(unsigned status, const Error& error, std::string_view request_id);
+
+  // CR and LF in the value are replaced by blanks.
+  Response& header(std::string_view name, std::string_view value) &;
+  Response&& header(std::string_view name, std::string_view value) &&;
+  // Adds complete lines, each with CR LF. Faster than single headers; not checked.
+  Response& header_lines(std::string_view lines) &;
+  // A body without a copy: `bytes` must be valid as long as `keep` exists.
+  Response& shared_body(std::shared_ptr<const void> keep, std::string_view bytes) &;
+  Response&& shared_body(std::shared_ptr<const void> keep, std::string_view bytes) &&;
+  Response& body(std::string bytes) &;
+  Response&& body(std::string bytes) &&;
+  // `write` produces the body after the header (chunked). Not for HEAD.
+  Response& stream(std::function<Task<>(StreamWriter&)> write) &;
+  Response&& stream(std::function<Task<>(StreamWriter&)> write) &&;
+
+  std::string_view bytes() const;
+  std::uint64_t own_bytes() const;                  // size of the body; 0 when it is shared
+  const std::shared_ptr<const void>& keep() const;  // of shared_body(); null otherwise
+  const std::string& head() const;                  // "Name: value\r\n"…
+  std::string_view header(std::string_view name) const;
+  const std::function<Task<>(StreamWriter&)>& stream() const;
+
+ private:
+  struct Parts;
+  Parts& parts();
+  const Parts& parts() const;
+
+  std::unique_ptr<Parts> parts_;  // null: no header, no body
+};
+
+unsigned status_of(Code code) noexcept;  // 400 404 409 412(conflict) 401 403 503 504 429(exhausted) 500
+Code code_of_status(unsigned status) noexcept;
+
+// Must not throw. Exceptions are logged and answered with 500.
+using Handler = std::function<Task<Response>(Request&)>;
+
+}  // namespace cc::http

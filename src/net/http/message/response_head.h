@@ -1,0 +1,33 @@
+// The header of a response as bytes.
+#pragma once
+
+#include <chrono>
+#include <string>
+#include <string_view>
+
+#include "net/http/message/request_response.h"
+
+namespace cc::http {
+
+std::string_view reason_of(unsigned status) noexcept;  // "Not Found"; "" for an unknown status
+
+// "Sun, 06 Nov 1994 08:49:37 GMT"
+std::string http_date(std::chrono::sys_seconds time);
+
+bool has_no_body(unsigned status) noexcept;  // 1xx, 204, 304
+
+// How the Connection header announces whether the connection stays open.
+enum class Persistence { implied, keep_alive, close };
+
+struct HeadOptions {
+  std::string_view request_id;
+  std::string_view date;
+  Persistence persistence = Persistence::implied;
+  bool chunked = false;      // Transfer-Encoding instead of Content-Length
+  bool until_close = false;  // without length: the body ends with the connection
+};
+
+// Appends the status line, the headers of the response, and those for `options`.
+void append_head(std::string& out, const Response& response, const HeadOptions& options);
+
+}  // namespace cc::http

@@ -1,0 +1,112 @@
+#include "net/http/proxy/forwarded_headers.h"
+
+#include <algorithm>
+#include <optional>
+#include <ranges>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+
+namespace cc::http {
+namespace {
+
+// Parses "10.0.0.7", "10.0.0.7:4711", "fd00::7", "[fd00::7]:4711"; returns nullopt for "unknown", "_hidden" and any
+// other text.
+std::optional<std::string> address_in(std::string_view node) {
+  if (node.starts_with('[')) {
+    node = node.substr(1, node.find(']') - 1);
+  } else if (std::ranges::count(node, ':') == 1) {
+    node = node.substr(0, node.find(':'));
+  }
+  boost::system::error_code error;
+  const auto address = asio::ip::make_address(std::string(node), error);
+  if (error) return std::nullopt;
+  return text_of(address);
+}
+
+// Splits at `separator` outside of quotation marks. Returns nullopt if a quotation mark is not closed: the text in it
+// would include the part that the proxy has added.
+std::optional<std::vector<std::string_view>> split_unquoted(std::string_view text, char separator) {
+  std::vector<std::string_view> parts;
+  bool quoted = false;
+  std::size_t start = 0;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (quoted && text[i] == '\\') {
+      ++i;
+    } else if (text[i] == '"') {
+      quoted = !quoted;
+    } else if (!quoted && text[i] == separator) {
+      parts.push_back(trim(text.substr(start, i - start)));
+      start = i + 1;
+    }
+  }
+  parts.push_back(trim(text.substr(start)));
+  if (quoted) return std::nullopt;
+  return parts;
+}
+
+// 'for="[fd00::7]:4711";proto=https' → "[fd00::7]:4711"
+std::string_view for_of(std::string_view element) {
+  const auto pairs = split_unquoted(element, ';');
+  if (!pairs) return {};
+  for (const std::string_view pair : *pairs) {
+    const std::size_t equals = pair.find('=');
+    if (equals == std::string_view::npos || !equal_ignoring_case(pair.substr(0, equals), "for")) continue;
+    std::string_view value = pair.substr(equals + 1);
+    if (value.size() >= 2 && value.starts_with('"') && value.ends_with('"')) value = value.substr(1, value.size() - 2);
+    return value;
+  }
+  return {};
+}
+
+// `nodes` are in the order in which proxies added them.
+std::string nearest_client(const std::string& proxy, const std::vector<std::string_view>& nodes,
+                           const TrustsProxy& trusts) {
+  std::string client = proxy;
+  for (const std::string_view node : std::views::reverse(nodes)) {
+    auto address = address_in(node);
+    if (!address) break;
+    client = *std::move(address);
+    if (!trusts(client)) break;
+  }
+  return client;
+}
+
+}  // namespace
+
+std::string text_of(const asio::ip::address& address) {
+  if (!address.is_v6()) return address.to_string();
+  asio::ip::address_v6 v6 = address.to_v6();
+  if (v6.is_v4_mapped()) return asio::ip::make_address_v4(asio::ip::v4_mapped, v6).to_string();
+  v6.scope_id(0);
+  return v6.to_string();
+}
+
+std::expected<std::string, RequestError> client_behind(const std::string& proxy, const Request& request,
+                                                       const TrustsProxy& trusts) {
+  std::vector<std::string_view> list, elements;
+  for (const std::string_view field : request.headers("X-Forwarded-For")) {
+    for (const std::string_view node : split(field, ','))
+      list.push_back(trim(node));
+  }
+  for (const std::string_view field : request.headers("Forwarded")) {
+    const auto parts = split_unquoted(field, ',');
+    if (!parts)
+      return std::unexpected(RequestError{400, "the header Forwarded has a quotation mark that is not closed"});
+    for (const std::string_view element : *parts)
+      elements.push_back(for_of(element));
+  }
+  if (list.empty() && elements.empty()) return proxy;
+  std::string by_list = nearest_client(proxy, list, trusts), by_elements = nearest_client(proxy, elements, trusts);
+  if (!list.empty() && !elements.empty() && by_list != by_elements) {
+    return std::unexpected(
+        RequestError{400, fmt::format("X-Forwarded-For says that the client is {}, Forwarded that it is "
+                                      "{}: the proxy {} must remove the header that it does not set",
+                                      by_list, by_elements, proxy)});
+  }
+  return list.empty() ? by_elements : by_list;
+}
+
+}  // namespace cc::http

@@ -1,0 +1,81 @@
+#include "net/http/proxy/forwarded_headers.h"
+
+#include <gmock/gmock.h>
+
+namespace cc::http {
+namespace {
+
+using testing::HasSubstr;
+
+constexpr std::string_view kList = "X-Forwarded-For", kElements = "Forwarded";
+
+struct Field {
+  std::string_view name, value;
+};
+
+// The client address of a request forwarded by the proxy 10.0.0.1; all of 10.… are trusted.
+std::expected<std::string, RequestError> client_of(std::initializer_list<Field> fields) {
+  Request request;
+  for (const auto& [name, value] : fields)
+    request.add_header(name, value);
+  return client_behind("10.0.0.1", request, [](std::string_view address) { return address.starts_with("10."); });
+}
+
+TEST(Forwarded, UsesTheProxyAsTheClientWithoutAField) {
+  EXPECT_EQ(client_of({}), "10.0.0.1");
+  EXPECT_EQ(client_of({{"Via", "1.1 proxy"}}), "10.0.0.1");
+}
+
+TEST(Forwarded, UsesTheAddressThatTheLastProxyAdded) {
+  EXPECT_EQ(client_of({{kList, "192.0.2.7"}}), "192.0.2.7");
+  EXPECT_EQ(client_of({{kList, "8.8.8.8, 192.0.2.7"}}), "192.0.2.7") << "what stands before it anybody can write";
+  EXPECT_EQ(client_of({{kList, "8.8.8.8"}, {kList, "192.0.2.7"}}), "192.0.2.7") << "the same in two fields";
+  EXPECT_EQ(client_of({{kList, ""}, {kList, "192.0.2.7"}}), "192.0.2.7");
+  EXPECT_EQ(client_of({{kElements, "for=8.8.8.8, for=192.0.2.7;proto=https;by=10.0.0.1"}}), "192.0.2.7");
+}
+
+TEST(Forwarded, SkipsTrustedProxies) {
+  EXPECT_EQ(client_of({{kList, "8.8.8.8, 192.0.2.7, 10.0.0.3, 10.0.0.2"}}), "192.0.2.7");
+  EXPECT_EQ(client_of({{kList, "10.0.0.4, 10.0.0.3"}}), "10.0.0.4") << "a client inside";
+}
+
+TEST(Forwarded, ParsesAllNotationsOfProxies) {
+  EXPECT_EQ(client_of({{kList, "192.0.2.7:4711"}}), "192.0.2.7");
+  EXPECT_EQ(client_of({{kList, "2001:DB8::0:7"}}), "2001:db8::7");
+  EXPECT_EQ(client_of({{kList, "[2001:db8::7]:4711"}}), "2001:db8::7");
+  EXPECT_EQ(client_of({{kList, "::ffff:192.0.2.7"}}), "192.0.2.7");
+  EXPECT_EQ(client_of({{kElements, R"(proto=https;FOR="[2001:db8::7]:4711")"}}), "2001:db8::7");
+  EXPECT_EQ(client_of({{kElements, R"(for="8.8.8.8, for=9.9.9.9", for=192.0.2.7;host="a,b;c")"}}), "192.0.2.7");
+}
+
+TEST(Forwarded, StopsAtAnUnnamedClient) {
+  EXPECT_EQ(client_of({{kList, "8.8.8.8, unknown"}}), "10.0.0.1");
+  EXPECT_EQ(client_of({{kList, "8.8.8.8, unknown, 10.0.0.2"}}), "10.0.0.2");
+  EXPECT_EQ(client_of({{kElements, "for=8.8.8.8, for=_hidden"}}), "10.0.0.1");
+  EXPECT_EQ(client_of({{kElements, "for=8.8.8.8, by=10.0.0.1"}}), "10.0.0.1");
+  for (const std::string_view odd : {"", ",", "[", "[]", "\"", "for=\"", "for", ";;", "for=\"\\"}) {
+    EXPECT_EQ(client_of({{kList, odd}}), "10.0.0.1") << odd;
+    if (!odd.contains('"')) EXPECT_EQ(client_of({{kElements, odd}}), "10.0.0.1") << odd;
+  }
+}
+
+TEST(Forwarded, CannotBeHiddenByAnOpenQuotationMark) {
+  for (const std::string_view theirs : {"for=8.8.8.8;x=\"", "for=8.8.8.8;x=\"\\", "\""}) {
+    for (const std::string_view added : {", for=192.0.2.7", ", for=\"[2001:db8::7]:4711\""}) {
+      const auto client = client_of({{kElements, std::string(theirs) + std::string(added)}});
+      ASSERT_FALSE(client) << *client;
+      EXPECT_EQ(client.error().status, 400);
+    }
+  }
+}
+
+TEST(Forwarded, RejectsTwoFieldsThatDiffer) {
+  EXPECT_EQ(client_of({{kList, "192.0.2.7"}, {kElements, "for=192.0.2.7"}}), "192.0.2.7");
+  const auto refused = client_of({{kList, "192.0.2.7"}, {kElements, "for=10.0.0.9"}});
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().status, 400u);
+  EXPECT_THAT(refused.error().message, HasSubstr("10.0.0.1 must remove the header that it does not set"));
+}
+
+}  // namespace
+}  // namespace cc::http

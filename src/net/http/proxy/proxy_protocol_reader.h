@@ -1,0 +1,25 @@
+// Reads exactly the PROXY header from a socket.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "net/http/proxy/proxy_protocol.h"
+
+namespace cc::http {
+
+class ProxyHeaderReader {
+ public:
+  // Parses the available bytes, without waiting. Absent: no bytes, or closed(). When absent or partial, call it again
+  // when the socket is readable. Unless `trusted`, the header stays in the socket.
+  std::optional<ProxyHeader> read(int socket, bool trusted);
+  bool closed() const { return closed_; }
+  // For Kind::none: bytes already read from the socket, because they looked like the start of a header.
+  const std::string& taken() const { return taken_; }
+
+ private:
+  std::string taken_;
+  bool closed_ = false;
+};
+
+}  // namespace cc::http

@@ -1,0 +1,74 @@
+#include "net/http/server.h"
+
+#include <utility>
+
+#include "net/http/connection_manager.h"
+#include "net/http/listener.h"
+
+namespace cc::http {
+
+struct Server::Impl {
+  Impl(asio::io_context& context, Options options, const Router& router, ResourceUsage& usage, const Clock& clock)
+      : listener(context, clock),
+        tasks(context.get_executor()),
+        connections(context, std::move(options), router, usage, clock) {}
+
+  Listener listener;
+  TaskGroup tasks;
+  ConnectionManager connections;
+};
+
+Server::Server(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
+Server::~Server() = default;
+
+Result<std::unique_ptr<Server>> Server::listen(asio::io_context& context, Options options, const Router& router,
+                                               ResourceUsage& usage, const Clock& clock) {
+  auto impl = std::make_unique<Impl>(context, std::move(options), router, usage, clock);
+  const Options& wanted = impl->connections.options();
+  TRYV(impl->listener.open(wanted.host, wanted.port, wanted.port_setting));
+  return std::unique_ptr<Server>(new Server(std::move(impl)));
+}
+
+std::unique_ptr<Server> Server::for_background(asio::io_context& context, Options options, const Router& router,
+                                               ResourceUsage& usage, const Clock& clock) {
+  return std::unique_ptr<Server>(new Server(std::make_unique<Impl>(context, std::move(options), router, usage, clock)));
+}
+
+std::uint16_t Server::port() const {
+  return impl_->listener.port();
+}
+
+void Server::use(const Router& router) {
+  impl_->connections.use(router);
+}
+
+void Server::use_background(Server& background) {
+  impl_->connections.use_background(background.impl_->connections);
+}
+
+void Server::start() {
+  ConnectionManager& connections = impl_->connections;
+  if (port() != 0) {
+    impl_->tasks.spawn("accept", impl_->listener.accept([&connections](Socket socket, std::string address) {
+      connections.add(std::move(socket), std::move(address));
+    }));
+  }
+  impl_->tasks.spawn("sweep", impl_->connections.run_sweeps());
+}
+
+void Server::close_after_answers() {
+  impl_->connections.close_after_answers();
+}
+
+Task<> Server::stop(Mono deadline) {
+  impl_->listener.close();
+  co_await impl_->connections.stop(deadline);
+  impl_->tasks.cancel();
+  co_await impl_->tasks.join();
+}
+
+std::size_t Server::connections() const {
+  return impl_->connections.size();
+}
+
+}  // namespace cc::http

@@ -1,0 +1,117 @@
+// The HTTP/1.1 server of one I/O thread (Asio and Beast).
+//
+// Each I/O thread has its own Server with a listening socket (SO_REUSEPORT) and connections; no locks. Supports
+// keep-alive, pipelining, chunked bodies, Expect: 100-continue, HEAD, gzip and zstd, TLS.
+//
+// A request that may need much time must not delay the other connections of the thread. So a server can have a
+// background server on another thread, with the same routes. The connection moves there for one request, and returns
+// after the response. This happens if the route is not Cost::bounded, if the request is larger than kSmallRequest, or
+// if the handler calls Request::defer(). The background thread also compresses large responses.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <boost/asio/io_context.hpp>
+
+#include "base/async/task.h"
+#include "base/clock.h"
+#include "base/crypto/certificate.h"
+#include "base/result.h"
+#include "net/http/message/request_response.h"
+#include "net/http/resource_usage.h"
+#include "net/http/router.h"
+
+namespace cc::http {
+
+// Time limits are checked every half second at most, so each may last that much longer.
+struct Limits {
+  std::size_t header = 32u << 10;                 // request line (half of it, otherwise 414) and fields (otherwise 431)
+  std::uint64_t body = 8u << 20;                  // maximum size of a body (otherwise 413)
+  std::chrono::milliseconds header_time{10'000};  // for the header, from the first byte of a request; otherwise 408
+  std::chrono::milliseconds body_time{30'000};    // to receive a body
+  std::chrono::milliseconds write_time{30'000};   // to send a response or a piece of a stream; for large ones, each MiB
+  std::chrono::milliseconds idle_time{300'000};   // between requests, and before the first
+};
+
+// Certificate and key for TLS. reload() replaces them for new connections, but keeps the current ones when the new ones
+// are unreadable, do not belong together, are not valid now, or are for another host. Thread-safe.
+class TlsContext {
+ public:
+  static Result<std::shared_ptr<TlsContext>> load(
+      const std::string& certificate_file, const std::string& key_file,
+      const std::string& client_ca_file = "");  // PEM; when given, clients must present a certificate of this CA
+  Result<> reload();
+  std::optional<Wall> expires();  // end of the certificate's validity
+  CertificateInfo facts();        // of the certificate
+  ~TlsContext();
+  struct Impl;
+  Impl& impl() { return *impl_; }
+
+ private:
+  explicit TlsContext(std::unique_ptr<Impl> impl);
+  std::unique_ptr<Impl> impl_;
+};
+
+// Called on the I/O thread after each response. `route` is "" when none matched; `took` is absent for long polls.
+using OnAnswered = std::function<void(std::string_view route, Method method, unsigned status,
+                                      std::optional<std::chrono::nanoseconds> took)>;
+
+class Server {
+ public:
+  static constexpr std::uint64_t kSmallBody = 16u << 10;
+  static constexpr std::size_t kSmallRequest = 1u << 10;  // bytes of target and body
+
+  struct Options {
+    std::string host = "127.0.0.1";
+    std::uint16_t port = 8848;                      // 0: any free port, see port()
+    std::string_view port_setting = "server.port";  // the setting that error messages name
+    Limits limits;
+    bool compress = true;
+    std::shared_ptr<TlsContext> tls;  // null: without TLS
+    // Called before a body larger than kSmallBody is received. An error refuses the request before it reaches its
+    // handler.
+    std::function<Result<>(const Request&)> admit;
+    OnAnswered on_answered;
+    std::vector<std::string> probes;  // paths of health checks, which are answered also at the connection limit
+    // Whether the proxy with this address may send the address of its client with the PROXY protocol, X-Forwarded-For
+    // or Forwarded. Null: no proxy is trusted.
+    std::function<bool(std::string_view address)> trusts_proxy = {};
+  };
+  // Opens the listening socket; unavailable when the port is in use. `router`, `usage` and `clock` must outlive the
+  // server.
+  static Result<std::unique_ptr<Server>> listen(asio::io_context& context, Options options, const Router& router,
+                                                ResourceUsage& usage, const Clock& clock);
+  // A server without a socket: see use_background().
+  static std::unique_ptr<Server> for_background(asio::io_context& context, Options options, const Router& router,
+                                                ResourceUsage& usage, const Clock& clock);
+  ~Server();  // requires: stopped, or the io_context no longer runs
+
+  std::uint16_t port() const;
+  // Replaces the router, which must outlive the server, as must the previous one. On the I/O thread, or before it runs.
+  void use(const Router& router);
+  // Before the threads run. Several servers can share one. Its thread must run until this server has stopped.
+  void use_background(Server& background);
+  void start();  // starts accepting; on the I/O thread, or before it runs
+
+  // On the I/O thread. From now on each connection is closed after its next response, with Connection: close. Before a
+  // shutdown, so that clients switch to another node without losing requests.
+  void close_after_answers();
+
+  // On the I/O thread. Stops accepting, closes idle connections, lets running requests finish (with Connection: close)
+  // until `deadline`, and closes the rest. Services end their waiting requests.
+  Task<> stop(Mono deadline);
+
+  std::size_t connections() const;
+
+ private:
+  struct Impl;
+  explicit Server(std::unique_ptr<Impl> impl);
+  std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace cc::http

@@ -1,0 +1,40 @@
+#include "net/http/transport/channel_binding.h"
+
+#include <array>
+
+#include <fmt/format.h>
+#include <openssl/evp.h>
+#include <openssl/ssl.h>
+#include <openssl/x509.h>
+
+#include "base/crypto/crypto.h"
+#include "net/http/message/request_response.h"
+#include "net/http/transport/transport.h"
+
+namespace cc::http {
+
+std::string channel_binding(const x509_st* certificate_of_server, const boost::asio::ip::tcp::endpoint& server) {
+  if (certificate_of_server != nullptr) {
+    std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
+    unsigned size = 0;
+    if (X509_digest(certificate_of_server, EVP_sha256(), digest.data(), &size) != 1) return "";
+    return "certificate " + to_hex({reinterpret_cast<const char*>(digest.data()), size});
+  }
+  namespace ip = boost::asio::ip;
+  ip::address address = server.address();
+  if (address.is_v6() && address.to_v6().is_v4_mapped()) address = ip::make_address_v4(ip::v4_mapped, address.to_v6());
+  return fmt::format("address {} {}", address.to_string(), server.port());
+}
+
+std::string Request::channel() const {
+  if (transport == nullptr) return "";
+  boost::system::error_code error;
+  const auto here = transport->socket().local_endpoint(error);
+  return error ? "" : channel_binding(transport->certificate(), here);
+}
+
+bool Request::encrypted() const {
+  return transport != nullptr && transport->encrypted();
+}
+
+}  // namespace cc::http

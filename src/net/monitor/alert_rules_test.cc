@@ -1,0 +1,145 @@
+#include "net/monitor/alert_rules.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace cc::monitor {
+namespace {
+
+using namespace std::chrono_literals;
+using testing::HasSubstr;
+using testing::SizeIs;
+
+bool holds(std::string_view condition, const Series& series) {
+  return !parse_condition(condition).value().evaluate({series}).empty();
+}
+std::string complaint(std::string_view condition) {
+  const auto parsed = parse_condition(condition);
+  return parsed ? "none" : parsed.error().message;
+}
+std::string complaint_about_file(std::string_view yaml) {
+  const auto parsed = parse_alert_rules(yaml);
+  return parsed ? "none" : parsed.error().message;
+}
+
+TEST(Condition, ComparesAMetricWithANumber) {
+  const Series watchers{.name = "config_center_watchers", .value = 5};
+  EXPECT_TRUE(holds("config_center_watchers == 5", watchers));
+  EXPECT_TRUE(holds("config_center_watchers>4.5", watchers));
+  EXPECT_TRUE(holds(" config_center_watchers >= 5 ", watchers));
+  EXPECT_TRUE(holds("config_center_watchers <= 5e0", watchers));
+  EXPECT_TRUE(holds("config_center_watchers != 6", watchers));
+  EXPECT_FALSE(holds("config_center_watchers < 5", watchers));
+  EXPECT_FALSE(holds("config_center_configs == 5", watchers));
+}
+
+TEST(Condition, SelectsSeriesByLabels) {
+  const Series failed{.name = "config_center_logins_total", .labels = {{"outcome", "unauthenticated"}}, .value = 100};
+  EXPECT_TRUE(holds("config_center_logins_total > 50", failed));
+  EXPECT_TRUE(holds(R"(config_center_logins_total{outcome="unauthenticated"} > 50)", failed));
+  EXPECT_TRUE(holds(R"(config_center_logins_total{outcome != "done"} > 50)", failed));
+  EXPECT_FALSE(holds(R"(config_center_logins_total{outcome="done"} > 50)", failed));
+}
+
+TEST(Condition, CombinesComparisonsAndCalculates) {
+  const auto page = parse_page(R"(config_center_watchers 90
+config_center_configs 100
+config_center_raft_peer_lag{peer="2"} 2000
+config_center_raft_peer_lag{peer="3"} 3000
+config_center_raft_peer_reachable{peer="2"} 1
+config_center_raft_peer_reachable{peer="3"} 0
+)");
+  using Values = std::vector<double>;
+  const auto values = [&](std::string_view condition) {
+    Values all;
+    for (const Series& each : parse_condition(condition).value().evaluate(page))
+      all.push_back(each.value);
+    return all;
+  };
+  EXPECT_EQ(values("config_center_watchers / config_center_configs > 0.8"), Values{0.9});
+  EXPECT_EQ(values("config_center_configs - 2 * 5 == config_center_watchers"), Values{90});
+  EXPECT_EQ(values("(config_center_configs - 2) * 5 == config_center_watchers"), Values{});
+  EXPECT_EQ(values("50 < config_center_watchers < 95"), Values{90});
+  EXPECT_EQ(values("config_center_raft_peer_lag > 1000 and config_center_raft_peer_reachable == 1"), Values{2000});
+  EXPECT_EQ(values("config_center_raft_peer_lag > 1000 unless config_center_raft_peer_reachable == 1"), Values{3000});
+  EXPECT_EQ(values("config_center_raft_peer_lag > 1000 and config_center_watchers > 1"), (Values{2000, 3000}));
+  EXPECT_EQ(values("config_center_watchers > 1 or config_center_configs > 1"), Values{90});
+  EXPECT_EQ(values("config_center_configs > 1 or config_center_watchers > 1 and config_center_watchers < 1"),
+            Values{100});
+}
+
+TEST(Condition, AcceptsBothSpellingsOfABucket) {
+  const Series bucket{.name = "config_center_commit_duration_seconds_bucket", .labels = {{"le", "1"}}, .value = 5};
+  EXPECT_TRUE(holds(R"(config_center_commit_duration_seconds_bucket{le="1.0"} > 1)", bucket));
+  EXPECT_FALSE(holds(R"(config_center_commit_duration_seconds_bucket{le="10"} > 1)", bucket));
+}
+
+TEST(Condition, RejectsUnknownMetrics) {
+  EXPECT_THAT(complaint("config_center_watcher > 1"), HasSubstr("did you mean \"config_center_watchers\"?"));
+  EXPECT_THAT(complaint(R"(config_center_logins_total{user="x"} > 1)"),
+              HasSubstr("has no label \"user\"; its labels: outcome"));
+  EXPECT_EQ(complaint(R"(config_center_http_request_duration_seconds_bucket{le="0.1"} > 1)"), "none");
+  EXPECT_THAT(complaint("config_center_watchers_count > 1"), HasSubstr("nodes have no metric"));
+}
+
+TEST(Condition, ReportsErrors) {
+  EXPECT_THAT(complaint(""), HasSubstr("a metric or a number is missing"));
+  EXPECT_THAT(complaint("config_center_watchers"), HasSubstr("must compare a metric"));
+  EXPECT_THAT(complaint("config_center_watchers > 1 or config_center_configs"), HasSubstr("must compare a metric"));
+  EXPECT_THAT(complaint("2 > 1"), HasSubstr("must compare a metric"));
+  EXPECT_THAT(complaint("config_center_watchers > many"), HasSubstr("no metric \"many\""));
+  EXPECT_THAT(complaint("config_center_watchers > 1 for"), HasSubstr("the operator must be"));
+  EXPECT_THAT(complaint("(config_center_watchers > 1"), HasSubstr("not closed"));
+  EXPECT_THAT(complaint("rate(config_center_reads_total[5m]) > 1"), HasSubstr("functions need Prometheus"));
+  EXPECT_THAT(complaint(std::string(5000, '(')), HasSubstr("at most 1000 characters"));
+  EXPECT_THAT(complaint("config_center_logins_total{outcome=done} > 1"), HasSubstr("double quotes"));
+  EXPECT_THAT(complaint("config_center_logins_total{outcome~\"d\"} > 1"), HasSubstr("= or !="));
+}
+
+TEST(AlertRules, AreParsedFromYaml) {
+  const AlertRules all = parse_alert_rules(R"(
+interval: 1s
+webhooks: [http://10.0.0.9/alerts]
+rules:
+  - name: NoLeader
+    expr: config_center_raft_has_leader == 0
+    duration: 30s
+    labels: {severity: critical}
+    annotations: {summary: "no leader"}
+)")
+                             .value();
+  EXPECT_EQ(all.interval, 1s);
+  EXPECT_EQ(all.repeat_interval, 4h);
+  ASSERT_THAT(all.rules, SizeIs(1));
+  EXPECT_EQ(all.rules.front().duration, 30s);
+  EXPECT_EQ(all.rules.front().labels.at("severity"), "critical");
+}
+
+TEST(AlertRules, CanBeAList) {
+  EXPECT_THAT(parse_alert_rules("[{name: A, expr: config_center_stale == 1}]").value().rules, SizeIs(1));
+}
+
+TEST(AlertRules, ReportTheLineOfAnError) {
+  EXPECT_THAT(complaint_about_file("webhooks: http://a\nrules: []"), HasSubstr("must be a list of URLs"));
+  EXPECT_THAT(complaint_about_file("webhooks: [10.0.0.9]\nrules: []"), HasSubstr("line 1: a webhook must be a URL"));
+  EXPECT_THAT(complaint_about_file("webhooks: [http://a]\nrules:\n  - name: A\n    expr: nothing > 1\n"),
+              HasSubstr("line 4: nodes have no metric \"nothing\""));
+  EXPECT_THAT(complaint_about_file("webhooks: [http://a]\nruels: []"), HasSubstr("did you mean \"rules\"?"));
+  EXPECT_THAT(complaint_about_file("webhooks: [http://a]\nrules:\n  - {name: A, expr: up}"), HasSubstr("line 3"));
+  EXPECT_THAT(complaint_about_file("interval: 5\nwebhooks: [http://a]\nrules: []"), HasSubstr("line 1: interval"));
+  EXPECT_THAT(complaint_about_file("{"), HasSubstr("invalid YAML"));
+}
+
+TEST(MetricsPage, IsParsedIntoSeries) {
+  const auto all = parse_page(
+      "# HELP a_total what\n# TYPE a_total counter\na_total{x=\"1\",y=\"say \\\"a\\\\\"} 5\nb 1.5e3\n\nc{} "
+      "+Inf\nnonsense\n");
+  ASSERT_THAT(all, SizeIs(3));
+  EXPECT_EQ(all[0].name, "a_total");
+  EXPECT_EQ(all[0].labels.at("y"), "say \"a\\");
+  EXPECT_EQ(all[0].value, 5);
+  EXPECT_EQ(all[1].value, 1500);
+}
+
+}  // namespace
+}  // namespace cc::monitor

@@ -1,0 +1,28 @@
+// The installation as containers on one machine: a Dockerfile, and a compose file with all components. Pure functions
+// of the topology. Secrets are only in files of their own, to which the compose file refers.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "operations/deploy/files/rendered_files.h"
+#include "operations/deploy/topology/topology.h"
+
+namespace cc::deploy {
+
+// Builds the image. The build context is a copy of the source tree.
+std::string dockerfile(const Topology& topology);
+
+// All components of the topology on one network, with one service for each host of a component. Components listen on
+// their default ports there. The host publishes the ports of the section `container` and the monitoring pages.
+std::string compose_file(const Topology& topology);
+
+// ".env": the variables of the compose file, with initial values.
+std::string environment_file(const Topology& topology, std::string_view version);
+
+// The folder of the installation: all files above, and config/ with the files that the compose file mounts. Paths are
+// relative to the folder. Files that users edit are marked with `once`.
+// Files marked with `secret` come from the settings of the nodes: their folder must be closed to other users.
+RenderedFiles container_files(const Topology& topology, std::string_view version, const LocalFiles& local = {});
+
+}  // namespace cc::deploy

@@ -1,0 +1,341 @@
+// The configuration files of the other components in containers. They use the service names of the network and the
+// default ports. Each service reads its secrets from files when it starts.
+#include <fmt/format.h>
+
+#include "operations/deploy/container/container.h"
+#include "operations/deploy/container/container_services.h"
+#include "operations/deploy/files/cache.h"
+#include "operations/deploy/files/database.h"
+#include "operations/deploy/files/haproxy_config.h"
+#include "operations/deploy/files/monitoring.h"
+#include "operations/deploy/files/server_settings.h"
+#include "operations/deploy/topology/ports.h"
+
+namespace cc::deploy {
+namespace {
+
+// Replaces a placeholder. Not with fmt::format, because scripts contain braces.
+std::string filled(std::string_view text, std::string_view place, std::string_view with) {
+  std::string out(text);
+  for (auto at = out.find(place); at != std::string::npos; at = out.find(place, at + with.size()))
+    out.replace(at, place.size(), with);
+  return out;
+}
+
+// --- HAProxy ---
+
+constexpr std::string_view kHaproxy = R"(# Made by: config-center container write
+global
+    log stdout format raw local0
+    maxconn 8000
+    hard-stop-after 90s
+{tls_options}
+# Docker's, where a container that is made anew has another address.
+resolvers names
+    nameserver docker 127.0.0.11:53
+    hold valid 2s
+
+{balancing}
+frontend statistics
+    bind :8404
+    http-request use-service prometheus-exporter if {{ path /metrics }}
+    stats enable
+    stats uri /
+    no log
+)";
+
+// If TLS ends at a proxy before the containers, or is not used, clients speak plain HTTP on the same port.
+std::string haproxy(const Topology& topology, const Services& services) {
+  const Tls& tls = topology.security.tls;
+  Balancing balancing{.server_defaults = "resolvers names init-addr last,libc,none", .is_first = true};
+  const auto bind = [&](Port port, bool is_grpc) {
+    if (tls.serves_plain_http()) return fmt::format("bind :{}", port);
+    return fmt::format("bind :{} {}", port, tls_bind_arguments(fmt::format("crt {}", kContainerCertificate), is_grpc));
+  };
+  (tls.serves_plain_http() ? balancing.http_bind : balancing.https_bind) = bind(topology.app.port, false);
+  if (tls.enabled) balancing.server_defaults += fmt::format(" ssl verify required ca-file {}", kContainerCertificate);
+  for (const ContainerService& node : services.nodes) {
+    balancing.nodes.push_back({.name = node.name,
+                               .address = node.name,
+                               .port = topology.app.port,
+                               .certificate_name = tls.enabled ? node.name : ""});
+  }
+  for (const ProtocolPort& each : protocol_ports(topology.app)) {
+    balancing.protocols.push_back({.name = each.name,
+                                   .is_grpc = each.is_grpc,
+                                   .binds = {bind(each.port, each.is_grpc)},
+                                   .node_ports = std::vector<Port>(services.nodes.size(), each.port)});
+  }
+  return fmt::format(kHaproxy, fmt::arg("tls_options", tls.enabled ? balancing_tls_options() : ""),
+                     fmt::arg("balancing", balancing_text(balancing)));
+}
+
+// --- PostgreSQL ---
+
+// One file for all servers. pg_basebackup gives each replica its connection to the primary.
+std::string postgres(const Topology& topology, const Services& services) {
+  PostgresServer server{.overrides = topology.database->settings};
+  for (std::size_t i = 1; i < services.databases.size(); ++i)
+    server.replicas.push_back(replication_slot(services.databases[i].host));
+  if (topology.security.tls.enabled)
+    server.tls = TlsPaths{.certificate = std::string(kContainerCertificate), .key = "/tmp/tls.key"};
+  return "# Made by: config-center container write\nhba_file = '/config/pg_hba.conf'\n" + postgres_settings(server);
+}
+
+// The user postgres can only log in through the local socket.
+std::string access(const Topology& topology, bool replicated) {
+  const std::string_view host = topology.security.tls.enabled ? "hostssl" : "host";
+  std::string out = fmt::format(
+      "# Made by: config-center container write\nlocal all postgres peer\n{} \"{}\" \"{}\" all scram-sha-256\n", host,
+      topology.database->database, topology.database->username);
+  if (replicated) out += fmt::format("{} replication replicator all scram-sha-256\n", host);
+  return out;
+}
+
+// These statements do not wait for a replica, because none exists yet. Passwords are read from files, since other users
+// can see command lines.
+std::string first_statements(const Topology& topology, const Services& services) {
+  const Database& database = *topology.database;
+  std::string out = fmt::format(
+      "-- Made by: config-center container write\n-- Run once, at the first start of the primary.\n"
+      "SET synchronous_commit = local;\n"
+      "\\set password `cat /run/secrets/database_password`\n"
+      "CREATE ROLE \"{1}\" LOGIN PASSWORD :'password';\n"
+      "CREATE DATABASE \"{0}\" OWNER \"{1}\";\n",
+      database.database, database.username);
+  if (services.databases.size() > 1) {
+    out +=
+        "\\set password `cat /run/secrets/replication_password`\n"
+        "CREATE ROLE replicator LOGIN REPLICATION PASSWORD :'password';\n";
+    for (std::size_t i = 1; i < services.databases.size(); ++i)
+      out += fmt::format("SELECT pg_create_physical_replication_slot('{}');\n",
+                         replication_slot(services.databases[i].host));
+  }
+  return out;
+}
+
+// The start script of the primary and the replicas begins with this if TLS is used.
+constexpr std::string_view kDatabaseKey = R"~(umask 077
+# PostgreSQL accepts a key only if no other user can read it.
+cat /run/secrets/tls.pem.key > /tmp/tls.key
+)~";
+
+constexpr std::string_view kPrimary = R"~(#!/bin/bash
+# Made by: config-center container write
+set -euo pipefail
+{key}exec docker-entrypoint.sh "$@"
+)~";
+
+constexpr std::string_view kReplica = R"~(#!/bin/bash
+# Made by: config-center container write
+# A replica begins as a copy of the primary. The copy is taken for the data when it is whole, and not before.
+set -euo pipefail
+umask 077
+{key}export PGPASSFILE=/tmp/pgpass
+printf '*:*:*:replicator:%s\n' "$(cat /run/secrets/replication_password)" > "$PGPASSFILE"
+if [[ ! -s "$PGDATA/PG_VERSION" ]]; then
+  copy="$(dirname "$PGDATA")/copy"
+  until rm -rf "$copy" && pg_basebackup -D "$copy" -X stream -c fast -R -S "$REPLICA" \
+    -d "host=$PRIMARY user=replicator application_name=$REPLICA passfile=$PGPASSFILE{sslmode}"; do
+    sleep 2
+  done
+  rm -rf "$PGDATA"
+  mv "$copy" "$PGDATA"
+fi
+exec docker-entrypoint.sh "$@"
+)~";
+
+std::string database_script(std::string_view script, const Topology& topology) {
+  const bool tls = topology.security.tls.enabled;
+  const std::string sslmode =
+      tls ? fmt::format(" sslmode=verify-full sslrootcert={}", kContainerCertificate) : std::string();
+  return filled(filled(script, "{key}", tls ? kDatabaseKey : ""), "{sslmode}", sslmode);
+}
+
+// --- Redis ---
+
+std::string port_of_redis(const Topology& topology, Port port) {
+  std::optional<TlsPaths> tls;
+  const std::string certificate(kContainerCertificate);
+  if (speaks_tls(topology, *topology.cache))
+    tls = TlsPaths{.certificate = certificate, .key = certificate + ".key", .ca = certificate};
+  return "# Made by: config-center container write\n" + redis_port_settings(port, tls);
+}
+
+std::string redis(const Cache& cache) {
+  return "# Made by: config-center container write\n" + redis_text(redis_data_settings(cache));
+}
+
+constexpr std::string_view kRedisStart = R"~(#!/bin/sh
+# Made by: config-center container write
+# Redis rewrites its file when another server becomes the primary, so the file is created once, in the volume.
+set -eu
+umask 077
+if [ ! -s /data/redis.conf ]; then
+  password="$(cat /run/secrets/cache_password)"
+  cat > /data/redis.conf.new <<END
+dir /data
+replica-announce-ip $(hostname)
+{passwords}END
+  [ -z "${PRIMARY:-}" ] || printf 'replicaof %s 6379\n' "$PRIMARY" >> /data/redis.conf.new
+  mv /data/redis.conf.new /data/redis.conf
+fi
+# The settings of the topology are replaced at each start.
+sed -E '/^(#|$|port |tls-{names})/d' /data/redis.conf |
+  cat - /config/redis.conf /config/port.conf > /data/redis.conf.new
+mv /data/redis.conf.new /data/redis.conf
+exec redis-server /data/redis.conf
+)~";
+
+std::string redis_script(const Cache& cache) {
+  std::string names;
+  for (const ServerSetting& setting : redis_data_settings(cache))
+    names += fmt::format("|{} ", setting.name);
+  return filled(filled(kRedisStart, "{passwords}", redis_password_settings("$password")), "{names}", names);
+}
+
+constexpr std::string_view kSentinelStart = R"~(#!/bin/sh
+# Made by: config-center container write
+# A Sentinel rewrites its file, so the file is created once, in the volume.
+set -eu
+umask 077
+if [ ! -s /data/sentinel.conf ]; then
+  password="$(cat /run/secrets/cache_password)"
+  cat > /data/sentinel.conf.new <<END
+dir /data
+{settings}END
+  mv /data/sentinel.conf.new /data/sentinel.conf
+fi
+sed -E '/^(#|$|port |tls-)/d' /data/sentinel.conf | cat - /config/sentinel-port.conf > /data/sentinel.conf.new
+mv /data/sentinel.conf.new /data/sentinel.conf
+exec redis-sentinel /data/sentinel.conf
+)~";
+
+std::string sentinel_script(const Cache& cache) {
+  return filled(kSentinelStart, "{settings}",
+                sentinel_settings(cache, {.address = "$(hostname)", .primary = "$PRIMARY", .password = "$password"}));
+}
+
+// --- monitoring ---
+
+// Each target has the name of its service as the label `host`, which the alert rules use.
+std::string scraped(std::string_view job, const std::vector<ContainerService>& services, Port port,
+                    std::string_view path = kUsualMetricsPath) {
+  std::string out = fmt::format("  - job_name: {}\n", job);
+  if (path != kUsualMetricsPath) out += fmt::format("    metrics_path: {}\n", quoted_text(path, Dollars::as_they_are));
+  out += "    static_configs:\n";
+  for (const ContainerService& each : services)
+    out += fmt::format("      - {{targets: [\"{0}:{1}\"], labels: {{host: \"{0}\"}}}}\n", each.name, port);
+  return out;
+}
+
+// A target that the topology adds.
+std::string scraped(const Monitoring::Target& target) {
+  std::string out = fmt::format("  - job_name: {}\n", quoted_text(target.job, Dollars::as_they_are));
+  if (!target.path.empty())
+    out += fmt::format("    metrics_path: {}\n", quoted_text(target.path, Dollars::as_they_are));
+  std::string targets, labels;
+  for (const std::string& each : target.targets)
+    targets += (targets.empty() ? "" : ", ") + quoted_text(each, Dollars::as_they_are);
+  for (const auto& [name, value] : target.labels)
+    labels += fmt::format("{}{}: {}", labels.empty() ? "" : ", ", name, quoted_text(value, Dollars::as_they_are));
+  return out + fmt::format("    static_configs: [{{targets: [{}], labels: {{{}}}}}]\n", targets, labels);
+}
+
+std::string prometheus(const Topology& topology, const Services& services) {
+  std::string out = fmt::format(
+      "# Made by: config-center container write\n"
+      "global:\n"
+      "  scrape_interval: {0}\n"
+      "  evaluation_interval: {0}\n"
+      "  external_labels: {{installation: {1}}}\n"
+      "# You can add your own rules there.\nrule_files: [/etc/prometheus/rules/*.yml]\n",
+      topology.monitoring.scrape_interval, quoted_text(topology.name, Dollars::as_they_are));
+  if (topology.alertmanager)
+    out += "alerting:\n  alertmanagers: [{static_configs: [{targets: [\"alertmanager:9093\"]}]}]\n";
+  out += "scrape_configs:\n";
+  out += scraped("config-center", services.nodes, topology.app.metrics_port, metrics_path(topology.app));
+  if (!services.load_balancers.empty()) out += scraped("haproxy", services.load_balancers, 8404);
+  out += scraped("prometheus", {{"localhost", ""}}, 9090);
+  if (topology.alertmanager) out += scraped("alertmanager", {{"alertmanager", ""}}, 9093);
+  if (topology.grafana) out += scraped("grafana", {{"grafana", ""}}, 3000);
+  for (const Monitoring::Target& target : topology.monitoring.targets)
+    out += scraped(target);
+  return out;
+}
+
+// The address of the API on the machine that runs the containers.
+std::string published_url(const Topology& topology) {
+  const auto& ports = topology.container.ports;
+  const auto api = std::ranges::find(ports, topology.app.port, &Container::PublishedPort::container_port);
+  return fmt::format("{}://{}:{}", topology.security.tls.enabled ? "https" : "http",
+                     public_name(topology).value_or("localhost"),
+                     api == ports.end() ? topology.app.port : api->host_port);
+}
+
+constexpr std::string_view kBoardsFolder = "boards";  // next to Grafana's provisioning files
+
+}  // namespace
+
+RenderedFiles configuration_files(const Topology& topology) {
+  const Services services = services_of(topology);
+  RenderedFiles out;
+  const auto add = [&out](std::string_view path, std::string content, bool once = false) {
+    out.push_back({.path = fmt::format("config/{}", path), .content = std::move(content), .once = once});
+  };
+  if (topology.load_balancer) add("haproxy/haproxy.cfg", haproxy(topology, services));
+  if (topology.database) {
+    const bool replicated = services.databases.size() > 1;
+    add("postgresql/postgresql.conf", postgres(topology, services));
+    add("postgresql/pg_hba.conf", access(topology, replicated));
+    add("postgresql/first.sql", first_statements(topology, services));
+    if (topology.security.tls.enabled) add("postgresql/primary.sh", database_script(kPrimary, topology));
+    if (replicated) add("postgresql/replica.sh", database_script(kReplica, topology));
+  }
+  if (topology.cache) {
+    add("redis/redis.conf", redis(*topology.cache));
+    add("redis/redis.sh", redis_script(*topology.cache));
+    add("redis/port.conf", port_of_redis(topology, 6379));
+    if (!services.sentinels.empty()) {
+      add("redis/sentinel-port.conf", port_of_redis(topology, 26379));
+      add("redis/sentinel.sh", sentinel_script(*topology.cache));
+    }
+  }
+  const Monitoring& monitoring = topology.monitoring;
+  if (topology.prometheus) {
+    add("prometheus/prometheus.yml", prometheus(topology, services));
+    for (NamedText& rules :
+         rule_texts(monitoring, {.url = published_url(topology), .backup_interval = backup_interval(topology.app)}))
+      add("prometheus/rules/" + rules.name, std::move(rules.text));
+  }
+  // Without receivers in the topology, the operator writes this file.
+  if (topology.alertmanager)
+    add("alertmanager/alertmanager.yml", alertmanager_text(monitoring), monitoring.receivers.empty());
+  if (topology.grafana) {
+    add("grafana/datasources/prometheus.yml",
+        data_sources(monitoring, topology.prometheus ? "http://prometheus:9090" : "",
+                     topology.alertmanager ? "http://alertmanager:9093" : ""));
+    add("grafana/dashboards/config-center.yml", dashboard_provider(fmt::format("/config/{}", kBoardsFolder)));
+    for (NamedText& dashboard : dashboard_texts(monitoring))
+      add(fmt::format("grafana/{}/{}", kBoardsFolder, dashboard.name), std::move(dashboard.text));
+  }
+  return out;
+}
+
+RenderedFiles container_files(const Topology& topology, std::string_view version, const LocalFiles& local) {
+  RenderedFiles out{{.path = "Dockerfile", .content = dockerfile(topology)},
+                    {.path = "compose.yaml", .content = compose_file(topology)},
+                    {.path = ".env", .content = environment_file(topology, version), .once = true}};
+  for (RenderedFile& file : configuration_files(topology))
+    out.push_back(std::move(file));
+  // The containers run as another user.
+  for (NodeFile& file : container_node_files(topology.app, local)) {
+    out.push_back({.path = fmt::format("{}/{}", kNodeFilesFolder, file.name),
+                   .content = std::move(file.content),
+                   .mode = 0444,
+                   .secret = true});
+  }
+  return out;
+}
+
+}  // namespace cc::deploy

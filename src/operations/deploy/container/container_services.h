@@ -1,0 +1,73 @@
+// The services of an installation in containers, and their names in its network.
+#pragma once
+
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "operations/deploy/files/rendered_files.h"
+#include "operations/deploy/topology/topology.h"
+
+namespace cc::deploy {
+
+struct ContainerService {
+  std::string name;  // service name: the component, and the host if there are several
+  std::string host;  // name in the topology
+};
+
+struct Services {
+  std::vector<ContainerService> load_balancers, nodes;
+  std::vector<ContainerService> databases, caches;  // the first one is the primary
+  std::vector<ContainerService> sentinels;
+};
+
+Services services_of(const Topology& topology);
+
+// Files with one secret each, which the services read. The user creates them.
+std::vector<std::string> secrets_of(const Topology& topology);
+
+// The secrets and local files in the settings of the nodes. `container write` puts them into kNodeFilesFolder.
+inline constexpr std::string_view kNodeFilesFolder = "node-files";
+struct ContainerNodeSettings {
+  NodeSettings settings;        // with the paths of the files in the container
+  std::vector<NodeFile> files;  // the name of each is also that of its secret in the compose file
+};
+// What the topology sets for one host, or with an empty `host` for all nodes.
+ContainerNodeSettings container_node_settings(const NodeService& app, const std::string& host,
+                                              const LocalFiles& local = {});
+// The files of all nodes.
+std::vector<NodeFile> container_node_files(const NodeService& app, const LocalFiles& local = {});
+
+// The certificate of all services in the container, which is also the trusted CA. Its key is in the same folder, with
+// the suffix ".key".
+inline constexpr std::string_view kContainerCertificate = "/run/secrets/tls.pem";
+// The names of the services and those that clients use, in the format of openssl: "DNS:localhost,IP:127.0.0.1".
+std::string names_in_certificate(const Topology& topology);
+
+// The configuration files of the other components, in config/.
+RenderedFiles configuration_files(const Topology& topology);
+
+// Assigns ports of the host. If a port is taken, the next free one is used.
+class HostPorts {
+ public:
+  Port take(Port wanted, std::string_view protocol = "tcp");
+
+ private:
+  std::set<std::pair<Port, std::string>> taken_;
+};
+
+// Text in double quotes, for JSON, YAML and a Dockerfile. In a compose file `dollars` must be doubled, because a single
+// one begins a variable.
+enum class Dollars { as_they_are, doubled };
+std::string quoted_text(std::string_view text, Dollars dollars = Dollars::doubled);
+
+// The health check as a list that begins with "CMD" or "CMD-SHELL".
+std::vector<std::string> health_test(const Container& container);
+
+// The names of the services, each followed by `after_name`.
+std::string joined(const std::vector<ContainerService>& services, std::string_view separator,
+                   std::string_view after_name = "");
+
+}  // namespace cc::deploy

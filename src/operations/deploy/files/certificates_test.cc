@@ -1,0 +1,97 @@
+#include "operations/deploy/files/certificates.h"
+
+#include <sys/stat.h>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "operations/deploy/test_installation.h"
+
+namespace cc::deploy {
+namespace {
+
+using std::chrono::days;
+using testing::Contains;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::Not;
+
+constexpr Wall kFirstDay = std::chrono::sys_days(std::chrono::year(2026) / 12 / 23);
+
+struct InstallationCertificates : testing::Test {
+  Certificates keep(Wall now = kFirstDay) {
+    return keep_certificates(folder.path() / "tls", topology, {}, now).value();
+  }
+  static std::vector<std::string> names_in(const KeyPair& pair) { return read_certificate(pair.certificate)->names; }
+
+  TempDirectory folder;
+  Topology topology = whole_topology();
+};
+
+TEST_F(InstallationCertificates, AreCreatedOnceAndReadableOnlyByTheOperator) {
+  const Certificates first = keep(), again = keep(kFirstDay + days(30));
+  EXPECT_EQ(first.authority, again.authority);
+  EXPECT_EQ(first.hosts.at("app1").key, again.hosts.at("app1").key);
+  EXPECT_EQ(first.hosts.size(), topology.hosts.size());
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(folder.path() / "tls")) {
+    struct stat status{};
+    ASSERT_EQ(::stat(entry.path().c_str(), &status), 0);
+    EXPECT_EQ(status.st_mode & 0077, 0u) << entry.path();
+  }
+}
+
+TEST_F(InstallationCertificates, NameHostsAndForClientsTheInstallation) {
+  topology.security.tls.names = {"config.example.org"};
+  const Certificates all = keep();
+  EXPECT_THAT(names_in(all.hosts.at("app1")), ElementsAre("app1", "10.0.0.21", "localhost", "127.0.0.1", "::1"));
+  EXPECT_THAT(names_in(all.hosts.at("lb2")),
+              ElementsAre("lb2", "10.0.0.12", "10.0.0.10", "config.example.org", "localhost", "127.0.0.1", "::1"));
+  topology.load_balancer.reset();
+  EXPECT_THAT(names_in(keep().hosts.at("app1")), Contains("config.example.org")) << "clients go to nodes now";
+}
+
+TEST_F(InstallationCertificates, AreRenewedWithAThirdOfTheirTimeLeft) {
+  const Certificates first = keep();
+  EXPECT_EQ(keep(kFirstDay + days(250)).hosts.at("app1").certificate, first.hosts.at("app1").certificate);
+  const Certificates renewed = keep(kFirstDay + days(270));
+  EXPECT_NE(renewed.hosts.at("app1").certificate, first.hosts.at("app1").certificate);
+  EXPECT_EQ(renewed.authority, first.authority) << "clients need not be told of anything";
+  EXPECT_TRUE(is_signed_by(renewed.hosts.at("app1"), first.authority));
+}
+
+TEST_F(InstallationCertificates, RemainValidWhenTheAuthorityIsRenewedWithItsKey) {
+  const Certificates first = keep(), later = keep(kFirstDay + days(3000));
+  EXPECT_NE(later.authority, first.authority);
+  EXPECT_TRUE(is_signed_by(later.hosts.at("app1"), first.authority)) << "clients that have the old one go on";
+}
+
+TEST_F(InstallationCertificates, CanBeIssuedByAnAuthorityOfTheOperator) {
+  const KeyPair own = make_certificate_authority("Example Inc", kFirstDay, days(100)).value();
+  const Path tls = folder.path() / "tls";
+  ASSERT_TRUE(make_directories(tls, 0700));
+  ASSERT_TRUE(write_file(tls / "ca.pem", own.certificate));
+  EXPECT_THAT(keep_certificates(tls, topology, {}, kFirstDay).error().message, HasSubstr("ca.key"));
+  ASSERT_TRUE(write_file(tls / "ca.key", own.key));
+  EXPECT_TRUE(is_signed_by(keep().hosts.at("db1"), own.certificate));
+  ASSERT_TRUE(std::filesystem::remove(tls / "ca.key"));
+  EXPECT_TRUE(is_signed_by(keep().hosts.at("db1"), own.certificate)) << "nothing must be signed";
+}
+
+TEST_F(InstallationCertificates, KeepKeysOutOfErrors) {
+  ASSERT_TRUE(keep().clients == std::nullopt);
+  const Path tls = folder.path() / "tls";
+  const std::string key = read_file(tls / "ca.key").value();
+  ASSERT_TRUE(std::filesystem::remove(tls / "ca.pem"));
+  const auto refused = keep_certificates(tls, topology, {}, kFirstDay);
+  ASSERT_FALSE(refused);
+  EXPECT_THAT(refused.error().message, Not(HasSubstr(key.substr(30, 20))));
+}
+
+TEST_F(InstallationCertificates, AreNotCreatedWithoutTls) {
+  topology.security.tls.enabled = false;
+  EXPECT_TRUE(keep().hosts.empty());
+  EXPECT_FALSE(std::filesystem::exists(folder.path() / "tls"));
+}
+
+}  // namespace
+}  // namespace cc::deploy

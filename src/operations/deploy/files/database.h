@@ -1,0 +1,59 @@
+// What other parts of a deployment need to know about PostgreSQL: names and paths of Debian's packages.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "operations/deploy/files/secrets.h"
+#include "operations/deploy/steps/shell_script.h"
+#include "operations/deploy/steps/step.h"
+#include "operations/deploy/topology/topology.h"
+
+namespace cc::deploy {
+
+// Each release of Debian has its own version of PostgreSQL. as_root() replaces VERSION by that of the host.
+inline constexpr std::string_view kDatabaseUnit = "postgresql@VERSION-main.service";
+inline constexpr std::string_view kDatabaseData = "/var/lib/postgresql/VERSION/main";
+inline constexpr std::string_view kDatabaseSettings = "/etc/postgresql/VERSION/main/conf.d/config-center.conf";
+inline constexpr std::string_view kDatabaseAccess = "/etc/postgresql/VERSION/main/pg_hba.conf";
+inline constexpr std::string_view kDatabasePasswords = "/var/lib/postgresql/config-center.pgpass";
+
+// PostgreSQL's roles for replication and monitoring. The nodes use Database::username. They must be created with
+// synchronous_commit = local, because no replica exists yet that could confirm the commit.
+inline constexpr std::string_view kReplicationRole = "replicator";  // LOGIN REPLICATION
+inline constexpr std::string_view kRewindRole = "rewind";           // LOGIN, EXECUTE on the functions for pg_rewind
+inline constexpr std::string_view kExporterRole = "prometheus";  // LOGIN, member of pg_monitor; connects to the socket
+
+// A quoted value for postgresql.conf.
+std::string quoted_setting(std::string_view value);
+
+std::vector<std::string> hosts_of(const Database& database);  // the primary first
+
+// The replication slot on the primary. It keeps the WAL until the host has received it.
+std::string replication_slot(std::string_view host_name);
+
+// The TLS mode of clients, for libpq: verify-full, unless the topology gives PostgreSQL another certificate or none.
+std::string_view sslmode_of(const Topology& topology);
+
+// The connection string of a replica to the primary, for libpq.
+std::string connection_to_primary(const Topology& topology, const Host& replica);
+
+// The same connection string for pg_rewind.
+std::string connection_to_rewind(const Topology& topology, const Host& replica);
+
+// The connection string with which another host reads the database on the primary as the nodes' user, and the line of
+// pg_hba.conf that allows it.
+std::string connection_to_database(const Topology& topology, const Host& reader);
+std::string access_to_database(const Database& database, const Host& reader);
+
+// The variables that scripts/postgresql.sh needs, and $kept.
+ShellVariables database_variables(const Database& database);
+
+// Creates the roles, the database, and a replication slot for each replica, on the running primary.
+Step roles_step(const Topology& topology, const Secrets& secrets);
+// Copies the data of a replica from the primary. On an old primary it runs pg_rewind. Refuses to replace the data of
+// another installation.
+Step copy_step(const Topology& topology, const Host& replica);
+
+}  // namespace cc::deploy

@@ -1,0 +1,178 @@
+#include "operations/deploy/files/haproxy_config.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/system/host_port.h"
+#include "operations/deploy/files/load_balancer.h"
+
+namespace cc::deploy {
+namespace {
+
+constexpr std::string_view kDefaults = R"(defaults
+    log global
+    mode http
+    option dontlognull
+    # Reads by the thousand say nothing, and who changed what is in the audit: only what went wrong is logged.
+    option dontlog-normal
+    # After a reload, an idle connection still gets a response to its next request, and is closed with it.
+    option idle-close-on-response
+    timeout connect 2s
+    timeout check 2s
+    timeout http-request 10s
+    timeout http-keep-alive 1m
+    timeout client-fin 30s
+    # Longer than the longest wait for a change, five minutes. Event streams say something every 15 seconds.
+    timeout client 6m
+    timeout server 6m
+
+)";
+
+// Plain HTTP exposes tokens and passwords. So only browsers are redirected to https, and other clients get an error.
+std::string hint_section(const Balancing& balancing) {
+  const std::string port = balancing.https_port == 443 ? "" : fmt::format(":{}", balancing.https_port);
+  return fmt::format(
+      R"(# Plain HTTP is not served. Browsers are sent to https; programs get an error, since they would go on sending their
+# passwords and tokens in clear.
+frontend plain_http
+    {bind}
+    # As httplog, without queries: some clients send passwords and tokens in them.
+    log-format "%ci:%cp [%tr] %ft %b/%s %TR/%Tw/%Tc/%Tr/%Ta %ST %B %CC %CS %tsc %ac/%fc/%bc/%sc/%rc %sq/%bq %hr %hs %HM %HP %HV"
+    http-request redirect code 308 location https://%[req.hdr(host),regsub(:[0-9]+$,,)]{port}%[capture.req.uri] if {{ method GET HEAD }} !{{ req.hdr(Authorization) -m found }} {{ req.hdr(Accept) -m sub text/html }}
+    http-request return status 400 content-type application/json lf-string '{{"error":{{"code":"invalid_argument","message":"config-center speaks HTTPS here: use https://%[req.hdr(host),regsub(:[0-9]+$,,),json(utf8s)]{port}"}}}}'
+
+)",
+      fmt::arg("bind", balancing.http_bind), fmt::arg("port", port));
+}
+
+std::string server_line(const BalancedNode& node, Port port, std::string_view more) {
+  return fmt::format("    server {} {}{}{}\n", node.name, host_and_port(node.address, port),
+                     node.certificate_name.empty() ? "" : " verifyhost " + node.certificate_name, more);
+}
+
+// The arguments that all servers of a backend have, each after a blank.
+std::string server_arguments(const Balancing& balancing, bool is_grpc) {
+  std::string arguments;
+  if (balancing.is_trusted && (is_grpc || !balancing.is_first)) arguments += " send-proxy-v2";
+  if (!balancing.server_defaults.empty()) arguments += " " + balancing.server_defaults;
+  return arguments;
+}
+
+// These servers have the state of those for HTTP: one health check counts for all, and so does a drain by hand.
+std::string tracking_servers(const Balancing& balancing, const ProtocolBalancing& protocol) {
+  const std::string arguments = server_arguments(balancing, protocol.is_grpc);
+  std::string lines = arguments.empty() ? "" : fmt::format("    default-server{}\n", arguments);
+  for (std::size_t i = 0; i < balancing.nodes.size(); ++i) {
+    const BalancedNode& node = balancing.nodes[i];
+    const bool alpn = protocol.is_grpc && !node.certificate_name.empty();
+    lines += server_line(node, protocol.node_ports[i],
+                         fmt::format("{} track {}/{}", alpn ? " alpn h2" : "", kBalancerBackend, node.name));
+  }
+  return lines;
+}
+
+std::string grpc_section(const Balancing& balancing, const ProtocolBalancing& protocol) {
+  return fmt::format(
+      R"(
+# gRPC. A node knows a client by its connection, so connections are forwarded as a whole, and never shared. When one
+# ends, its client connects again and gets the changes that it has missed.
+listen {name}
+    mode tcp
+    option tcplog
+    no option idle-close-on-response
+    {binds}
+    # Clients send a message every 5 seconds, and a node asks those that are silent for 20.
+    timeout client 1m
+    timeout server 1m
+    balance leastconn
+    # A node that is going to stop refuses new connections, and tells its clients to connect again.
+    retries 3
+    option redispatch 1
+{servers})",
+      fmt::arg("name", protocol.name), fmt::arg("binds", fmt::format("{}", fmt::join(protocol.binds, "\n    "))),
+      fmt::arg("servers", tracking_servers(balancing, protocol)));
+}
+
+constexpr std::string_view kHttpBackend =
+    R"(    # Long polls differ in length: the node that has the fewest gets the next.
+    balance leastconn
+    http-reuse safe
+    retries 3
+    option redispatch 1
+    # Never response-timeout: a long poll that is over would begin anew.
+    retry-on conn-failure empty-response
+)";
+
+}  // namespace
+
+std::string tls_bind_arguments(std::string_view certificates, bool is_grpc) {
+  return fmt::format("ssl {} alpn {}", certificates, is_grpc ? "h2" : "http/1.1");
+}
+
+std::string balancing_tls_options() {
+  return "    ssl-default-bind-options ssl-min-ver TLSv1.2\n"
+         "    ssl-default-bind-ciphers "
+         "ECDHE-ECDSA-AES128-GCM-SHA256:ECDHE-RSA-AES128-GCM-SHA256:ECDHE-ECDSA-AES256-GCM-SHA384:"
+         "ECDHE-RSA-AES256-GCM-SHA384:ECDHE-ECDSA-CHACHA20-POLY1305:ECDHE-RSA-CHACHA20-POLY1305\n"
+         "    ssl-default-server-options ssl-min-ver TLSv1.2\n";
+}
+
+std::string balancing_text(const Balancing& balancing) {
+  const bool plain_is_refused = !balancing.http_bind.empty() && !balancing.serves_http;
+  std::string binds;
+  if (!balancing.https_bind.empty()) binds += fmt::format("    {}\n", balancing.https_bind);
+  if (!balancing.http_bind.empty() && !plain_is_refused) binds += fmt::format("    {}\n", balancing.http_bind);
+  std::string servers, routes, other_sections;
+  for (const BalancedNode& node : balancing.nodes)
+    servers += server_line(node, node.port, "");
+  for (const ProtocolBalancing& protocol : balancing.protocols) {
+    if (protocol.is_grpc) {
+      other_sections += grpc_section(balancing, protocol);
+      continue;
+    }
+    for (const std::string& bind : protocol.binds)
+      binds += fmt::format("    {} name {}\n", bind, protocol.name);
+    routes += fmt::format("    use_backend {0} if {{ so_name {0} }}\n", protocol.name);
+    other_sections +=
+        fmt::format("\nbackend {}\n{}{}", protocol.name, kHttpBackend, tracking_servers(balancing, protocol));
+  }
+  return std::string(kDefaults) + (plain_is_refused ? hint_section(balancing) : "") +
+         fmt::format(
+             R"(frontend config_center
+{binds}    # As httplog, without queries: some clients send passwords and tokens in them.
+    log-format "%ci:%cp [%tr] %ft %b/%s %TR/%Tw/%Tc/%Tr/%Ta %ST %B %CC %CS %tsc %ac/%fc/%bc/%sc/%rc %sq/%bq %hr %hs %HM %HP %HV"
+    # X-Forwarded-For says it, and a node refuses a request in which the two differ.
+    http-request del-header Forwarded
+{first}    option forwardfor
+    http-request set-header X-Forwarded-Proto https if {{ ssl_fc }}
+    http-request set-header X-Forwarded-Proto http if !{{ ssl_fc }} !{{ req.hdr(X-Forwarded-Proto) -m found }}
+    # The id is the same when a client's request goes to another node.
+    http-request set-header X-Request-Id %[uuid()] unless {{ req.hdr(X-Request-Id) -m found }}
+    # A change is not sent again by us: its client does, under the same id, and knows that it did.
+    http-request disable-l7-retry if !{{ method GET HEAD OPTIONS }}
+    # An address with more than ten failed logins in ten minutes (for IPv6: its /64) is blocked for a while.
+    # The path is compared as a node understands it, however it is written.
+    stick-table type ipv6 size 100k expire 10m store http_err_rate(10m)
+    acl login path,url_dec -m str /v1/login
+    acl login path,url_dec -m str /v1/session
+    acl login path,url_dec -m str /nacos/v1/auth/login /nacos/v1/auth/users/login /nacos/v3/auth/user/login
+    http-request track-sc0 src,ipmask(32,64) if login METH_POST
+    http-request deny deny_status 429 hdr Retry-After 600 if login METH_POST {{ sc_http_err_rate(0) gt 10 }}
+{routes}    default_backend {backend}
+
+backend {backend}
+{http_backend}    # A node that is going to stop answers 503 for server.drain (2 s) before it does; this notices within 1.5 s. It gets
+    # no new requests then, and what it has goes on: so there is no on-marked-down shutdown-sessions, and no
+    # disable-on-404, since it never answers 404.
+    option httpchk
+    http-check send meth GET uri /readyz ver HTTP/1.1 hdr Host config-center
+    http-check expect status 200
+    default-server check inter 1s fastinter 500ms fall 2 rise 2 slowstart 10s{defaults}
+{servers}{other_sections})",
+             fmt::arg("first", balancing.is_first ? "    http-request del-header X-Forwarded-For\n" : ""),
+             fmt::arg("binds", binds), fmt::arg("backend", kBalancerBackend), fmt::arg("routes", routes),
+             fmt::arg("http_backend", kHttpBackend), fmt::arg("defaults", server_arguments(balancing, false)),
+             fmt::arg("servers", servers), fmt::arg("other_sections", other_sections));
+}
+
+}  // namespace cc::deploy

@@ -1,0 +1,81 @@
+#include "operations/deploy/files/monitoring_tls.h"
+
+#include <fmt/format.h>
+
+#include "base/system/host_port.h"
+#include "operations/deploy/files/file_text.h"
+#include "operations/deploy/files/password_hash.h"
+#include "operations/deploy/files/tls_files.h"
+
+namespace cc::deploy {
+namespace {
+
+std::string web_text(std::string_view what, std::string_view more) {
+  return header_comment(what) + fmt::format(
+                                    "tls_server_config:\n"
+                                    "  cert_file: {0}.pem\n"
+                                    "  key_file: {0}.key\n"
+                                    "{1}",
+                                    kMonitoringCertificate, more);
+}
+
+}  // namespace
+
+RenderedFiles monitoring_tls_files(const Topology& topology, const Secrets& secrets, const Host& host) {
+  if (!topology.security.tls.enabled) return {};
+  const bool prometheus = topology.prometheus && topology.prometheus->host == host.name;
+  const bool alertmanager = topology.alertmanager && topology.alertmanager->host == host.name;
+  if (!topology.exporters && !prometheus && !alertmanager) return {};
+  RenderedFiles files = certificate_files(secrets, host, kMonitoringCertificate, "prometheus");
+  if (topology.exporters) {
+    files.push_back({.path = std::string(kWebOfExporters),
+                     .content = web_text("This file has no settings.",
+                                         fmt::format("  client_auth_type: RequireAndVerifyClientCert\n"
+                                                     "  client_ca_file: {}\n",
+                                                     kInstalledCaFile))});
+  }
+  if (prometheus || alertmanager) {
+    files.push_back({.path = std::string(kWebWithLogin),
+                     .content = web_text("The password is \"monitoring\" in the secrets of the installation.",
+                                         fmt::format("basic_auth_users:\n"
+                                                     "  {}: {}\n",
+                                                     kMonitoringUser, password_hash(secrets.monitoring))),
+                     .mode = 0640,
+                     .owner = "prometheus",
+                     .secret = true});
+  }
+  if (prometheus) {
+    files.push_back({.path = std::string(kMonitoringPassword),
+                     .content = secrets.monitoring,
+                     .mode = 0640,
+                     .owner = "prometheus",
+                     .secret = true});
+  }
+  return files;
+}
+
+std::string web_argument(const Topology& topology, std::string_view file) {
+  return topology.security.tls.enabled ? fmt::format(" --web.config.file={}", file) : "";
+}
+
+std::string scrape_tls(const Topology& topology, std::string_view indent, bool login) {
+  if (!topology.security.tls.enabled) return "";
+  std::string text = fmt::format(
+      "{0}scheme: https\n"
+      "{0}tls_config: {{ca_file: {1}, cert_file: {2}.pem, key_file: {2}.key}}\n",
+      indent, kInstalledCaFile, kMonitoringCertificate);
+  if (login)
+    text += fmt::format("{}basic_auth: {{username: {}, password_file: {}}}\n", indent, kMonitoringUser,
+                        kMonitoringPassword);
+  return text;
+}
+
+std::string_view monitoring_scheme(const Topology& topology) {
+  return topology.security.tls.enabled ? "https" : "http";
+}
+
+std::string monitoring_url(const Topology& topology, const std::string& host, Port port) {
+  return fmt::format("{}://{}", monitoring_scheme(topology), host_and_port(topology.host(host).address, port));
+}
+
+}  // namespace cc::deploy

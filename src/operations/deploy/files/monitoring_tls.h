@@ -1,0 +1,34 @@
+// TLS for Prometheus, Alertmanager and the exporters, with the certificates of their hosts. Exporters require a client
+// certificate of the installation's authority. Prometheus and Alertmanager have web pages, and require the user "admin"
+// with the password `monitoring`.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "operations/deploy/files/rendered_files.h"
+
+namespace cc::deploy {
+
+inline constexpr std::string_view kMonitoringUser = "admin";
+inline constexpr std::string_view kMonitoringCertificate = "/etc/prometheus/tls/host";  // with .pem and .key
+inline constexpr std::string_view kWebOfExporters = "/etc/prometheus/tls/exporters.yml";
+inline constexpr std::string_view kWebWithLogin = "/etc/prometheus/tls/login.yml";
+inline constexpr std::string_view kMonitoringPassword = "/etc/prometheus/tls/password";
+
+// The TLS files of a host that needs them. Empty without TLS.
+RenderedFiles monitoring_tls_files(const Topology& topology, const Secrets& secrets, const Host& host);
+
+// " --web.config.file=…", or "" without TLS.
+std::string web_argument(const Topology& topology, std::string_view file);
+
+// The TLS settings of a job or of the alertmanagers in prometheus.yml: scheme, certificates, login.
+std::string scrape_tls(const Topology& topology, std::string_view indent, bool login);
+
+// "http" or "https".
+std::string_view monitoring_scheme(const Topology& topology);
+
+// The URL of Prometheus or Alertmanager on the host with this name, without a path.
+std::string monitoring_url(const Topology& topology, const std::string& host, Port port);
+
+}  // namespace cc::deploy

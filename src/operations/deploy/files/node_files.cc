@@ -1,0 +1,99 @@
+#include "operations/deploy/files/node_files.h"
+
+#include <algorithm>
+#include <array>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+
+namespace cc::deploy {
+namespace {
+
+constexpr std::string_view kFileSuffix = "_file";
+
+constexpr std::array<std::string_view, 11> kSecretSettings = {"backup.storage.credentials",
+                                                              "cache.password",
+                                                              "cache.sentinel_password",
+                                                              "database.password",
+                                                              "monitoring.alert_webhooks",
+                                                              "notifications.mail.password",
+                                                              "raft.secret",
+                                                              "security.encryption_key",
+                                                              "security.jwt_secret",
+                                                              "security.previous_encryption_key",
+                                                              "sso.client_secret"};
+
+bool names_a_file(std::string_view name, std::string_view value) {
+  if (value.empty()) return false;
+  if (name == "monitoring.alert_rules") return !value.starts_with('[');  // otherwise the rules themselves
+  return name.ends_with(kFileSuffix) || name == "database.root_certificate";
+}
+
+bool names_a_local_file(std::string_view name, std::string_view value) {
+  return names_a_file(name, value) && !value.starts_with('/');
+}
+
+std::string without_file_suffix(const std::string& name) {
+  return name.ends_with(kFileSuffix) ? name.substr(0, name.size() - kFileSuffix.size()) : name;
+}
+
+}  // namespace
+
+bool is_secret_setting(std::string_view name) {
+  return std::ranges::find(kSecretSettings, name) != kSecretSettings.end();
+}
+
+Result<LocalFiles> read_local_files(const NodeService& app, const Path& folder) {
+  LocalFiles files;
+  for (const std::string& host : app.hosts) {
+    for (const auto& [name, path] : given_settings(app, host)) {
+      if (!names_a_local_file(name, path) || files.contains(path)) continue;
+      auto content = read_file(folder / path);
+      if (!content) {
+        return fail(Code::invalid_argument,
+                    fmt::format("{}: {}; create it beside the topology, or give the absolute path of a file on the "
+                                "hosts",
+                                name, content.error().message));
+      }
+      if (trim(*content).empty() || content->contains('\0'))
+        return fail(Code::invalid_argument, fmt::format("{}: {} is empty or not a text file", name, path));
+      files.emplace(path, *std::move(content));
+    }
+  }
+  return files;
+}
+
+NodeSettings files_on_host(const NodeSettings& settings) {
+  NodeSettings found;
+  for (const auto& [name, value] : settings)
+    if (names_a_file(name, value) && value.starts_with('/')) found.emplace(name, value);
+  return found;
+}
+
+std::vector<NodeFile> extract_files(NodeSettings& settings, const LocalFiles& local, std::string_view prefix) {
+  std::vector<NodeFile> files;
+  NodeSettings rest;
+  for (const auto& [name, value] : settings) {
+    if (is_secret_setting(name)) {
+      files.push_back({.name = name, .content = value + "\n"});
+      rest[name + std::string(kFileSuffix)] = std::string(prefix) + name;
+    } else if (names_a_local_file(name, value)) {
+      const auto found = local.find(value);
+      files.push_back({.name = without_file_suffix(name), .content = found == local.end() ? "" : found->second});
+      rest[name] = std::string(prefix) + files.back().name;
+    } else {
+      rest[name] = value;
+    }
+  }
+  settings = std::move(rest);
+  return files;
+}
+
+void override_setting(NodeSettings& settings, const std::string& name, const std::string& value) {
+  settings.erase(name + std::string(kFileSuffix));
+  settings.erase(without_file_suffix(name));
+  settings[name] = value;
+}
+
+}  // namespace cc::deploy

@@ -1,0 +1,39 @@
+// The files that settings of nodes name. A relative path is a local file beside the topology, which is copied to the
+// nodes. An absolute path is a file that the operator keeps where the node runs.
+#pragma once
+
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "base/system/file.h"
+#include "operations/deploy/topology/topology.h"
+
+namespace cc::deploy {
+
+using NodeSettings = std::map<std::string, std::string>;
+using LocalFiles = std::map<std::string, std::string>;  // contents, by their path in the topology
+
+// Whether the value is a secret. Such a setting can also be given as NAME_file.
+bool is_secret_setting(std::string_view name);
+
+// Reads the local files of all nodes. `folder`: that of the topology. invalid_argument, with the setting, if a file is
+// missing, empty or not text.
+Result<LocalFiles> read_local_files(const NodeService& app, const Path& folder);
+
+// The settings that name a file with an absolute path.
+NodeSettings files_on_host(const NodeSettings& settings);
+
+struct NodeFile {
+  std::string name, content;
+};
+// Moves each secret and each local file of the settings into a file of its own, which only the node may read. The
+// settings then name it as `prefix` + NodeFile::name. A file that is not in `local` is empty.
+std::vector<NodeFile> extract_files(NodeSettings& settings, const LocalFiles& local, std::string_view prefix);
+
+// Sets a setting, and removes the other form of a secret: its file if this is the value, and the reverse.
+void override_setting(NodeSettings& settings, const std::string& name, const std::string& value);
+
+}  // namespace cc::deploy

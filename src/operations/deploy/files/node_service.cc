@@ -1,0 +1,409 @@
+#include "operations/deploy/files/node_service.h"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "base/system/host_port.h"
+#include "base/text/text.h"
+#include "operations/deploy/files/cache.h"
+#include "operations/deploy/files/database.h"
+#include "operations/deploy/files/file_text.h"
+#include "operations/deploy/files/listen_address.h"
+#include "operations/deploy/files/load_balancer.h"
+#include "operations/deploy/files/monitoring.h"
+#include "operations/deploy/files/node_files.h"
+#include "operations/deploy/files/rendered_files.h"
+#include "operations/deploy/files/tls_files.h"
+#include "operations/deploy/steps/shell_script.h"
+
+namespace cc::deploy {
+namespace {
+
+constexpr std::string_view kSecretsFolder = "/etc/config-center/secrets/";
+// Read by the leader when the cluster is created, so every node has it.
+constexpr std::string_view kAdministratorFile = "/etc/config-center/secrets/administrator.env";
+constexpr std::string_view kNodeCertificate = "/etc/config-center/tls/host";
+constexpr std::string_view kDefaultDataFolder = "/var/lib/config-center";
+
+// Lists, written with one value per line.
+constexpr std::array<std::string_view, 5> kLists = {"cache.sentinels", "database.host", "raft.peers",
+                                                    "server.tls.plain_http_from", "server.trusted_proxies"};
+
+bool is_secret_variable(std::string_view name) {
+  constexpr std::array<std::string_view, 5> kSigns = {"SECRET", "PASSWORD", "KEY", "CREDENTIALS", "TOKEN"};
+  return std::ranges::any_of(kSigns, [&](std::string_view sign) { return name.contains(sign); });
+}
+
+std::set<std::string> secrets_in(const Topology& topology) {
+  std::set<std::string> secrets;
+  const auto add = [&](const NodeSettings& settings) {
+    for (const auto& [name, value] : settings)
+      if (is_secret_setting(name) && !value.empty()) secrets.insert(value);
+  };
+  add(topology.app.settings);
+  for (const auto& [host, settings] : topology.app.host_settings)
+    add(settings);
+  for (const auto& [name, value] : topology.container.environment)
+    if (is_secret_variable(name) && !value.empty()) secrets.insert(value);
+  return secrets;
+}
+
+// --- settings of a node ---
+
+std::uint64_t node_id(const NodeService& app, const Host& host) {
+  if (const auto given = app.numbers.find(host.name); given != app.numbers.end()) return given->second;
+  return static_cast<std::uint64_t>(std::ranges::find(app.hosts, host.name) - app.hosts.begin()) + 1;
+}
+
+// The value of raft.peers: the initial members, including removed ones.
+std::string peers_of(const Topology& topology) {
+  if (topology.app.founders.empty()) return members_of(topology);
+  std::string all;
+  for (const auto& [number, address] : topology.app.founders)
+    all += fmt::format("{}{}@{}", all.empty() ? "" : ",", number, address);
+  return all;
+}
+
+void add_database(NodeSettings& settings, const Topology& topology, const Secrets& secrets) {
+  const Database& database = *topology.database;
+  // In the order of the topology. Nodes find the primary among them, so a failover does not change the settings.
+  std::vector<std::string> hosts;
+  for (const Host& host : topology.hosts)
+    if (is_among(host.name, hosts_of(database))) hosts.push_back(host.name);
+  settings["database.host"] = hosts_and_ports(topology, hosts, database.port);
+  settings["database.username"] = database.username;
+  settings["database.database"] = database.database;
+  settings["database.password"] = secrets.database;
+  settings["database.sslmode"] = sslmode_of(topology);
+  if (sslmode_of(topology) == "verify-full") settings["database.root_certificate"] = kInstalledCaFile;
+}
+
+void add_cache(NodeSettings& settings, const Topology& topology, const Secrets& secrets) {
+  const Cache& cache = *topology.cache;
+  settings["cache.password"] = secrets.cache;
+  if (speaks_tls(topology, cache)) {
+    settings["cache.tls.enabled"] = "true";
+    settings["cache.tls.ca_file"] = kInstalledCaFile;
+  }
+  if (cache.sentinels.empty()) {
+    settings["cache.host"] = topology.host(cache.primary).address;
+    settings["cache.port"] = std::to_string(cache.port);
+  } else {
+    settings["cache.sentinels"] = hosts_and_ports(topology, cache.sentinels, cache.sentinel_port);
+    settings["cache.sentinel_primary"] = cache.primary_name;
+    settings["cache.sentinel_password"] = secrets.cache;
+  }
+}
+
+// Plain HTTP is used by commands on the host, and by load balancers until they have read their new settings. So an
+// installation is switched to TLS node by node, without downtime.
+void add_tls(NodeSettings& settings, const Topology& topology) {
+  const Tls& tls = topology.security.tls;
+  if (!tls.enabled) return;
+  settings["server.tls.certificate_file"] = fmt::format("{}.pem", kNodeCertificate);
+  settings["server.tls.key_file"] = fmt::format("{}.key", kNodeCertificate);
+  std::string from = "127.0.0.1,::1";
+  if (const auto& balancer = topology.load_balancer) {
+    for (const std::string& host : balancer->hosts) {
+      const std::string& address = topology.host(host).address;
+      if (is_ip_address(address) && address != "127.0.0.1" && address != "::1") from += "," + address;
+    }
+  } else if (tls.serves_plain_http()) {
+    from = "all";
+  }
+  settings["server.tls.plain_http_from"] = from;
+  settings["monitoring.tls"] = "true";
+}
+
+// Load balancers send the client addresses with the PROXY protocol. The operator's proxies are trusted in addition.
+void add_proxies(NodeSettings& settings, const Topology& topology) {
+  if (!uses_proxy_protocol(topology)) return;
+  std::string& all = settings["server.trusted_proxies"];
+  for (const std::string& host : topology.load_balancer->hosts) {
+    const std::string& address = topology.host(host).address;
+    if (is_ip_address(address)) all += (all.empty() ? "" : ",") + address;
+  }
+}
+
+NodeSettings derived_settings(const Topology& topology, const Secrets& secrets, const Host& host) {
+  NodeSettings settings{
+      {"app_env", "production"},
+      {"data_dir", topology.app.data_dir},
+      // The load balancers and Prometheus connect from other hosts.
+      {"server.host", host.address.contains(':') ? "::" : "0.0.0.0"},
+      {"server.port", std::to_string(topology.app.port)},
+      {"monitoring.prometheus_port", std::to_string(topology.app.metrics_port)},
+      {"raft.secret", secrets.raft},
+      {"security.jwt_secret", secrets.jwt},
+      {"security.encryption_key", secrets.encryption},
+  };
+  add_tls(settings, topology);
+  if (topology.database) add_database(settings, topology, secrets);
+  if (topology.cache) add_cache(settings, topology, secrets);
+  return settings;
+}
+
+// Clients without a token use the host names of the load balancers, which are not in the nodes' certificates.
+void add_anonymous_hosts(NodeSettings& settings, const Topology& topology) {
+  const auto open = settings.find("security.anonymous_read");
+  if (open == settings.end() || open->second != "true") return;
+  std::string names;
+  for (const std::string& name : topology.security.tls.names)
+    if (!is_ip_address(name)) names += (names.empty() ? "" : ",") + name;
+  if (!names.empty()) settings.try_emplace("security.anonymous_hosts", names);
+}
+
+// All settings, with the values of the secrets.
+NodeSettings settings_of(const Topology& topology, const Secrets& secrets, const Host& host) {
+  const NodeService& app = topology.app;
+  NodeSettings settings = derived_settings(topology, secrets, host);
+  for (const auto& [name, value] : given_settings(app, host.name))
+    override_setting(settings, name, value);
+  add_proxies(settings, topology);
+  add_anonymous_hosts(settings, topology);
+  // Node IDs are computed only from the topology, because all nodes must use the same ones.
+  settings["raft.node_id"] = std::to_string(node_id(app, host));
+  settings["raft.address"] = host_and_port(host.address, app.raft_port);
+  if (is_among(host.name, app.joined)) {
+    settings["raft.join"] = "true";
+  } else {
+    settings["raft.peers"] = peers_of(topology);
+  }
+  return settings;
+}
+
+// --- settings as files ---
+
+// Names, numbers and addresses are written without quotes, other values with them.
+std::string yaml_scalar(std::string_view text) {
+  const auto is_letter = [](char c) { return (lower(c) >= 'a' && lower(c) <= 'z') || (c >= '0' && c <= '9'); };
+  const bool plain =
+      !text.empty() && (is_letter(text.front()) || text.front() == '/') && text.back() != ':' &&
+      !equal_ignoring_case(text, "null") &&
+      std::ranges::all_of(text, [&](char c) { return is_letter(c) || std::string_view("._/@:+-").contains(c); });
+  if (plain) return std::string(text);
+  std::string quoted = "\"";
+  for (const char c : text) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (c == '"' || c == '\\') {
+      quoted += {'\\', c};
+    } else if (byte < ' ' || byte == 0x7f) {
+      quoted += fmt::format("\\x{:02x}", byte);
+    } else {
+      quoted += c;
+    }
+  }
+  return quoted + '"';
+}
+
+std::string yaml_member(std::string_view indent, std::string_view name, std::string_view setting,
+                        std::string_view value) {
+  std::string text = fmt::format("{}{}:", indent, yaml_scalar(name));
+  if (std::ranges::find(kLists, setting) == kLists.end()) return text + fmt::format(" {}\n", yaml_scalar(value));
+  text += '\n';
+  for (const std::string_view member : split(value, ','))
+    text += fmt::format("{}  - {}\n", indent, yaml_scalar(trim(member)));
+  return text;
+}
+
+// Settings without a section come first, then one section after the other.
+std::string settings_text(const NodeSettings& settings) {
+  std::string text = header_comment(
+      "Own settings go into components.app.settings of topology.yaml, those of one host into host_settings.\n"
+      "# What there is: config-center config reference. What is in force: config-center config show " +
+      std::string(kServiceSettings));
+  for (const auto& [name, value] : settings) {
+    if (!name.contains('.')) text += yaml_member("", name, name, value);
+  }
+  std::string_view section;
+  for (const auto& [name, value] : settings) {
+    const std::size_t dot = name.find('.');
+    if (dot == std::string::npos) continue;
+    const std::string_view its = std::string_view(name).substr(0, dot);
+    if (its != section) text += fmt::format("\n{}:\n", its);
+    section = its;
+    text += yaml_member("  ", std::string_view(name).substr(dot + 1), name, value);
+  }
+  return text;
+}
+
+// The maximum time for a stop according to the settings, plus a minute for slow disks.
+std::chrono::seconds stop_timeout_of(const NodeSettings& settings) {
+  std::chrono::milliseconds longest = std::chrono::seconds(60);
+  for (const char* name : {"server.drain", "server.stop_timeout"}) {
+    const auto given = settings.find(name);
+    if (given == settings.end()) continue;
+    if (const auto duration = parse_duration(given->second)) longest += *duration;
+  }
+  return std::max(std::chrono::ceil<std::chrono::seconds>(longest), std::chrono::seconds(90));
+}
+
+// Creates the folder before the node starts. "-": the folder may be missing at that time, since systemd also applies
+// ReadWritePaths to this first command.
+std::string folder_beside(const std::string& folder) {
+  return fmt::format(
+      "ExecStartPre=+/usr/bin/install -d -m 0700 -o {user} -g {user} {folder}\nReadWritePaths=-{folder}\n",
+      fmt::arg("user", kServiceUser), fmt::arg("folder", folder));
+}
+
+// systemd creates the default data folder.
+std::string data_folders(const NodeSettings& settings) {
+  const std::string& data = settings.at("data_dir");
+  std::string out =
+      data == kDefaultDataFolder ? "StateDirectory=config-center\nStateDirectoryMode=0700\n" : folder_beside(data);
+  const auto type = settings.find("backup.storage.type");
+  const auto path = settings.find("backup.storage.path");
+  const bool in_folder = type == settings.end() || type->second == "local";
+  if (in_folder && path != settings.end() && path->second.starts_with('/') && !path->second.starts_with(data + "/"))
+    out += folder_beside(path->second);
+  return out;
+}
+
+std::string capabilities(const NodeService& app) {
+  const bool privileged_port = std::min({app.port, app.raft_port, app.metrics_port}) < 1024;
+  return privileged_port ? "# For a port below 1024.\nCapabilityBoundingSet=CAP_NET_BIND_SERVICE\n"
+                           "AmbientCapabilities=CAP_NET_BIND_SERVICE\n"
+                         : "CapabilityBoundingSet=\nAmbientCapabilities=\n";
+}
+
+std::string unit(const Topology& topology, const NodeSettings& settings) {
+  const std::string& folder = settings.at("data_dir");
+  return header_comment("Own settings: systemctl edit config-center") +
+         fmt::format(
+             R"([Unit]
+Description=Node of the configuration center {name}
+Wants=network-online.target
+After=network-online.target
+RequiresMountsFor={folder}
+# It is started again for as long as it takes: what it lacks (a disk, a name, a network) may come back at night.
+StartLimitIntervalSec=0
+
+[Service]
+Type=notify
+NotifyAccess=main
+User={user}
+Group={user}
+EnvironmentFile=-{administrator}
+ExecStart={binary} serve --config {settings_file}
+# The log level and the TLS files, read again.
+ExecReload=/bin/kill -HUP $MAINPID
+Restart=on-failure
+RestartSec=3s
+# The first start of a group lasts until all its nodes are there: start the others.
+TimeoutStartSec=infinity
+# Leadership handed over, server.drain, running requests.
+TimeoutStopSec={stop}s
+{data_folder}UMask=0077
+
+# Each client that waits for a change holds one.
+LimitNOFILE=524288
+# Memory holds secrets.
+LimitCORE=0
+TasksMax=4096
+OOMScoreAdjust=-200
+
+NoNewPrivileges=yes
+ProtectSystem=strict
+ProtectHome=yes
+PrivateTmp=yes
+PrivateDevices=yes
+ProtectHostname=yes
+ProtectClock=yes
+ProtectKernelTunables=yes
+ProtectKernelModules=yes
+ProtectKernelLogs=yes
+ProtectControlGroups=yes
+# Not ProcSubset=pid: the metrics tell since when the process runs, from /proc/uptime.
+ProtectProc=invisible
+RestrictAddressFamilies=AF_INET AF_INET6 AF_UNIX
+RestrictNamespaces=yes
+RestrictRealtime=yes
+RestrictSUIDSGID=yes
+LockPersonality=yes
+MemoryDenyWriteExecute=yes
+RemoveIPC=yes
+SystemCallArchitectures=native
+SystemCallFilter=@system-service
+SystemCallFilter=~@privileged @resources
+# For SCHED_BATCH, which is an eighth more publishes.
+SystemCallFilter=sched_setscheduler
+SystemCallErrorNumber=EPERM
+{capabilities}
+[Install]
+WantedBy=multi-user.target
+)",
+             fmt::arg("name", topology.name), fmt::arg("folder", folder), fmt::arg("user", kServiceUser),
+             fmt::arg("binary", kBinary), fmt::arg("administrator", kAdministratorFile),
+             fmt::arg("settings_file", kServiceSettings), fmt::arg("stop", stop_timeout_of(settings).count()),
+             fmt::arg("data_folder", data_folders(settings)), fmt::arg("capabilities", capabilities(topology.app)));
+}
+
+}  // namespace
+
+std::string without_secrets(std::string text, const Topology& topology) {
+  constexpr std::string_view kMask = "***";
+  for (const std::string& secret : secrets_in(topology)) {
+    std::size_t at = text.find(secret);
+    // It is written with escapes or line breaks, or is part of another one.
+    if (at == std::string::npos) return "# left out, because it contains secrets\n";
+    for (; at != std::string::npos; at = text.find(secret, at + kMask.size()))
+      text.replace(at, secret.size(), kMask);
+  }
+  return text;
+}
+
+ShellVariables node_variables() {
+  return {{"binary", std::string(kBinary)},
+          {"node_unit", std::string(kServiceUnit)},
+          {"node_user", std::string(kServiceUser)},
+          {"node_settings", std::string(kServiceSettings)}};
+}
+
+std::string leader_check_script(const NodeService& app) {
+  return host_script(
+      "node", "is_leader",
+      {{"metrics_port", std::to_string(app.metrics_port)}, {"metrics_path", std::string(metrics_path(app))}});
+}
+
+std::string members_of(const Topology& topology) {
+  std::string all;
+  for (const std::string& name : topology.app.hosts) {
+    const Host& host = topology.host(name);
+    all += fmt::format("{}{}@{}", all.empty() ? "" : ",", node_id(topology.app, host),
+                       host_and_port(host.address, topology.app.raft_port));
+  }
+  return all;
+}
+
+RenderedFiles app_files(const Topology& topology, const Secrets& secrets, const Host& host) {
+  if (!is_among(host.name, topology.app.hosts)) return {};
+  RenderedFiles files;
+  if (topology.security.tls.enabled) files = certificate_files(secrets, host, kNodeCertificate, kServiceUser);
+  NodeSettings named = settings_of(topology, secrets, host);
+  for (NodeFile& file : extract_files(named, secrets.local_files, kSecretsFolder)) {
+    files.push_back({.path = fmt::format("{}{}", kSecretsFolder, file.name),
+                     .content = std::move(file.content),
+                     .mode = 0600,
+                     .owner = std::string(kServiceUser),
+                     .secret = true});
+  }
+  files.push_back({.path = std::string(kAdministratorFile),
+                   .content = fmt::format("CONFIG_CENTER_ADMIN_PASSWORD={}\n", secrets.admin),
+                   .mode = 0600,
+                   .owner = std::string(kServiceUser),
+                   .secret = true});
+  // After the secret files, because the validator reads them.
+  files.push_back({.path = std::string(kServiceSettings),
+                   .content = settings_text(named),
+                   .mode = 0640,
+                   .owner = std::string(kServiceUser),
+                   .validator = fmt::format("{} config check {{}}", kBinary)});
+  files.push_back({.path = "/etc/systemd/system/config-center.service", .content = unit(topology, named)});
+  return files;
+}
+
+}  // namespace cc::deploy

@@ -1,0 +1,34 @@
+// What other parts of a deployment need to know about a node: paths, units, members.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "operations/deploy/steps/shell_script.h"
+#include "operations/deploy/topology/topology.h"
+
+namespace cc::deploy {
+
+inline constexpr std::string_view kServiceUnit = "config-center.service";
+inline constexpr std::string_view kServiceUser = "config-center";
+inline constexpr std::string_view kServiceSettings = "/etc/config-center/config.yaml";
+inline constexpr std::string_view kServiceFolder = "/opt/config-center";
+inline constexpr std::string_view kCurrentRelease = "/opt/config-center/current";  // a link to a folder in releases/
+inline constexpr std::string_view kBinary = "/opt/config-center/current/bin/config-center";
+
+// All current nodes, including those that joined later, in the format of raft.peers:
+// "1@10.0.0.21:7848,2@10.0.0.22:7848".
+std::string members_of(const Topology& topology);
+
+// The variables for `as_node` of scripts/node.sh, and $binary and $node_unit.
+ShellVariables node_variables();
+
+// A script for root that succeeds on the leader's host. The leader is restarted last, so that leadership moves only
+// once.
+std::string leader_check_script(const NodeService& app);
+
+// The text of topology.yaml with *** in place of the secrets that it contains: settings of the nodes, and variables of
+// containers.
+std::string without_secrets(std::string text, const Topology& topology);
+
+}  // namespace cc::deploy

@@ -1,0 +1,59 @@
+// The settings of PostgreSQL, Redis and Sentinel. Hosts, containers and the playground all use these; they differ only
+// in addresses and paths. Each function returns lines for the configuration file of the program.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "operations/deploy/topology/topology.h"
+
+namespace cc::deploy {
+
+// Whether a primary accepts writes only while it has a replica. With one replica it must not: the loss of either server
+// would stop all writes. The nodes repeat the writes that a failover loses.
+constexpr bool requires_a_replica(std::size_t replicas) {
+  return replicas >= 2;
+}
+
+struct TlsPaths {
+  std::string certificate, key, ca;
+};
+
+struct PostgresServer {
+  std::string listen_addresses = "*";
+  Port port = 5432;
+  std::optional<TlsPaths> tls;
+  std::vector<std::string> replicas;                // on a primary: the application_name of each replica
+  std::string primary_conninfo, primary_slot_name;  // on a replica
+  std::map<std::string, std::string> overrides;     // replace settings of the same name, or are added
+};
+std::string postgres_settings(const PostgresServer& server);
+
+// For Redis and Sentinel. Clients need a password, but no certificate.
+std::string redis_port_settings(Port port, const std::optional<TlsPaths>& tls);
+
+std::string redis_password_settings(std::string_view password);
+
+struct ServerSetting {
+  std::string_view name;
+  std::string value;
+  std::string_view why;  // comment in the file; empty: same as the previous setting
+};
+// Settings that are the same on the primary and the replicas, and that a running server accepts by CONFIG SET.
+std::vector<ServerSetting> redis_data_settings(const Cache& cache);
+std::string redis_text(const std::vector<ServerSetting>& settings);
+
+struct SentinelServer {
+  std::string address;  // its own
+  Port port = 26379;
+  std::string primary;  // address of the initial primary
+  Port primary_port = 6379;
+  std::string password;
+};
+std::string sentinel_settings(const Cache& cache, const SentinelServer& server);
+
+}  // namespace cc::deploy

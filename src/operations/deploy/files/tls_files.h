@@ -1,0 +1,22 @@
+// Certificates on the hosts: the CA certificate, which all users may read, and for each program a copy of the host's
+// certificate, which only the program's user can read.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "operations/deploy/files/rendered_files.h"
+
+namespace cc::deploy {
+
+// PATH.pem and PATH.key.
+RenderedFiles certificate_files(const Secrets& secrets, const Host& host, std::string_view path,
+                                std::string_view owner);
+
+// In one file, as HAProxy requires.
+RenderedFile joined_certificate_file(const KeyPair& pair, std::string_view path);
+
+// The CA certificate, at kInstalledCaFile.
+RenderedFiles authority_files(const Topology& topology, const Secrets& secrets, const Host& host);
+
+}  // namespace cc::deploy

@@ -1,0 +1,29 @@
+// What the operator provides for the nodes: PostgreSQL, Redis, and files on their hosts. They are tested before the
+// nodes depend on them. Nothing here changes a server.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "operations/deploy/files/node_files.h"
+#include "operations/deploy/hosts/host_check.h"
+#include "operations/deploy/hosts/verify.h"
+#include "operations/deploy/steps/executor.h"
+#include "operations/deploy/steps/step.h"
+
+namespace cc::deploy {
+
+// For `check`: whether the node on `host` has its files, reaches the servers, and may log in and write there. The login
+// needs our program. If the host does not have it yet, `own_program` tests it from this machine, where that is
+// possible. Empty for a host without a node.
+std::vector<CheckResult> check_external(const Hosts& hosts, const Host& host, const LocalFiles& local,
+                                        const Path& own_program);
+
+// For `deploy`, before the settings of any node change: fails if a node could not use new settings. If a file on a host
+// has changed, a later stage restarts its node. `program`: of the new release.
+Stage external_stage(const Topology& topology, const LocalFiles& local, const std::string& program);
+
+// For `verify`: the login of each node.
+std::vector<Probe> external_probes(const Topology& topology, const LocalFiles& local);
+
+}  // namespace cc::deploy

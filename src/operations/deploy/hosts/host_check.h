@@ -1,0 +1,29 @@
+// Checks hosts: their hardware and software against the requirements of the topology.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "operations/deploy/hosts/host_facts.h"
+#include "operations/deploy/topology/topology.h"
+
+namespace cc::deploy {
+
+enum class Verdict { pass, warn, fail, not_tested };
+std::string_view to_string(Verdict verdict) noexcept;
+
+struct CheckResult {
+  std::string host, check;  // "memory", "port 8848", …
+  Verdict verdict = Verdict::pass;
+  std::string message;  // what was found, what is required, what to do
+};
+
+// Checks one host. Values that could not be collected are reported as not tested.
+std::vector<CheckResult> check_host(const Topology& topology, const Host& host, const Facts& facts);
+
+// A script for root that fixes problems which are safe to fix; empty: there are none. Kernel settings are written to a
+// separate file. systemd synchronises the clock if no other service does.
+std::string repair_script(const Topology& topology, const Host& host, const Facts& facts);
+
+}  // namespace cc::deploy

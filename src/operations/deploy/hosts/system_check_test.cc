@@ -1,0 +1,101 @@
+#include "operations/deploy/hosts/system_check.h"
+
+#include <algorithm>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace cc::deploy {
+namespace {
+
+using testing::HasSubstr;
+
+class SystemCheckTest : public testing::Test {
+ protected:
+  // A new host without package lists.
+  static Facts debian(std::string_view version) {
+    return read_facts(std::string("os=debian\npackage_architecture=amd64\ndone=yes\nversion=") + std::string(version) +
+                      (version == "12" ? "\nlibc=2.36\n" : "\nlibc=2.41\n"))
+        .value();
+  }
+
+  CheckResult find(const std::string& host, std::string_view check) const {
+    const auto findings = check_system(topology, topology.host(host), facts, release);
+    const auto at = std::ranges::find(findings, check, &CheckResult::check);
+    return at == findings.end() ? CheckResult{.verdict = Verdict::not_tested, .message = "no result"} : *at;
+  }
+
+  Topology topology = read_topology(R"(name: shop
+hosts: {a: {address: 10.0.0.1}, b: {address: 10.0.0.2}, c: {address: 10.0.0.3}}
+components:
+  app: {hosts: [a, b, c]}
+  database: {primary: a, replicas: [b]}
+  cache: {primary: a, replicas: [b], sentinels: [a, b, c]}
+)",
+                                    "topology.yaml")
+                          .value();
+  std::map<std::string, Facts> facts{{"a", debian("12")}, {"b", debian("12")}, {"c", debian("13")}};
+  Release release{.dependencies = "adduser, libc6 (>= 2.36), libssl3", .architecture = "amd64"};
+};
+
+TEST_F(SystemCheckTest, AcceptsOnlyDebian12And13) {
+  EXPECT_EQ(find("a", "system").verdict, Verdict::pass);
+  EXPECT_EQ(find("c", "system").verdict, Verdict::pass);
+  facts["a"].version = "11";
+  facts["c"].os = "ubuntu";
+  EXPECT_EQ(find("a", "system").verdict, Verdict::fail);
+  EXPECT_EQ(find("c", "system").verdict, Verdict::fail);
+}
+
+TEST_F(SystemCheckTest, RefusesAPackageThatTheHostCannotRun) {
+  EXPECT_EQ(find("a", "package of config-center").verdict, Verdict::pass);
+  EXPECT_EQ(find("c", "package of config-center").verdict, Verdict::pass);
+  release.dependencies = "libc6 (>= 2.41)";
+  EXPECT_THAT(find("a", "package of config-center").message, HasSubstr("built on Debian 12"));
+  EXPECT_EQ(find("c", "package of config-center").verdict, Verdict::pass);
+  release.architecture = "arm64";
+  EXPECT_EQ(find("c", "package of config-center").verdict, Verdict::fail);
+}
+
+TEST_F(SystemCheckTest, RefusesAHostWhoseSourcesLackAPackage) {
+  EXPECT_THAT(find("c", "packages").message, HasSubstr("no package lists"));
+  facts["c"].has_package_lists = true;
+  facts["c"].packages["openssl"] = "3.5.1-1";
+  EXPECT_EQ(find("c", "packages").verdict, Verdict::fail);
+  EXPECT_THAT(find("c", "packages").message, testing::StartsWith("redis-sentinel cannot be installed"));
+}
+
+TEST_F(SystemCheckTest, RefusesAReplicaWithAnotherVersionOfPostgresql) {
+  EXPECT_EQ(find("b", "version of PostgreSQL").verdict, Verdict::pass);
+  facts["b"] = debian("13");
+  EXPECT_EQ(find("a", "version of PostgreSQL").verdict, Verdict::pass);
+  EXPECT_EQ(find("b", "version of PostgreSQL").verdict, Verdict::fail);
+  facts["a"] = debian("13");
+  EXPECT_EQ(find("b", "version of PostgreSQL").message, "has version 17");
+  facts.erase("a");
+  EXPECT_EQ(find("b", "version of PostgreSQL").verdict, Verdict::not_tested);
+}
+
+TEST_F(SystemCheckTest, RefusesADatabaseHostThatWasUpgradedInPlace) {
+  facts["a"] = debian("13");
+  facts["a"].postgresql_clusters = {15};
+  facts["a"].packages["postgresql"] = "17+278";
+  EXPECT_EQ(find("a", "version of PostgreSQL").verdict, Verdict::fail);
+  EXPECT_THAT(find("a", "version of PostgreSQL").message, HasSubstr("15, 17"));
+}
+
+TEST_F(SystemCheckTest, AcceptsAnOlderRedisOnlyAsThePrimary) {
+  facts["b"] = debian("13");
+  EXPECT_EQ(find("a", "version of Redis").verdict, Verdict::pass);
+  EXPECT_EQ(find("b", "version of Redis").verdict, Verdict::pass);
+  facts["b"].redis_runs = true;
+  EXPECT_EQ(find("a", "version of Redis").verdict, Verdict::fail) << "it would start as a replica";
+  facts["a"].redis_runs = true;
+  EXPECT_EQ(find("a", "version of Redis").verdict, Verdict::warn) << "it is replaced next";
+
+  facts = {{"a", debian("13")}, {"b", debian("12")}};
+  EXPECT_EQ(find("b", "version of Redis").verdict, Verdict::fail);
+}
+
+}  // namespace
+}  // namespace cc::deploy

@@ -1,0 +1,33 @@
+// Verifies an installation from its own hosts: each service, replication, quorum, and the nodes' state in the load
+// balancers. It also writes, reads and waits for a probe (server/service/cluster/probes.h) through every entry point.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "operations/deploy/files/secrets.h"
+#include "operations/deploy/hosts/host_check.h"
+#include "operations/deploy/steps/executor.h"
+#include "operations/deploy/topology/topology.h"
+
+namespace cc::deploy {
+
+// The exit status for a warning. A probe is a script for root on a host. It succeeds, or prints the problem.
+inline constexpr int kWarns = 3;
+struct Probe {
+  std::string host, name;
+  std::string script;
+  bool on_one_host = false;  // of all probes with this name, exactly one must succeed
+};
+std::vector<Probe> probes_of(const Topology& topology, const Secrets& secrets);
+// The probes that must succeed before the next host is changed: replication, quorum, each node reaches a leader, and
+// the load balancers see the nodes. Each waits for some time, changes nothing, and is fast in a healthy installation.
+std::vector<Probe> health_gates(const Topology& topology, const Secrets& secrets);
+
+// Runs the probes, one after the other on each host, with a result for each. Probes with on_one_host share one result.
+// An unreachable host fails once. Calls `told` after each result, from several threads, one call at a time.
+std::vector<CheckResult> verify(
+    const Hosts& hosts, const std::vector<Probe>& probes, const std::function<void()>& told = [] {});
+
+}  // namespace cc::deploy

@@ -1,0 +1,248 @@
+#include "operations/deploy/steps/data_restore.h"
+
+#include <algorithm>
+#include <optional>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/crypto/crypto.h"
+#include "base/text/text.h"
+#include "operations/deploy/files/node_service.h"
+#include "operations/deploy/steps/shell_script.h"
+#include "operations/deploy/steps/systemd_services.h"
+
+namespace cc::deploy {
+namespace {
+
+namespace json = boost::json;
+using namespace std::chrono_literals;
+
+constexpr auto kStateTimeout = 30min;  // for the largest states
+
+std::string backups_folder(const Topology& topology) {
+  return topology.app.data_dir + "/before-deployments";
+}
+std::string backup_file(const Topology& topology, std::uint64_t run) {
+  return fmt::format("{}/{}.ccbackup", backups_folder(topology), run);
+}
+
+std::string uploaded_file(const Topology& topology, std::uint64_t run) {
+  return fmt::format("/var/tmp/config-center-{}-{}", topology.name, run);
+}
+
+// `file`: the backup on the host.
+ShellVariables backup_variables(const Topology& topology, const std::string& file) {
+  return node_variables() + ShellVariables{{"folder", backups_folder(topology)}, {"file", file}};
+}
+
+Result<ProcessResult> ask(const Hosts& hosts, const std::string& host, const std::string& script) {
+  return hosts.connect(hosts.topology.host(host))
+      ->run(as_root(script), {hosts.clock, hosts.clock.now() + kStateTimeout});
+}
+
+// Parses the output of a node's command with -o json. Empty if it is not an object.
+json::object object_of(std::string_view text) {
+  boost::system::error_code error;
+  const json::value all = json::parse(text, error);
+  return error || !all.is_object() ? json::object() : all.get_object();
+}
+std::optional<std::uint64_t> revision_in(const json::object& said) {
+  const json::value* value = said.if_contains("revision");
+  boost::system::error_code error;
+  if (value == nullptr) return std::nullopt;
+  const auto number = value->to_number<std::uint64_t>(error);
+  return error ? std::nullopt : std::optional(number);
+}
+
+// Parses the output of `backup show` or `backup verify`. nullopt if it is invalid.
+std::optional<KeptBackup> kept_backup(std::string_view said, const std::string& host, const std::string& file) {
+  const json::object shown = object_of(said);
+  const auto revision = revision_in(shown);
+  const json::value* name = shown.if_contains("name");
+  if (!revision || name == nullptr || !name->is_string()) return std::nullopt;
+  return KeptBackup{.host = host, .file = file, .name = std::string(name->get_string()), .revision = *revision};
+}
+
+// Downloads to a new file, which appears only when it is complete.
+Result<> fetch_new(const Hosts& hosts, const KeptBackup& backup, const Path& file) {
+  std::error_code error;
+  if (std::filesystem::exists(file, error))
+    return fail(Code::already_exists, file.string() + " already exists: a backup does not overwrite files");
+  const Path beside = file.string() + ".unfinished";
+  const auto connection = hosts.connect(hosts.topology.host(backup.host));
+  auto got = connection->get(backup.file, beside, {hosts.clock, hosts.clock.now() + kStateTimeout});
+  if (got) got = move_file(beside, file);
+  if (!got) std::filesystem::remove(beside, error);
+  return got;
+}
+
+}  // namespace
+
+Stage backup_stage(const Topology& topology, const Run& run, const std::vector<std::uint64_t>& needed) {
+  Stage stage{.name = "backup"};
+  const ShellVariables variables = backup_variables(topology, backup_file(topology, run.number)) +
+                                   ShellVariables{{"needed", fmt::to_string(fmt::join(needed, " "))}};
+  for (const std::string& host : topology.app.hosts) {
+    stage.steps.push_back({.host = host,
+                           .name = "backup of the data",
+                           .check = host_script("backups", "check_backup_before_run", variables),
+                           .action = host_script("backups", "back_up_before_run", variables),
+                           .undo = "",
+                           .timeout = kStateTimeout});
+  }
+  return stage;
+}
+
+Result<KeptBackup> find_backup(const Hosts& hosts, std::uint64_t run) {
+  std::optional<KeptBackup> best;
+  std::string troubles;
+  for (const std::string& host : hosts.topology.app.hosts) {
+    const std::string script =
+        host_script("backups", "show_backup", backup_variables(hosts.topology, backup_file(hosts.topology, run)));
+    const auto told = ask(hosts, host, script);
+    if (!told || !told->good()) {
+      const std::string_view why = told ? trim(told->errors) : std::string_view(told.error().message);
+      troubles += fmt::format("\n  {}: {}", host, why.substr(0, why.find('\n')));
+      continue;
+    }
+    auto found = kept_backup(told->output, host, backup_file(hosts.topology, run));
+    if (found && (!best || best->revision < found->revision)) best = std::move(found);
+  }
+  if (best) return *std::move(best);
+  return fail(Code::not_found, fmt::format("no node has a backup from before deployment {}:{}", run, troubles));
+}
+
+Result<KeptBackup> upload_backup(const Hosts& hosts, const Path& file, std::uint64_t run) {
+  const std::string& host = hosts.topology.app.hosts.front();
+  const auto connection = hosts.connect(hosts.topology.host(host));
+  const Deadline until(hosts.clock, hosts.clock.now() + kStateTimeout);
+  const std::string uploaded = uploaded_file(hosts.topology, run);
+  const std::string there = fmt::format("{}/given-{}.ccbackup", backups_folder(hosts.topology), run);
+  TRYV(connection->put(file, uploaded, until));
+  const ShellVariables variables = backup_variables(hosts.topology, there) + ShellVariables{{"uploaded", uploaded}};
+  TRY(const ProcessResult told,
+      connection->run(as_root(host_script("backups", "receive_and_verify_backup", variables)), until));
+  if (!told.good())
+    return fail(Code::invalid_argument, fmt::format("{}, according to {}: {}", file.string(), host, trim(told.errors)));
+  if (auto found = kept_backup(told.output, host, there)) return *std::move(found);
+  return fail(Code::internal, fmt::format("{}: unexpected output of the node for this backup: {}", host, told.output));
+}
+
+Result<FetchedBackup> create_and_fetch_backup(const Hosts& hosts, const Path& folder) {
+  std::vector<std::string> nodes = hosts.topology.app.hosts;
+  const auto leader = std::ranges::find_if(nodes, [&](const std::string& host) {
+    const auto told = ask(hosts, host, leader_check_script(hosts.topology.app));
+    return told && told->good();
+  });
+  if (leader != nodes.end()) std::iter_swap(nodes.begin(), leader);
+  std::string troubles;
+  for (const std::string& host : nodes) {
+    const std::string there = fmt::format("{}/taken-{}.ccbackup", backups_folder(hosts.topology), random_id());
+    const ShellVariables variables = backup_variables(hosts.topology, there);
+    const auto told = ask(hosts, host, host_script("backups", "create_backup", variables));
+    if (!told || !told->good()) {
+      troubles += fmt::format("\n  {}: {}", host, told ? trim(told->errors) : std::string_view(told.error().message));
+      continue;
+    }
+    auto backup = kept_backup(told->output, host, there);
+    if (!backup) {
+      troubles += fmt::format("\n  {}: unexpected output of the node: {}", host, told->output);
+      continue;
+    }
+    const Path file = folder / (backup->name + ".ccbackup");
+    const auto fetched = fetch_new(hosts, *backup, file);
+    const auto removed = ask(hosts, host, host_script("backups", "delete_backup", variables));
+    TRYV(fetched);
+    TRYV(removed);
+    return FetchedBackup{.backup = *std::move(backup), .file = file};
+  }
+  return fail(Code::unavailable, "no node could make a backup:" + troubles);
+}
+
+Result<std::string> changed_since(const Hosts& hosts, const KeptBackup& backup) {
+  const std::string script = host_script("backups", "show_changes", backup_variables(hosts.topology, backup.file));
+  TRY(const ProcessResult told, ask(hosts, backup.host, script));
+  if (told.good()) return told.output;
+  return fail(Code::unavailable, fmt::format("{}: {}", backup.host, trim(told.errors)));
+}
+
+RestoreStages stages_to_restore(const Topology& topology, const KeptBackup& backup, const Release& target,
+                                const Run& run, const Path& work) {
+  RestoreStages out;
+  const Path fetched = work / "backup.ccbackup", since = work / "since.json";
+  const std::string uploaded = uploaded_file(topology, run.number);
+  const std::string there = fmt::format("{}/restore-{}.ccbackup", backups_folder(topology), run.number);
+  const std::string since_there = fmt::format("{}/restore-{}.json", backups_folder(topology), run.number);
+  const std::string changes = run.kept() + "/since.json";
+  const ShellVariables variables =
+      backup_variables(topology, there) + ShellVariables{{"run", run.kept()},
+                                                         {"uploaded", uploaded},
+                                                         {"changes", changes},
+                                                         {"since", backup.from_other_installation ? "" : since_there},
+                                                         {"target_binary", target.folder() + "/bin/config-center"},
+                                                         {"members", members_of(topology)},
+                                                         {"data", topology.app.data_dir}};
+  const ShellVariables download{{"marker", run.kept() + "/fetched"}, {"message", "will be downloaded"}};
+
+  out.before.push_back({.name = "download the backup",
+                        .steps = {{.host = backup.host,
+                                   .name = "backup " + backup.name,
+                                   .check = host_script("common", "check_marker", download),
+                                   .action = host_script("common", "set_marker", download),
+                                   .undo = "",
+                                   .download = Download{.from = backup.file, .to = fetched},
+                                   .timeout = kStateTimeout}}});
+  Stage put{.name = "upload the backup to all nodes"}, stop{.name = "stop"},
+      compare{.name = "find the changes that will be lost"};
+  Stage restore{.name = "restore the data"};
+  for (const std::string& host : topology.app.hosts) {
+    put.steps.push_back({.host = host,
+                         .name = "backup " + backup.name,
+                         .check = host_script("backups", "check_received", variables),
+                         .action = host_script("backups", "receive_backup", variables),
+                         .undo = host_script("backups", "delete_backup", variables),
+                         .upload = Upload{.from = fetched, .to = uploaded},
+                         .timeout = kStateTimeout});
+    stop.steps.push_back(
+        stopped_step({.component = "app", .host = host, .unit = std::string(kServiceUnit), .ready = ""}));
+    compare.steps.push_back({.host = host,
+                             .name = "changes since the backup",
+                             .check = host_script("backups", "check_changes_recorded", variables),
+                             .action = host_script("backups", "record_changes", variables),
+                             .undo = host_script("backups", "delete_recorded_changes", variables),
+                             .download = Download{.from = changes, .to = work / ("since-" + host + ".json")},
+                             .timeout = kStateTimeout});
+    restore.steps.push_back(
+        {.host = host,
+         .name = "data of " + backup.name,
+         .check = host_script("backups", "check_restored", variables),
+         .action = host_script("backups", "restore_data", variables),
+         .undo = host_script("backups", "undo_restore", variables),
+         .upload = backup.from_other_installation ? std::nullopt : std::optional(Upload{.from = since, .to = uploaded}),
+         .timeout = kStateTimeout});
+  }
+  // All nodes restore the same backup. The report of the node with the highest revision is used, because that node has
+  // all acknowledged changes.
+  compare.afterwards = [work, since, hosts = topology.app.hosts]() -> Result<> {
+    std::optional<std::string> best;
+    std::uint64_t most = 0;
+    for (const std::string& host : hosts) {
+      TRY(std::string said, read_file(work / ("since-" + host + ".json")));
+      const auto revision = revision_in(object_of(said));
+      if (!revision || (best && *revision <= most)) continue;
+      best = std::move(said);
+      most = *revision;
+    }
+    if (!best) return fail(Code::internal, "no node has reported the changes since the backup");
+    return write_file(since, *best, 0600);
+  };
+  out.before.push_back(std::move(put));
+  out.before.push_back(std::move(stop));
+  if (!backup.from_other_installation) out.before.push_back(std::move(compare));
+  out.after.push_back(std::move(restore));
+  return out;
+}
+
+}  // namespace cc::deploy

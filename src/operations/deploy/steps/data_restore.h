@@ -1,0 +1,57 @@
+// Backup and restore of the nodes' data for upgrades and rollbacks: a backup before each upgrade, and a restore of all
+// nodes from a backup.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "base/system/file.h"
+#include "operations/deploy/steps/executor.h"
+#include "operations/deploy/steps/program_version.h"
+#include "operations/deploy/steps/step.h"
+
+namespace cc::deploy {
+
+// Creates an encrypted and verified backup of each running node's state on its own host, with the current release.
+// Deletes older backups, except the two newest and those of the runs in `needed`.
+Stage backup_stage(const Topology& topology, const Run& run, const std::vector<std::uint64_t>& needed);
+
+// A backup on a node's host.
+struct KeptBackup {
+  std::string host;
+  std::string file;
+  std::string name;  // "20261128T031500Z-r1042"
+  std::uint64_t revision = 0;
+  bool from_other_installation = false;  // then its revisions do not continue those of this installation
+};
+// Finds the backup of a run on the host with the newest one. not_found if no host has one.
+Result<KeptBackup> find_backup(const Hosts& hosts, std::uint64_t run);
+
+// Uploads a backup of the operator to a node's host for this run. Verifies every row there with the node's key.
+Result<KeptBackup> upload_backup(const Hosts& hosts, const Path& file, std::uint64_t run);
+
+// Creates and verifies a backup of the current data on a running node: on the leader, which has all data, or on another
+// node if that fails. Downloads the encrypted file into the operator's folder under its name; already_exists if it
+// exists.
+struct FetchedBackup {
+  KeptBackup backup;
+  Path file;
+};
+Result<FetchedBackup> create_and_fetch_backup(const Hosts& hosts, const Path& folder);
+
+// A text with the changes since the backup, from the host that has the backup.
+Result<std::string> changed_since(const Hosts& hosts, const KeptBackup& backup);
+
+// Stops all nodes, records the changes since the backup on the node with the newest data, and restores every node. If
+// the backup is from another installation, clients receive all configs again. `before` runs before the configuration is
+// restored, `after` before the nodes start. The nodes form a new cluster with all of them as members. `work`: a
+// temporary folder on the operator's machine that must exist until the end.
+struct RestoreStages {
+  Stages before, after;
+};
+RestoreStages stages_to_restore(const Topology& topology, const KeptBackup& backup, const Release& target,
+                                const Run& run, const Path& work);
+
+}  // namespace cc::deploy

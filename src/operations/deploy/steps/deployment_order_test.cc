@@ -1,0 +1,226 @@
+#include "operations/deploy/steps/deployment_order.h"
+
+#include <algorithm>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "operations/deploy/files/node_service.h"
+#include "operations/deploy/hosts/fake_host.h"
+#include "operations/deploy/steps/deployment_lock.h"
+#include "operations/deploy/steps/shell_script.h"
+#include "operations/deploy/test_installation.h"
+
+namespace cc::deploy {
+namespace {
+
+using testing::Contains;
+using testing::Not;
+
+// A script contains all functions of its file, so its text says nothing about what it does.
+MATCHER_P(Calls, function, "") {
+  return arg.contains(std::string("\n") + function + " </dev/null\n");
+}
+
+std::vector<std::string> names_of(const DesiredState& desired) {
+  const Stages stages = stages_of(desired);
+  std::vector<std::string> names(stages.size());
+  std::ranges::transform(stages, names.begin(), &Stage::name);
+  return names;
+}
+
+std::size_t place_of(const std::vector<std::string>& names, std::string_view name) {
+  EXPECT_THAT(names, Contains(name));
+  return static_cast<std::size_t>(std::ranges::find(names, name) - names.begin());
+}
+
+TEST(HostOfTheLock, IsNoLostHostAndStaysWhenNodesAreRemoved) {
+  Topology topology;
+  topology.hosts = {{.name = "one"}, {.name = "two"}, {.name = "three"}};
+  topology.app.hosts = {"one", "two", "three"};
+  EXPECT_EQ(host_of_lock(topology).name, "one");
+  EXPECT_EQ(host_of_lock(topology, "one").name, "two") << "failover database --lost";
+  EXPECT_EQ(host_of_lock(topology, "three").name, "one");
+  topology.app.hosts = {"two", "three"};
+  EXPECT_EQ(host_of_lock(topology).name, "one");
+}
+
+// A host with a temporary folder instead of kKept.
+class LockTest : public testing::Test, protected Connection {
+ protected:
+  Result<ProcessResult> run(std::string_view script, const Deadline& until) override {
+    return FakeHost(directory.path(), true).run(with_kept_folder(std::string(script), kept()), until);
+  }
+  Result<> put(const Path&, const std::string&, const Deadline&) override { return {}; }
+  Result<> get(const std::string&, const Path&, const Deadline&) override { return {}; }
+
+  Result<Lock> take() { return Lock::take(*this, "deploy", clock); }
+  std::string held_by() { return holder(*this, {}).value(); }
+  Path kept() const { return directory.path() / "kept"; }
+
+  TempDirectory directory;
+  SystemClock clock;
+};
+
+TEST_F(LockTest, IsHeldByOneOperation) {
+  {
+    const auto lock = take();
+    ASSERT_TRUE(lock) << lock.error().message;
+    EXPECT_TRUE(held_by().starts_with("deploy, "));
+    EXPECT_EQ(take().error().code, Code::conflict);
+  }
+  EXPECT_EQ(held_by(), "");
+}
+
+TEST_F(LockTest, CanBeRemovedWithoutAHolder) {
+  ASSERT_TRUE(make_directories(kept() / "lock"));
+  for (const bool has_empty_file : {false, true}) {
+    if (has_empty_file) ASSERT_TRUE(write_file(kept() / "lock" / "holder", ""));
+    EXPECT_EQ(take().error().code, Code::conflict);
+    EXPECT_EQ(held_by(), "an operation that has just started");
+  }
+  ASSERT_TRUE(break_lock(*this, {}));
+  EXPECT_EQ(held_by(), "");
+  EXPECT_TRUE(take());
+}
+
+TEST_F(LockTest, ReportsWhyItCannotBeStored) {
+  ASSERT_TRUE(make_directories(kept()));
+  std::filesystem::create_symlink("nowhere", kept() / "lock");  // no folder can be created there, as on a full disk
+  const auto refused = take();
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, Code::unavailable);
+  EXPECT_THAT(refused.error().message, testing::HasSubstr("cannot create directory"));
+  EXPECT_EQ(held_by(), "");
+}
+
+TEST(Stages, BeginWithABackup) {
+  const Topology topology = whole_topology();
+  const Secrets secrets = test_secrets();
+  DesiredState desired{.topology = topology, .secrets = secrets, .release = release_on_hosts("0.1.0-1"), .run = {}};
+  EXPECT_THAT(names_of(desired), Not(Contains("backup")));
+  desired.backup = true;
+  EXPECT_EQ(names_of(desired).front(), "backup");
+}
+
+TEST(BackupBeforeAnUpgrade, DeletesOldOnesUnlessARollbackNeedsThem) {
+  const TempDirectory directory;
+  Topology topology = whole_topology();
+  topology.app.data_dir = directory.path().string();
+  const Path folder = directory.path() / "before-deployments";
+  ASSERT_TRUE(make_directories(folder));
+  const auto file_of = [&](int run) { return folder / (std::to_string(run) + ".ccbackup"); };
+  for (int run = 1; run <= 5; ++run) {
+    ASSERT_TRUE(write_file(file_of(run), ""));
+    std::filesystem::last_write_time(file_of(run),
+                                     std::filesystem::last_write_time(folder) - std::chrono::hours(10 - run));
+  }
+  // runuser -u USER -- PROGRAM backup create FILE
+  const std::string node = "install() { :; }\nrunuser() { echo \"$CONFIG_CENTER_BACKUP_ARCHIVE\" >\"$7\"; }\n";
+  const std::string action = backup_stage(topology, {.number = 6}, {2}).steps.front().action;
+  const ProcessResult finished = run_process({"bash", "-eu"}, node + action, Deadline()).value();
+  ASSERT_TRUE(finished.good()) << finished.errors;
+  for (int run = 1; run <= 5; ++run)
+    EXPECT_EQ(read_file(file_of(run)).has_value(), run != 1 && run != 3) << run;
+  EXPECT_EQ(read_file(file_of(6)).value(), "referenced\n") << "an upgrade does not depend on the archive";
+}
+
+TEST(Stages, StartRemovedServicesAgainIfALaterStepFails) {
+  const Topology topology = whole_topology();
+  const Secrets secrets = test_secrets();
+  const Stages stages =
+      stages_of({.topology = topology, .secrets = secrets, .release = release_on_hosts("0.1.0-1"), .run = {}});
+  const auto again = [&](std::string_view name) {
+    const auto stage = std::ranges::find(stages, name, &Stage::name);
+    return stage == stages.end() ? "there is no such stage" : stage->steps.front().again;
+  };
+  EXPECT_THAT(again("no longer"), Calls("start_removed_services"));
+  EXPECT_EQ(again("nodes no longer"), "") << "they have left the cluster";
+}
+
+TEST(Stages, StopAddedNodesAfterTheyHaveLeftTheClusterIfALaterStepFails) {
+  Topology topology = whole_topology();
+  topology.app.numbers = {{"app1", 1}, {"app2", 2}, {"app3", 3}};
+  topology.app.joined = {"app2", "app3"};
+  const Secrets secrets = test_secrets();
+  const Stages stages =
+      stages_of({.topology = topology, .secrets = secrets, .release = release_on_hosts("0.1.0-1"), .run = {}});
+  const std::vector<Step>& joining = std::ranges::find(stages, "joining", &Stage::name)->steps;
+  EXPECT_THAT(joining.front().undo, testing::AllOf(Calls("remove_node_if_added"), testing::HasSubstr("\nnode='2'\n")));
+  const std::vector<Step>& nodes = std::ranges::find(stages, "app", &Stage::name)->steps;
+  ASSERT_EQ(nodes.size(), 3U);
+  EXPECT_THAT(nodes[0].undo, Calls("stop_if_it_was_inactive"));
+  EXPECT_EQ(nodes[1].undo, "") << "one of three nodes has no majority, and could remove no node";
+  EXPECT_THAT(nodes[1].again, Calls("stop_if_it_was_inactive"));
+}
+
+// A host whose data only the new release can read: `current` is the release that a node would run.
+class FailedUpgrade : public testing::Test {
+ protected:
+  Result<ProcessResult> run(std::string script) {
+    constexpr std::string_view kSystemd =
+        "systemctl() {\n"
+        "  case \"$*\" in\n"
+        "    *NRestarts*) echo 0 ;;\n"
+        "    is-active*) [ \"$(readlink current)\" = releases/0.2.0-2 ] ;;\n"
+        "    is-failed*) [ \"$(readlink current)\" != releases/0.2.0-2 ] ;;\n"
+        "  esac\n"
+        "}\n"
+        "journalctl() { echo 'the state was written by a newer version'; }\n";
+    const std::string folder = directory.path().string();
+    for (auto at = script.find(kServiceFolder); at != std::string::npos;
+         at = script.find(kServiceFolder, at + folder.size()))
+      script.replace(at, kServiceFolder.size(), folder);
+    script = std::string(kSystemd) + with_kept_folder(std::move(script), directory.path() / "kept");
+    return FakeHost(directory.path(), true).run(as_root(script), {clock, clock.now() + std::chrono::minutes(1)});
+  }
+
+  TempDirectory directory;
+  SystemClock clock;
+};
+
+TEST_F(FailedUpgrade, KeepsTheNewReleaseOnNodesThatThePreviousOneCannotStart) {
+  const Topology topology = whole_topology();
+  const Secrets secrets = test_secrets();
+  const Stages stages = stages_of(
+      {.topology = topology, .secrets = secrets, .release = release_on_hosts("0.2.0-2"), .run = {.number = 7}});
+  const Step& node = std::ranges::find(stages, "app, one after the other", &Stage::name)->steps.front();
+  for (const char* release : {"0.1.0-1", "0.2.0-2"}) {
+    ASSERT_TRUE(make_directories(directory.path() / "releases" / release / "bin"));
+    const Path program = directory.path() / "releases" / release / "bin/config-center";
+    ASSERT_TRUE(write_file(program, "#!/bin/sh\nexit 0\n", 0700));
+  }
+  std::filesystem::create_symlink("releases/0.1.0-1", directory.path() / "current");
+  const Path kept = directory.path() / "kept";
+  ASSERT_TRUE(make_directories(kept / "runs/7/was-active"));
+  ASSERT_TRUE(make_directories(kept / "started"));
+  ASSERT_TRUE(write_file(kept / "runs/7/release", "releases/0.1.0-1\n"));
+  ASSERT_TRUE(write_file(kept / "runs/7/was-active/config-center.service", "before"));
+  ASSERT_TRUE(write_file(kept / "started/config-center.service", "after"));
+
+  const auto undone = run(node.again);
+  ASSERT_TRUE(undone) << undone.error().message;
+  EXPECT_FALSE(undone->good()) << "the operator must see it";
+  EXPECT_THAT(undone->errors, testing::HasSubstr("written by a newer version"));
+  EXPECT_THAT(undone->errors, testing::HasSubstr("this node runs the new one again"));
+  EXPECT_EQ(std::filesystem::read_symlink(directory.path() / "current").string(), "releases/0.2.0-2");
+  EXPECT_FALSE(read_file(kept / "started/config-center.service")) << "the next deployment restarts it";
+}
+
+TEST(Stages, RestoreDataBeforeTheNodesStartWithoutJoiningAGroup) {
+  const Topology topology = whole_topology();
+  const Secrets secrets = test_secrets();
+  DesiredState desired{.topology = topology, .secrets = secrets, .release = release_on_hosts("0.1.0-1"), .run = {}};
+  EXPECT_LT(place_of(names_of(desired), "joining"), place_of(names_of(desired), "app"));
+  desired.data = KeptBackup{
+      .host = "app1", .file = "/var/lib/config-center/before-deployments/1.ccbackup", .name = "x", .revision = 7};
+  const auto names = names_of(desired);
+  EXPECT_LT(place_of(names, "stop"), place_of(names, "find the changes that will be lost"));
+  EXPECT_LT(place_of(names, "find the changes that will be lost"), place_of(names, "configure"));
+  EXPECT_LT(place_of(names, "configure"), place_of(names, "restore the data"));
+  EXPECT_EQ(place_of(names, "restore the data") + 1, place_of(names, "app"));
+  EXPECT_THAT(names, Not(Contains("joining")));
+}
+
+}  // namespace
+}  // namespace cc::deploy

@@ -1,0 +1,159 @@
+#include "operations/deploy/steps/failover.h"
+
+#include <algorithm>
+#include <ranges>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "operations/deploy/files/cache.h"
+#include "operations/deploy/files/database.h"
+#include "operations/deploy/steps/shell_script.h"
+
+namespace cc::deploy {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr std::string_view kPromotion = "promote to primary of PostgreSQL";
+
+Step fence(const Topology& after, const std::string& old_primary) {
+  const ShellVariables variables =
+      database_variables(*after.database) + ShellVariables{{"successor", after.database->primary}};
+  return {.host = old_primary,
+          .name = "stop the old primary of PostgreSQL",
+          .check = host_script("database", "check_fenced", variables),
+          .action = host_script("database", "fence", variables),
+          .undo = ""};
+}
+
+Step promote(const Topology& after) {
+  const ShellVariables variables = database_variables(*after.database);
+  return {.host = after.database->primary,
+          .name = std::string(kPromotion),
+          .check = host_script("database", "check_promoted", variables),
+          .action = host_script("database", "promote", variables),
+          .undo = ""};
+}
+
+Stage no_replicas_stage(const Database& database) {
+  Stage stage{.name = "new hosts of the database"};
+  for (const std::string& host : hosts_of(database)) {
+    stage.steps.push_back({.host = host,
+                           .name = "PostgreSQL is no replica",
+                           .check = host_script("database_move", "check_no_replica", database_variables(database)),
+                           .action = host_script("database_move", "refuse_replica", database_variables(database)),
+                           .undo = ""});
+  }
+  return stage;
+}
+
+Step read_only_step(const Topology& before, const Host& successor) {
+  const ShellVariables variables = database_variables(*before.database) +
+                                   ShellVariables{{"access_file", std::string(kDatabaseAccess)},
+                                                  {"access", access_to_database(*before.database, successor)}};
+  return {.host = before.database->primary,
+          .name = "make the old primary of PostgreSQL read-only",
+          .check = host_script("database_move", "check_read_only", variables),
+          .action = host_script("database_move", "make_read_only", variables),
+          .undo = host_script("database_move", "make_writable", variables)};
+}
+
+Step dump_step(const DesiredState& after, const Topology& before, const Host& successor) {
+  const Database& database = *after.topology.database;
+  const ShellVariables variables =
+      database_variables(database) + ShellVariables{{"name", database.database},
+                                                    {"owner", database.username},
+                                                    {"password", after.secrets.database},
+                                                    {"source", connection_to_database(before, successor)},
+                                                    {"marker", after.run.kept() + "/database-moved"},
+                                                    {"message", "will be created"}};
+  return {.host = successor.name,
+          .name = "copy of the primary's data",
+          .check = host_script("common", "check_marker", variables),
+          .action =
+              host_script("database_move", "copy_database", variables) + host_script("common", "set_marker", variables),
+          .undo = "",
+          .timeout = 6h};
+}
+
+}  // namespace
+
+Result<std::string> most_advanced_replica(const Hosts& hosts, const Database& database) {
+  std::string best, troubles;
+  std::uint64_t most = 0;
+  for (const std::string& replica : database.replicas) {
+    const std::string script = host_script("database", "received_position", database_variables(database));
+    const auto told =
+        hosts.connect(hosts.topology.host(replica))->run(as_root(script), {hosts.clock, hosts.clock.now() + 30s});
+    const auto at = told && told->good() ? parse_uint(trim(told->output), "position") : parse_uint("", "position");
+    if (!at) {
+      troubles += fmt::format("; {}: {}", replica, told ? trim(told->errors) : told.error().message);
+    } else if (best.empty() || *at > most) {
+      best = replica;
+      most = *at;
+    }
+  }
+  if (!best.empty()) return best;
+  return fail(Code::unavailable, "no replica of the database can be reached" + troubles);
+}
+
+Stages database_failover(const DesiredState& after, const std::string& old_primary, bool lost) {
+  Stages stages;
+  if (!lost) stages.push_back({.name = "fence", .steps = {fence(after.topology, old_primary)}});
+  stages.push_back({.name = "promote", .steps = {promote(after.topology)}});
+  for (Stage& stage : stages_of(after)) {
+    if (lost) std::erase_if(stage.steps, [&](const Step& step) { return step.host == old_primary; });
+    stages.push_back(std::move(stage));
+  }
+  return stages;
+}
+
+Stages database_move(const DesiredState& after, const Topology& before) {
+  const Host& successor = after.topology.host(after.topology.database->primary);
+  Stages stages{no_replicas_stage(*after.topology.database)};
+  for (Stage& stage : stages_of(after)) {
+    if (stage.name == kRemovedServicesStage) continue;
+    std::erase_if(stage.steps, [&](const Step& step) { return step.host != successor.name; });
+    stages.push_back(std::move(stage));
+    if (stages.back().name == kDatabaseRolesStage) break;
+  }
+  stages.push_back({.name = "fence", .steps = {read_only_step(before, successor)}});
+  stages.push_back({.name = "move", .steps = {dump_step(after, before, successor)}});
+  return stages;
+}
+
+Stages after_database_move(const DesiredState& after) {
+  Stages stages = stages_of(after);
+  const auto removal = std::ranges::find(stages, kRemovedServicesStage, &Stage::name);
+  std::rotate(removal, removal + 1, stages.end());
+  return stages;
+}
+
+std::string promoted_by_failed_failover(const std::vector<Record>& records) {
+  for (const Record& record : std::views::reverse(records)) {
+    const bool is_completed = !record.state.empty() || record.operation == "destroy";
+    if (is_completed && record.result == "good") break;
+    const auto promoted = std::ranges::find_if(record.outcomes, [](const Outcome& each) {
+      return each.step == kPromotion && each.state == Outcome::State::done;
+    });
+    if (promoted != record.outcomes.end()) return promoted->host;
+  }
+  return "";
+}
+
+Stages cache_failover(const Topology& topology, const Secrets& secrets, const Run& run) {
+  const Host& host = topology.host(topology.cache->sentinels.front());
+  const ShellVariables variables =
+      cache_role_variables(topology, secrets, host) +
+      ShellVariables{{"marker", run.kept() + "/cache-failover"}, {"message", "will be selected by the Sentinels"}};
+  Step step{
+      .host = host.name,
+      .name = "promote another Redis to primary",
+      .check = host_script("common", "check_marker", variables),
+      .action = host_script("cache_roles", "fail_over", variables) + host_script("common", "set_marker", variables),
+      .undo = ""};
+  return {{.name = "failover", .steps = {std::move(step)}}};
+}
+
+}  // namespace cc::deploy

@@ -1,0 +1,36 @@
+// Promotes a replica of PostgreSQL or Redis to primary: as a planned failover, or because the old primary is lost.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "operations/deploy/steps/deployment_order.h"
+#include "operations/deploy/steps/deployment_record.h"
+#include "operations/deploy/steps/executor.h"
+#include "operations/deploy/topology/topology.h"
+
+namespace cc::deploy {
+
+// The replica that has received the most WAL from the primary.
+Result<std::string> most_advanced_replica(const Hosts& hosts, const Database& database);
+
+// `after`: the installation with the new topology. The old primary is stopped first, so that there are never two. A
+// lost one is configured by a later deployment. This must not be undone: after the promotion the old primary lacks new
+// data.
+Stages database_failover(const DesiredState& after, const std::string& old_primary, bool lost);
+
+// The host that a failover has promoted to the primary of PostgreSQL before it failed: the topology still has the old
+// primary. Empty if there is none. `records`: of the installation, the newest last.
+std::string promoted_by_failed_failover(const std::vector<Record>& records);
+
+// Moves the database to hosts that cannot be replicas, because they have another major version, in two operations.
+// The first makes the old primary read-only, and copies its data to the new one. No node knows that yet, so it can be
+// undone. The second must not be undone: it is a deployment that stops the old servers last, so that nodes can always
+// read.
+Stages database_move(const DesiredState& after, const Topology& before);
+Stages after_database_move(const DesiredState& after);
+
+// Refuses while a replica has an older major version than another server.
+Stages cache_failover(const Topology& topology, const Secrets& secrets, const Run& run);
+
+}  // namespace cc::deploy

@@ -1,0 +1,18 @@
+// The step that writes a rendered file to its host. The program's validator checks the file first, manual changes are
+// detected, and the previous file is kept.
+#pragma once
+
+#include "operations/deploy/files/rendered_files.h"
+#include "operations/deploy/files/secrets.h"
+#include "operations/deploy/steps/step.h"
+
+namespace cc::deploy {
+
+// `masked`: the check does not print the content. `overwrite`: replaces the file even if it was changed manually.
+Step file_step(const std::string& host, const RenderedFile& file, const Secrets& secrets, const Run& run,
+               bool overwrite);
+
+// A script for sed that masks the secrets in a diff, including old secrets that are not known any more.
+std::string masking(const RenderedFile& file, const Secrets& secrets);
+
+}  // namespace cc::deploy

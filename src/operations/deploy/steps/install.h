@@ -1,0 +1,17 @@
+// Installs packages of the system, and creates users and folders.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "operations/deploy/steps/step.h"
+#include "operations/deploy/topology/topology.h"
+
+namespace cc::deploy {
+
+// The Debian packages that a host needs for its components.
+std::vector<std::string> packages_of(const Topology& topology, const Host& host);
+
+Stage install_stage(const Topology& topology);
+
+}  // namespace cc::deploy

@@ -1,0 +1,17 @@
+// Installs Grafana from the first of these that the topology has: its file, the folder of package files, its
+// repository.
+#pragma once
+
+#include <string>
+
+#include "operations/deploy/steps/step.h"
+#include "operations/deploy/topology/topology.h"
+
+namespace cc::deploy {
+
+// Both require topology.grafana.
+Step grafana_step(const Topology& topology);
+// A script for Grafana's host that changes nothing. It fails with advice if the step could not get the package.
+std::string grafana_source_script(const Topology& topology);
+
+}  // namespace cc::deploy

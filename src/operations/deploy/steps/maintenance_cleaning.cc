@@ -1,0 +1,36 @@
+#include "operations/deploy/files/node_service.h"
+#include "operations/deploy/steps/maintenance.h"
+#include "operations/deploy/steps/shell_script.h"
+
+namespace cc::deploy {
+
+Stage cleaning_stage(const Topology& topology) {
+  Stage stage{.name = "cleaning"};
+  const ShellVariables variables{
+      {"program_folder", std::string(kServiceFolder)}, {"kept", std::string(kKept)}, {"data", topology.app.data_dir}};
+  for (const Host& host : topology.hosts) {
+    stage.steps.push_back({.host = host.name,
+                           .name = "files that are no longer needed",
+                           .check = host_script("cleaning", "check_leftovers", variables),
+                           .action = host_script("cleaning", "delete_leftovers", variables),
+                           .undo = ""});
+  }
+  return stage;
+}
+
+Stage report_stage(const Topology& topology, const Run& run) {
+  Stage stage{.name = "report"};
+  if (!topology.exporters) return stage;
+  const ShellVariables variables{{"exported", "/var/lib/prometheus/node-exporter"},
+                                 {"marker", run.kept() + "/reported"}};
+  for (const Host& host : topology.hosts) {
+    stage.steps.push_back({.host = host.name,
+                           .name = "metrics of the maintenance",
+                           .check = host_script("cleaning", "check_reported", variables),
+                           .action = host_script("cleaning", "report_maintenance", variables),
+                           .undo = ""});
+  }
+  return stage;
+}
+
+}  // namespace cc::deploy

@@ -1,0 +1,55 @@
+#include <fmt/format.h>
+
+#include "operations/deploy/files/database.h"
+#include "operations/deploy/files/load_balancer.h"
+#include "operations/deploy/files/node_service.h"
+#include "operations/deploy/steps/maintenance.h"
+#include "operations/deploy/steps/shell_script.h"
+
+namespace cc::deploy {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr auto kVacuumTimeout = 2h;  // for the largest archives
+
+Step archive_step(const Database& database) {
+  const ShellVariables variables =
+      database_variables(database) + ShellVariables{{"name", database.database}, {"owner", database.username}};
+  return {.host = database.primary,
+          .name = "archive in PostgreSQL",
+          .check = host_script("maintenance_databases", "check_archive", variables),
+          .action = host_script("maintenance_databases", "maintain_archive", variables),
+          .undo = "",
+          .timeout = kVacuumTimeout};
+}
+
+}  // namespace
+
+Probe same_state(const Topology& topology) {
+  std::string servers;
+  for (const std::string& host : topology.app.hosts)
+    servers += (servers.empty() ? "" : ",") + node_url(topology, topology.host(host));
+  return {.host = topology.app.hosts.front(),
+          .name = "all nodes have the same state",
+          .script =
+              host_script("maintenance_databases", "compare_states",
+                          node_variables() + ShellVariables{{"servers", servers}, {"warns", fmt::to_string(kWarns)}})};
+}
+
+Stage databases_stage(const Topology& topology, const Run& run) {
+  Stage stage{.name = "databases"};
+  const ShellVariables variables = node_variables() + ShellVariables{{"marker", run.kept() + "/kept-up"}};
+  for (const std::string& host : topology.app.hosts) {
+    stage.steps.push_back({.host = host,
+                           .name = "state of the node",
+                           .check = host_script("maintenance_databases", "check_node_state", variables),
+                           .action = host_script("maintenance_databases", "maintain_node_state", variables),
+                           .undo = "",
+                           .timeout = kVacuumTimeout});
+  }
+  if (topology.database) stage.steps.push_back(archive_step(*topology.database));
+  return stage;
+}
+
+}  // namespace cc::deploy

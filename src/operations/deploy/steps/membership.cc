@@ -1,0 +1,55 @@
+#include "operations/deploy/steps/membership.h"
+
+#include <fmt/format.h>
+
+#include "base/system/host_port.h"
+#include "operations/deploy/files/node_service.h"
+#include "operations/deploy/steps/shell_script.h"
+
+namespace cc::deploy {
+namespace {
+
+// A node that is already a member of the cluster.
+const std::string& contact_node(const NodeService& app) {
+  for (const std::string& host : app.hosts)
+    if (!is_among(host, app.joined)) return host;
+  return app.hosts.front();
+}
+
+ShellVariables member_variables(const NodeService& app, std::uint64_t node) {
+  return {{"binary", std::string(kBinary)}, {"port", std::to_string(app.port)}, {"node", std::to_string(node)}};
+}
+
+}  // namespace
+
+Stage joining_stage(const Topology& topology) {
+  const NodeService& app = topology.app;
+  Stage stage{.name = "joining"};
+  for (const std::string& host : app.joined) {
+    const std::uint64_t number = app.numbers.at(host);
+    const ShellVariables variables =
+        member_variables(app, number) +
+        ShellVariables{{"raft_address", host_and_port(topology.host(host).address, app.raft_port)}};
+    stage.steps.push_back({.host = contact_node(app),
+                           .name = fmt::format("add node {} on {} to the cluster", number, host),
+                           .check = host_script("membership", "check_added", variables),
+                           .action = host_script("membership", "add_node", variables),
+                           .undo = host_script("membership", "remove_node_if_added", variables)});
+  }
+  return stage;
+}
+
+Stage leaving_stage(const Topology& topology) {
+  const NodeService& app = topology.app;
+  Stage stage{.name = "leaving"};
+  for (const auto& [host, number] : app.left) {
+    stage.steps.push_back({.host = contact_node(app),
+                           .name = fmt::format("remove node {} of {} from the cluster", number, host),
+                           .check = host_script("membership", "check_removed", member_variables(app, number)),
+                           .action = host_script("membership", "remove_node", member_variables(app, number)),
+                           .undo = ""});
+  }
+  return stage;
+}
+
+}  // namespace cc::deploy

@@ -1,0 +1,14 @@
+// Adds nodes to a running cluster and removes them, on the hosts.
+#pragma once
+
+#include "operations/deploy/steps/step.h"
+#include "operations/deploy/topology/topology.h"
+
+namespace cc::deploy {
+
+// Adds new nodes to the cluster before they are started. Empty if there are none.
+Stage joining_stage(const Topology& topology);
+// Removes nodes from the cluster after the load balancers have stopped using them.
+Stage leaving_stage(const Topology& topology);
+
+}  // namespace cc::deploy

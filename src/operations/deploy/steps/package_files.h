@@ -1,0 +1,22 @@
+// Installs packages from files of the operator, for hosts without access to a package repository. Each host gets a
+// local repository with these files, from which APT installs packages and their dependencies. Files in a
+// folder with the name of a release of Debian, such as "13", are only for hosts of that release.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "operations/deploy/steps/shell_script.h"
+#include "operations/deploy/steps/step.h"
+#include "operations/deploy/topology/topology.h"
+
+namespace cc::deploy {
+
+inline constexpr std::string_view kPackagesFolder = "/var/lib/config-center-packages";  // on the hosts
+
+Step package_files_step(const Topology& topology, const Host& host);
+
+// The variables that scripts/apt.sh needs. If the topology names package files, APT uses no other sources.
+ShellVariables apt_variables(const Topology& topology);
+
+}  // namespace cc::deploy

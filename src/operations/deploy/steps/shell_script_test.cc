@@ -1,0 +1,45 @@
+#include "operations/deploy/steps/shell_script.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "base/system/file.h"
+#include "operations/deploy/hosts/fake_host.h"
+
+namespace cc::deploy {
+namespace {
+
+class HostScript : public testing::Test {
+ protected:
+  ProcessResult run(const std::string& script) const {
+    return FakeHost(directory.path(), true).run(as_root(script), {}).value();
+  }
+  TempDirectory directory;
+};
+
+TEST_F(HostScript, PassesAnyTextAsAValue) {
+  const std::string text = "it's $(touch x) `touch x` \\ \"a\"\nend-of-text\n*";
+  const ProcessResult finished = run(host_script("common", "check_marker", {{"marker", "none"}, {"message", text}}));
+  EXPECT_EQ(finished.output, text + "\n");
+  EXPECT_FALSE(read_file(directory.path() / "x"));
+}
+
+TEST_F(HostScript, FailsWithoutItsFileItsFunctionOrAVariable) {
+  EXPECT_THAT(run(host_script("none", "true")).errors, testing::HasSubstr("there is no script none.sh"));
+  EXPECT_FALSE(run(host_script("common", "none")).good());
+  EXPECT_THAT(run(host_script("common", "set_marker")).errors, testing::HasSubstr("marker: parameter not set"));
+}
+
+TEST_F(HostScript, EndsAnActionAtTheFirstCommandThatFails) {
+  const ProcessResult finished =
+      run(host_script("steps", "run_action", {{"step_action", "echo a\nfalse\necho b"}, {"step_check", "true"}}));
+  EXPECT_FALSE(finished.good());
+  EXPECT_EQ(finished.output, "a\n");
+}
+
+TEST_F(HostScript, IsNotConsumedByACommandThatReadsItsInput) {
+  EXPECT_EQ(run("cat\necho after\n").output, "after\n");
+}
+
+}  // namespace
+}  // namespace cc::deploy

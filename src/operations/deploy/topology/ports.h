@@ -1,0 +1,47 @@
+// The ports that the components of a topology use on each host.
+#pragma once
+
+#include <array>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "operations/deploy/topology/topology.h"
+
+namespace cc::deploy {
+
+// The settings of the nodes that decide their ProtocolPorts.
+inline constexpr std::array<std::string_view, 4> kProtocolPortSettings = {
+    "protocols.nacos", "protocols.nacos_grpc_port", "protocols.apollo_port", "protocols.spring_port"};
+
+// A port on which the nodes serve the clients of one protocol, besides app.port.
+struct ProtocolPort {
+  std::string_view name;     // "nacos", "apollo", "spring"
+  std::string_view product;  // "Nacos"
+  bool is_grpc = false;
+  Port port = 0;
+};
+std::vector<ProtocolPort> protocol_ports(const NodeService& app);
+
+bool serves_nacos(const NodeService& app);
+// The gRPC port that clients of Nacos compute from the HTTP port; 0 if there is no such port.
+Port nacos_port_for(Port http_port);
+
+// A port of the load balancers on hosts that leads to a ProtocolPort.
+struct BalancedPort {
+  ProtocolPort to;
+  Port port = 0;
+  bool tls = false;
+  std::string place;  // what decides the port: "load_balancer.tls_port"
+};
+std::vector<BalancedPort> balanced_ports(const Topology& topology);
+
+struct TakenPort {
+  Port port = 0;
+  std::string whose;  // "the node's Raft"
+  std::string place;  // in the topology: "components.app.raft_port"
+  bool for_clients = false;
+};
+std::vector<TakenPort> ports_of(const Topology& topology, std::string_view host);
+
+}  // namespace cc::deploy

@@ -1,0 +1,282 @@
+// The data of topology.yaml: the hosts of an installation, their components and settings. A setting that is missing in
+// the file has its default here.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "net/monitor/dashboard.h"
+#include "operations/deploy/topology/version_range.h"
+
+namespace cc::deploy {
+
+using Port = std::uint16_t;
+
+// SSH settings for a host. Empty values come from the operator's own ssh configuration.
+struct Ssh {
+  std::string user;
+  Port port = 0;
+  std::string key;   // name of a file
+  std::string jump;  // user@host:port, or the name of a host of the topology
+};
+
+struct Host {
+  std::string name;
+  std::string address;  // at which other hosts reach it
+  bool local = false;   // this machine, used without SSH
+  bool sudo = true;     // use sudo for commands that need root; false: the SSH user is root
+  Ssh ssh;
+};
+
+// --- components ---
+
+// HAProxy on each host. keepalived moves the virtual address between them.
+struct LoadBalancer {
+  std::vector<std::string> hosts;                     // the first one gets the virtual address initially
+  Port tls_port = 443, port = 80, stats_port = 8404;  // port: for plain HTTP, see Tls
+  std::string virtual_address;                        // "10.0.0.10/24"; empty: none
+  std::string interface;                              // interface of the virtual address
+  Port apollo_port = 0, spring_port = 0;  // for the nodes' ports protocols.apollo_port and spring_port; 0: the same
+  std::uint64_t router_id = 51;           // VRRP router ID, 1 … 255: unique in the network
+};
+
+// The CA certificates that Debian trusts: the default for an external PostgreSQL.
+inline constexpr std::string_view kSystemCaFile = "/etc/ssl/certs/ca-certificates.crt";
+
+// The nodes of config-center.
+struct NodeService {
+  std::vector<std::string> hosts;
+  Port port = 8848, raft_port = 7848, metrics_port = 8849;
+  std::string data_dir = "/var/lib/config-center";
+  // Settings of the nodes ("server.timeout"): for all nodes, and for single hosts, which have priority.
+  std::map<std::string, std::string> settings;
+  std::map<std::string, std::map<std::string, std::string>> host_settings;
+
+  // Not of topology.yaml: node_ids.h fills them. Without, the nodes are numbered in the order of the hosts.
+  std::map<std::string, std::uint64_t> numbers;   // raft.node_id, by host
+  std::vector<std::string> joined;                // hosts that joined an existing cluster
+  std::map<std::uint64_t, std::string> founders;  // host:port of the initial members, including removed ones
+  std::map<std::string, std::uint64_t> left;      // numbers of removed nodes, by host
+};
+
+// PostgreSQL, which stores the archive.
+struct Database {
+  std::string primary;
+  std::vector<std::string> replicas;
+  Port port = 5432;
+  std::string database = "config_center", username = "config_center";
+  std::map<std::string, std::string> settings;  // additional settings for postgresql.conf
+};
+
+// Redis, which stores the edge copy.
+struct Cache {
+  std::string primary;
+  std::vector<std::string> replicas;
+  std::vector<std::string> sentinels;  // hosts: none, or an odd number of at least 3
+  Port port = 6379, sentinel_port = 26379;
+  std::string primary_name = "config-center";  // name of the primary in Sentinel
+  std::string max_memory = "512mb";
+  bool tls = true;  // false: plain TCP, for clients of the edge copy without TLS
+};
+
+struct Prometheus {
+  std::string host;
+  Port port = 9090;
+};
+
+struct Alertmanager {
+  std::string host;
+  Port port = 9093;
+};
+
+// Not part of Debian: installed from a package file or a package repository.
+struct Grafana {
+  std::string host;
+  Port port = 3000;
+  std::string package;  // a local .deb file; empty: the repository is used
+  // That of Grafana Labs, or a mirror of it. Its key is at /gpg.key, and counts only if it has this fingerprint.
+  std::string repository = "https://apt.grafana.com";
+  std::string key_fingerprint = "B53AE77BADB630A683046005963FA27710458545";
+};
+
+// Exporters: each one runs on every host with the component that it monitors.
+struct Exporters {
+  Port node_port = 9100, postgres_port = 9187, redis_port = 9121;
+};
+
+// --- sections ---
+
+// Minimum requirements for hosts. 0 and empty: no requirement.
+struct Requirements {
+  struct {
+    struct {
+      std::uint64_t cores = 0, threads = 0;
+      double frequency = 0;  // GHz
+    } cpu;
+    struct {
+      double total = 0, swap = 0;  // GB
+    } memory;
+    struct {
+      double total = 0;  // GB
+      std::uint64_t iops = 0;
+      double bandwidth = 0;  // MB/s
+    } disk;
+    struct {
+      double bandwidth = 0;  // Mbps
+      double latency = 0;    // ms, maximum
+    } network;
+  } hardware;
+
+  struct Dependency {
+    enum class Type { database, cache, message_queue, monitoring };
+    std::string name;
+    VersionRange version;
+    Type type = Type::database;
+  };
+  struct {
+    struct {
+      std::string name, architecture;
+      VersionRange version;
+    } os;
+    struct {
+      VersionRange libc, libstdcxx, kernel;
+    } runtime;
+    std::vector<Dependency> dependencies;
+  } software;
+};
+
+// Settings of Prometheus, and additional targets, rules, receivers and dashboards.
+struct Monitoring {
+  std::string scrape_interval = "15s", retention = "15d";  // Prometheus's settings of these names
+  // An additional target for Prometheus.
+  struct Target {
+    std::string job, path;             // "/metrics" when it is empty
+    std::vector<std::string> targets;  // host:port
+    std::map<std::string, std::string> labels;
+  };
+  std::vector<Target> targets;
+
+  struct Rule {
+    std::string name, expr, duration;
+    std::map<std::string, std::string> labels, annotations;
+  };
+  std::vector<Rule> rules;
+
+  // The settings of Alertmanager for an integration of this type.
+  struct Receiver {
+    enum class Type { email, slack, webhook, pagerduty };
+    std::string name;
+    Type type = Type::email;
+    std::map<std::string, std::string> config;
+  };
+  std::vector<Receiver> receivers;  // empty: the operator edits Alertmanager's file
+
+  // Routes of alerts to receivers. The first match decides, then the first match among its children.
+  struct Route {
+    std::string receiver;
+    std::vector<std::string> group_by, matchers;  // matchers as Alertmanager has them: severity="critical"
+    std::string group_wait, group_interval, repeat_interval;
+    bool continues = false;  // after a match, the following routes are also tried
+    std::vector<Route> routes;
+  };
+  std::vector<Route> routes;
+
+  std::vector<monitor::Dashboard> dashboards;
+};
+
+// TLS for all connections, with certificates of an authority that is created for the installation (certificates.h).
+struct Tls {
+  bool enabled = true;
+  // How the load balancers' `port` (without load balancers: the nodes) answers plain HTTP. refuse: with an error or a
+  // redirect that names https. serve: normally, because TLS ends at a proxy before, or until all clients use https.
+  // not_said: like refuse, but an installation that used plain HTTP before must set it explicitly.
+  enum class PlainHttp { not_said, refuse, serve } plain_http = PlainHttp::not_said;
+  std::vector<std::string> names;  // additional host names of the installation for clients
+  // Local PEM files: the certificate for clients that request one of its names, instead of the generated one.
+  std::string certificate_file, key_file;
+
+  bool serves_plain_http() const { return !enabled || plain_http == PlainHttp::serve; }
+};
+
+struct Security {
+  // A local folder with mode 0700 for generated secrets (passwords, the secrets of the nodes). Relative to the
+  // topology's folder.
+  std::string secrets_dir = "secrets";
+  Tls tls;
+};
+
+// Settings for the Dockerfile and the compose file.
+struct Container {
+  struct PublishedPort {
+    Port container_port = 0, host_port = 0;
+    std::string protocol = "tcp";
+  };
+  struct Volume {
+    std::string host_path, container_path;
+    bool read_only = false;
+  };
+  struct HealthCheck {
+    // A program and its arguments, or a single command line.
+    std::vector<std::string> command{"/app/config-center health --ready"};
+    std::chrono::milliseconds interval{5'000}, timeout{3'000};
+    std::uint64_t retries = 3;
+  };
+  std::string base_image = "debian:bookworm-slim";
+  std::vector<PublishedPort> ports{{.container_port = 8848, .host_port = 8848}};
+  std::vector<Volume> volumes;
+  std::map<std::string, std::string> environment;
+  HealthCheck health_check;
+};
+
+// --- the whole topology ---
+
+struct Topology {
+  std::string name;  // name of the installation
+  std::vector<Host> hosts;
+
+  std::optional<LoadBalancer> load_balancer;
+  NodeService app;
+  // Only servers that we deploy. The operator's own servers (section `external`) are settings in `app`.
+  std::optional<Database> database;
+  std::optional<Cache> cache;
+  std::optional<Prometheus> prometheus;
+  std::optional<Alertmanager> alertmanager;
+  std::optional<Grafana> grafana;
+  std::optional<Exporters> exporters;
+
+  // A local folder with .deb files, from which all packages are installed. Empty: the hosts use their own APT sources.
+  std::string packages;
+
+  Requirements requirements;
+  Monitoring monitoring;
+  Security security;
+  Container container;
+
+  const Host* find_host(std::string_view host_name) const;
+  const Host& host(std::string_view host_name) const;  // the host must exist, as check() ensures
+};
+
+bool is_among(std::string_view host, const std::vector<std::string>& hosts);
+
+// The settings that the topology gives to the node on a host: those for all nodes, overridden by those for the host.
+std::map<std::string, std::string> given_settings(const NodeService& app, std::string_view host);
+
+// Whether the nodes use a PostgreSQL or Redis that the operator runs. We never change, restart or monitor it.
+bool has_external_database(const Topology& topology);
+bool has_external_cache(const Topology& topology);
+// Whether the nodes use PostgreSQL or Redis at all, deployed or external.
+bool has_archive(const Topology& topology);
+bool has_edge_copy(const Topology& topology);
+
+// Parses topology.yaml. invalid_argument with all errors, one on each line with its line number: invalid YAML, unknown
+// keys (with a suggestion), invalid values, unknown hosts, ports or folders that are used twice, invalid numbers of
+// hosts. `file`: its name for the messages.
+Result<Topology> read_topology(std::string_view text, std::string_view file);
+
+}  // namespace cc::deploy

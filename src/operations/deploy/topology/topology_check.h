@@ -1,0 +1,13 @@
+// Checks that the parts of a topology fit together. For src/operations/deploy only, after the file was read.
+#pragma once
+
+#include "operations/deploy/topology/topology.h"
+#include "operations/deploy/topology/yaml_fields.h"
+
+namespace cc::deploy {
+
+// Adds errors to those from reading the file: unknown hosts, invalid names, invalid numbers of hosts, and ports that
+// two components of a host would use.
+void check(const Topology& topology, YamlErrors& errors);
+
+}  // namespace cc::deploy

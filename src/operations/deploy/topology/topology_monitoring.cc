@@ -1,0 +1,180 @@
+#include "operations/deploy/topology/topology_monitoring.h"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <chrono>
+#include <optional>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+
+namespace cc::deploy {
+namespace {
+
+using Type = Monitoring::Receiver::Type;
+
+constexpr std::array<std::pair<std::string_view, Type>, 4> kTypes{
+    {{"email", Type::email}, {"slack", Type::slack}, {"webhook", Type::webhook}, {"pagerduty", Type::pagerduty}}};
+// Settings of receivers that must not be in a topology, because topologies are shared and stored in Git.
+constexpr std::array<std::string_view, 5> kSecrets{"auth_password", "auth_secret", "api_url", "routing_key",
+                                                   "service_key"};
+
+Result<Type> type_of(std::string_view text) {
+  const auto found = std::ranges::find(kTypes, text, &std::pair<std::string_view, Type>::first);
+  if (found != kTypes.end()) return found->second;
+  return fail(Code::invalid_argument, fmt::format("unknown type \"{}\": use email, slack, webhook or pagerduty", text));
+}
+
+// A duration as Prometheus and Alertmanager read it: whole numbers with units, from the largest, such as "1h30m".
+std::optional<std::chrono::milliseconds> prometheus_duration(std::string_view text) {
+  using namespace std::chrono_literals;
+  constexpr std::array<std::pair<std::string_view, std::chrono::milliseconds>, 7> kTimeUnits{
+      {{"y", 365 * 24h}, {"w", 7 * 24h}, {"d", 24h}, {"h", 1h}, {"m", 1min}, {"s", 1s}, {"ms", 1ms}}};
+  if (text.empty()) return {};
+  std::chrono::milliseconds sum{0};
+  if (text == "0") return sum;
+  for (const auto& [name, unit] : kTimeUnits) {
+    constexpr std::string_view kDigits = "0123456789";
+    constexpr std::size_t kMostDigits = 8;  // the sum cannot overflow
+    const std::size_t digits = text.find_first_not_of(kDigits);
+    if (digits == 0 || digits > kMostDigits) break;
+    const std::size_t end = std::min(text.find_first_of(kDigits, digits), text.size());
+    if (text.substr(digits, end - digits) != name) continue;
+    std::int64_t count = 0;
+    std::from_chars(text.data(), text.data() + digits, count);
+    sum += count * unit;
+    text.remove_prefix(end);
+  }
+  return text.empty() ? std::optional(sum) : std::nullopt;
+}
+
+// Returns the duration if the key is given and valid.
+std::optional<std::chrono::milliseconds> read_prometheus_duration(YamlFields& fields, std::string_view name,
+                                                                  std::string& into) {
+  if (!fields.has(name)) return {};
+  fields.read(name, into);
+  const auto duration = prometheus_duration(into);
+  if (!duration) fields.wrong(name, "must be a duration, such as 15s, 1h30m or 15d");
+  return duration;
+}
+
+// rate() and increase() need two samples in their range. With fewer, an alert never fires and a panel is empty.
+void check_ranges(YamlFields& fields, std::string_view name, std::string_view query, const Monitoring& monitoring) {
+  const auto interval = prometheus_duration(monitoring.scrape_interval);
+  for (std::size_t at = query.find('['); interval && at != std::string_view::npos; at = query.find('[', at + 1)) {
+    const std::string_view text = trim(query.substr(at + 1, query.find(']', at) - at - 1));
+    if (const auto range = prometheus_duration(text); range && range->count() > 0 && *range < 2 * *interval) {
+      return fields.wrong(name, fmt::format("the range [{}] is too short for a scrape_interval of {}: use at least {}",
+                                            text, monitoring.scrape_interval, format_duration(2 * *interval)));
+    }
+  }
+}
+
+void read_metrics(YamlFields& fields, Monitoring& monitoring) {
+  // The product's rules have ranges from 5 minutes, which need four samples to survive a failed scrape.
+  if (const auto interval = read_prometheus_duration(fields, "scrape_interval", monitoring.scrape_interval);
+      interval && (*interval < std::chrono::seconds(1) || *interval > std::chrono::minutes(1))) {
+    fields.wrong("scrape_interval", "use 1s to 1m: the alert rules need several samples in 5 minutes");
+  }
+  read_prometheus_duration(fields, "retention_period", monitoring.retention);
+  fields.list("targets", [&](YamlFields& at) {
+    auto& target = monitoring.targets.emplace_back();
+    at.require("job", "shop");
+    at.require("targets", "[\"10.0.0.71:9000\"]");
+    at.read("job", target.job);
+    at.read("path", target.path);
+    at.read("targets", target.targets);
+    at.read("labels", target.labels);
+  });
+}
+
+void read_receiver(YamlFields& at, Monitoring& monitoring) {
+  auto& receiver = monitoring.receivers.emplace_back();
+  at.require("name", "operators");
+  at.require("type", "email");
+  at.read("name", receiver.name);
+  at.parse<Type>("type", receiver.type, type_of);
+  at.read("config", receiver.config);
+  for (const std::string_view secret : kSecrets) {
+    if (receiver.config.contains(std::string(secret)))
+      at.wrong(
+          "config",
+          fmt::format("{0} is a secret: store it in a file on the host of Alertmanager, and set {0}_file", secret));
+  }
+  const bool unique = std::ranges::count(monitoring.receivers, receiver.name, &Monitoring::Receiver::name) == 1;
+  if (!unique) at.wrong("name", fmt::format("there are two receivers \"{}\"", receiver.name));
+}
+
+void read_route(YamlFields& at, const Monitoring& monitoring, Monitoring::Route& route) {
+  at.require("receiver", "operators");
+  at.read("receiver", route.receiver);
+  if (std::ranges::find(monitoring.receivers, route.receiver, &Monitoring::Receiver::name) ==
+      monitoring.receivers.end()) {
+    at.wrong("receiver", fmt::format("there is no receiver \"{}\" in monitoring.alerts.receivers", route.receiver));
+  }
+  at.read("group_by", route.group_by);
+  at.read("matchers", route.matchers);
+  read_prometheus_duration(at, "group_wait", route.group_wait);
+  read_prometheus_duration(at, "group_interval", route.group_interval);
+  read_prometheus_duration(at, "repeat_interval", route.repeat_interval);
+  at.read("continue", route.continues);
+  at.list("routes", [&](YamlFields& child) { read_route(child, monitoring, route.routes.emplace_back()); });
+}
+
+void read_alerts(YamlFields& fields, Monitoring& monitoring) {
+  fields.list("rules", [&](YamlFields& at) {
+    auto& rule = monitoring.rules.emplace_back();
+    at.require("name", "ShopSlow");
+    at.require("expr", "up == 0");
+    at.read("name", rule.name);
+    at.read("expr", rule.expr);
+    check_ranges(at, "expr", rule.expr, monitoring);
+    read_prometheus_duration(at, "duration", rule.duration);
+    at.read("labels", rule.labels);
+    at.read("annotations", rule.annotations);
+  });
+  fields.list("receivers", [&](YamlFields& at) { read_receiver(at, monitoring); });
+  fields.list("routes", [&](YamlFields& at) { read_route(at, monitoring, monitoring.routes.emplace_back()); });
+}
+
+void read_dashboards(YamlFields& fields, Monitoring& monitoring) {
+  std::string refresh;
+  fields.read("refresh_interval", refresh);
+  fields.list("templates", [&](YamlFields& at) {
+    std::string name;
+    at.require("name", "Shop");
+    at.read("name", name);
+    std::string description, jobs, own_refresh = refresh;
+    at.read("description", description);
+    at.read("jobs", jobs);
+    at.read("refresh", own_refresh);
+    YAML::Node whole;
+    for (const auto& [member, text] : {std::pair("name", &name), std::pair("description", &description),
+                                       std::pair("jobs", &jobs), std::pair("refresh", &own_refresh)}) {
+      if (!text->empty()) whole[member] = *text;
+    }
+    whole["panels"] = YAML::Load(at.yaml("panels"));
+    auto dashboard = monitor::parse_dashboard(YAML::Dump(whole));
+    if (dashboard) {
+      for (const monitor::Panel& panel : dashboard->panels)
+        for (const monitor::Query& query : panel.queries)
+          check_ranges(at, "panels", query.text, monitoring);
+      monitoring.dashboards.push_back(*std::move(dashboard));
+    } else {
+      at.wrong("panels", dashboard.error().message);
+    }
+  });
+}
+
+}  // namespace
+
+void read_monitoring(YamlFields& fields, Monitoring& monitoring) {
+  fields.section("metrics", [&](YamlFields& at) { read_metrics(at, monitoring); });
+  fields.section("alerts", [&](YamlFields& at) { read_alerts(at, monitoring); });
+  fields.section("dashboards", [&](YamlFields& at) { read_dashboards(at, monitoring); });
+}
+
+}  // namespace cc::deploy

@@ -1,0 +1,20 @@
+// The sections of topology.yaml that are settings of all nodes. Inside src/operations/deploy.
+#pragma once
+
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "operations/deploy/topology/topology.h"
+#include "operations/deploy/topology/yaml_fields.h"
+
+namespace cc::deploy {
+
+// Reads a mapping of any settings of nodes.
+void read_node_settings(YamlFields& fields, std::string_view name, std::map<std::string, std::string>& into);
+
+// These add to app.settings, so the section `components` must be read first.
+void read_backup(YamlFields& fields, NodeService& app);
+void read_external(YamlFields& fields, Topology& topology);
+
+}  // namespace cc::deploy

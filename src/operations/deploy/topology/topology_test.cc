@@ -1,0 +1,354 @@
+#include "operations/deploy/topology/topology.h"
+
+#include <set>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <yaml-cpp/yaml.h>
+
+#include "base/text/text.h"
+#include "operations/deploy/topology/topology_templates.h"
+
+namespace cc::deploy {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+constexpr std::string_view kSmall = R"(name: shop
+hosts:
+  a: {address: 10.0.0.1}
+  b: {address: 10.0.0.2}
+  c: {address: 10.0.0.3}
+components:
+  app: {hosts: [a, b, c]}
+)";
+
+std::string refusal(std::string text) {
+  const auto topology = read_topology(text, "topology.yaml");
+  return topology ? "it was taken" : topology.error().message;
+}
+// The small topology with an additional `component`, indented by two.
+std::string with(std::string_view component) {
+  return refusal(std::string(kSmall) + std::string(component));
+}
+
+TEST(Topology, HasDefaults) {
+  const Topology topology = read_topology(kSmall, "topology.yaml").value();
+  EXPECT_EQ(topology.name, "shop");
+  ASSERT_EQ(topology.hosts.size(), 3u);
+  EXPECT_EQ(topology.host("b").address, "10.0.0.2");
+  EXPECT_TRUE(topology.host("b").sudo);
+  EXPECT_THAT(topology.app.hosts, ElementsAre("a", "b", "c"));
+  EXPECT_EQ(topology.app.port, 8848);
+  EXPECT_FALSE(topology.database);
+  EXPECT_EQ(topology.container.ports.size(), 1u);
+}
+
+TEST(Topology, RefusesRequirementsThatNoSupportedSystemMeets) {
+  const auto requiring = [](std::string_view os, std::string_view postgresql) {
+    return with(
+        fmt::format("requirements: {{software: {{os: {}, dependencies: [{{name: postgresql, version: '{}'}}]}}}}\n", os,
+                    postgresql));
+  };
+  EXPECT_EQ(requiring("{name: debian, version: '13'}", "17"), "it was taken");
+  EXPECT_EQ(requiring("{version: '>=12'}", ">15.4 <16"), "it was taken");
+  EXPECT_THAT(requiring("{name: ubuntu}", "15"), HasSubstr("use debian"));
+  EXPECT_THAT(requiring("{version: '11'}", "15"), HasSubstr("only Debian 12 and 13"));
+  EXPECT_THAT(requiring("{version: '13'}", "15"), HasSubstr("have 17 (Debian 13)"));
+  EXPECT_THAT(requiring("{name: debian}", "16"), HasSubstr("have 15 (Debian 12), 17 (Debian 13)"));
+}
+
+TEST(Topology, AcceptsEveryTemplate) {
+  for (const auto& [name, text] : topology_templates()) {
+    const auto topology = read_topology(text, name);
+    EXPECT_TRUE(topology) << topology.error().message;
+  }
+  const Topology full = read_topology(topology_template("full").value(), "full.yaml").value();
+  EXPECT_THAT(full.cache->sentinels, ElementsAre("cache1", "cache2", "monitor1"));
+  EXPECT_TRUE(full.requirements.software.os.version.contains("12.11"));
+  EXPECT_EQ(full.requirements.software.dependencies.size(), 3u);
+  EXPECT_EQ(full.host("db1").ssh.user, "deploy");
+}
+
+// A comment counts as a key if it begins with "key:" or with "- ".
+std::string with_commented_keys(std::string_view text) {
+  std::string all;
+  for (const std::string_view line : split(text, '\n')) {
+    const std::size_t mark = line.find_first_not_of(' ');
+    const bool comment = mark != std::string_view::npos && line.substr(mark).starts_with("# ");
+    const std::string_view rest = comment ? trim(line.substr(mark + 2)) : "", word = rest.substr(0, rest.find(' '));
+    const bool key = word == "-" || (word.ends_with(':') && lower(word.front()) == word.front());
+    all += key ? fmt::format("{}{}\n", line.substr(0, mark), line.substr(mark + 2)) : fmt::format("{}\n", line);
+  }
+  return all;
+}
+
+// The same place for all hosts, for all items of a list, and for nested routes.
+std::string general_place(std::string_view place) {
+  std::vector<std::string_view> parts;
+  for (const std::string_view part : split(place, '.')) {
+    const bool host = parts.size() == 1 && parts[0] == "hosts";
+    const bool nested = part == "routes" && !parts.empty() && parts.back() == part;
+    if (!parse_uint(part, "item") && !nested) parts.push_back(host ? "NAME" : part);
+  }
+  return fmt::format("{}", fmt::join(parts, "."));
+}
+
+constexpr std::string_view kUnknownKey = "zzzzzzzzzzzzzzzz";
+
+// Collects the keys, and adds an unknown one to each mapping. Its error lists all keys that are known there.
+void collect_keys(YAML::Node node, const std::string& above, std::set<std::string>& keys) {
+  if (node.IsSequence())
+    for (const YAML::Node item : node)
+      collect_keys(item, above, keys);
+  if (!node.IsMap()) return;
+  for (const auto& member : node) {
+    keys.insert(general_place(above + member.first.Scalar()));
+    if (member.first.Scalar() == "panels") continue;  // net/monitor/dashboard.h reads them
+    collect_keys(member.second, above + member.first.Scalar() + ".", keys);
+  }
+  node[std::string(kUnknownKey)] = "1";
+}
+
+TEST(Topology, HasEveryKeyInTheFullTemplate) {
+  const YAML::Node root = YAML::Load(with_commented_keys(topology_template("full").value()));
+  std::set<std::string> shown, known;
+  collect_keys(root, "", shown);
+  const std::string errors = refusal(YAML::Dump(root));
+  constexpr std::string_view kBefore = "unknown key \"", kAfter = "\"; known: ";
+  for (const std::string_view line : split(errors, '\n')) {
+    if (!line.contains(kBefore)) continue;
+    ASSERT_THAT(std::string(line), HasSubstr(std::string(kUnknownKey))) << "the template has a wrong key";
+    if (!line.contains(kAfter)) continue;  // a panel, whose keys are those of a dashboard template
+    const std::size_t begin = line.find(kBefore) + kBefore.size();
+    const std::string above(line.substr(begin, line.find(kUnknownKey) - begin));
+    if (above == "components.app.host_settings.") continue;  // the names of hosts
+    for (const std::string_view key : split(line.substr(line.find(kAfter) + kAfter.size()), ','))
+      known.insert(general_place(above + std::string(trim(key))));
+  }
+  ASSERT_TRUE(known.contains("requirements.hardware.cpu.frequency"));
+  for (const std::string& key : known)
+    EXPECT_TRUE(shown.contains(key)) << "examples/topologies/full.yaml lacks " << key;
+}
+
+TEST(Topology, PassesExternalServersToTheNodesWithTlsByDefault) {
+  const Topology topology = read_topology(std::string(kSmall) + R"(external:
+  database: {host: [pg1, "pg2:6432"], database: center, username: shop, password_file: secrets/pg}
+  cache: {sentinels: ["s1:26379", "s2:26379"], sentinel_primary: main}
+)",
+                                          "t")
+                                .value();
+  EXPECT_FALSE(topology.database || topology.cache);
+  EXPECT_TRUE(has_archive(topology) && has_external_database(topology));
+  EXPECT_TRUE(has_edge_copy(topology) && has_external_cache(topology));
+  const auto& settings = topology.app.settings;
+  EXPECT_EQ(settings.at("database.host"), "pg1,pg2:6432");
+  EXPECT_EQ(settings.at("database.sslmode"), "verify-full");
+  EXPECT_EQ(settings.at("database.root_certificate"), kSystemCaFile);
+  EXPECT_EQ(settings.at("cache.sentinels"), "s1:26379,s2:26379");
+  EXPECT_EQ(settings.at("cache.tls.enabled"), "true");
+}
+
+TEST(Topology, RejectsIncompleteOrAmbiguousExternalServers) {
+  EXPECT_THAT(with("external: {database: {host: pg}}\n"), HasSubstr("external.database.username is missing"));
+  EXPECT_THAT(with("external: {cache: {host: r, password: x}}\n"), HasSubstr("password_file"));
+  EXPECT_THAT(with("external: {cache: {host: r, sentinels: 's:1', sentinel_primary: m}}\n"), HasSubstr("omit it"));
+  EXPECT_THAT(with("  cache: {primary: a}\nexternal: {cache: {host: r}}\n"), HasSubstr("remove one of the two"));
+}
+
+TEST(Topology, RejectsTwoSourcesOfOneSecret) {
+  EXPECT_THAT(with("backup: {storage: {credentials: a b, credentials_file: c}}\n"), HasSubstr("are both set"));
+  EXPECT_THAT(refusal("name: x\nhosts: {a: {address: 1.1.1.1}}\ncomponents:\n  database: {primary: a}\n"
+                      "  app: {hosts: [a], settings: {database.password_file: pg}}\n"),
+              HasSubstr("is the file secrets/database"));
+}
+
+TEST(Topology, AcceptsCredentialsAsAMappingAndAHealthCheckAsAList) {
+  const Topology topology = read_topology(std::string(kSmall) + R"(
+backup: {storage: {type: s3, credentials: {access_key_id: a, secret_access_key: b}}}
+container: {health_check: {command: [CMD, /app/check, two words]}}
+)",
+                                          "t")
+                                .value();
+  EXPECT_EQ(topology.app.settings.at("backup.storage.credentials"), R"({"access_key_id":"a","secret_access_key":"b"})");
+  EXPECT_THAT(topology.container.health_check.command, ElementsAre("/app/check", "two words"));
+  EXPECT_THAT(with("container: {health_check: {command: []}}\n"), HasSubstr("must be one line"));
+}
+
+TEST(Topology, SupportsNestedSettingsAndSettingsOfHosts) {
+  const Topology read = read_topology(R"(name: shop
+hosts: {a: {address: 10.0.0.1, ssh: {port: 2222, jump: b}, sudo: false}}
+ssh: {user: deploy, port: 22}
+components:
+  app:
+    hosts: a
+    settings: {server: {timeout: 20s, tls.key_file: /k}, log.level: debug}
+    host_settings: {a: {server.timeout: 10s}}
+)",
+                                      "t")
+                            .value();
+  EXPECT_EQ(read.app.settings.at("server.timeout"), "20s");
+  EXPECT_EQ(read.app.settings.at("server.tls.key_file"), "/k");
+  EXPECT_EQ(read.app.host_settings.at("a").at("server.timeout"), "10s");
+  EXPECT_EQ(read.host("a").ssh.user, "deploy");
+  EXPECT_EQ(read.host("a").ssh.port, 2222);
+  EXPECT_FALSE(read.host("a").sudo);
+}
+
+TEST(Topology, ReportsEachErrorWithItsLine) {
+  const std::string told = refusal(R"(name: shop
+hosts:
+  a: {address: 10.0.0.1, adress: x}
+  b: {address: 10.0.0.2}
+componets:
+  app: {hosts: [a]}
+components:
+  app:
+    hosts: [a]
+    port: 70000
+    raft_port: x
+)");
+  EXPECT_THAT(told, HasSubstr("topology.yaml line 3: unknown key \"hosts.a.adress\"; did you mean \"address\"?"));
+  EXPECT_THAT(told, HasSubstr("topology.yaml line 5: unknown key \"componets\"; did you mean \"components\"?"));
+  EXPECT_THAT(told, HasSubstr("topology.yaml line 10: components.app.port: \"70000\" is not a port"));
+  EXPECT_THAT(told, HasSubstr("topology.yaml line 11: components.app.raft_port: \"x\" is not a port"));
+}
+
+TEST(Topology, RejectsOtherDocuments) {
+  EXPECT_THAT(refusal("a: [\n"), HasSubstr("topology.yaml"));
+  EXPECT_THAT(refusal("- a\n"), HasSubstr("config-center topology init"));
+  EXPECT_THAT(refusal("{}"), HasSubstr("name is missing"));
+  EXPECT_THAT(refusal("name: [a]\nhosts: x\ncomponents: {app: {hosts: {}}}\n"), HasSubstr("must be a single value"));
+  EXPECT_THAT(refusal("name: a\nname: b\n"), HasSubstr("line 2, column 1: duplicate key \"name\""));
+}
+
+TEST(Topology, RequiresEachHostExactlyOnce) {
+  EXPECT_THAT(with("  prometheus: {host: d}\n"),
+              HasSubstr("line 8: components.prometheus.host: there is no host \"d\""));
+  EXPECT_THAT(with("  load_balancer: {hosts: [a, a]}\n"), HasSubstr("a is listed twice"));
+  EXPECT_THAT(with("  database: {primary: a, replicas: [a]}\n"), HasSubstr("a is already the primary"));
+  EXPECT_THAT(
+      refusal("name: x\nhosts: {a: {address: 1.1.1.1}, b: {address: 1.1.1.1}}\ncomponents: {app: {hosts: [a]}}\n"),
+      HasSubstr("1.1.1.1 is also the address of a"));
+  EXPECT_THAT(refusal("name: x\nhosts: {a: {}}\ncomponents: {app: {hosts: [a]}}\n"),
+              HasSubstr("hosts.a: has no address"));
+}
+
+TEST(Topology, RejectsCommandsInNamesAndAddresses) {
+  EXPECT_THAT(refusal("name: 'x; rm'\nhosts: {a: {address: 1.1.1.1}}\ncomponents: {app: {hosts: [a]}}\n"),
+              HasSubstr("is not a valid name"));
+  EXPECT_THAT(refusal("name: x\nhosts: {a: {address: '$(id)'}}\ncomponents: {app: {hosts: [a]}}\n"),
+              HasSubstr("is not an address"));
+  EXPECT_THAT(refusal("name: x\nhosts: {a: {address: 1.1.1.1, ssh: {user: '-oProxyCommand=x'}}}\ncomponents: {app: "
+                      "{hosts: [a]}}\n"),
+              HasSubstr("hosts.a.ssh.user"));
+}
+
+TEST(Topology, RejectsImpossibleNumbersOfHosts) {
+  EXPECT_THAT(
+      refusal("name: x\nhosts: {a: {address: 1.1.1.1}, b: {address: 1.1.1.2}}\ncomponents: {app: {hosts: [a, b]}}\n"),
+      HasSubstr("2 nodes tolerate no more failures than 1: use an odd number"));
+  EXPECT_THAT(with("  cache: {primary: a, replicas: [b], sentinels: [a, b]}\n"),
+              HasSubstr("2 have no majority if one fails"));
+  EXPECT_THAT(with("  cache: {primary: a, sentinels: [a, b, c]}\n"), HasSubstr("no replica"));
+  EXPECT_THAT(with("  load_balancer: {hosts: [a], virtual_address: 10.0.0.9/24, interface: eth0}\n"),
+              HasSubstr("needs two load balancers"));
+  EXPECT_THAT(with("  load_balancer: {hosts: [a, b], virtual_address: 10.0.0.3/24, interface: eth0}\n"),
+              HasSubstr("is the address of c"));
+}
+
+TEST(Topology, RejectsContradictorySettings) {
+  EXPECT_THAT(with("  database: {primary: a, settings: {port: 5433}}\n"),
+              HasSubstr("port is computed from the topology"));
+  EXPECT_THAT(refusal("name: x\nhosts: {a: {address: 1.1.1.1}}\ncomponents: {app: {hosts: [a], data_dir: /home/x}}\n"),
+              HasSubstr("cannot access files below /home"));
+  EXPECT_THAT(refusal("name: x\nhosts: {db-1: {address: 1.1.1.1}, db_1: {address: 1.1.1.2}}\n"
+                      "components: {app: {hosts: [db-1]}, database: {primary: db-1, replicas: [db_1]}}\n"),
+              HasSubstr("the same replication slot"));
+}
+
+TEST(Topology, RejectsTwoComponentsWithOnePortOnAHost) {
+  EXPECT_THAT(with("  load_balancer: {hosts: [a], port: 8848}\n"),
+              HasSubstr("components.load_balancer.port: port 8848 on a is already used by the node"));
+  EXPECT_THAT(with("  load_balancer: {hosts: [a], port: 8080}\n"), HasSubstr("it was taken"));
+  EXPECT_THAT(with("  prometheus: {host: a, port: 9093}\n  alertmanager: {host: a}\n"),
+              HasSubstr("port 9093 on a is already used by Prometheus"));
+  EXPECT_THAT(with("  exporters: {node_port: 7848}\n"), HasSubstr("port 7848 on a is already used by the node's Raft"));
+}
+
+TEST(Topology, AddsItsMonitoringSectionToOurs) {
+  constexpr std::string_view kText = R"(name: shop
+hosts: {a: {address: 10.0.0.1}}
+components: {app: {hosts: [a]}}
+monitoring:
+  metrics: {scrape_interval: 30s, retention_period: 90d, targets: [{job: shop, targets: ["10.0.0.71:9000"], labels: {team: shop}}]}
+  alerts:
+    rules: [{name: ShopSlow, expr: "shop_slow > 1", duration: 10m, labels: {severity: warning}, annotations: {summary: slow}}]
+    receivers: [{name: operators, type: webhook, config: {url: "http://10.0.0.71/"}}]
+    routes: [{receiver: operators, matchers: ['severity="critical"'], routes: [{receiver: operators, group_by: [host]}]}]
+  dashboards: {refresh_interval: 1m, templates: [{name: Shop, panels: [{title: Up, type: gauge, query: up}]}]}
+)";
+  const auto read = read_topology(kText, "topology.yaml");
+  ASSERT_TRUE(read) << read.error().message;
+  const Monitoring& monitoring = read->monitoring;
+  EXPECT_EQ(monitoring.retention, "90d");
+  EXPECT_EQ(monitoring.targets.at(0).labels.at("team"), "shop");
+  EXPECT_EQ(monitoring.rules.at(0).duration, "10m");
+  EXPECT_EQ(monitoring.routes.at(0).routes.at(0).group_by.at(0), "host");
+  EXPECT_EQ(monitoring.dashboards.at(0).refresh, std::chrono::minutes(1));
+}
+
+TEST(Topology, ReportsErrorsInItsMonitoringSection) {
+  const auto told = [](std::string_view monitoring) {
+    const auto read =
+        read_topology("name: shop\nhosts: {a: {address: 10.0.0.1}}\ncomponents: {app: {hosts: [a]}}\nmonitoring: " +
+                          std::string(monitoring) + "\n",
+                      "topology.yaml");
+    return read ? std::string("accepted") : read.error().message;
+  };
+  EXPECT_THAT(told("{alerts: {receivers: [{name: a, type: pigeon}]}}"),
+              HasSubstr("email, slack, webhook or pagerduty"));
+  EXPECT_THAT(told("{alerts: {receivers: [{name: a, type: email, config: {auth_password: x}}]}}"),
+              HasSubstr("auth_password_file"));
+  EXPECT_THAT(told("{alerts: {routes: [{receiver: unknown}]}}"), HasSubstr("there is no receiver"));
+  EXPECT_THAT(told("{metrics: {targets: [{job: 'a b', targets: [x]}]}}"), HasSubstr("is not a valid name"));
+  EXPECT_THAT(told("{dashboards: {templates: [{name: a, panels: [{title: t, type: pie, query: up}]}]}}"),
+              HasSubstr("graph, gauge, table or heatmap"));
+  EXPECT_THAT(told("{alarms: {}}"), HasSubstr("alarms"));
+}
+
+TEST(Topology, ConfiguresTheArchiveInItsBackupSection) {
+  const auto with = [](std::string_view how) {
+    return read_topology(
+        fmt::format("name: shop\nhosts: {{a: {{address: 10.0.0.1}}}}\ncomponents: {{app: {{hosts: [a]}}}}\n"
+                    "backup: {{archive: {}}}\n",
+                    how),
+        "topology.yaml");
+  };
+  EXPECT_THAT(with("included").value().app.settings, testing::ElementsAre(testing::Pair("backup.archive", "included")));
+  EXPECT_THAT(with("both").error().message, HasSubstr("use referenced or included"));
+}
+
+TEST(Topology, PassesItsBackupSectionToTheNodes) {
+  constexpr std::string_view kText =
+      "name: shop\nhosts: {a: {address: 10.0.0.1}}\ncomponents: {app: {hosts: [a]}}\n"
+      "backup: {schedule: {cron: '0 3 * * *', enabled: true}, retention: {max_age: 14d}, storage: {path: /backups}}\n";
+  const Topology topology = read_topology(kText, "topology.yaml").value();
+  EXPECT_THAT(topology.app.settings, testing::UnorderedElementsAre(testing::Pair("backup.schedule.cron", "0 3 * * *"),
+                                                                   testing::Pair("backup.schedule.enabled", "true"),
+                                                                   testing::Pair("backup.retention.max_age", "14d"),
+                                                                   testing::Pair("backup.storage.path", "/backups")));
+  EXPECT_THAT(read_topology("name: shop\nhosts: {a: {address: 10.0.0.1}}\n"
+                            "components: {app: {hosts: [a], settings: {backup.schedule.cron: '@daily'}}}\n"
+                            "backup: {schedule: {cron: '0 3 * * *', often: true}}\n",
+                            "topology.yaml")
+                  .error()
+                  .message,
+              testing::AllOf(HasSubstr("set it once"), HasSubstr("often")));
+}
+
+}  // namespace
+}  // namespace cc::deploy

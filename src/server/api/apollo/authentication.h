@@ -1,0 +1,35 @@
+// Authenticates a client of Apollo: either it signs its requests with an access key of its application, or it is
+// anonymous.
+#pragma once
+
+#include <string_view>
+
+#include "base/result.h"
+#include "net/http/message/request_response.h"
+#include "server/service/context.h"
+
+namespace cc::api::apollo {
+
+// Checks the signature. With security.anonymous_read, and no access key that names the application, a caller
+// without a valid signature is anonymous. An access key as "Authorization: Bearer" is accepted, too. Returns
+// unauthenticated, with an audit record, when the signature is missing or wrong; exhausted when the client sends too
+// many requests. Call it once for each request.
+Result<service::SessionPtr> session_of_client(service::Context& context, const http::Request& request,
+                                              std::string_view environment, std::string_view application);
+
+// The call of a session. Returns unauthenticated when the session has ended; permission_denied, with an audit record,
+// when the caller may not read the application's configs, or, without an application, the shared ones.
+Result<service::Call> call_of_client(service::Context& context, const http::Request& request,
+                                     service::SessionPtr session, std::string_view environment,
+                                     std::string_view application);
+
+// The instance from the parameters ip and label; without them as api::instance_of(). For requests that read configs.
+InstanceIdentity instance_of_client(const http::Request& request);
+// The instance of a long poll. Clients omit some parameters there, so this instance matches more gray releases: it must
+// not miss a change.
+InstanceIdentity instance_that_waits(const http::Request& request);
+
+// Whether the caller also gets the configs of the shared application.
+bool reads_shared(const service::Context& context, const identity::Caller& caller, std::string_view environment);
+
+}  // namespace cc::api::apollo

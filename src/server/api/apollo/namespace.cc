@@ -1,0 +1,96 @@
+#include "server/api/apollo/namespace.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "server/service/configs/config_lookup.h"
+
+namespace cc::api::apollo {
+namespace {
+
+// Limits of the search without regard to case: spellings of a name, and configs that begin with one of them.
+constexpr std::size_t kMostSpellings = 8, kMostEndings = 32;
+
+// `folder` followed by `text`, in each upper and lower case with which the key of a config begins. In order of key. The
+// time does not depend on the number of configs in the folder.
+std::vector<std::string> spellings_in(const view::View& view, const std::string& folder, std::string_view text) {
+  constexpr char kToLower = 'a' - 'A';
+  std::vector<std::string> found{folder};
+  for (std::size_t i = 0; i < text.size() && !found.empty(); ++i) {
+    const char upper = text[i] >= 'a' && text[i] <= 'z' ? static_cast<char>(text[i] - kToLower) : text[i];
+    std::vector<std::string> longer;
+    const auto add = [&](std::string prefix) {
+      if (longer.size() < kMostSpellings && !view.list(prefix, {}, 1).empty()) longer.push_back(std::move(prefix));
+    };
+    for (const std::string& begun : found) {
+      add(begun + upper);
+      if (upper >= 'A' && upper <= 'Z') add(begun + static_cast<char>(upper + kToLower));
+    }
+    found = std::move(longer);
+  }
+  return found;
+}
+
+}  // namespace
+
+Place place_of(std::string_view environment, std::string_view application, std::string_view cluster,
+               std::string_view data_center) {
+  const std::array<std::string_view, 2> named{cluster, data_center};
+  return {.environment = std::string(environment),
+          .application = std::string(application),
+          .clusters = service::clusters_to_search(named)};
+}
+
+std::vector<std::string> applications_of(const service::Context& context, const Place& place, const Namespace& name,
+                                         bool with_shared) {
+  std::vector<std::string> applications;
+  if (!equal_ignoring_case(place.application, kNoApplication)) applications.push_back(place.application);
+  const std::string& shared = context.directory->policy().shared_application;
+  if (with_shared && shared != place.application && !equal_ignoring_case(name.name, "application"))
+    applications.push_back(shared);
+  return applications;
+}
+
+ReleasePtr find_ignoring_case(const view::View& view, const Place& place, std::string_view application,
+                              const Namespace& name) {
+  for (const std::string& cluster : place.clusters) {
+    const std::string folder = fmt::format("{}/{}/{}/", place.environment, application, cluster);
+    for (const std::string& spelled : spellings_in(view, folder, name.is_text ? name.name : name.name + '.')) {
+      for (const view::PackedPtr& release : view.list(spelled, {}, kMostEndings)) {
+        const std::string_view there = release->key().substr(folder.size());
+        if (std::ranges::any_of(name.configs, [&](std::string_view one) { return equal_ignoring_case(one, there); }))
+          return service::find_config(view, place.environment, application, cluster, there, view::kSeesMain);
+      }
+    }
+  }
+  return nullptr;
+}
+
+Found find_namespace(const service::Context& context, const Place& place, const Namespace& name, bool with_shared) {
+  Found found;
+  for (const std::string& application : applications_of(context, place, name, with_shared)) {
+    if (found.own && name.is_text) break;  // text is replaced by the application's own; keys are merged
+    ReleasePtr release = service::find_config(context.view, place.environment, application, place.clusters,
+                                              name.configs, view::kSeesMain);
+    if (!release) release = find_ignoring_case(context.view, place, application, name);
+    (application == place.application ? found.own : found.shared) = std::move(release);
+  }
+  return found;
+}
+
+bool has_gray_releases(const Found& published) {
+  return (published.own && published.own->gray) || (published.shared && published.shared->gray);
+}
+
+Found given_of(const Found& published, const InstanceIdentity& who) {
+  const auto given = [&](const ReleasePtr& release) {
+    return release && release->gray ? release->gray->release_for(release, who) : release;
+  };
+  return {.own = given(published.own), .shared = given(published.shared)};
+}
+
+}  // namespace cc::api::apollo

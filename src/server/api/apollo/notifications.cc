@@ -1,0 +1,210 @@
+// Long polls for changes of namespaces. The notification ID of a namespace is the revision of its newest release or
+// deletion.
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/deferred.hpp>
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "server/api/apollo/authentication.h"
+#include "server/api/apollo/namespace.h"
+#include "server/api/apollo/request.h"
+#include "server/api/apollo/routes.h"
+#include "server/api/authentication.h"
+#include "server/api/spring_responses.h"
+#include "server/service/cluster/read_consistency.h"
+#include "server/service/watch.h"
+
+namespace cc::api::apollo {
+namespace {
+
+namespace json = boost::json;
+
+// Clients time out after 70 to 90 s. When an application starts to use another namespace during a poll, apollo-client
+// only sends it with the next poll, so this is shorter than Apollo's own 60 s.
+constexpr std::chrono::seconds kLongestPoll{30};
+// After an error clients pause for up to 120 s; a client that polls too often gets "no changes" after this time
+// instead.
+constexpr std::chrono::seconds kPause{2};
+
+// An application and cluster that may contain a namespace. The names of its configs begin with `text`, or one is equal
+// to it.
+struct Source {
+  std::string label;  // "shop+default+application"
+  std::string text;
+  Revision newest = 0;
+  bool is_published = false;
+};
+
+Source source_of(const view::View& view, const Place& place, std::string_view application, std::string_view cluster,
+                 const Namespace& name, std::string_view spelled, const InstanceIdentity& who) {
+  Source source{.label = fmt::format("{}+{}+{}", application, cluster, name.name),
+                .text = fmt::format("{}/{}/{}/{}", place.environment, application, cluster, spelled)};
+  const std::size_t length = source.text.size();
+  for (const std::string& config : name.configs) {
+    source.text.resize(length);
+    source.text.append(config, name.name.size());
+    const view::PackedRelease* const release = view.look_up(source.text);
+    if (release == nullptr) continue;
+    source.newest = std::max(source.newest, view::revision_for(*release, who));
+    source.is_published = source.is_published || !release->deleted();
+  }
+  source.text.resize(length);
+  if (!name.is_text) source.text += '.';
+  return source;
+}
+
+// A config whose name differs only in case is watched under its real name.
+std::vector<Source> sources_of(const service::Context& context, const Place& place, const Namespace& name,
+                               bool with_shared, const InstanceIdentity& who) {
+  std::vector<Source> sources;
+  for (const std::string& application : applications_of(context, place, name, with_shared)) {
+    const auto add = [&](std::string_view spelled) {
+      bool is_published = false;
+      for (const std::string& cluster : place.clusters) {
+        sources.push_back(source_of(context.view, place, application, cluster, name, spelled, who));
+        is_published = is_published || sources.back().is_published;
+      }
+      return is_published;
+    };
+    if (add(name.name)) continue;
+    const ReleasePtr other = find_ignoring_case(context.view, place, application, name);
+    if (!other) continue;
+    sources.resize(sources.size() - place.clusters.size());
+    add(std::string_view(other->key.name).substr(0, name.name.size()));
+  }
+  return sources;
+}
+
+Place place_of_poll(const http::Request& request) {
+  return place_of(request.captures.at(0), request.query("appId").value_or(""), request.query("cluster").value_or(""),
+                  request.query("dataCenter").value_or(""));
+}
+
+// A notification ID that is newer than all nodes comes from another server, or from before a restore.
+Revision seen_by(const WatchedNamespace& one, Revision newest) {
+  return one.after > newest ? 0 : one.after;
+}
+
+// The changes that are newer than the client's IDs; nullopt when there are none. A deletion is not reported to a client
+// without an ID: some clients treat the 404 that follows as a server failure.
+std::optional<http::Response> news_for(const service::Context& context, const http::Request& request, bool with_shared,
+                                       const InstanceIdentity& who) {
+  json::array news;
+  const auto followed = watched_namespaces(request);
+  if (!followed) return std::nullopt;
+  const Place place = place_of_poll(request);
+  for (const WatchedNamespace& one : *followed) {
+    const Revision seen = seen_by(one, context.view.revision());
+    Revision newest = 0;
+    bool is_published = false;
+    json::object details;
+    for (const Source& source : sources_of(context, place, one.name, with_shared, who)) {
+      newest = std::max(newest, source.newest);
+      is_published = is_published || source.is_published;
+      if (source.newest != 0) details[source.label] = source.newest;
+    }
+    if (newest <= seen || (seen == 0 && !is_published)) continue;
+    // The release may be newer than what the client has read. With an older ID its next poll is answered, too.
+    const Revision id = one.ignores_answer && newest > 1 ? newest - 1 : newest;
+    news.push_back({{"namespaceName", one.name.name},
+                    {"notificationId", id},
+                    {"messages", json::object{{"details", std::move(details)}}}});
+  }
+  if (news.empty()) return std::nullopt;
+  const bool wants_one = !request.route.ends_with("/v2");
+  return http::Response::json(200, json::serialize(wants_one ? news.front() : json::value(std::move(news))));
+}
+
+struct Poll {
+  service::SessionPtr session;
+  InstanceIdentity instance;
+  std::vector<view::Interest> interests;
+  bool with_shared = false;
+  bool is_ahead = false;  // the client has an ID that this node does not have yet
+};
+
+Result<Poll> poll_of(service::Context& context, const http::Request& request) {
+  const Place place = place_of_poll(request);
+  Poll poll;
+  TRY(poll.session, session_of_client(context, request, place.environment, place.application));
+  TRY(const std::vector<WatchedNamespace> followed, watched_namespaces(request));
+  if (place.application.empty()) return fail(Code::invalid_argument, "appId is missing");
+  TRY(const service::Call call, call_of_client(context, request, poll.session, place.environment, place.application));
+  poll.instance = instance_that_waits(request);
+  poll.with_shared = reads_shared(context, *call.caller, place.environment);
+  const Revision newest = context.view.revision();
+  for (const WatchedNamespace& one : followed) {
+    poll.is_ahead = poll.is_ahead || one.after > newest;
+    for (Source& source : sources_of(context, place, one.name, poll.with_shared, poll.instance)) {
+      poll.interests.push_back(
+          {.text = std::move(source.text), .prefix = !one.name.is_text, .after = seen_by(one, newest)});
+    }
+  }
+  TRYV(service::authorise_watch(context, call, poll.interests));
+  return poll;
+}
+
+// nullopt when the client must keep waiting. Not inlined, because its variables would then be part of the coroutine's
+// frame.
+[[gnu::noinline]] std::optional<http::Response> answer_of(const service::Context& context, const http::Request& request,
+                                                          service::Watch& watch, bool with_shared) {
+  if (watch.refused()) return spring_error(context, *watch.refused(), request);
+  if (watch.stopping()) return http::Response(304);
+  if (auto news = news_for(context, request, with_shared, watch.instance())) return news;
+  // The time is up, or the change was to another config whose name has the same prefix.
+  const auto changes = watch.changes(1);
+  if (changes.releases.empty()) return http::Response(304);
+  watch.advance(changes.revision);
+  return std::nullopt;
+}
+
+// The frame of this coroutine is the memory cost of a waiting client.
+Task<http::Response> wait_for_news(service::Context& context, http::Request& request, service::SessionPtr session,
+                                   InstanceIdentity who, std::vector<view::Interest> interests, bool with_shared) {
+  const Mono until = context.clock.now() + kLongestPoll;
+  service::Watch watch(context, std::move(session), std::move(who), std::move(interests));
+  for (;;) {
+    while (watch.must_wait(until))
+      co_await watch.sleep();
+    if (auto response = answer_of(context, request, watch, with_shared)) co_return *std::move(response);
+  }
+}
+
+// The client has an ID from a node that is ahead of this one, or from another server: the leader knows the current
+// revision.
+Task<http::Response> catch_up_and_wait(service::Context& context, http::Request& request, Poll poll) {
+  const Mono deadline = context.clock.now() + std::min<Mono::duration>(context.timeout, kLongestPoll);
+  if (!co_await service::await_consistency(context, poll.session, deadline, {.strong = true}))
+    co_return http::Response(304);
+  co_return co_await wait_for_news(context, request, std::move(poll.session), std::move(poll.instance),
+                                   std::move(poll.interests), poll.with_shared);
+}
+
+Task<http::Response> pause(service::Context& context) {
+  asio::steady_timer timer(context.io, kPause);
+  co_await timer.async_wait(asio::as_tuple(asio::deferred));
+  co_return http::Response(304);
+}
+
+Task<http::Response> poll_notifications(service::Context& context, http::Request& request) {
+  auto poll = poll_of(context, request);
+  if (!poll && poll.error().code != Code::exhausted) return ready(spring_error(context, poll.error(), request));
+  request.begin_to_wait();
+  if (!poll) return pause(context);
+  if (poll->is_ahead) return catch_up_and_wait(context, request, *std::move(poll));
+  return wait_for_news(context, request, std::move(poll->session), std::move(poll->instance),
+                       std::move(poll->interests), poll->with_shared);
+}
+
+}  // namespace
+
+void add_notification_routes(http::Router& router, service::Context& context, const RoutePrefix& at) {
+  for (const char* path : {"/notifications/v2", "/notifications"})
+    at.add(router, path, [&context](http::Request& request) { return poll_notifications(context, request); });
+}
+
+}  // namespace cc::api::apollo

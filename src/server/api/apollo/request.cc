@@ -1,0 +1,127 @@
+#include "server/api/apollo/request.h"
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <utility>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "base/text/text.h"
+#include "server/api/json_body.h"
+
+namespace cc::api::apollo {
+namespace {
+
+namespace json = boost::json;
+
+constexpr std::string_view kProperties = ".properties";
+constexpr std::array<std::string_view, 5> kFlat{".properties", ".yaml", ".yml", ".json", ".toml"};
+constexpr std::array<std::string_view, 5> kTexts{".yaml", ".yml", ".json", ".xml", ".txt"};
+constexpr JsonLimits kQueryLimits{.bytes = 256u << 10, .values = 4000};
+
+bool ends_with_ignoring_case(std::string_view text, std::string_view end) {
+  return text.size() > end.size() && equal_ignoring_case(text.substr(text.size() - end.size()), end);
+}
+
+// 0 for -1 and for any other value that is not a revision.
+Revision id_in(const json::value* id) {
+  if (id == nullptr || !id->is_number()) return 0;
+  boost::system::error_code none;
+  const auto number = id->to_number<std::int64_t>(none);
+  return none || number < 0 ? 0 : static_cast<Revision>(number);
+}
+
+}  // namespace
+
+Namespace Namespace::parse(std::string_view name) {
+  Namespace out;
+  if (ends_with_ignoring_case(name, kProperties)) name.remove_suffix(kProperties.size());
+  out.name = name;
+  out.is_text = std::ranges::any_of(kTexts, [&](std::string_view end) { return ends_with_ignoring_case(name, end); });
+  if (out.is_text) {
+    out.configs.push_back(out.name);
+  } else {
+    for (const std::string_view end : kFlat)
+      out.configs.push_back(out.name + std::string(end));
+  }
+  return out;
+}
+
+Result<std::vector<WatchedNamespace>> watched_namespaces(const http::Request& request) {
+  std::vector<WatchedNamespace> followed;
+  if (const auto one = request.query("namespace"); one && !one->empty()) {
+    const auto id = parse_uint(request.query("notificationId").value_or(""), "notificationId");
+    followed.push_back({.name = Namespace::parse(*one), .after = id.value_or(0)});
+    return followed;
+  }
+  const auto refused = [] {
+    return fail(Code::invalid_argument,
+                "notifications must be a JSON list such as [{\"namespaceName\":\"application\","
+                "\"notificationId\":-1}]");
+  };
+  const auto list = parse_json(request.query("notifications").value_or(""), kQueryLimits);
+  if (!list || !list->is_array()) return refused();
+  for (const json::value& item : list->get_array()) {
+    const json::value* name = item.is_object() ? item.get_object().if_contains("namespaceName") : nullptr;
+    if (name == nullptr || !name->is_string() || name->get_string().empty()) continue;
+    const json::value* id = item.get_object().if_contains("notificationId");
+    followed.push_back({.name = Namespace::parse(name->get_string()),
+                        .after = id_in(id),
+                        .ignores_answer = id != nullptr && *id == json::value(0)});
+  }
+  if (followed.empty()) return refused();
+  return followed;
+}
+
+std::string release_key_of(const ReleasePtr& own, const ReleasePtr& shared) {
+  std::string key;
+  for (const ReleasePtr* const release : {&own, &shared}) {
+    if (!*release) continue;
+    const std::uint64_t hash = hash64((*release)->key_text + (*release)->etag);
+    key += fmt::format("{}r{}-{:08x}", key.empty() ? "" : "+", (*release)->revision, hash >> 32);
+  }
+  return key;
+}
+
+KnownRevision known_revision(const http::Request& request) {
+  KnownRevision known;
+  if (!request.target.contains('?')) return known;
+  const std::string release_key = request.query("releaseKey").value_or("");
+  for (const std::string_view part : split(release_key, '+')) {
+    if (!part.starts_with('r')) continue;
+    const std::string_view revision = part.substr(1, part.find('-') - 1);
+    known.revision = std::max(known.revision, parse_uint(revision, "releaseKey").value_or(0));
+  }
+  const std::string messages = request.query("messages").value_or("");
+  known.was_told = !release_key.empty() || !messages.empty();
+  if (messages.empty()) return known;
+  const auto parsed = parse_json(messages, kQueryLimits);
+  const json::value* details = parsed && parsed->is_object() ? parsed->get_object().if_contains("details") : nullptr;
+  if (details == nullptr || !details->is_object()) return known;
+  for (const auto& one : details->get_object()) {
+    known.revision = std::max(known.revision, id_in(&one.value()));
+    known.says_what = true;
+  }
+  return known;
+}
+
+std::vector<std::string> signed_targets(const http::Request& request, int base) {
+  std::vector<std::string> targets{request.target};
+  std::size_t start = 0;  // after the path of the meta server
+  for (int segment = 0; segment < base; ++segment)
+    start = std::min(request.target.find('/', start + 1), request.target.size());
+  if (std::string_view(request.target).substr(start).starts_with("//")) ++start;
+  if (start != 0) targets.push_back(request.target.substr(start));
+  const std::string_view path = request.path();
+  if (path.contains('%') && start <= path.size()) {
+    const std::string query = request.target.substr(path.size());
+    if (auto decoded = percent_decode(path)) targets.push_back(*decoded + query);
+    if (auto decoded = percent_decode(path.substr(start))) targets.push_back(*decoded + query);
+  }
+  return targets;
+}
+
+}  // namespace cc::api::apollo

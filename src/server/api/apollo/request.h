@@ -1,0 +1,51 @@
+// Parses the requests of Apollo's clients.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "model/types.h"
+#include "net/http/message/request_response.h"
+
+namespace cc::api::apollo {
+
+// "application", "TEST.common", "rules.yaml".
+struct Namespace {
+  std::string name;                  // as sent by the client, without .properties
+  bool is_text = false;              // rules.yaml, x.json …: a single text. Otherwise keys
+  std::vector<std::string> configs;  // possible names of the config, in order of preference
+
+  static Namespace parse(std::string_view name);
+};
+
+// One namespace of a long poll.
+struct WatchedNamespace {
+  Namespace name;
+  Revision after = 0;  // the client's notification ID; 0: none
+  // ctrip-apollo starts with the ID 0 instead of -1. It does not read the namespace again after the first answer.
+  bool ignores_answer = false;
+};
+// ?notifications=[{"namespaceName":"application","notificationId":-1}], or ?namespace=&notificationId= from old
+// clients.
+Result<std::vector<WatchedNamespace>> watched_namespaces(const http::Request& request);
+
+// "r127-5d41402a", or two such parts joined by '+' when the application's own and a shared config are merged. Either
+// release may be null. Clients keep their content while the key is the same. The revision is not enough: after a
+// deletion, another config with the same revision can take effect.
+std::string release_key_of(const ReleasePtr& own, const ReleasePtr& shared);
+
+// The minimum revision of a read.
+struct KnownRevision {
+  Revision revision = 0;   // the newest revision that the client is known to have
+  bool was_told = false;   // the client reads again, possibly after a notification
+  bool says_what = false;  // `revision` is the revision of that notification
+};
+KnownRevision known_revision(const http::Request& request);
+
+// The request targets that the client may have signed: the target as sent; without the path of the meta server; with
+// the escapes of the path decoded. `base`: the number of path segments that belong to the meta server's address.
+std::vector<std::string> signed_targets(const http::Request& request, int base);
+
+}  // namespace cc::api::apollo

@@ -1,0 +1,28 @@
+// The protocol of Apollo's clients: docs/apollo.md. Clients use /apollo/{environment} as the address of the meta
+// server. Paths below it:
+//
+//   services/config                   the list of config services: only this one     meta.cc
+//   configs/{app}/{cluster}/{ns}      the keys of a namespace                        configs.cc
+//   configfiles/…                     the same as JSON, properties or the text       configs.cc
+//   notifications/v2                  waits for changes of namespaces                notifications.cc
+//
+// Applications, clusters and namespaces of Apollo correspond to those of the config center; the namespace `application`
+// is the config application.properties, or application.yaml, .yml, .json, .toml as flat keys. Public namespaces are the
+// configs of the shared application.
+#pragma once
+
+#include "net/http/router.h"
+#include "server/api/route_prefix.h"
+#include "server/service/context.h"
+
+namespace cc::api::apollo {
+
+void add_meta_routes(http::Router& router, bool https, const RoutePrefix& at);
+void add_config_routes(http::Router& router, service::Context& context, const RoutePrefix& at);
+void add_notification_routes(http::Router& router, service::Context& context, const RoutePrefix& at);
+
+// `context` must outlive the router; both belong to one I/O thread. `https`: whether this node itself uses TLS.
+void add_routes(http::Router& router, service::Context& context, bool https,
+                const RoutePrefix& at = RoutePrefix::path("/apollo/{env}"));
+
+}  // namespace cc::api::apollo

@@ -1,0 +1,68 @@
+// The namespaces that Apollo's Open API changes. The unreleased items of a namespace are the draft of its config, or
+// the published config while there is no draft.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "model/types.h"
+#include "server/api/apollo/items.h"
+#include "server/api/apollo/request.h"
+#include "server/service/context.h"
+
+namespace cc::api::apollo {
+
+struct NamespaceAddress {
+  std::string environment, application, cluster;
+  Namespace name;
+};
+
+// The environment that Apollo's name means: that of the same name, or in small letters; PRO is also prod. Refuses a
+// caller who lacks `permission` for the application, or for all applications if it is empty. invalid_argument if there
+// is no such environment.
+Task<Result<std::string>> permitted_environment(service::Context& context, const service::Call& call,
+                                                Permission permission, std::string_view action, std::string name,
+                                                std::string application);
+
+// All functions below require that permitted_environment() has accepted the caller.
+
+// The published config of the namespace in exactly this cluster, with its encrypted values as published; or null.
+ReleasePtr published_namespace(const service::Context& context, const NamespaceAddress& address);
+
+// The config of the namespace: the published one, else one with a draft, else the name for a new one.
+Task<Result<ConfigKey>> config_of_namespace(service::Context& context, const service::Call& call,
+                                            const NamespaceAddress& address);
+
+struct Unreleased {
+  ConfigKey key;
+  NamespaceContent content;
+  Revision draft = 0;  // 0: there is none
+  Version base = 0;
+  std::string author;
+  Wall time{};
+};
+// permission_denied for a secret config that the caller may not see.
+Task<Result<Unreleased>> read_unreleased(service::Context& context, const service::Call& call,
+                                         const NamespaceAddress& address);
+
+// Saves the change as a draft. Concurrent changes of other items are kept.
+Task<Result<>> save_item(service::Context& context, const service::Call& call, const NamespaceAddress& address,
+                         const ItemChange& change);
+
+// Publishes the unreleased items, and returns the version. It always makes a new release, as Apollo does: a rollback of
+// the returned release must not undo an earlier one.
+Task<Result<Version>> release_namespace(service::Context& context, const service::Call& call, const ConfigKey& key,
+                                        std::string comment);
+
+// Publishes the release before the one of this revision again. conflict unless it is the latest of its config.
+Task<Result<>> roll_back_release(service::Context& context, const service::Call& call, std::string environment,
+                                 Revision revision);
+
+// The namespaces in a cluster that have a config or a draft, by name.
+Task<Result<std::vector<Namespace>>> namespaces_in(service::Context& context, const service::Call& call,
+                                                   const NamespaceAddress& cluster);
+
+}  // namespace cc::api::apollo

@@ -1,0 +1,221 @@
+#include "server/api/authentication.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "model/quote.h"
+#include "server/identity/allowed_hosts.h"
+#include "server/service/cluster/audit_writer.h"
+
+namespace cc::api {
+namespace {
+
+constexpr std::size_t kLongestIdempotencyKey = 255;
+constexpr std::string_view kInstance = "X-Config-Instance", kLabels = "X-Config-Labels";
+
+// RFC 8941 defines it as a quoted string; most clients omit the quotation marks.
+Result<std::string> idempotency_key_of(const http::Request& request) {
+  const std::string_view given = request.header("Idempotency-Key");
+  if (given.empty()) return std::string();
+  std::string_view key = trim(given);
+  if (key.size() >= 2 && key.starts_with('"') && key.ends_with('"')) key = key.substr(1, key.size() - 2);
+  const bool plain = std::ranges::all_of(key, [](char c) { return c > ' ' && c <= '~' && c != '"' && c != '\\'; });
+  if (key.empty() || key.size() > kLongestIdempotencyKey || !plain) {
+    return fail(Code::invalid_argument,
+                fmt::format("Idempotency-Key must have 1 to {} printable ASCII characters without blanks, quotation "
+                            "marks and backslashes, as a UUID has",
+                            kLongestIdempotencyKey));
+  }
+  return std::string(key);
+}
+
+// The header is percent-encoded, because headers can only contain ASCII characters.
+Result<std::string> emergency_of(const http::Request& request) {
+  const std::string_view given = trim(request.header("X-Config-Emergency"));
+  if (given.empty()) return std::string();
+  auto reason = percent_decode(given);
+  if (reason) return reason;
+  return fail(std::move(reason).error().with_context("X-Config-Emergency"));
+}
+
+// If a proxy has changed the Host header, the name used by its client is accepted as well. A web page can send such a
+// header, too, but gains nothing.
+Result<> check_host(const service::Context& context, const http::Request& request) {
+  const identity::Policy& policy = context.directory->policy();
+  if (!policy.anonymous_may_read) return {};
+  for (const char* header : {"Host", "X-Forwarded-Host"}) {
+    if (request.header(header).empty()) continue;
+    for (const std::string_view value : request.headers(header)) {
+      for (const std::string_view host : split(value, ',')) {
+        if (identity::is_allowed_host(host, policy.allowed_hosts)) continue;
+        return fail(Code::unauthenticated,
+                    fmt::format("reading without a login is not allowed under the host name {}: log in, or add the "
+                                "name to the setting security.anonymous_hosts",
+                                quote(trim(host))));
+      }
+    }
+  }
+  return {};
+}
+
+// Authenticates the caller, without the limit on the number of requests.
+Result<service::Call> known_call(service::Context& context, const http::Request& request,
+                                 std::string_view authorization) {
+  service::Call call = call_without_caller(context, request);
+  const bool reads = request.method == http::Method::get || request.method == http::Method::head;
+  if (!reads) {
+    TRY(call.idempotency_key, idempotency_key_of(request));
+    TRY(call.emergency, emergency_of(request));
+  }
+  const Wall now = context.clock.wall();
+  auto session = open_session(context, request, authorization, now);
+  if (!session) {
+    record_refusal(context, request, session.error());
+    return fail(std::move(session).error());
+  }
+  call.caller = *(*session)->caller(context.directory, now);
+  call.session = *std::move(session);
+  call.instance = instance_of(request, *call.caller);
+  return call;
+}
+
+}  // namespace
+
+Result<service::SessionPtr> open_session(service::Context& context, const http::Request& request,
+                                         std::string_view authorization, Wall now) {
+  if (authorization.empty()) TRYV(check_host(context, request));
+  return context.sessions.open(context.directory, authorization, request.remote_address, now);
+}
+
+bool came_over_tls(const http::Request& request) {
+  // A proxy may use TLS to this node, and plain HTTP to the client.
+  const std::string_view forwarded = request.header("X-Forwarded-Proto");
+  return forwarded.empty() ? request.encrypted() : equal_ignoring_case(forwarded, "https");
+}
+
+void record_refusal(service::Context& context, const http::Request& request, const Error& error) {
+  context.audit.record({.time = context.clock.wall(),
+                        .actor = "anonymous",
+                        .address = request.remote_address,
+                        .request_id = request.request_id,
+                        .action = "authenticate",
+                        .target = fmt::format("{} {}", http::to_string(request.method), request.route),
+                        .outcome = std::string(to_string(error.code)),
+                        .message = error.message});
+}
+
+service::Call call_without_caller(const service::Context& context, const http::Request& request) {
+  return {.caller = nullptr,
+          .address = request.remote_address,
+          .request_id = request.request_id,
+          .deadline = context.clock.now() + context.timeout,
+          .session = nullptr};
+}
+
+Result<service::Call> call_of(service::Context& context, const http::Request& request, std::string_view authorization) {
+  auto call = known_call(context, request, authorization);
+  if (call && request.is_deferred()) return call;  // it was counted before it was deferred
+  const auto admitted = call ? call->session->admit(context.clock)
+                             : context.sessions.admit_unauthenticated(request.remote_address, context.clock.now());
+  if (!admitted) return fail(admitted.error());
+  return call;
+}
+
+Result<> admit_large_body(service::Context& context, const http::Request& request, std::string_view authorization) {
+  TRY(const service::Call call, known_call(context, request, authorization));
+  const identity::Caller& caller = *call.caller;
+  if (caller.kind != identity::Caller::Kind::anonymous || caller.may_somewhere(Permission::read)) return {};
+  auto refused = fail(Code::unauthenticated,
+                      "login required for a body of this size: send a token as \"Authorization: Bearer …\"; POST "
+                      "/v1/login or config-center login returns one");
+  record_refusal(context, request, refused.error());
+  return refused;
+}
+
+Task<Result<service::Call>> await_read_consistency(service::Context& context, service::Call call,
+                                                   const http::Request& request, std::string_view authorization,
+                                                   service::ReadConsistency wanted) {
+  // Callers without any read permission are rejected immediately: waiting, they would use the slots of other callers.
+  const bool is_stranger = call.caller->kind == identity::Caller::Kind::anonymous;
+  if (!wanted.asked() || (is_stranger && !call.caller->may_somewhere(Permission::read))) co_return std::move(call);
+  CO_TRYV(co_await service::await_consistency(context, call.session, call.deadline, wanted));
+  CO_TRY(service::Call now, known_call(context, request, authorization));
+  now.deadline = call.deadline;
+  co_return std::move(now);
+}
+
+InstanceIdentity instance_of(const http::Request& request) {
+  return identify(request.header(kInstance), request.header(kLabels), request.remote_address);
+}
+
+InstanceIdentity instance_of(const http::Request& request, const identity::Caller& caller) {
+  const bool is_person = caller.kind == identity::Caller::Kind::user && request.header(kInstance).empty() &&
+                         request.header(kLabels).empty();
+  return is_person ? InstanceIdentity{} : instance_of(request);
+}
+
+void record_client(service::Context& context, const http::Request& request, const service::Session& session,
+                   const Release& release, std::string_view protocol, const InstanceIdentity* who) {
+  const Wall now = context.clock.wall();
+  // Instances with the same credential and address share a session.
+  const std::uint64_t place = who != nullptr ? who->place : std::hash<std::string_view>()(request.header(kInstance));
+  if (context.instances == nullptr || !context.recent_reads.is_due(&session, release, now, place)) return;
+  if (!request.header("Cookie").empty()) return;  // a user who views it in the web console
+  context.gray_reads.note(context.log, context.clock, release);
+  constexpr std::size_t kLongestName = 200;
+  context.instances->note({.key = release.key_text,
+                           .address = request.remote_address,
+                           .client = std::string(request.header("User-Agent").substr(0, kLongestName)),
+                           .name = std::string(request.header(kInstance).substr(0, kLongestName)),
+                           .protocol = std::string(protocol),
+                           .version = release.version,
+                           .revision = release.revision,
+                           .gray = release.gray_name,
+                           .who = who != nullptr ? *who : instance_of(request),
+                           .seen = now},
+                          session.instance_owner());
+}
+
+ReleasePtr try_fast_read(service::Context& context, const http::Request& request, std::string_view key,
+                         std::string_view authorization, std::string_view protocol, std::size_t largest) {
+  ReleasePtr release = context.view.find(key);
+  if (!release || release->deleted || release->content.size() > largest) return nullptr;
+  const Wall now = context.clock.wall();
+  const auto session = open_session(context, request, authorization, now);
+  if (!session) return nullptr;
+  const auto& caller = (*session)->caller(context.directory, now);
+  if (!caller || !(*caller)->may(Permission::read, release->key.environment, release->key.application)) return nullptr;
+  std::optional<InstanceIdentity> who;
+  if (release->gray) {
+    who = instance_of(request, **caller);
+    release = release->gray->release_for(release, *who);
+  }
+  // Reads of secrets by people are audited, which the slow path does.
+  if ((release->secret || release->with_values) &&
+      ((*caller)->kind != identity::Caller::Kind::access_key ||
+       !(*caller)->may(Permission::reveal, release->key.environment, release->key.application)))
+    return nullptr;
+  // Must be the last check: the slow path decides whether the request is allowed, and then counts it itself.
+  if (!(*session)->admit(context.clock)) return nullptr;
+  context.reads->add(release->key.environment);
+  record_client(context, request, **session, *release, protocol, who ? &*who : nullptr);
+  return release->with_values && !wants_sealed_values(request) ? release->with_values : release;
+}
+
+bool wants_sealed_values(const http::Request& request) {
+  return request.header(kValuesHeader) == "sealed";
+}
+
+void mark_stale(const service::Context& context, http::Response& response) {
+  if (context.group->stale()) response.header("X-Config-Stale", "true");
+}
+
+Task<http::Response> ready(http::Response response) {
+  co_return std::move(response);
+}
+
+}  // namespace cc::api

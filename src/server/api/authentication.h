@@ -1,0 +1,71 @@
+// Authenticates callers, for all protocols. `authorization` is the value of the Authorization header in the native
+// protocol: "Bearer" and a token or an access key, or empty. Each protocol has its own place for a client's credential.
+#pragma once
+
+#include <string_view>
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "net/http/message/request_response.h"
+#include "server/service/cluster/read_consistency.h"
+#include "server/service/context.h"
+
+namespace cc::api {
+
+// Whether the client used TLS: to this node, or to a proxy that sends X-Forwarded-Proto. Any client can send this
+// header, so do not use the result for decisions that affect other users.
+bool came_over_tls(const http::Request& request);
+
+// Writes an audit record for a request that was rejected because of its credential. The record contains the route, not
+// the path: there are few routes, but a client can invent any number of paths.
+void record_refusal(service::Context& context, const http::Request& request, const Error& error);
+
+// The session for `authorization`. Rejects reads without a login if the Host header is not a known name of this node
+// (server/identity/allowed_hosts.h).
+Result<service::SessionPtr> open_session(service::Context& context, const http::Request& request,
+                                         std::string_view authorization, Wall now);
+
+// The caller and the deadline of a request. Writes an audit record if the authentication fails; returns exhausted when
+// the caller sends too many requests. Call it once for each request.
+Result<service::Call> call_of(service::Context& context, const http::Request& request, std::string_view authorization);
+// A call without a caller.
+service::Call call_without_caller(const service::Context& context, const http::Request& request);
+
+// Whether the client may send a large body: returns unauthenticated, with an audit record, unless it is logged in, or
+// may read without a login.
+Result<> admit_large_body(service::Context& context, const http::Request& request, std::string_view authorization);
+
+// Waits until the node is as up to date as the client requires. The caller's permissions may have changed in the
+// meantime: they must be as new as the data, so the returned call replaces the previous one. `authorization` must stay
+// valid until then.
+Task<Result<service::Call>> await_read_consistency(service::Context& context, service::Call call,
+                                                   const http::Request& request, std::string_view authorization,
+                                                   service::ReadConsistency wanted);
+
+// The instance that sends the request: by the headers X-Config-Instance and X-Config-Labels, else by its address.
+InstanceIdentity instance_of(const http::Request& request);
+// The same for the native protocol: users get the main release, unless they send one of the headers.
+InstanceIdentity instance_of(const http::Request& request, const identity::Caller& caller);
+
+// Records that the instance has `release`, for GET /v1/instances. Very cheap if the same was recorded recently. `who`
+// is null: instance_of(request).
+void record_client(service::Context& context, const http::Request& request, const service::Session& session,
+                   const Release& release, std::string_view protocol, const InstanceIdentity* who);
+
+// The header `X-Config-Values: sealed`: a caller who may see the encrypted values of a config requests them encrypted,
+// as published.
+inline constexpr std::string_view kValuesHeader = "X-Config-Values";
+bool wants_sealed_values(const http::Request& request);
+
+// The fast path of a read: returns the release without any copy if `key` is that of a config, and the caller is known
+// and may read it, and it has at most `largest` bytes. Null: use the slow path, which reports what is wrong.
+ReleasePtr try_fast_read(service::Context& context, const http::Request& request, std::string_view key,
+                         std::string_view authorization, std::string_view protocol, std::size_t largest = SIZE_MAX);
+
+// Sets X-Config-Stale if the data of this node may be older than what other nodes have acknowledged.
+void mark_stale(const service::Context& context, http::Response& response);
+
+// A response that is available immediately, as the result of a handler.
+Task<http::Response> ready(http::Response response);
+
+}  // namespace cc::api

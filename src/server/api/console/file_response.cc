@@ -1,0 +1,60 @@
+#include "server/api/console/file_response.h"
+
+#include <array>
+#include <memory>
+#include <utility>
+
+#include "net/http/message/compression.h"
+#include "net/http/message/etag.h"
+
+namespace cc::api::console {
+namespace {
+
+bool takes_gzip(const http::Request& request) {
+  http::AcceptedEncodings accepted;
+  accepted.add(request.header("Accept-Encoding"));
+  return accepted.takes_gzip();
+}
+
+}  // namespace
+
+std::string_view content_type(std::string_view path) {
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 12> kTypes{{
+      {".js", "text/javascript; charset=utf-8"},
+      {".css", "text/css; charset=utf-8"},
+      {".html", "text/html; charset=utf-8"},
+      {".json", "application/json"},
+      {".map", "application/json"},
+      {".webmanifest", "application/manifest+json"},
+      {".svg", "image/svg+xml"},
+      {".png", "image/png"},
+      {".ico", "image/x-icon"},
+      {".woff2", "font/woff2"},
+      {".txt", "text/plain; charset=utf-8"},
+      {".xml", "application/xml"},
+  }};
+  for (const auto& [ending, type] : kTypes) {
+    if (path.ends_with(ending)) return type;
+  }
+  return "application/octet-stream";
+}
+
+http::Response file_response(const http::Request& request, const File& file, Caching caching) {
+  http::Response response(200);
+  response.header("Content-Type", content_type(file.path))
+      .header("Cache-Control", caching == Caching::forever ? "public, max-age=31536000, immutable" : "no-cache")
+      .header("ETag", http::etag(file.digest))
+      .header("Referrer-Policy", "same-origin");
+  if (http::if_none_match_matches(request.header("If-None-Match"), file.digest)) {
+    response.status = 304;
+  } else if (takes_gzip(request)) {
+    // Part of the program, and never freed.
+    static const auto keep = std::make_shared<const char>();
+    response.header("Vary", "Accept-Encoding").header("Content-Encoding", "gzip").shared_body(keep, file.gzip);
+  } else {
+    response.body(http::decode_gzip(file.gzip));
+  }
+  return response;
+}
+
+}  // namespace cc::api::console

@@ -1,0 +1,23 @@
+// Responses with files that are embedded in the program.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "net/http/message/request_response.h"
+#include "server/api/console/embedded_files.h"
+
+namespace cc::api::console {
+
+enum class Caching : std::uint8_t {
+  revalidate,  // the browser checks each time whether the file has changed
+  forever,     // the file name changes with its content
+};
+
+// 200, compressed with gzip if the client accepts it; or 304. Sets ETag and Referrer-Policy.
+http::Response file_response(const http::Request& request, const File& file, Caching caching);
+
+// The content type for a file name: "text/html; charset=utf-8".
+std::string_view content_type(std::string_view path);
+
+}  // namespace cc::api::console

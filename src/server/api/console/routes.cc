@@ -1,0 +1,103 @@
+#include "server/api/console/routes.h"
+
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "base/text/text.h"
+#include "model/quote.h"
+#include "net/http/message/compression.h"
+#include "server/api/authentication.h"
+#include "server/api/console/file_response.h"
+
+namespace cc::api::console {
+namespace {
+
+constexpr std::string_view kIndex = "index.html", kAssets = "assets/", kNonce = "@NONCE@";
+
+// Libraries of the console create <style> elements, which get the nonce of the page. No content is loaded from other
+// servers.
+constexpr std::string_view kPolicy =
+    "default-src 'none'; script-src 'self'; style-src 'self' 'nonce-{}'; img-src 'self' data:; font-src 'self'; "
+    "connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
+
+const File* find_file(std::span<const File> files, std::string_view path) {
+  const auto found = std::ranges::find(files, path, &File::path);
+  return found == files.end() ? nullptr : &*found;
+}
+
+// Files below assets/ have a hash of their content in their name.
+Caching caching_of(const File& file) {
+  return file.path.starts_with(kAssets) ? Caching::forever : Caching::revalidate;
+}
+
+// Each response has a new nonce.
+http::Response page_response(const http::Request& request, const std::string& index) {
+  constexpr std::size_t kRandomBytes = 16;
+  const std::string nonce = to_base64url(random_bytes(kRandomBytes));
+  std::string page;
+  page.reserve(index.size() + 256);
+  std::string_view rest = index;
+  for (auto at = rest.find(kNonce); at != std::string_view::npos; at = rest.find(kNonce)) {
+    page.append(rest.substr(0, at)).append(nonce);
+    rest.remove_prefix(at + kNonce.size());
+  }
+  page.append(rest);
+  http::Response response(200);
+  response.header("Content-Type", content_type(kIndex))
+      .header("Cache-Control", "no-store")
+      .header("Content-Security-Policy", fmt::format(kPolicy, nonce))
+      .header("Referrer-Policy", "same-origin");
+  // Without TLS browsers ignore this header and show an error.
+  if (came_over_tls(request)) response.header("Cross-Origin-Opener-Policy", "same-origin");
+  response.body(std::move(page));
+  return response;
+}
+
+http::Response no_asset(const http::Request& request) {
+  const Error error{
+      .code = Code::not_found,
+      .message = fmt::format("{} is not part of this version of the console; reload the page", quote(request.path()))};
+  http::Response response = http::Response::error(error, request.request_id);
+  response.header("Cache-Control", "no-store");  // during an upgrade another node may have a different version
+  return response;
+}
+
+Task<http::Response> no_console(http::Request&) {
+  return ready(http::Response::text(404,
+                                    "This build of config-center has no web console: it was built with "
+                                    "CC_CONSOLE=OFF.\n/openapi.json describes the API.\n"));
+}
+
+}  // namespace
+
+void add_routes(http::Router& router, std::span<const File> files) {
+  using http::Method;
+  const File* index = find_file(files, kIndex);
+  if (index == nullptr) {
+    for (const char* path : {"/", "/console", "/console/", "/console/{path...}"})
+      router.add(Method::get, path, no_console);
+    return;
+  }
+  for (const char* path : {"/", "/console"}) {
+    router.add(Method::get, path, [](http::Request&) {
+      return ready(http::Response(302).header("Location", "/console/").header("Cache-Control", "no-store"));
+    });
+  }
+  const auto page = [html = std::make_shared<const std::string>(http::decode_gzip(index->gzip))](
+                        const http::Request& request) { return ready(page_response(request, *html)); };
+  router.add(Method::get, "/console/", page);
+  router.add(Method::get, "/console/{path...}", [files, page](http::Request& request) {
+    const std::string& path = request.captures.front();
+    const File* file = path == kIndex ? nullptr : find_file(files, path);
+    if (file != nullptr) return ready(file_response(request, *file, caching_of(*file)));
+    if (path.starts_with(kAssets)) return ready(no_asset(request));
+    return page(request);
+  });
+}
+
+}  // namespace cc::api::console

@@ -1,0 +1,28 @@
+// Recognises clients that repeat a blocking query for a folder after it was answered with a higher index.
+//
+// A query for a folder ends at every change in its environment. Most clients then send the index of the response.
+// Micronaut sends the highest ModifyIndex of the keys, which stays the same: it would be answered at once, for ever.
+#pragma once
+
+#include <cstddef>
+#include <unordered_set>
+
+#include "net/http/message/request_response.h"
+
+namespace cc::api::consul {
+
+// Not thread-safe. A query that is unknown to a thread or a node, or was forgotten, costs its client one more request.
+class AnsweredQueries {
+ public:
+  // Equal for requests with the same address, credential, instance and target.
+  using Id = std::size_t;
+  static Id id_of(const http::Request& request);
+
+  void add(Id query);
+  bool contains(Id query) const { return queries_.contains(query); }
+
+ private:
+  std::unordered_set<Id> queries_;
+};
+
+}  // namespace cc::api::consul

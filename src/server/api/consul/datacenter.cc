@@ -1,0 +1,47 @@
+#include "server/api/consul/datacenter.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "model/quote.h"
+#include "server/api/authentication.h"
+#include "server/api/consul/request.h"
+#include "server/api/consul/responses.h"
+
+namespace cc::api::consul {
+namespace {
+
+// Empty if the request names none.
+std::string datacenter_of(const http::Request& request) {
+  if (!request.target.contains('?')) return {};
+  const std::string name = request.query("dc").value_or("");
+  return name.empty() ? request.query("datacenter").value_or("") : name;
+}
+
+}  // namespace
+
+http::Handler in_datacenter(service::Context& context, http::Handler handler) {
+  return [&context, handler = std::move(handler)](http::Request& request) {
+    const std::string name = datacenter_of(request);
+    if (name.empty()) return handler(request);
+    const auto known = context.mappings->datacenters();
+    if (std::ranges::find(known, name) != known.end()) return handler(request);
+    if (const auto call = call_of(context, request, authorization_of(request)); !call)
+      return ready(caller_error_answer(call.error()));
+    const bool is_mapped =
+        context.mappings->target_of(MappingKind::consul_datacenter, known.front()) == kLocalDatacenter;
+    const std::string caution =
+        is_mapped ? "" : fmt::format(" (first run it for {}, or its clients are refused afterwards)", known.front());
+    // Clients recognise the status and the first words.
+    return ready(http::Response::text(
+        500, fmt::format("No path to datacenter {0}: this is {1}. If both have the same values, run: config-center "
+                         "mapping set consul-datacenter {0} {2}{3}",
+                         quote(name), fmt::join(known, ", "), kLocalDatacenter, caution)));
+  };
+}
+
+}  // namespace cc::api::consul

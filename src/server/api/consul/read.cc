@@ -1,0 +1,283 @@
+#include "server/api/consul/read.h"
+
+#include <algorithm>
+#include <memory>
+#include <new>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "server/api/authentication.h"
+#include "server/api/build_response.h"
+#include "server/api/consul/request.h"
+#include "server/api/consul/responses.h"
+#include "server/api/untrusted_content.h"
+#include "server/service/authorization.h"
+#include "server/service/configs/readable_configs.h"
+#include "server/service/on_worker.h"
+#include "server/service/response_work.h"
+#include "server/service/secrets/secret_visibility.h"
+#include "server/service/watch.h"
+
+namespace cc::api::consul {
+namespace {
+
+constexpr std::string_view kStart = "/v1/kv/";
+
+http::Response value_answer(const service::Context& context, const Show& show, ReleasePtr release) {
+  if (show.raw) {
+    http::Response response = read_answer(context, 200, release->revision, "text/plain");
+    response.header_lines(kUserContent);
+    const std::string_view content = release->content;
+    response.shared_body(std::move(release), content);
+    return response;
+  }
+  std::string json = "[";
+  append(json, pair_of(*release));
+  json += ']';
+  http::Response response = read_answer(context, 200, release->revision);
+  response.body(show.pretty ? indented(json) : std::move(json));
+  return response;
+}
+
+// If no config can have this key, callers with any read permission get "not found".
+Result<> may_read(service::Context& context, const service::Call& call, std::string_view text) {
+  if (text.empty()) return fail(Code::invalid_argument, "Missing key name");
+  if (const auto key = ConfigKey::parse(text); key)
+    return service::authorise(context, call, Permission::read, "config.read", *key);
+  const KeyParts place = parts_of(text);
+  return service::authorise_somewhere(context, call, Permission::read, "config.read", place.environment,
+                                      place.application);
+}
+
+// `index` is used for responses without their own index: for a missing key, and for all keys below a prefix.
+http::Response one_answer(service::Context& context, const service::Call& call, const http::Request& request,
+                          const Show& show, Revision index) {
+  const std::string_view key = key_of(request);
+  if (const auto allowed = may_read(context, call, key); !allowed) return error_answer(allowed.error());
+  ReleasePtr release = context.view.find(key, call.instance);
+  if (!release || release->deleted) return read_answer(context, 404, index);
+  auto shown = service::reveal(context, call, std::move(release));
+  if (!shown) return error_answer(shown.error());
+  context.reads->add((*shown)->key.environment);
+  record_client(context, request, *call.session, **shown, "consul", &call.instance);
+  return value_answer(context, show, *std::move(shown));
+}
+
+// The configs below a prefix that the caller may read.
+struct Below {
+  std::vector<view::PackedPtr> releases;
+  std::vector<ReleasePtr> of_instance;  // those of configs with gray releases
+  std::uint64_t bytes = 0, largest = 0;
+  bool filtered = false;
+};
+
+Below find_below(const service::Context& context, const service::Call& call, std::string_view prefix) {
+  const identity::Caller& caller = *call.caller;
+  Below below;
+  below.releases = service::list_readable(context.view, caller, prefix);
+  const auto secrets = std::erase_if(below.releases, [&](const view::PackedPtr& release) {
+    return release->secret() && !service::may_reveal(caller, ConfigKey::of(parts_of(release->key())));
+  });
+  // Also if there are no other configs: the header must not tell whether they exist.
+  below.filtered = secrets != 0 || !service::may_read_all_below(caller, prefix);
+  for (view::PackedPtr& release : below.releases) {
+    if (release->gray() != nullptr)
+      release =
+          view::PackedRelease::pack(below.of_instance.emplace_back(context.view.find(release->key(), call.instance)));
+    if (release->has_values()) release = view::PackedRelease::pack(service::with_values_for(caller, release->unpack()));
+    below.bytes += release->content_size();
+    below.largest = std::max(below.largest, release->content_size());
+  }
+  return below;
+}
+
+Task<Result<http::Chunk>> next_pairs(service::Context& context, std::shared_ptr<PairsJson> pairs, bool is_large) {
+  if (!is_large) co_return pairs->next();
+  co_return co_await offload(context.workers.for_responses(), [&]() -> Result<http::Chunk> {
+    try {
+      return pairs->next();
+    } catch (const std::bad_alloc&) {
+      return fail(service::out_of_memory());
+    }
+  });
+}
+
+Task<http::Response> many_answer(service::Context& context, service::Call call, http::Request& request, Show show,
+                                 Revision index) {
+  const std::string_view prefix = key_of(request);
+  Below below = find_below(context, call, prefix);
+  if (!show.keys && below.bytes > context.limits.transfer) {
+    co_return error_answer(
+        {.code = Code::exhausted,
+         .message = fmt::format("There are {} below this prefix, and a response has at most {}: use a longer prefix",
+                                format_size(below.bytes), format_size(context.limits.transfer)),
+         .details = fmt::format(R"({{"limit_bytes":{}}})", context.limits.transfer)});
+  }
+  const bool none = below.releases.empty() && !(show.keys && prefix.empty());
+  http::Response response = read_answer(context, none ? 404 : 200, index);
+  if (below.filtered) response.header("X-Consul-Results-Filtered-By-Acls", "true");
+  if (none) co_return response;
+
+  const std::uint64_t of_keys = below.releases.size() * service::kResponseBytesPerItem;
+  if (show.keys) {
+    auto built = co_await build_response(context, call, request, of_keys, [&]() -> Result<http::Response> {
+      std::string json = keys_json(std::exchange(below.releases, {}), prefix, show.separator);
+      response.body(show.pretty ? indented(json) : std::move(json));
+      return std::move(response);
+    });
+    if (!built) co_return error_answer(built.error());
+    co_return *std::move(built);
+  }
+  for (const ReleasePtr& release : below.of_instance)
+    context.gray_reads.note(context.log, context.clock, *release);
+  for (const view::PackedPtr& release : below.releases) {
+    context.reads->add(parts_of(release->key()).environment);
+    if (release->secret()) service::record_reveal(context, call, std::string(release->key()));
+  }
+  // The memory for one chunk and the config at its end: in Base64, and twice while it is indented.
+  const std::uint64_t needed = http::Chunk::kEnough + below.largest / 3 * (show.pretty ? 12 : 4);
+  if (const auto reserved = request.reserve_answer(needed); !reserved) co_return error_answer(reserved.error());
+  const auto pairs = std::make_shared<PairsJson>(std::move(below.releases), show.pretty);
+  const bool is_large = of_keys + below.bytes >= service::kLargeResponse;
+  auto whole = co_await http::stream_chunks(
+      std::move(response), [&context, pairs, is_large] { return next_pairs(context, pairs, is_large); });
+  if (!whole) co_return error_answer(whole.error());
+  co_return *std::move(whole);
+}
+
+Task<http::Response> answer(service::Context& context, service::Call call, http::Request& request, Revision index) {
+  Show show = show_of(request);
+  if (show.many()) return many_answer(context, std::move(call), request, std::move(show), index);
+  return ready(one_answer(context, call, request, show, index));
+}
+
+// --- blocking queries ---
+
+// A single key is watched alone. For a prefix every change in its environment ends the wait: clients such as Spring
+// query one folder after the other, and would otherwise see a change only after the wait for an unchanged folder.
+// A query that was already answered in this way waits only for changes below the prefix.
+std::vector<view::Interest> interests_of(const AnsweredQueries& answered, const http::Request& request,
+                                         std::uint64_t index) {
+  const std::string_view key = key_of(request);
+  const bool many = show_of(request).many();
+  const std::size_t slash = key.find('/');
+  const bool whole_environment =
+      many && slash != std::string_view::npos && !answered.contains(AnsweredQueries::id_of(request));
+  const std::string_view text = whole_environment ? key.substr(0, slash + 1) : key;
+  std::vector<view::Interest> interests;
+  interests.push_back({.text = std::string(text), .prefix = many, .after = index});
+  return interests;
+}
+
+Task<http::Response> answer_now(service::Context& context, http::Request& request, service::SessionPtr session,
+                                const InstanceIdentity& who, Revision index) {
+  const auto& caller = session->caller(context.directory, context.clock.wall());
+  if (!caller) return ready(error_answer(caller.error()));
+  service::Call call = call_without_caller(context, request);
+  call.caller = *caller;
+  call.session = std::move(session);
+  call.instance = who;
+  return answer(context, std::move(call), request, index);
+}
+
+// The frame of this coroutine is the memory cost of a waiting client: keep objects that can be freed earlier out of it.
+Task<http::Response> wait_and_answer(service::Context& context, AnsweredQueries& answered, AnsweredQueries::Id query,
+                                     http::Request& request, service::SessionPtr session, InstanceIdentity who,
+                                     std::vector<view::Interest> interests, Mono until) {
+  const Revision seen = interests.front().after;
+  service::Watch watch(context, session, std::move(who), std::move(interests));
+  while (watch.must_wait(until))
+    co_await watch.sleep();
+  if (watch.refused()) co_return error_answer(*watch.refused());
+  if (seen <= context.view.revision()) {
+    // The client may have read something newer from another node in the meantime.
+    if (!context.group->alone() && consistency_of(request) != Consistency::stale) {
+      const Mono deadline = context.clock.now() + service::kLongestBarrier;
+      static_cast<void>(co_await service::await_consistency(context, session, deadline, {.strong = true}));
+    }
+    const bool changed = !watch.changes(1).releases.empty();
+    http::Response response = co_await answer_now(context, request, std::move(session), watch.instance(),
+                                                  changed ? context.view.revision() : seen);
+    // Not for a missing folder: Spring keeps its index after a 404, and must get on to its other folders.
+    if (changed && response.status == 200 && show_of(request).many()) answered.add(query);
+    co_return response;
+  }
+  // After a read from another node, the client must not get older content from this one. An index that is newer than
+  // all nodes comes from another server; the index of the response corrects it.
+  const Mono deadline = context.clock.now() + context.timeout;
+  if (const auto fresh = co_await service::await_consistency(context, session, deadline, {.strong = true}); !fresh)
+    co_return error_answer(fresh.error());
+  co_return co_await answer_now(context, request, std::move(session), watch.instance(), context.view.revision());
+}
+
+Task<http::Response> answer_or_wait(service::Context& context, AnsweredQueries& answered, http::Request& request,
+                                    service::Call call, Blocking blocking) {
+  if (blocking.index == 0) return answer(context, std::move(call), request, context.view.revision());
+  if (!show_of(request).many()) {
+    if (const auto allowed = may_read(context, call, key_of(request)); !allowed)
+      return ready(error_answer(allowed.error()));
+  } else if (!call.caller->may_somewhere(Permission::read)) {
+    return answer(context, std::move(call), request, context.view.revision());
+  }
+  const AnsweredQueries::Id query = AnsweredQueries::id_of(request);
+  std::vector<view::Interest> interests = interests_of(answered, request, blocking.index);
+  request.begin_to_wait({"User-Agent", "X-Config-Instance"});  // record_client() needs them at the end
+  return wait_and_answer(context, answered, query, request, std::move(call.session), std::move(call.instance),
+                         std::move(interests), context.clock.now() + blocking.wait);
+}
+
+Task<http::Response> catch_up_and_answer(service::Context& context, AnsweredQueries& answered, http::Request& request,
+                                         service::Call call, Consistency wanted, Blocking blocking) {
+  {
+    const std::string authorization = authorization_of(request);
+    service::Call asking = call;
+    if (wanted == Consistency::usual)
+      asking.deadline = std::min<Mono>(asking.deadline, context.clock.now() + service::kLongestBarrier);
+    auto now = co_await await_read_consistency(context, std::move(asking), request, authorization, {.strong = true});
+    if (!now && (wanted == Consistency::consistent || now.error().code != Code::unavailable))
+      co_return error_answer(now.error());
+    if (now) call = *std::move(now);
+  }
+  co_return co_await answer_or_wait(context, answered, request, std::move(call), blocking);
+}
+
+bool is_slow_read(const service::Context& context, const AnsweredQueries& answered, const service::Call& call,
+                  const http::Request& request, Blocking blocking) {
+  const Show show = show_of(request);
+  if (!show.many()) return !show.raw && service::is_slow_to_encode(context.view, *call.caller, key_of(request));
+  return service::is_slow_to_list(context.view, *call.caller, key_of(request)) ||
+         (blocking.index != 0 && !context.view.finds_changes_quickly(interests_of(answered, request, blocking.index)));
+}
+
+}  // namespace
+
+Task<http::Response> read(service::Context& context, AnsweredQueries& answered, http::Request& request) {
+  if (const auto served = check_namespace(request); !served) return ready(error_answer(served.error()));
+  const std::string authorization = authorization_of(request);
+  const std::string_view path = request.path();
+  if (context.group->alone() && path.size() == request.target.size() && path.starts_with(kStart) &&
+      !path.contains('%')) {
+    if (ReleasePtr release = try_fast_read(context, request, path.substr(kStart.size()), authorization, "consul",
+                                           service::kLargestQuickToEncode))
+      return ready(value_answer(context, {}, std::move(release)));
+  }
+  if (!request.captures.empty()) request.captures.front() = without_empty_parts(key_of(request));
+  auto call = call_of(context, request, authorization);
+  if (!call) return ready(caller_error_answer(call.error()));
+  const auto blocking = blocking_of(request);
+  if (!blocking) return ready(error_answer(blocking.error()));
+  const auto wanted = consistency_of(request);
+  if (!wanted) return ready(error_answer(wanted.error()));
+  if (is_slow_read(context, answered, *call, request, *blocking) && request.defer()) return ready({});
+  // A waiting client sends the index that it has seen, and no client can have a newer one than a single node.
+  const bool is_newest = blocking->index != 0 || context.group->alone();
+  if (*wanted == Consistency::consistent || (*wanted == Consistency::usual && !is_newest))
+    return catch_up_and_answer(context, answered, request, *std::move(call), *wanted, *blocking);
+  return answer_or_wait(context, answered, request, *std::move(call), *blocking);
+}
+
+}  // namespace cc::api::consul

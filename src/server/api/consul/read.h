@@ -1,0 +1,14 @@
+// GET /v1/kv/…
+#pragma once
+
+#include "base/async/task.h"
+#include "net/http/message/request_response.h"
+#include "server/api/consul/answered_queries.h"
+#include "server/service/context.h"
+
+namespace cc::api::consul {
+
+// `answered` must outlive the task.
+Task<http::Response> read(service::Context& context, AnsweredQueries& answered, http::Request& request);
+
+}  // namespace cc::api::consul

@@ -1,0 +1,156 @@
+#include "server/api/consul/request.h"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "model/quote.h"
+#include "server/service/watch.h"
+
+namespace cc::api::consul {
+namespace {
+
+constexpr std::string_view kBearer = "Bearer ";
+constexpr std::array<std::pair<std::string_view, double>, 7> kUnits{
+    {{"ns", 1e-6}, {"us", 1e-3}, {"µs", 1e-3}, {"ms", 1}, {"s", 1e3}, {"m", 6e4}, {"h", 3.6e6}}};
+constexpr double kLongest = 1e12;  // milliseconds; longer durations are equivalent
+
+bool is_given(const http::Request& request, std::string_view name) {
+  return request.query(name).has_value();
+}
+
+// The length of the digits and decimal points at the start of `text`.
+std::size_t number_length(std::string_view text) {
+  return std::min(text.find_first_not_of("0123456789."), text.size());
+}
+
+}  // namespace
+
+bool is_kv_path(std::string_view path) {
+  return path == "/v1/txn" || path == "/v1/kv" || path.starts_with("/v1/kv/");
+}
+
+std::string authorization_of(const http::Request& request) {
+  std::string bearer(kBearer);
+  if (request.target.contains('?')) {
+    if (const auto token = request.query("token"); token && !token->empty()) return bearer += *token;
+  }
+  if (const std::string_view token = trim(request.header("X-Consul-Token")); !token.empty()) return bearer += token;
+  const std::string_view header = request.header("Authorization");
+  if (equal_ignoring_case(header.substr(0, kBearer.size()), kBearer)) return std::string(header);
+  return {};  // Consul ignores other authentication schemes, which may be for a proxy
+}
+
+std::optional<std::chrono::milliseconds> parse_go_duration(std::string_view text) {
+  if (text == "0") return std::chrono::milliseconds(0);
+  if (text.empty()) return std::nullopt;
+  double milliseconds = 0;
+  while (!text.empty()) {
+    const std::string_view digits = text.substr(0, number_length(text));
+    double number = 0;
+    const auto [end, error] =
+        std::from_chars(digits.data(), digits.data() + digits.size(), number, std::chars_format::fixed);
+    if (digits.empty() || error != std::errc() || end != digits.data() + digits.size()) return std::nullopt;
+    text.remove_prefix(digits.size());
+    const std::string_view unit = text.substr(0, text.find_first_of("0123456789."));
+    const auto* const known = std::ranges::find(kUnits, unit, &std::pair<std::string_view, double>::first);
+    if (known == kUnits.end()) return std::nullopt;
+    milliseconds = std::min(milliseconds + number * known->second, kLongest);
+    text.remove_prefix(unit.size());
+  }
+  return std::chrono::milliseconds(static_cast<std::int64_t>(milliseconds));
+}
+
+std::string_view key_of(const http::Request& request) {
+  return request.captures.empty() ? std::string_view() : std::string_view(request.captures.front());
+}
+
+std::string without_empty_parts(std::string_view key) {
+  std::string cleaned;
+  for (const char c : key) {
+    if (c != '/' || (!cleaned.empty() && cleaned.back() != '/')) cleaned += c;
+  }
+  return cleaned;
+}
+
+Show show_of(const http::Request& request) {
+  if (!request.target.contains('?')) return {};
+  return {.recurse = is_given(request, "recurse"),
+          .keys = is_given(request, "keys"),
+          .raw = is_given(request, "raw"),
+          .pretty = is_given(request, "pretty"),
+          // Consul also accepts the spelling of its first versions.
+          .separator = request.query("separator").value_or(request.query("seperator").value_or(""))};
+}
+
+Result<Blocking> blocking_of(const http::Request& request) {
+  Blocking blocking{.wait = service::kLongestWait};
+  if (const auto wait = request.query("wait"); wait && !wait->empty()) {
+    const auto duration = parse_go_duration(*wait);
+    if (!duration) return fail(Code::invalid_argument, "Invalid wait time");
+    if (duration->count() != 0) blocking.wait = std::min(blocking.wait, *duration);
+  }
+  if (const auto index = request.query("index"); index && !index->empty()) {
+    const auto number = parse_uint(*index, "index");
+    if (!number) return fail(Code::invalid_argument, "Invalid index");
+    blocking.index = *number;
+  }
+  return blocking;
+}
+
+Result<Consistency> consistency_of(const http::Request& request) {
+  const std::string limit = request.query("max_stale").value_or("");
+  const auto most = limit.empty() ? std::optional(std::chrono::milliseconds(0)) : parse_go_duration(limit);
+  if (!most) return fail(Code::invalid_argument, fmt::format("Invalid max_stale value {}", quote(limit)));
+  const bool limited = most->count() != 0, stale = is_given(request, "stale");
+  if (!is_given(request, "consistent")) return stale && !limited ? Consistency::stale : Consistency::usual;
+  if (stale || limited)
+    return fail(Code::invalid_argument, "Cannot specify ?stale with ?consistent, conflicting semantics.");
+  if (is_given(request, "cached"))
+    return fail(Code::invalid_argument, "Cannot specify ?cached with ?consistent, conflicting semantics.");
+  return Consistency::consistent;
+}
+
+Result<> check_is_default(std::string_view what, std::string_view name) {
+  if (name.empty() || name == "default") return {};
+  return fail(Code::invalid_argument,
+              fmt::format("Namespaces and partitions are not supported, and {} is {}: remove it, and choose the "
+                          "environment and the application by the key",
+                          what, quote(name)));
+}
+
+Result<> check_namespace(const http::Request& request) {
+  for (const std::string_view name : {"X-Consul-Namespace", "X-Consul-Partition"})
+    TRYV(check_is_default(name, request.header(name)));
+  if (!request.target.contains('?')) return {};
+  for (const std::string_view name : {"ns", "partition"})
+    TRYV(check_is_default(name, request.query(name).value_or("")));
+  return {};
+}
+
+Result<std::optional<std::uint64_t>> number_of(const http::Request& request, std::string_view name) {
+  const auto text = request.query(name);
+  if (!text) return std::nullopt;
+  TRY(const std::uint64_t number, parse_uint(*text, name));
+  return number;
+}
+
+Result<> check_flags(const http::Request& request, std::initializer_list<std::string_view> exclusive) {
+  std::string given;
+  unsigned count = 0;
+  for (const std::string_view name : exclusive) {
+    const auto value = request.query(name);
+    if (!value) continue;
+    given += fmt::format("{}{}={}", count++ == 0 ? "" : "&", name, *value);
+  }
+  if (count > 1) return fail(Code::invalid_argument, fmt::format("Conflicting flags: {}", given));
+  if (is_given(request, "acquire") || is_given(request, "release"))
+    return fail(Code::invalid_argument, "Sessions and locks are not supported: write without acquire and release");
+  return {};
+}
+
+}  // namespace cc::api::consul

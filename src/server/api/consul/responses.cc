@@ -1,0 +1,142 @@
+#include "server/api/consul/responses.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include <boost/json.hpp>
+#include <fmt/compile.h>
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+
+namespace cc::api::consul {
+
+Pair pair_of(const Release& release) {
+  return {.key = release.key_text,
+          .value = release.content,
+          .flags = release.flags,
+          .created = release.created,
+          .modified = release.revision};
+}
+
+void append_text(std::string& json, std::string_view text) {
+  const auto is_plain = [](char c) { return static_cast<unsigned char>(c) >= 0x20 && c != '"' && c != '\\'; };
+  if (std::ranges::all_of(text, is_plain)) {
+    json.append("\"").append(text).append("\"");
+  } else {
+    json += boost::json::serialize(boost::json::string_view(text));
+  }
+}
+
+void append(std::string& json, const Pair& pair) {
+  json.reserve(json.size() + pair.key.size() + pair.value.size() * 4 / 3 + 160);
+  json += R"({"LockIndex":0,"Key":)";
+  append_text(json, pair.key);
+  fmt::format_to(std::back_inserter(json), FMT_COMPILE(R"(,"Flags":{},"Value":)"), pair.flags);
+  if (pair.value.empty()) {
+    json += "null";
+  } else {
+    json.append("\"").append(to_base64(pair.value)).append("\"");
+  }
+  fmt::format_to(std::back_inserter(json), FMT_COMPILE(R"(,"CreateIndex":{},"ModifyIndex":{}}})"), pair.created,
+                 pair.modified);
+}
+
+http::Chunk PairsJson::next() {
+  http::Chunk piece;
+  if (next_ == 0) piece.bytes = "[";
+  while (next_ < releases_.size() && piece.bytes.size() < http::Chunk::kEnough) {
+    if (next_ > 0) piece.bytes += ',';
+    const ReleasePtr release = std::exchange(releases_[next_++], nullptr)->unpack();
+    if (pretty_) {
+      std::string one = "[";
+      append(one, pair_of(*release));
+      const std::string text = indented(one += ']');
+      // without the brackets, and without the newline before the closing one
+      piece.bytes.append(text, 1, text.size() - 3);
+    } else {
+      append(piece.bytes, pair_of(*release));
+    }
+  }
+  piece.last = next_ == releases_.size();
+  if (piece.last) piece.bytes += pretty_ && !releases_.empty() ? "\n]" : "]";
+  return piece;
+}
+
+std::string keys_json(const std::vector<view::PackedPtr>& releases, std::string_view prefix,
+                      std::string_view separator) {
+  std::string json = "[";
+  std::string_view last;
+  for (const view::PackedPtr& release : releases) {
+    std::string_view key = release->key();
+    if (!separator.empty()) {
+      const std::size_t at = key.find(separator, prefix.size());
+      if (at != std::string_view::npos) key = key.substr(0, at + separator.size());
+    }
+    if (key == last) continue;
+    last = key;
+    if (json.size() > 1) json += ',';
+    append_text(json, key);
+  }
+  return json += ']';
+}
+
+std::string indented(std::string_view json) {
+  std::string out;
+  std::size_t depth = 0;
+  bool in_string = false;
+  const auto new_line = [&] { out.append("\n").append(4 * depth, ' '); };
+  for (std::size_t i = 0; i < json.size(); ++i) {
+    const char c = json[i];
+    if (in_string) {
+      out += c;
+      if (c == '\\') out += json[++i];
+      in_string = c != '"';
+    } else if ((c == '[' || c == '{') && json[i + 1] != ']' && json[i + 1] != '}') {
+      out += c;
+      ++depth;
+      new_line();
+    } else if ((c == ']' || c == '}') && json[i - 1] != '[' && json[i - 1] != '{') {
+      --depth;
+      new_line();
+      out += c;
+    } else {
+      out += c;
+      in_string = c == '"';
+      if (c == ',') new_line();
+      if (c == ':') out += ' ';
+    }
+  }
+  return out;
+}
+
+http::Response read_answer(const service::Context& context, unsigned status, Revision index,
+                           std::string_view content_type) {
+  http::Response response(status);
+  response.header("Content-Type", content_type)
+      .header("X-Consul-Index", fmt::format_int(index).str())
+      .header("X-Consul-KnownLeader", context.group->stale() ? "false" : "true")
+      .header("X-Consul-LastContact", "0");
+  return response;
+}
+
+http::Response done_answer(bool done) {
+  return http::Response::json(200, done ? "true" : "false");
+}
+
+http::Response error_answer(const Error& error) {
+  const http::Response ours = http::Response::error(error, "");  // has the status and Retry-After
+  const bool denied = error.code == Code::permission_denied || error.code == Code::unauthenticated;
+  http::Response response =
+      http::Response::text(denied ? 403 : ours.status, (denied ? "Permission denied: " : "") + error.message);
+  if (const std::string_view after = ours.header("Retry-After"); !after.empty()) response.header("Retry-After", after);
+  return response;
+}
+
+http::Response caller_error_answer(const Error& error) {
+  if (error.code == Code::unauthenticated) return http::Response::text(403, "ACL not found");
+  return error_answer(error);
+}
+
+}  // namespace cc::api::consul

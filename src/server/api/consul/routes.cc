@@ -1,0 +1,128 @@
+#include "server/api/consul/routes.h"
+
+#include <initializer_list>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "server/api/authentication.h"
+#include "server/api/consul/answered_queries.h"
+#include "server/api/consul/datacenter.h"
+#include "server/api/consul/read.h"
+#include "server/api/consul/request.h"
+#include "server/api/consul/responses.h"
+#include "server/api/consul/write.h"
+
+namespace cc::api::consul {
+namespace {
+
+namespace json = boost::json;
+
+using WriteHandler = Task<Result<http::Response>> (*)(service::Context& context, Options options, service::Call call,
+                                                      http::Request& request);
+
+Task<http::Response> answer_of(Task<Result<http::Response>> act) {
+  auto response = co_await std::move(act);
+  if (response) co_return *std::move(response);
+  // For Consul's clients 404 means a missing key; here the environment of a write is missing.
+  if (response.error().code == Code::not_found) response.error().code = Code::invalid_argument;
+  // Tools cannot add a parameter.
+  if (response.error().message.contains("send empty=true"))
+    response.error().message += ", or start the nodes with protocols.consul_allow_empty: true";
+  co_return error_answer(response.error());
+}
+
+http::Handler by_caller(service::Context& context, Options options, WriteHandler act) {
+  return in_datacenter(context, [&context, options, act](http::Request& request) {
+    auto call = call_of(context, request, authorization_of(request));
+    if (!call) return ready(caller_error_answer(call.error()));
+    if (const auto served = check_namespace(request); !served) return ready(error_answer(served.error()));
+    return answer_of(act(context, options, *std::move(call), request));
+  });
+}
+
+// Constant responses to requests that some libraries and health checks send before they use the store.
+http::Handler fact(service::Context& context, json::value (*value)(const service::Context& context)) {
+  return [&context, value](http::Request& request) {
+    const auto call = call_of(context, request, authorization_of(request));
+    if (!call) return ready(caller_error_answer(call.error()));
+    http::Response response = read_answer(context, 200, context.view.revision());
+    response.body(json::serialize(value(context)));
+    return ready(std::move(response));
+  };
+}
+
+constexpr std::string_view kServer = "127.0.0.1:8300";
+
+json::value leader(const service::Context& context) {
+  return json::string(context.group->stale() ? std::string_view() : kServer);
+}
+json::value peers(const service::Context&) {
+  return json::array{kServer};
+}
+json::value agent(const service::Context& context) {
+  return {{"Config",
+           {{"Datacenter", context.mappings->datacenters().front()},
+            {"NodeName", "config-center"},
+            {"Server", true},
+            {"Version", context.node_version}}},
+          {"Member", {{"Name", "config-center"}, {"Addr", "127.0.0.1"}, {"Status", 1}}}};
+}
+json::value datacenters(const service::Context& context) {
+  return json::value_from(context.mappings->datacenters());
+}
+json::value services(const service::Context&) {
+  return json::object{};
+}
+
+Task<http::Response> refuse_method(http::Request& request) {
+  http::Response response =
+      http::Response::text(405, fmt::format("method {} not allowed", http::to_string(request.method)));
+  response.header("Allow", "OPTIONS,GET,PUT,DELETE");
+  return ready(std::move(response));
+}
+
+// Not 404, which clients take for a service or an object that does not exist.
+void add_refusal(http::Router& router, std::initializer_list<const char*> patterns, const char* message) {
+  for (const char* pattern : patterns) {
+    for (const http::Method method : {http::Method::get, http::Method::put, http::Method::post, http::Method::delete_})
+      router.add(method, pattern, [message](http::Request&) { return ready(http::Response::text(501, message)); });
+  }
+}
+
+}  // namespace
+
+void add_routes(http::Router& router, service::Context& context, Options options) {
+  using http::Method;
+  const auto answered = std::make_shared<AnsweredQueries>();
+  for (const char* keys : {"/v1/kv", "/v1/kv/", "/v1/kv/{key...}"}) {
+    router.add(Method::get, keys,
+               in_datacenter(
+                   context, [&context, answered](http::Request& request) { return read(context, *answered, request); }),
+               http::Cost::bounded);
+    router.add(Method::put, keys, by_caller(context, options, put), http::Cost::bounded);
+    router.add(Method::delete_, keys, by_caller(context, options, remove));
+    for (const Method method : {Method::head, Method::post})
+      router.add(method, keys, refuse_method);
+  }
+  router.add(Method::put, "/v1/txn", by_caller(context, options, transact));
+  add_refusal(router, {"/v1/session/{what...}"},
+              "Sessions and locks are not supported: this is a configuration center with Consul's KV API");
+  add_refusal(router,
+              {"/v1/agent/{what...}", "/v1/catalog/{what...}", "/v1/health/{what...}", "/v1/connect/{what...}",
+               "/v1/query", "/v1/query/{what...}"},
+              "Service discovery is not supported: this is a configuration center with Consul's KV API. Keep the "
+              "address of Consul for services and health checks");
+  add_refusal(router, {"/v1/acl/{what...}", "/v1/event/{what...}", "/v1/operator/{what...}"},
+              "This part of Consul's API is not supported: this is a configuration center with Consul's KV API");
+  router.add(Method::get, "/v1/status/leader", in_datacenter(context, fact(context, leader)));
+  router.add(Method::get, "/v1/status/peers", in_datacenter(context, fact(context, peers)));
+  router.add(Method::get, "/v1/agent/self", fact(context, agent));
+  router.add(Method::get, "/v1/catalog/datacenters", fact(context, datacenters));
+  router.add(Method::get, "/v1/catalog/services", in_datacenter(context, fact(context, services)));
+}
+
+}  // namespace cc::api::consul

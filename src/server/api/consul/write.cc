@@ -1,0 +1,215 @@
+#include "server/api/consul/write.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "model/quote.h"
+#include "server/api/consul/request.h"
+#include "server/api/consul/responses.h"
+#include "server/api/consul/transaction.h"
+#include "server/api/gray_releases_header.h"
+#include "server/service/authorization.h"
+#include "server/service/cluster/read_consistency.h"
+#include "server/service/configs/transaction.h"
+#include "server/service/response_work.h"
+#include "server/service/secrets/secret_visibility.h"
+
+namespace cc::api::consul {
+namespace {
+
+constexpr int kMostAttempts = 10;
+
+// Responds whether the change was made; false when the config differed from the expected one.
+Task<Result<http::Response>> write_one(service::Context& context, const service::Call& call, service::Write write) {
+  const bool is_conditional = write.expected.has_value();
+  service::Transaction transaction;
+  transaction.writes.push_back(std::move(write));
+  const auto change = co_await service::write_configs(context, call, std::move(transaction));
+  if (change) {
+    http::Response response = done_answer(true);
+    name_gray_releases(response, *change);
+    co_return response;
+  }
+  Error error = change.error();
+  if (error.code == Code::conflict) {
+    if (is_conditional) co_return done_answer(false);
+    error.code = Code::unavailable;  // a schema, or whether the config is secret, was changed at the same time
+  }
+  co_return fail(std::move(error));
+}
+
+bool may_be_empty(Options options, const http::Request& request) {
+  return options.allow_empty || request.query("empty") == "true";
+}
+
+// A folder, or a prefix of one: nothing is stored for it, so any caller with write permission below it may create it.
+Result<> may_write_below(service::Context& context, const service::Call& call, Permission permission,
+                         std::string_view action, std::string_view text) {
+  const KeyParts place = parts_of(text);
+  return service::authorise_somewhere(context, call, permission, action, place.environment, place.application);
+}
+
+struct Done {
+  Plan plan;
+  std::optional<service::Change> change;  // nullopt when there was nothing to write
+};
+
+// One record for a refused transaction, however many of its operations are not permitted.
+void audit_plan(service::Context& context, const service::Call& call, const Plan& planned) {
+  if (planned.refusal) {
+    const auto& [permission, target] = *planned.refusal;
+    const std::string_view action = permission == Permission::read     ? "config.read"
+                                    : permission == Permission::reveal ? "config.reveal"
+                                    : permission == Permission::remove ? "config.delete"
+                                                                       : "config.publish";
+    const KeyParts place = parts_of(target);
+    static_cast<void>(
+        service::authorise(context, call, permission, action, target, place.environment, place.application));
+  }
+  if (!planned.failures.empty()) return;
+  for (const std::string& key : planned.revealed)
+    service::record_reveal(context, call, key);
+}
+
+// An automatic promotion waits until an instance has read the gray release.
+void note_gray_results(service::Context& context, const service::Call& call, const Plan& planned) {
+  for (const Shown& shown : planned.results) {
+    if (!shown.gray || !shown.value) continue;
+    if (const ReleasePtr release = context.view.find(shown.key, call.instance))
+      context.gray_reads.note(context.log, context.clock, *release);
+  }
+}
+
+// Plans with the latest data of all nodes, and commits if none of it has changed in the meantime; otherwise plans
+// again.
+Task<Result<Done>> carry_out(service::Context& context, Options options, service::Call call, http::Request& request,
+                             const std::vector<Operation>& operations) {
+  // Each role that may change configs may also read them.
+  CO_TRYV(service::authorise_somewhere(context, call, Permission::read, "config.read"));
+  for (int attempt = 1;; ++attempt) {
+    CO_TRYV(co_await service::await_consistency(context, call.session, call.deadline, {.strong = true}));
+    Done done{.plan = plan(operations, context.view, *call.caller, context.limits.transfer, call.instance),
+              .change = std::nullopt};
+    audit_plan(context, call, done.plan);
+    if (!done.plan.failures.empty()) co_return done;
+    CO_TRYV(request.reserve_answer(done.plan.bytes / 3 * 4));  // in Base64; reserved before the commit
+    note_gray_results(context, call, done.plan);
+    if (done.plan.writes.empty()) co_return done;
+    for (service::Write& write : done.plan.writes)
+      write.may_be_empty = may_be_empty(options, request);
+    auto change = co_await service::write_configs(
+        context, call, {.writes = std::move(done.plan.writes), .comment = "", .reads = done.plan.reads});
+    if (change) {
+      done.change = *std::move(change);
+      co_return done;
+    }
+    if (change.error().code != Code::conflict) co_return fail(std::move(change).error());
+    if (attempt == kMostAttempts) {
+      co_return fail(Code::unavailable,
+                     fmt::format("other clients changed the same keys {} times, and nothing was written: try again",
+                                 kMostAttempts));
+    }
+    call.request_id = random_id();  // a rejected request ID stays rejected
+  }
+}
+
+// Adds the revisions of the commit to the written entries.
+void complete(const service::Context& context, const service::Change& change, std::vector<Shown>& results) {
+  for (Shown& shown : results) {
+    if (!shown.written) continue;
+    const auto published = std::ranges::find(change.published, shown.key, &service::Published::key);
+    if (published == change.published.end()) continue;  // deleted by a later operation
+    shown.modified = published->revision;
+    const view::PackedRelease* const release = context.view.look_up(shown.key);
+    const bool is_there = release != nullptr && !release->deleted();
+    shown.created = is_there ? std::min(release->created(), shown.modified) : shown.modified;
+  }
+}
+
+}  // namespace
+
+Task<Result<http::Response>> put(service::Context& context, Options options, service::Call call,
+                                 http::Request& request) {
+  const std::string_view key = key_of(request);
+  if (key.empty()) co_return fail(Code::invalid_argument, "Missing key name");
+  CO_TRYV(check_flags(request, {"cas", "acquire", "release"}));
+  CO_TRY(const auto flags, number_of(request, "flags"));
+  CO_TRY(const auto index, number_of(request, "cas"));
+  if (key.ends_with('/') && request.body.empty()) {
+    CO_TRYV(may_write_below(context, call, Permission::publish, "config.publish", key));
+    co_return done_answer(true);
+  }
+  // `curl -d` also sends the content type of a form, and is the usual way to write to Consul; the body of `curl -F` has
+  // an envelope.
+  if (request.header("Content-Type").starts_with("multipart/")) {
+    co_return fail(Code::invalid_argument,
+                   "The body is a form with parts, not a value: send it with curl -T FILE or "
+                   "--data-binary @FILE");
+  }
+  service::Write write;
+  CO_TRY(write.key, ConfigKey::parse(key));
+  write.content = std::move(request.body);
+  write.flags = flags.value_or(0);
+  write.may_be_empty = may_be_empty(options, request);
+  if (index) write.expected = service::Expected(*index);
+  co_return co_await write_one(context, call, std::move(write));
+}
+
+Task<Result<http::Response>> remove(service::Context& context, Options options, service::Call call,
+                                    http::Request& request) {
+  const std::string_view key = key_of(request);
+  CO_TRYV(check_flags(request, {"recurse", "cas"}));
+  // Otherwise the response would be `true`, and a read of the same key would still find it.
+  if (const std::string cleaned = without_empty_parts(key); cleaned != key)
+    co_return fail(Code::invalid_argument, fmt::format("The key has an empty segment: use {}", quote(cleaned)));
+  CO_TRY(const auto index, number_of(request, "cas"));
+  if (show_of(request).recurse) {
+    CO_TRYV(may_write_below(context, call, Permission::remove, "config.delete", key));
+    const std::vector<Operation> operations{{.verb = "delete-tree", .key = std::string(key)}};
+    CO_TRY(const Done done, co_await carry_out(context, options, call, request, operations));
+    if (!done.plan.failures.empty()) co_return fail(Code::permission_denied, done.plan.failures.front().what);
+    co_return done_answer(true);
+  }
+  if (key.empty()) co_return fail(Code::invalid_argument, "Missing key name");
+  auto parsed = ConfigKey::parse(key);
+  if (!parsed) {  // no config can have this key
+    CO_TRYV(may_write_below(context, call, Permission::remove, "config.delete", key));
+    co_return done_answer(true);
+  }
+  service::Write write{.key = *std::move(parsed), .remove = true};
+  if (index) write.expected = service::Expected(*index);
+  co_return co_await write_one(context, call, std::move(write));
+}
+
+Task<Result<http::Response>> transact(service::Context& context, Options options, service::Call call,
+                                      http::Request& request) {
+  auto operations = parse_operations(request.body);
+  if (!operations) {
+    if (operations.error().code == Code::invalid_argument)
+      operations.error().message.insert(0, "Failed to parse body: ");
+    co_return fail(std::move(operations).error());
+  }
+  CO_TRY(Done done, co_await carry_out(context, options, call, request, *operations));
+  if (!done.plan.failures.empty()) co_return http::Response::json(409, failures_json(done.plan.failures));
+  if (done.change) complete(context, *done.change, done.plan.results);
+  http::Response response =
+      done.change ? http::Response::json(200, "") : read_answer(context, 200, context.view.revision());
+  if (done.change) name_gray_releases(response, *done.change);
+  const auto build = [&] { response.body(results_json(std::exchange(done.plan.results, {}))); };
+  const std::uint64_t bytes = done.plan.bytes + done.plan.results.size() * service::kResponseBytesPerItem;
+  if (done.change && bytes >= service::kLargeResponse) {
+    co_await run_on(context.workers.for_responses().get_executor(), build);  // a commit must not end in a timeout
+  } else {
+    CO_TRYV(co_await service::run_response_work(context, call, bytes, build));
+  }
+  co_return response;
+}
+
+}  // namespace cc::api::consul

@@ -1,0 +1,50 @@
+#include "server/api/json_body.h"
+
+#include <fmt/format.h>
+
+namespace cc::api {
+namespace {
+
+// An upper limit for the number of values in a JSON text, without parsing it: one, plus the number of opening brackets
+// and commas.
+std::size_t most_values_in(std::string_view json) {
+  std::size_t values = 1;
+  bool in_string = false;
+  for (std::size_t i = 0; i < json.size(); ++i) {
+    const char c = json[i];
+    if (in_string) {
+      if (c == '\\') ++i;
+      if (c == '"') in_string = false;
+    } else if (c == '"') {
+      in_string = true;
+    } else if (c == ',' || c == '[' || c == '{') {
+      ++values;
+    }
+  }
+  return values;
+}
+
+Result<> check_cost(std::string_view json, JsonLimits limits) {
+  if (json.size() > limits.bytes) {
+    return fail(Code::exhausted,
+                fmt::format("the body has {} bytes; this resource accepts at most {}", json.size(), limits.bytes),
+                fmt::format(R"({{"limit_bytes":{}}})", limits.bytes));
+  }
+  if (most_values_in(json) > limits.values) {
+    return fail(Code::invalid_argument,
+                fmt::format("the body has more than {} values, the limit of this resource", limits.values));
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<boost::json::value> parse_json(std::string_view body, JsonLimits limits) {
+  TRYV(check_cost(body, limits));
+  boost::system::error_code broken;
+  boost::json::value value = boost::json::parse(body, broken);
+  if (broken) return fail(Code::invalid_argument, fmt::format("the body is not JSON: {}", broken.message()));
+  return value;
+}
+
+}  // namespace cc::api

@@ -1,0 +1,110 @@
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "server/api/authentication.h"
+#include "server/api/gray_releases_header.h"
+#include "server/api/nacos/configs.h"
+#include "server/api/nacos/handler.h"
+#include "server/api/nacos/routes.h"
+#include "server/service/configs/readable_configs.h"
+
+namespace cc::api::nacos {
+namespace {
+
+// With beta=true, a request of version 1 is about the beta release.
+Result<bool> is_for_beta(const Exchange& exchange) {
+  const std::string beta = exchange.parameters.get("beta");
+  if (beta.empty() || beta == "false") return false;
+  if (beta == "true" && exchange.version == Version::v1 && exchange.request.method != http::Method::post) return true;
+  return fail(Code::invalid_argument,
+              "The parameter beta is not supported in this request. Publish a beta release with betaIps; read and stop "
+              "it at /nacos/v3/admin/cs/config/beta");
+}
+
+Task<Result<http::Response>> get_config(Exchange& exchange) {
+  auto& [context, names, request, parameters, version, authorization, call] = exchange;
+  CO_TRY(const bool beta, is_for_beta(exchange));
+  if (!parameters.get("search").empty()) {
+    co_return fail(Code::invalid_argument,
+                   "The parameter search is not supported here. Use GET /nacos/v3/admin/cs/config/list");
+  }
+  if (beta && request.defer()) co_return http::Response();
+  if (beta) co_return co_await get_beta(exchange);
+  CO_TRY(ConfigKey key, exchange.key());
+  if (version != Version::v1 && service::is_slow_to_encode(context.view, *call.caller, key.to_string()) &&
+      request.defer())
+    co_return http::Response();
+  if (!context.group->alone()) {
+    CO_TRYV(co_await catch_up(exchange));
+    CO_TRY(key, exchange.key());  // the node may have got a new mapping
+  }
+  call.instance = instance_of(request);  // applications log in as users
+  CO_TRY(ReleasePtr release, read(context, call, key));
+  if (release) record_client(context, request, *call.session, *release, "nacos", &call.instance);
+  http::Response response = config_answer(version, std::move(release));
+  mark_stale(context, response);
+  co_return response;
+}
+
+Task<http::Response> refuse_discovery(http::Request&) {
+  return ready(http::Response::text(501, std::string(kNotServed)));
+}
+
+}  // namespace
+
+Task<Result<http::Response>> post_config(Exchange& exchange) {
+  const Parameters& parameters = exchange.parameters;
+  CO_TRYV(is_for_beta(exchange));
+  CO_TRY(const ConfigKey key, exchange.key());
+  const std::string expected = parameters.header_or_parameter("casMd5");
+  const auto published = co_await publish(exchange.context, exchange.call, key,
+                                          {.data_id = parameters.get("dataId"),
+                                           .content = parameters.get("content"),
+                                           .type = parameters.get("type"),
+                                           .expected = expected,
+                                           .description = parameters.get("desc"),
+                                           .beta_addresses = parameters.header_or_parameter("betaIps")});
+  if (published) {
+    http::Response response = done_answer(exchange.version);
+    name_gray_releases(response, *published);
+    co_return response;
+  }
+  if (exchange.version == Version::v1 && published.error().code == Code::conflict && !expected.empty())
+    co_return http::Response::text(500, "false");
+  co_return fail(published.error());
+}
+
+Task<Result<http::Response>> delete_config(Exchange& exchange) {
+  CO_TRY(const bool beta, is_for_beta(exchange));
+  if (beta) co_return co_await delete_beta(exchange);
+  CO_TRY(const ConfigKey key, exchange.key());
+  CO_TRYV(co_await remove(exchange.context, exchange.call, key));
+  co_return done_answer(exchange.version);
+}
+
+void add_config_routes(http::Router& router, const RouteContextPtr& shared) {
+  using http::Method;
+  for (const auto& [path, version] :
+       {std::pair("/nacos/v1/cs/configs", Version::v1), std::pair("/nacos/v2/cs/config", Version::v2)}) {
+    router.add(Method::get, path, handler_of(shared, get_config, version), http::Cost::bounded);
+    router.add(Method::post, path, handler_of(shared, post_config, version), http::Cost::bounded);
+    router.add(Method::delete_, path, handler_of(shared, delete_config, version));
+  }
+  router.add(Method::get, "/nacos/v3/client/cs/config", handler_of(shared, get_config, Version::v3),
+             http::Cost::bounded);
+}
+
+void add_routes(http::Router& router, service::Context& context, const NameMappingPtr& names) {
+  const auto shared = std::make_shared<RouteContext>(context, names);
+  add_config_routes(router, shared);
+  add_listener_route(router, shared);
+  add_login_routes(router, context);
+  for (const char* discovery : {"/nacos/v1/ns/{what...}", "/nacos/v2/ns/{what...}", "/nacos/v3/client/ns/{what...}"}) {
+    for (const auto method : {http::Method::get, http::Method::post, http::Method::put, http::Method::delete_})
+      router.add(method, discovery, refuse_discovery);
+  }
+  add_admin_routes(router, shared);
+}
+
+}  // namespace cc::api::nacos

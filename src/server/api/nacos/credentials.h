@@ -1,0 +1,64 @@
+// The credential of a request, for HTTP and gRPC: a token, or a user name and a password in each request.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include <boost/asio/steady_timer.hpp>
+
+#include "base/async/task.h"
+#include "base/clock.h"
+#include "base/result.h"
+#include "server/service/context.h"
+
+namespace cc::api::nacos {
+
+// The values that a client has sent under the names of Nacos; "" for those that are absent.
+struct SentCredentials {
+  std::string_view authorization = "", access_token = "", user = "", password = "";
+  // Takes a header of gRPC, if it is one of them.
+  void take(std::string_view name, std::string_view value);
+  bool operator==(const SentCredentials&) const = default;
+};
+
+struct Credential {
+  std::string authorization;  // for api::call_of(); "" for an anonymous client, and if there is a password
+  std::string user{}, password{};
+  bool needs_login() const { return !password.empty(); }
+};
+// In the order of Nacos: "Authorization: Bearer", accessToken, password. A password that is an access key needs no
+// login.
+Credential choose_credential(const SentCredentials& sent);
+
+bool is_access_key(std::string_view password);
+
+// Logs in for clients that send their password with each request, and reuses the token for some minutes: a password
+// hash is too slow for each request. The token ends like any other, for example with a change of the password. Belongs
+// to one I/O thread.
+class LoginCache {
+ public:
+  // `context` must outlive it.
+  explicit LoginCache(service::Context& context);
+
+  // "Bearer …", or the errors of service::log_in(). Concurrent requests with the same password share one login. `call`
+  // has no caller. requires: credential.needs_login()
+  Task<Result<std::string>> log_in(service::Call call, Credential credential);
+
+ private:
+  struct Login {
+    std::string authorization;
+    Wall reused_until{};
+  };
+  const Login* find_valid(const std::string& digest, std::string_view address);
+  void remember(const std::string& digest, Login login);
+
+  service::Context& context_;
+  const std::string digest_key_;
+  // Both by the digest of address, user and password.
+  std::map<std::string, Login> logins_;
+  std::map<std::string, asio::steady_timer> running_;  // the timer is destroyed when the login ends
+};
+
+}  // namespace cc::api::nacos

@@ -1,0 +1,55 @@
+// Fuzzy watches of Nacos 3: a client learns which configs match a pattern, and when one is created or deleted.
+//
+// A client only learns of configs that it may read. If a push cannot be sent, or the credential has ended, the
+// connection is closed: the client then watches again with the names that it knows, and gets the difference. It also
+// does so every three minutes, and so notices changes of its permissions.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "net/grpc/server.h"
+#include "server/api/nacos/reply.h"
+#include "server/service/context.h"
+
+namespace cc::api::nacos {
+
+struct FuzzyWatchRequest {
+  std::string pattern;               // "namespace>>group>>dataId"
+  std::vector<std::string> known{};  // the configs that the client knows, as "dataId+group+namespace"
+  bool is_first = false;             // the client waits for the end of the first list
+};
+
+// The fuzzy watches of one client.
+class FuzzyWatches {
+ public:
+  static constexpr std::size_t kMostPatterns = 100, kMostMatches = 10'000;
+
+  // Both must outlive it.
+  FuzzyWatches(service::Context& context, grpc::Peer& peer) : context_(context), peer_(peer) {}
+
+  struct ExceededLimit {
+    ErrorCode code;
+    std::string message;
+  };
+  // Starts or replaces the watch of the pattern, and pushes the difference to the configs that the client knows. After
+  // an error or an exceeded limit the pattern is not watched. `is_certain` is false if this node may be behind.
+  Task<Result<std::optional<ExceededLimit>>> watch(const service::Call& call, FuzzyWatchRequest request,
+                                                   bool is_certain);
+  void cancel(const std::string& pattern) { watches_.erase(pattern); }
+
+ private:
+  class Watch;
+
+  service::Context& context_;
+  grpc::Peer& peer_;
+  std::map<std::string, std::shared_ptr<Watch>> watches_;  // by pattern; posted handlers hold a weak reference
+};
+
+}  // namespace cc::api::nacos

@@ -1,0 +1,68 @@
+#include "server/api/nacos/handler.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "server/api/authentication.h"
+#include "server/api/nacos/configs.h"
+#include "server/service/cluster/read_consistency.h"
+
+namespace cc::api::nacos {
+namespace {
+
+Task<Result<http::Response>> authenticate_and_act(RouteContext& shared, Act act, Version version,
+                                                  http::Request& request) {
+  if (request.header("Content-Type").starts_with("multipart/"))
+    co_return fail(Code::invalid_argument, "The body is a form with parts: send application/x-www-form-urlencoded");
+  service::Context& context = shared.context;
+  const Parameters parameters(request);
+  Credential credential = parameters.credential();
+  std::string authorization = std::move(credential.authorization);
+  if (credential.needs_login()) {
+    CO_TRY(authorization, co_await shared.logins.log_in(call_without_caller(context, request), std::move(credential)));
+  }
+  CO_TRY(service::Call call, call_of(context, request, authorization));
+  CO_TRYV(refuse_unsupported([&](std::string_view name) { return parameters.get(name); }));
+  Exchange exchange{.context = context,
+                    .names = *shared.names,
+                    .request = request,
+                    .parameters = parameters,
+                    .version = version,
+                    .authorization = std::move(authorization),
+                    .call = std::move(call)};
+  co_return co_await act(exchange);
+}
+
+Task<http::Response> respond(RouteContext& shared, Act act, Version version, http::Request& request) {
+  auto response = co_await authenticate_and_act(shared, act, version, request);
+  if (response) co_return *std::move(response);
+  // For a client 404 means a deleted config; here the environment is missing.
+  if (response.error().code == Code::not_found) response.error().code = Code::invalid_argument;
+  co_return error_answer(version, response.error());
+}
+
+}  // namespace
+
+http::Handler handler_of(RouteContextPtr shared, Act act, Version version) {
+  return [shared = std::move(shared), act, version](http::Request& request) {
+    return respond(*shared, act, version, request);
+  };
+}
+
+Task<Result<>> catch_up(Exchange& exchange) {
+  service::Context& context = exchange.context;
+  if (context.group->alone()) co_return Result<>{};
+  service::Call asking = exchange.call;
+  asking.deadline = std::min<Mono>(asking.deadline, context.clock.now() + service::kLongestBarrier);
+  auto now = co_await await_read_consistency(context, std::move(asking), exchange.request, exchange.authorization,
+                                             {.strong = true});
+  if (now) {
+    now->deadline = exchange.call.deadline;
+    exchange.call = *std::move(now);
+  } else if (now.error().code != Code::unavailable && now.error().code != Code::timeout) {
+    co_return fail(std::move(now).error());
+  }
+  co_return Result<>{};
+}
+
+}  // namespace cc::api::nacos

@@ -1,0 +1,58 @@
+// Parses the HTTP requests of Nacos' clients.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "net/http/message/request_response.h"
+#include "server/api/nacos/credentials.h"
+#include "server/api/nacos/name_mapping.h"
+
+namespace cc::api::nacos {
+
+// Parameters from the query and from a form, which one request may combine. Takes the body of a POST; the request
+// must outlive it.
+class Parameters {
+ public:
+  explicit Parameters(http::Request& request);
+
+  // "" when it is absent.
+  std::string get(std::string_view name) const;
+  // The first of the names that is present and not empty: later versions of the API renamed some parameters.
+  std::string get(std::string_view name, std::string_view other) const;
+  // For what Nacos expects in a header, and some clients send as a parameter.
+  std::string header_or_parameter(std::string_view name) const;
+
+  Address address() const;
+  // From the query, the form and the headers.
+  Credential credential() const;
+
+ private:
+  const http::Request& request_;
+  http::Request form_;  // the form as its query
+};
+
+// Credential::authorization from the query and the headers alone, before the body is received.
+std::string authorization_in_head(const http::Request& request);
+
+bool is_nacos_path(std::string_view path);
+
+// One config of a long poll.
+struct ListenedConfig {
+  Address address;
+  bool has_tenant = false;  // then the response includes the tenant, too
+  std::string md5;          // the client's MD5; "" when it does not have the config
+};
+// Parses Listening-Configs: fields end with byte 2, entries with byte 1.
+Result<std::vector<ListenedConfig>> parse_listened(std::string_view text);
+// The line that reports a change to the client; URL-encoded twice, as clients expect it.
+std::string encode_changed(const ListenedConfig& one);
+
+// The maximum wait of a poll; nullopt when it must not wait.
+std::optional<std::chrono::milliseconds> wait_of(const http::Request& request);
+
+}  // namespace cc::api::nacos

@@ -1,0 +1,34 @@
+// Responses in the formats of the versions of Nacos' HTTP API.
+#pragma once
+
+#include <string_view>
+
+#include <boost/json/value.hpp>
+
+#include "base/result.h"
+#include "model/types.h"
+#include "net/http/message/request_response.h"
+
+namespace cc::api::nacos {
+
+enum class Version {
+  v1,  // plain text
+  v2,  // {"code":0,"message":"success","data":…}
+  v3,  // the same, and a config also has its MD5 and type
+};
+
+// `release` may be null: the config does not exist.
+http::Response config_answer(Version version, ReleasePtr release);
+http::Response done_answer(Version version);
+// For versions 2 and 3.
+http::Response data_answer(boost::json::value data);
+http::Response missing_answer(std::string_view message);      // 404
+http::Response unsupported_answer(std::string_view message);  // 501
+// A missing permission is always 403, logged in or not: clients then log in again.
+http::Response error_answer(Version version, const Error& error);
+
+inline constexpr std::string_view kNotServed =
+    "Service discovery is not supported: this server keeps configuration only. Turn off discovery in the application, "
+    "or give it the address of another server";
+
+}  // namespace cc::api::nacos

@@ -1,0 +1,24 @@
+// The HTTP API of Nacos' clients, below /nacos: docs/nacos.md. Configs only:
+//
+//   v1/cs/configs, v2/cs/config, v3/client/cs/config   read, publish, remove       config_routes.cc
+//   v1/cs/configs/listener                             waits for changes           long_poll.cc
+//   v3/admin/cs/config                                 the same, lists, beta       admin_routes.cc
+//   v1/auth/users/login and others                     user and password → token   login.cc
+//
+// Service discovery returns 501. Clients since Nacos 2 also use gRPC: see clients.h.
+#pragma once
+
+#include <memory>
+
+#include "net/http/router.h"
+#include "server/api/nacos/name_mapping.h"
+#include "server/service/context.h"
+
+namespace cc::api::nacos {
+
+using NameMappingPtr = std::shared_ptr<const NameMapping>;
+
+// `context` must outlive the router; both belong to one I/O thread.
+void add_routes(http::Router& router, service::Context& context, const NameMappingPtr& names);
+
+}  // namespace cc::api::nacos

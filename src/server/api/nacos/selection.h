@@ -1,0 +1,66 @@
+// Selects the configs of a namespace by patterns for group and dataId: for lists and fuzzy watches.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "model/name_mappings.h"
+#include "server/api/nacos/name_mapping.h"
+#include "server/identity/caller.h"
+#include "server/service/context.h"
+#include "store/view/packed_release.h"
+
+namespace cc::api::nacos {
+
+// In `pattern`, '*' stands for any text.
+bool matches_wildcards(std::string_view pattern, std::string_view name);
+
+// Whether lists contain the config: it exists, and the caller may know its name.
+bool is_listed_for(const identity::Caller& caller, const view::PackedRelease& release);
+
+class Selection {
+ public:
+  // `patterns`: a namespace, and patterns for group and dataId. invalid_argument for an invalid namespace, or a pattern
+  // that no name can match. Keeps the mappings of this moment.
+  static Result<Selection> of(const service::Context& context, const Address& patterns);
+
+  const std::string& environment() const { return environment_; }
+  // The only application that it can select; "" if there are several.
+  const std::string& application() const { return application_; }
+  // The prefix of the keys of all selected configs.
+  std::string prefix() const;
+  // The memory of the mappings that it keeps, as WatchMemory counts it.
+  std::size_t mapped_bytes() const { return groups_.bytes() + data_ids_.bytes(); }
+
+  // The matching addresses by which clients reach the config with this key; empty if it is not selected. Its own group
+  // and name count only if no mapped one matches, so that an application sees the names that it had in Nacos.
+  std::vector<Address> addresses_of(std::string_view key) const;
+
+ private:
+  // For groups, or for dataIds.
+  class Part {
+   public:
+    Part(std::string pattern, MappingKind kind, const std::vector<Mapping>& mappings);
+    std::vector<std::string> names_of(std::string_view ours) const;
+    std::size_t bytes() const { return bytes_; }
+
+   private:
+    std::string pattern_;
+    MappingKind kind_;
+    // The entries of the mapping whose name in Nacos matches.
+    std::multimap<std::string, std::string, std::less<>> by_our_name_;
+    std::set<std::string, std::less<>> mapped_;
+    std::size_t bytes_ = 0;
+  };
+  Selection(const std::vector<Mapping>& mappings, const Address& patterns, const ConfigKey& example);
+
+  std::string tenant_, environment_, application_;
+  Part groups_, data_ids_;
+};
+
+}  // namespace cc::api::nacos

@@ -1,0 +1,97 @@
+#include "server/api/native/body_check.h"
+
+#include <algorithm>
+#include <array>
+#include <string>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "model/quote.h"
+
+namespace cc::api::native {
+namespace {
+
+std::string in_small_letters(std::string_view text) {
+  std::string out(trim(text));
+  std::ranges::transform(out, out.begin(), lower);
+  return out;
+}
+
+std::string media_type_of(const http::Request& request) {
+  const std::string_view type = request.header("Content-Type");
+  return in_small_letters(type.substr(0, type.find(';')));
+}
+
+// "" if there is none.
+std::string charset_of(const http::Request& request) {
+  const std::string type = in_small_letters(request.header("Content-Type"));
+  constexpr std::string_view kCharset = "charset=";
+  const std::size_t at = type.find(kCharset);
+  if (at == std::string::npos) return {};
+  std::string charset = type.substr(at + kCharset.size());
+  charset.resize(std::min(charset.find(';'), charset.size()));
+  std::erase(charset, '"');
+  return std::string(trim(charset));
+}
+
+std::unexpected<Error> not_the_content(std::string_view type) {
+  return fail(Code::invalid_argument,
+              fmt::format("the body is sent as {}, which is not the content itself: send the file as it is, with "
+                          "another Content-Type, such as text/plain; curl does so with: -T FILE",
+                          quote(type)));
+}
+
+// Many clients send any file with the content type of a form: `curl --data-binary`, Python's urllib. A real form, and a
+// file whose lines were joined by `curl -d`, has no line end, and has names with values.
+bool is_form(std::string_view body) {
+  return !body.contains('\n') && body.contains('=');
+}
+
+Result<> check_coding(const http::Request& request) {
+  const std::string coding = in_small_letters(request.header("Content-Encoding"));
+  if (coding.empty() || coding == "identity") return {};
+  return fail(Code::invalid_argument,
+              fmt::format("the body is compressed (Content-Encoding: {}): send it as it is", quote(coding)));
+}
+
+}  // namespace
+
+Result<> check_not_quoted(const http::Request& request) {
+  const std::string type = media_type_of(request);
+  const std::string_view body = trim(request.body);
+  const bool is_json = type == "application/json" || type.ends_with("+json");
+  if (!is_json || !body.starts_with('"')) return {};
+  boost::system::error_code is_more_than_a_string;
+  static_cast<void>(boost::json::parse(body, is_more_than_a_string));
+  if (is_more_than_a_string) return {};
+  return fail(Code::invalid_argument,
+              "the body is a JSON string, so its quotes and escapes would be stored: send the text itself, as "
+              "application/octet-stream; with openapi-fetch, set bodySerializer: (body) => body");
+}
+
+Result<> check_document(const http::Request& request) {
+  const std::string type = media_type_of(request);
+  const bool form = type == "application/x-www-form-urlencoded" && is_form(request.body);
+  const bool patch = type.ends_with("-patch+json") || type.ends_with("-patch+yaml");
+  if (form || patch || type.starts_with("multipart/")) return not_the_content(type);
+  TRYV(check_not_quoted(request));
+  TRYV(check_coding(request));
+  constexpr std::array<std::string_view, 5> kUtf8 = {"", "utf-8", "utf8", "us-ascii", "ascii"};
+  const std::string charset = charset_of(request);
+  if (std::ranges::find(kUtf8, charset) != kUtf8.end() ||
+      std::ranges::all_of(request.body, [](char c) { return static_cast<unsigned char>(c) < 0x80; })) {
+    return {};
+  }
+  return fail(Code::invalid_argument,
+              fmt::format("the body is sent as text in {}; configs are UTF-8: convert it first", quote(charset)));
+}
+
+Result<> check_zip(const http::Request& request) {
+  const std::string type = media_type_of(request);
+  if (type.starts_with("multipart/")) return not_the_content(type);
+  return check_coding(request);
+}
+
+}  // namespace cc::api::native

@@ -1,0 +1,98 @@
+// POST /v1/check: problems and completions for the content in an editor.
+#include <gmock/gmock.h>
+
+#include "server/api/native/test_api.h"
+
+namespace cc::api::native {
+namespace {
+
+using testing::HasSubstr;
+using testing::IsEmpty;
+using testing::SizeIs;
+
+class Check : public testing::Test {
+ protected:
+  boost::json::object check(const std::string& name, const std::string& content, const std::string& format = "") {
+    const auto answer = api.post("/v1/check", body_of(name, content, format));
+    EXPECT_EQ(answer.status, 200u) << answer.bytes();
+    return json_of(answer);
+  }
+  static std::string body_of(const std::string& name, const std::string& content, const std::string& format = "") {
+    boost::json::object body{{"key", "dev/shop/default/" + name}, {"content", content}};
+    if (!format.empty()) body["format"] = format;
+    return boost::json::serialize(body);
+  }
+  static std::string text(const boost::json::value& object, std::string_view member) {
+    return std::string(object.at(member).as_string());
+  }
+
+  TestApi api;
+};
+
+TEST_F(Check, FindsNoProblemsInValidContent) {
+  const auto checked = check("a.yaml", "a: 1\n");
+  EXPECT_EQ(checked.at("format"), "yaml");
+  EXPECT_THAT(checked.at("problems").as_array(), IsEmpty());
+  EXPECT_EQ(api.get("/v1/configs/dev/shop/default/a.yaml").status, 404u) << "nothing is saved";
+}
+
+TEST_F(Check, ReportsErrorsWithPositionLikePublishing) {
+  const std::string broken = "port: 1\nhost: a\nport: 2\n";
+  const auto problems = check("a.yaml", broken).at("problems").as_array();
+  ASSERT_THAT(problems, SizeIs(1));
+  EXPECT_EQ(text(problems[0], "severity"), "error");
+  EXPECT_EQ(problems[0].at("line"), 3);
+  EXPECT_EQ(problems[0].at("column"), 1);
+  EXPECT_EQ(text(problems[0], "reason"), "duplicate key \"port\" (first on line 1)");
+  const auto refused = json_of(api.put("/v1/configs/dev/shop/default/a.yaml", broken));
+  EXPECT_EQ(text(problems[0], "message"), text(refused.at("error"), "message"));
+}
+
+TEST_F(Check, UsesTheGivenFormatThenThatOfTheConfigThenThatOfTheName) {
+  EXPECT_EQ(check("a.yaml", "{", "text").at("format"), "text");
+  ASSERT_EQ(api.put("/v1/configs/dev/shop/default/a.yaml?format=json", "{}").status, 201u);
+  EXPECT_EQ(check("a.yaml", "{}").at("format"), "json");
+}
+
+TEST_F(Check, ReportsSuspiciousContentAsWarningOrNote) {
+  const auto problems = check("a.properties", "a=1\na=2\n").at("problems").as_array();
+  ASSERT_THAT(problems, SizeIs(1));
+  EXPECT_EQ(text(problems[0], "severity"), "note");
+  EXPECT_EQ(problems[0].at("line"), 2);
+  EXPECT_THAT(text(problems[0], "message"), HasSubstr("a.properties: line 2, column 1: duplicate key"));
+
+  ASSERT_EQ(api.put("/v1/configs/dev/shop/default/b", "x").status, 201u);
+  const auto emptied = check("b", " \n").at("problems").as_array();
+  ASSERT_THAT(emptied, SizeIs(1));
+  EXPECT_EQ(text(emptied[0], "severity"), "warning");
+  EXPECT_FALSE(emptied[0].as_object().contains("line"));
+}
+
+TEST_F(Check, ChecksLargeContent) {
+  EXPECT_THAT(check("a.json", "[" + std::string(100'000, ' ') + "]").at("problems").as_array(), IsEmpty());
+  EXPECT_THAT(check("a.json", "[" + std::string(100'000, ' ')).at("problems").as_array(), SizeIs(1));
+  api.node.context().limits.content = 1000;
+  const auto problems = check("a.json", std::string(1001, ' ')).at("problems").as_array();
+  ASSERT_THAT(problems, SizeIs(1));
+  EXPECT_THAT(text(problems[0], "message"), HasSubstr("server.max_content"));
+}
+
+TEST_F(Check, RequiresPermissionToEditDrafts) {
+  api.node.user("vera", {{.role = Role::viewer, .scope = {}}});
+  api.node.user("emil", {{.role = Role::developer, .scope = {.environment = "dev", .application = "shop"}}});
+  const auto status = [&](const std::string& token) {
+    return api.send(http::Method::post, "/v1/check", body_of("a", "x"), {}, token).status;
+  };
+  EXPECT_EQ(status(api.node.token("emil")), 200u);
+  EXPECT_EQ(status(api.node.token("vera")), 403u);
+  EXPECT_EQ(status(""), 401u);
+}
+
+TEST_F(Check, RejectsInvalidRequests) {
+  for (const char* body : {"", "{}", R"({"key":"a","content":"x"})", R"({"key":"dev/a/b/c","content":1})",
+                           R"({"key":"dev/a/b/c","format":"yml"})", R"({"key":"dev/a/b/c","save":true})"})
+    EXPECT_EQ(api.post("/v1/check", body).status, 400u) << body;
+}
+
+}  // namespace
+}  // namespace cc::api::native

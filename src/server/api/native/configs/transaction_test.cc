@@ -1,0 +1,149 @@
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <gmock/gmock.h>
+
+#include "server/api/native/test_api.h"
+
+namespace cc::api::native {
+namespace {
+
+using testing::HasSubstr;
+
+constexpr auto kConfigs = "/v1/configs";
+
+Revision number_of_commit(const http::Response& response) {
+  return json_of(response).at("revision").to_number<Revision>();
+}
+
+std::string content_of(TestApi& api, const std::string& key) {
+  const auto answer = api.get("/v1/configs/" + key);
+  return answer.status == 200 ? std::string(answer.bytes()) : std::to_string(answer.status);
+}
+
+TEST(Transaction, PublishesAndDeletesInOneCommit) {
+  TestApi api;
+  api.put("/v1/configs/dev/shop/default/old.txt", "x");
+  const auto answer = api.post("/v1/configs?comment=move", R"({"configs": [
+    {"key": "dev/shop/default/a.yaml", "content": "a: 1\n"},
+    {"key": "dev/pay/default/b", "content": "{}", "format": "json"},
+    {"key": "dev/shop/default/old.txt", "delete": true}]})");
+  ASSERT_EQ(answer.status, 200u) << answer.bytes();
+  const auto published = json_of(answer).at("published").as_array();
+  ASSERT_EQ(published.size(), 3u);
+  for (const auto& one : published)
+    EXPECT_EQ(one.at("revision").to_number<Revision>(), number_of_commit(answer));
+  EXPECT_EQ(content_of(api, "dev/shop/default/a.yaml"), "a: 1\n");
+  EXPECT_EQ(api.get("/v1/configs/dev/pay/default/b").header("X-Config-Format"), "json");
+  EXPECT_EQ(content_of(api, "dev/shop/default/old.txt"), "404");
+  const auto history = api.get("/v1/releases/dev/shop/default/a.yaml");
+  EXPECT_EQ(json_of(history).at("items").at(0).at("comment").as_string(), "move");
+}
+
+TEST(Transaction, ChangesNothingIfOneChangeIsInvalid) {
+  TestApi api;
+  const Revision first = number_of_commit(api.put("/v1/configs/dev/shop/default/a.yaml", "a: 1\n"));
+  api.put("/v1/configs/dev/shop/default/a.yaml", "a: 2\n");
+  const auto others = [&](const std::string& last) {
+    return R"({"configs": [{"key": "dev/shop/default/new.txt", "content": "x"}, )" + last + "]}";
+  };
+  struct Case {
+    std::string last;
+    unsigned status;
+    std::string message;
+  };
+  const Case cases[] = {
+      {R"({"key": "dev/shop/default/a.yaml", "content": "a: 3\n", "if_match": )" + std::to_string(first) + "}", 412,
+       "dev/shop/default/a.yaml"},
+      {R"({"key": "dev/shop/default/a.yaml", "content": "a: 3\n", "if_match": 0})", 412, "dev/shop/default/a.yaml"},
+      {R"({"key": "dev/shop/default/a.yaml", "content": "a: [\n"})", 400, "a.yaml"},
+      {R"({"key": "dev/shop/default/a.yaml", "content": ""})", 400, "empty"},
+      {R"({"key": "dev/shop/default/new.txt", "content": "y"})", 400,
+       "configs[1]: dev/shop/default/new.txt is there twice"},
+      {R"({"key": "dev/shop/default/a.yaml"})", 400, "give one of"},
+      {R"({"key": "dev/shop/default/a.yaml", "content": "a: 3\n", "if_match": "x"})", 400, "must be a revision"},
+      {R"({"key": "dev/shop/default/a.yaml", "content": "a: 3\n", "comment": "x"})", 400,
+       "\\\"comment\\\" is not known"},
+      {R"({"key": "nowhere/shop/default/a.yaml", "content": "a: 3\n"})", 404, "nowhere"},
+  };
+  for (const Case& each : cases) {
+    const auto answer = api.post(kConfigs, others(each.last));
+    EXPECT_EQ(answer.status, each.status) << answer.bytes();
+    EXPECT_THAT(std::string(answer.bytes()), HasSubstr(each.message));
+    EXPECT_EQ(content_of(api, "dev/shop/default/new.txt"), "404") << each.last;
+  }
+  EXPECT_EQ(content_of(api, "dev/shop/default/a.yaml"), "a: 2\n");
+}
+
+class SeveralDrafts : public testing::Test {
+ protected:
+  // An item that publishes the current draft.
+  std::string save(const std::string& name, const std::string& content, const std::string& more = "") {
+    const auto saved = api.put("/v1/drafts/dev/shop/default/" + name, content);
+    EXPECT_EQ(saved.status, 200u) << saved.bytes();
+    return R"({"key": "dev/shop/default/)" + name + R"(", "draft_revision": )" +
+           std::to_string(number_of_commit(saved)) + more + "}";
+  }
+  http::Response publish(const std::vector<std::string>& items) {
+    return api.post(kConfigs, R"({"configs": [)" + fmt::format("{}", fmt::join(items, ", ")) + "]}");
+  }
+  std::string content(const std::string& name) { return content_of(api, "dev/shop/default/" + name); }
+
+  TestApi api;
+};
+
+TEST_F(SeveralDrafts, ArePublishedInOneCommit) {
+  api.put("/v1/configs/dev/shop/default/a.yaml", "a: 1\n");
+  const auto answer = publish(
+      {save("a.yaml", "a: 2\n"), save("b.json", "{}"), R"({"key": "dev/shop/default/c", "content": "beside them"})"});
+  ASSERT_EQ(answer.status, 200u) << answer.bytes();
+  for (const auto& one : json_of(answer).at("published").as_array())
+    EXPECT_EQ(one.at("revision").to_number<Revision>(), number_of_commit(answer));
+  EXPECT_EQ(content("a.yaml"), "a: 2\n");
+  EXPECT_EQ(content("b.json"), "{}");
+  EXPECT_EQ(content("c"), "beside them");
+  EXPECT_EQ(json_of(api.get("/v1/drafts")).at("items").as_array().size(), 0u);
+}
+
+TEST_F(SeveralDrafts, AreAllKeptIfOneHasChangedOrIsInvalid) {
+  const std::string seen = save("a.yaml", "a: 1\n"), other = save("b.yaml", "b: 1\n");
+  save("a.yaml", "a: 2\n");
+  const auto late = publish({other, seen});
+  EXPECT_EQ(late.status, 412u) << late.bytes();
+  EXPECT_THAT(std::string(late.bytes()), HasSubstr("dev/shop/default/a.yaml"));
+  const auto broken = publish({other, save("a.yaml", "a: [")});
+  EXPECT_EQ(broken.status, 400u);
+  EXPECT_THAT(std::string(broken.bytes()), HasSubstr("dev/shop/default/a.yaml: line"));
+  EXPECT_EQ(content("b.yaml"), "404");
+  EXPECT_EQ(json_of(api.get("/v1/drafts")).at("items").as_array().size(), 2u);
+}
+
+TEST_F(SeveralDrafts, DoNotReplaceANewerRelease) {
+  const std::string draft = save("a.yaml", "a: 1\n");
+  const Revision newer = number_of_commit(api.put("/v1/configs/dev/shop/default/a.yaml?comment=urgent", "a: 9\n"));
+  const auto refused = publish({draft});
+  EXPECT_EQ(refused.status, 412u);
+  EXPECT_EQ(json_of(refused).at("error").at("details").at("comment").as_string(), "urgent");
+  const std::string seen = draft.substr(0, draft.size() - 1) + R"(, "if_match": )" + std::to_string(newer) + "}";
+  EXPECT_EQ(publish({seen}).status, 200u);
+  EXPECT_EQ(content("a.yaml"), "a: 1\n");
+}
+
+TEST_F(SeveralDrafts, KeepTheirOwnContentAndFormat) {
+  const std::string draft = save("a.yaml", "a: 1\n").substr(1);
+  EXPECT_EQ(publish({R"({"content": "x", )" + draft}).status, 400u);
+  EXPECT_EQ(publish({R"({"format": "text", )" + draft}).status, 400u);
+  EXPECT_EQ(publish({R"({"key": "dev/shop/default/none", "draft_revision": 1})"}).status, 404u);
+}
+
+TEST(Transaction, NeedsPermissionForEachConfig) {
+  TestApi api;
+  EXPECT_EQ(api.send(http::Method::post, kConfigs,
+                     R"({"configs": [{"key": "dev/shop/default/a.yaml", "content": "a: 1\n"}]})", {}, "")
+                .status,
+            401u);
+  for (const auto* body : {"{}", R"({"configs": []})", R"({"configs": [1]})", "[]"})
+    EXPECT_EQ(api.post(kConfigs, body).status, 400u) << body;
+}
+
+}  // namespace
+}  // namespace cc::api::native

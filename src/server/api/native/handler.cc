@@ -1,0 +1,258 @@
+#include "server/api/native/handler.h"
+
+#include <algorithm>
+#include <span>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "model/gray.h"
+#include "model/quote.h"
+#include "model/sealed.h"
+#include "net/http/message/etag.h"
+#include "server/api/native/responses.h"
+#include "server/api/session_cookie.h"
+#include "server/service/secrets/secret_visibility.h"
+
+namespace cc::api::native {
+namespace {
+
+constexpr std::size_t kMostItems = 1000;
+constexpr std::string_view kConsistency = "consistency", kMinRevision = "min_revision", kDryRun = "dry_run";
+constexpr std::string_view kUserHeader = "X-Config-User";
+
+Task<http::Response> answer(service::Context& context, const Action& act, service::Call call, http::Request& request) {
+  Result<http::Response> response = co_await act(context, std::move(call), request);
+  if (response) co_return *std::move(response);
+  http::Response refusal = http::Response::error(response.error(), request.request_id);
+  mark_repeated(refusal, response.error().repeated);
+  co_return refusal;
+}
+
+Task<Result<service::Call>> await_read_consistency(service::Context& context, service::Call call,
+                                                   const http::Request& request) {
+  CO_TRY(const service::ReadConsistency wanted, consistency_of(request));
+  CO_TRY(const Authorization authorization, authorization_of(context, request));
+  co_return co_await api::await_read_consistency(context, std::move(call), request, authorization.view(), wanted);
+}
+
+Task<http::Response> answer_read(service::Context& context, const Action& act, service::Call call,
+                                 http::Request& request) {
+  Result<http::Response> response;
+  if (!request.target.contains('?')) {
+    response = co_await act(context, std::move(call), request);
+  } else if (auto fresh = co_await await_read_consistency(context, std::move(call), request); fresh) {
+    response = co_await act(context, *std::move(fresh), request);
+  } else {
+    response = fail(std::move(fresh).error());
+  }
+  http::Response answer = response ? *std::move(response) : http::Response::error(response.error(), request.request_id);
+  mark_stale(context, answer);
+  co_return answer;
+}
+
+Task<http::Response> refuse(Error error, http::Request& request) {
+  co_return http::Response::error(error, request.request_id);
+}
+
+// "\"12\"", W/"12" or "12-masked" → 12. A proxy that compresses may have made the tag weak; the revision is the same.
+Result<Revision> revision_of(std::string_view if_match) {
+  const auto etags = http::parse_etags(if_match);
+  if (!etags || etags->tags.size() != 1) {
+    return fail(Code::invalid_argument,
+                fmt::format("If-Match is {}: give one revision in quotation marks, as in ETag", quote(if_match)));
+  }
+  std::string_view revision = etags->tags.front().opaque;
+  for (const std::string_view tag : {service::kMaskedTag, kTagOfValues})
+    if (revision.ends_with(tag)) revision.remove_suffix(tag.size());
+  revision = revision.substr(0, revision.find(kTagOfGray));
+  return parse_uint(revision, "the revision in If-Match");
+}
+
+// curl -d and many libraries send JSON with the content type of a form by default: it is accepted as JSON. Browsers are
+// the exception, recognised by the header Origin: any web page can send a form to this server, but needs permission
+// (CORS) to send JSON.
+Result<> json_is_sent(const http::Request& request) {
+  const std::string_view type = request.header("Content-Type");
+  const std::string_view media = trim(type.substr(0, type.find(';')));
+  if (equal_ignoring_case("application/json", media)) return {};
+  const bool undeclared = media.empty() || (equal_ignoring_case("application/x-www-form-urlencoded", media) &&
+                                            (request.body.empty() || trim(request.body).starts_with('{')));
+  if (undeclared && request.header("Origin").empty()) return {};
+  return fail(Code::invalid_argument,
+              fmt::format("the body is sent as {}; this resource requires JSON: send Content-Type: application/json",
+                          media.empty() ? "no type" : quote(media)));
+}
+
+Result<> check_query(const http::Request& request, std::span<const std::string_view> known) {
+  const auto unknown = request.unknown_query(known);
+  if (!unknown) {
+    // A proxy may use another one of the duplicate parameters than this node.
+    const auto repeated = request.target.contains('&') ? request.repeated_query() : std::nullopt;
+    if (!repeated) return {};
+    return fail(Code::invalid_argument,
+                fmt::format("the query parameter {} is given twice: give it once", quote(*repeated)));
+  }
+  const std::string_view near = closest_match(*unknown, {known.begin(), known.end()});
+  std::string advice = known.empty()  ? "this resource has none"
+                       : near.empty() ? fmt::format("there are: {}", fmt::join(known, ", "))
+                                      : fmt::format("did you mean \"{}\"?", near);
+  return fail(Code::invalid_argument, fmt::format("unknown query parameter {}: {}", quote(*unknown), advice));
+}
+
+// The console sends the name of its user: another user may have logged in in the same browser since, which replaces the
+// cookie.
+Result<> is_made_by(const http::Request& request, std::string_view caller) {
+  const std::string_view given = request.header(kUserHeader);
+  if (given.empty()) return {};
+  TRY(const std::string user, percent_decode(given));
+  if (user == caller) return {};
+  return fail(Code::unauthenticated, fmt::format("{} is {}, but this login is that of {}: log in again", kUserHeader,
+                                                 quote(user), quote(caller)));
+}
+
+}  // namespace
+
+Result<service::Call> call_of(service::Context& context, const http::Request& request) {
+  TRY(const Authorization authorization, authorization_of(context, request));
+  TRY(service::Call call, api::call_of(context, request, authorization.view()));
+  TRYV(is_made_by(request, call.caller->name));
+  return call;
+}
+
+http::Handler authenticated(service::Context& context, Action act) {
+  return [&context, act = std::move(act)](http::Request& request) {
+    auto call = call_of(context, request);
+    if (!call) return refuse(std::move(call).error(), request);
+    const bool reads = request.method == http::Method::get || request.method == http::Method::head;
+    if (reads) return answer_read(context, act, *std::move(call), request);
+    return answer(context, act, *std::move(call), request);
+  };
+}
+
+service::Call anonymous_call(const service::Context& context, const http::Request& request) {
+  static const auto kAnonymous = std::make_shared<const identity::Caller>(identity::Caller{.name = "anonymous"});
+  service::Call call = call_without_caller(context, request);
+  call.caller = kAnonymous;
+  return call;
+}
+
+http::Handler without_authentication(service::Context& context, Action act) {
+  return [&context, act = std::move(act)](http::Request& request) {
+    return answer(context, act, anonymous_call(context, request), request);
+  };
+}
+
+Result<state::PageRequest> page_of(const http::Request& request) {
+  state::PageRequest page;
+  if (const auto limit = request.query("limit")) {
+    TRY(page.limit, parse_uint(*limit, "limit"));
+    if (page.limit < 1 || page.limit > kMostItems) {
+      return fail(Code::invalid_argument, fmt::format("limit is {}: give 1 to {}", page.limit, kMostItems));
+    }
+  }
+  if (auto cursor = request.query("cursor")) page.cursor = *std::move(cursor);
+  return page;
+}
+
+Result<ConfigKey> key_of(const http::Request& request, std::size_t first_capture) {
+  const auto& captures = request.captures;
+  if (captures.size() < first_capture + 4) {
+    return fail(Code::internal, fmt::format("the route {} names no config", request.route));
+  }
+  ConfigKey key{.environment = captures[first_capture],
+                .application = captures[first_capture + 1],
+                .cluster = captures[first_capture + 2],
+                .name = captures[first_capture + 3]};
+  TRYV(check(key));
+  return key;
+}
+
+Result<json::object> object_of(const http::Request& request, std::initializer_list<std::string_view> known,
+                               JsonLimits limits) {
+  TRYV(json_is_sent(request));
+  if (request.body.empty()) return json::object{};
+  TRY(json::value value, parse_json(request.body, limits));
+  if (!value.is_object()) return fail(Code::invalid_argument, "the body must be a JSON object");
+  for (const auto& member : value.get_object()) {
+    const std::string_view name = member.key();
+    if (std::ranges::find(known, name) == known.end()) {
+      return fail(Code::invalid_argument,
+                  fmt::format("the body has an unknown member {}; there are: {}", quote(name), fmt::join(known, ", ")));
+    }
+  }
+  return std::move(value.get_object());
+}
+
+Result<std::optional<service::Expected>> expected_of(const http::Request& request) {
+  const std::string_view match = trim(request.header("If-Match"));
+  const std::string_view none = trim(request.header("If-None-Match"));
+  if (!match.empty() && !none.empty()) {
+    return fail(Code::invalid_argument, "give If-Match or If-None-Match, not both");
+  }
+  if (!none.empty()) {
+    if (none == "*") return service::Expected(0);
+    return fail(Code::invalid_argument, "with a change, If-None-Match can only be *: the config must not exist");
+  }
+  if (match.empty()) return std::nullopt;
+  if (match == "*") return service::Expected::anything();
+  TRY(const Revision revision, revision_of(match));
+  return service::Expected(revision);
+}
+
+Result<> only_query(const http::Request& request, std::initializer_list<std::string_view> known) {
+  return check_query(request, {known.begin(), known.size()});
+}
+
+Result<> only_query_of_read(const http::Request& request, std::initializer_list<std::string_view> known) {
+  std::vector<std::string_view> all(known);
+  all.insert(all.end(), {kConsistency, kMinRevision});
+  return check_query(request, all);
+}
+
+Result<std::optional<bool>> flag_of(const http::Request& request, std::string_view name) {
+  const auto given = request.query(name);
+  if (!given) return std::nullopt;
+  if (*given != "true" && *given != "false")
+    return fail(Code::invalid_argument, fmt::format("{} is {}: give true or false", name, quote(*given)));
+  return *given == "true";
+}
+
+Result<> read_dry_run(const http::Request& request, service::Call& call) {
+  TRY(const auto dry_run, flag_of(request, kDryRun));
+  call.dry_run = dry_run.value_or(false);
+  return {};
+}
+
+Result<> only_dry_run(const http::Request& request, service::Call& call) {
+  TRYV(only_query(request, {kDryRun}));
+  return read_dry_run(request, call);
+}
+
+Result<service::ReadConsistency> consistency_of(const http::Request& request) {
+  service::ReadConsistency wanted;
+  if (const auto consistency = request.query(kConsistency)) {
+    if (*consistency != "strong") {
+      return fail(Code::invalid_argument, fmt::format("consistency is {}: give strong for all data that any node has "
+                                                      "acknowledged, or omit it for the data of this node",
+                                                      quote(*consistency)));
+    }
+    wanted.strong = true;
+  }
+  if (const auto revision = request.query(kMinRevision)) {
+    TRY(wanted.min_revision, parse_uint(*revision, kMinRevision));
+  }
+  return wanted;
+}
+
+void mark_source(archive::Source source, http::Response& response) {
+  response.header("X-Config-Source", std::string(archive::to_string(source)));
+}
+
+http::Response json_response(unsigned status, const json::value& body) {
+  return http::Response::json(status, json::serialize(body));
+}
+
+}  // namespace cc::api::native

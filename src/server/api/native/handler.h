@@ -1,0 +1,76 @@
+// The common steps of all handlers of the native protocol: authentication, page parameters, JSON, errors.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include <boost/json.hpp>
+
+#include "base/async/task.h"
+#include "model/types.h"
+#include "net/http/message/request_response.h"
+#include "server/api/authentication.h"
+#include "server/api/json_body.h"
+#include "server/archive/archive.h"
+#include "server/service/cluster/read_consistency.h"
+#include "server/service/configs/expected_revision.h"
+#include "server/service/context.h"
+#include "store/state/queries/queries.h"
+
+namespace cc::api::native {
+
+namespace json = boost::json;
+
+// api::call_of() with the Authorization header or the console's cookie. For handlers that keep their own frames small;
+// the others use authenticated().
+Result<service::Call> call_of(service::Context& context, const http::Request& request);
+
+// A call without a credential and without permissions.
+service::Call anonymous_call(const service::Context& context, const http::Request& request);
+
+using Action = std::function<Task<Result<http::Response>>(service::Context&, service::Call, http::Request&)>;
+
+// A handler that authenticates (a failure is returned and audited), runs `act`, and converts its Error to a response.
+// For a read, it applies ?consistency= and ?min_revision= before `act`, and the response shows whether it may be stale.
+http::Handler authenticated(service::Context& context, Action act);
+
+// The same without authentication: the call's caller is anonymous.
+http::Handler without_authentication(service::Context& context, Action act);
+
+Result<state::PageRequest> page_of(const http::Request& request);
+Result<ConfigKey> key_of(const http::Request& request,
+                         std::size_t first_capture = 0);  // captures env, app, cluster, name
+// Returns invalid_argument unless the body is a JSON object with members from `known` only, sent as application/json or
+// without a type; exhausted when it is larger than the limits. An empty body is an empty object.
+Result<json::object> object_of(const http::Request& request, std::initializer_list<std::string_view> known,
+                               JsonLimits limits = {});
+// ?name=true or false; nullopt when it is absent.
+Result<std::optional<bool>> flag_of(const http::Request& request, std::string_view name);
+// For changes: with ?dry_run=true the call only checks the change. The response is 204 or the error.
+Result<> read_dry_run(const http::Request& request, service::Call& call);
+// The same for changes without other query parameters, which are refused.
+Result<> only_dry_run(const http::Request& request, service::Call& call);
+// If-Match: "<revision>" → revision; If-Match: * → any; If-None-Match: * → 0; neither → nullopt.
+Result<std::optional<service::Expected>> expected_of(const http::Request& request);
+// invalid_argument, with the name of the first query parameter that is not in `known`, or is duplicated.
+Result<> only_query(const http::Request& request, std::initializer_list<std::string_view> known);
+// The same for reads, all of which accept ?consistency=strong and ?min_revision=N.
+Result<> only_query_of_read(const http::Request& request, std::initializer_list<std::string_view> known);
+Result<service::ReadConsistency> consistency_of(const http::Request& request);
+
+// X-Config-Source: whether the response comes from the node alone, or also from a server of the archive.
+void mark_source(archive::Source source, http::Response& response);
+
+http::Response json_response(unsigned status, const json::value& body);
+template <class T, class ToJson>
+json::object page_json(const state::Page<T>& page, const ToJson& to_json) {
+  json::array items;
+  for (const T& item : page.items)
+    items.push_back(to_json(item));
+  json::object out{{"items", std::move(items)}};
+  if (!page.next.empty()) out["next"] = page.next;
+  return out;
+}
+
+}  // namespace cc::api::native

@@ -1,0 +1,99 @@
+#include "server/api/native/handler.h"
+
+#include <gmock/gmock.h>
+
+#include "server/api/native/test_api.h"
+
+namespace cc::api::native {
+namespace {
+
+using testing::HasSubstr;
+
+http::Request request_with(std::string body) {
+  http::Request request;
+  request.body = std::move(body);
+  return request;
+}
+
+TEST(JsonBody, IsAnObjectWithKnownMembers) {
+  EXPECT_EQ(object_of(request_with(R"({"a":1})"), {"a", "b"})->at("a").as_int64(), 1);
+  EXPECT_TRUE(object_of(request_with(""), {"a"})->empty());
+  for (const char* body : {"[]", "1", "{", R"({"c":1})", "{\"\xff\":1}"}) {
+    const auto refused = object_of(request_with(body), {"a", "b"});
+    ASSERT_FALSE(refused) << body;
+    EXPECT_EQ(refused.error().code, Code::invalid_argument) << body;
+  }
+}
+
+TEST(JsonBody, RejectsLargeBodiesWithoutParsing) {
+  const auto refused = object_of(request_with(R"({"a":")" + std::string(100, 'x')), {"a"}, {.bytes = 100});
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(http::Response::error(refused.error(), "").status, 413u);
+  EXPECT_TRUE(object_of(request_with(R"({"a":")" + std::string(92, 'x') + R"("})"), {"a"}, {.bytes = 100}));
+}
+
+TEST(JsonBody, RejectsBodiesWithTooManyValuesWithoutParsing) {
+  std::string many = R"({"a":[)";
+  for (int i = 0; i < 1'000'000; ++i)
+    many += "[],";
+  const auto refused = object_of(request_with(many), {"a"}, {.bytes = many.size()});
+  ASSERT_FALSE(refused);
+  EXPECT_THAT(refused.error().message, HasSubstr("1000 values")) << "and not that it is no JSON";
+
+  EXPECT_TRUE(object_of(request_with(R"({"a":[1,{"b":2}],"c":3})"), {"a", "c"}, {.values = 6}));
+  EXPECT_FALSE(object_of(request_with(R"({"a":[1,{"b":2}],"c":3})"), {"a", "c"}, {.values = 5}));
+  EXPECT_TRUE(object_of(request_with(R"({"a":"[{,\",[{\\"})"), {"a"}, {.values = 2}))
+      << "what strings say does not count";
+}
+
+TEST(Query, RejectsRepeatedParameters) {
+  http::Request request;
+  request.target = "/v1/users?limit=1&cursor=x";
+  EXPECT_TRUE(only_query(request, {"limit", "cursor"}));
+  request.target = "/v1/users?limit=1&limit=2";
+  const auto refused = only_query(request, {"limit", "cursor"});
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, Code::invalid_argument);
+  EXPECT_THAT(refused.error().message, HasSubstr("limit"));
+}
+
+http::Request upload() {
+  http::Request request;
+  request.method = http::Method::put;
+  request.target = "/v1/configs/dev/a/b/c";
+  request.remote_address = "10.0.0.1";
+  request.route = "/v1/configs/{env}/{app}/{cluster}/{name...}";
+  request.request_id = "upload";
+  return request;
+}
+
+TEST(AdmitLargeBody, AcceptsKnownCallersAndRecordsOthers) {
+  TestApi api;
+  service::Context& context = api.node.context();
+  EXPECT_TRUE(admit_large_body(context, upload(), api.node.token("admin")));
+  for (const char* invalid : {"", "Bearer nonsense"}) {
+    const auto refused = admit_large_body(context, upload(), invalid);
+    ASSERT_FALSE(refused);
+    EXPECT_EQ(refused.error().code, Code::unauthenticated);
+  }
+  const auto records = api.node.audited({.action = "authenticate"});
+  ASSERT_FALSE(records.empty());
+  std::uint64_t refusals = 0;
+  for (const AuditRecord& record : records)
+    refusals += record.count;  // equal refusals share a record if they were written together
+  EXPECT_EQ(refusals, 2u);
+  EXPECT_EQ(records[0].target, "PUT /v1/configs/{env}/{app}/{cluster}/{name...}");
+  EXPECT_EQ(records[0].request_id, "upload");
+}
+
+TEST(AdmitLargeBody, AcceptsAnonymousCallersWithReadAccess) {
+  TestApi api;
+  service::Context& context = api.node.context();
+  context.directory = std::make_shared<const identity::UserDirectory>(
+      identity::UserDirectory::Content{}, identity::Policy{.jwt_secret = "secret", .anonymous_may_read = true});
+  EXPECT_TRUE(admit_large_body(context, upload(), ""));
+  EXPECT_FALSE(admit_large_body(context, upload(), "Bearer nonsense"));
+}
+
+}  // namespace
+}  // namespace cc::api::native

@@ -1,0 +1,131 @@
+#include "server/api/native/long_poll.h"
+
+#include <memory>
+#include <string>
+#include <utility>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "server/api/native/handler.h"
+#include "server/api/native/responses.h"
+
+namespace cc::api::native {
+namespace {
+
+constexpr std::chrono::seconds kQuiet{15};     // then a comment is sent as a heartbeat
+constexpr std::size_t kChangesPerPiece = 256;  // limits the memory used for a slow client
+
+// The changes of one revision are one step: only the last of them has the ID, so that a client that loses the stream in
+// between receives all of them again.
+std::string events_of(const std::vector<ReleasePtr>& releases) {
+  std::string piece;
+  for (std::size_t i = 0; i < releases.size(); ++i) {
+    const Release& release = *releases[i];
+    const bool last = i + 1 == releases.size() || releases[i + 1]->revision != release.revision;
+    if (last) piece += fmt::format("id: {}\n", release.revision);
+    piece += fmt::format("event: {}\ndata: {}\n\n", release.deleted ? "deleted" : "published",
+                         json::serialize(change_json(release)));
+  }
+  return piece;
+}
+
+std::string next_piece(service::Watch& watch) {
+  const auto changes = watch.changes(kChangesPerPiece);
+  watch.advance(changes.revision);
+  return changes.releases.empty() ? std::string(":\n\n") : events_of(changes.releases);
+}
+
+Task<> tell(const Clock& clock, std::shared_ptr<service::Watch> watch, http::StreamWriter& writer) {
+  for (;;) {
+    const Mono quiet_until = clock.now() + kQuiet;
+    while (watch->must_wait(quiet_until))
+      co_await watch->sleep();
+    if (watch->stopping() || watch->refused()) co_return;
+    if (!co_await writer.write(next_piece(*watch))) co_return;
+    // A client that reads as fast as possible must not block the thread for others.
+    co_await asio::post(co_await asio::this_coro::executor, asio::use_awaitable);
+  }
+}
+
+http::Response event_stream(service::Context& context, Waiting waiting) {
+  auto watch = std::make_shared<service::Watch>(context, std::move(waiting.session), std::move(waiting.instance),
+                                                std::move(waiting.interests));
+  http::Response response(200);
+  response.header("Content-Type", "text/event-stream").header("Cache-Control", "no-cache");
+  mark_stale(context, response);
+  response.stream([&clock = context.clock, watch = std::move(watch)](http::StreamWriter& writer) {
+    return tell(clock, watch, writer);
+  });
+  return response;
+}
+
+// The frame of this coroutine is the memory cost of a waiting client: keep objects that can be freed earlier out of it.
+Task<http::Response> wait_and_respond(service::Context& context, http::Request& request, Waiting waiting,
+                                      BuildResponse say) {
+  service::Watch watch(context, std::move(waiting.session), std::move(waiting.instance), std::move(waiting.interests));
+  while (watch.must_wait(waiting.until))
+    co_await watch.sleep();
+  if (watch.refused()) co_return http::Response::error(*watch.refused(), request.request_id);
+  http::Response response = say(context, request, watch);
+  mark_stale(context, response);
+  co_return response;
+}
+
+// The caller's permissions can differ after the node has caught up.
+Task<Result<>> catch_up(service::Context& context, const http::Request& request, const Waiting& waiting) {
+  const Mono deadline = context.clock.now() + context.timeout;
+  CO_TRYV(co_await service::await_consistency(context, waiting.session, deadline, waiting.fresh));
+  CO_TRY(identity::CallerPtr caller, waiting.session->caller(context.directory, context.clock.wall()));
+  co_return service::authorise_watch(context,
+                                     {.caller = std::move(caller),
+                                      .address = request.remote_address,
+                                      .request_id = request.request_id,
+                                      .deadline = deadline},
+                                     waiting.interests);
+}
+
+Task<http::Response> catch_up_and_wait(service::Context& context, http::Request& request, Waiting waiting,
+                                       BuildResponse say, bool events) {
+  if (const auto fresh = co_await catch_up(context, request, waiting); !fresh) {
+    http::Response response = http::Response::error(fresh.error(), request.request_id);
+    mark_stale(context, response);
+    co_return response;
+  }
+  if (events) co_return event_stream(context, std::move(waiting));
+  co_return co_await wait_and_respond(context, request, std::move(waiting), say);
+}
+
+}  // namespace
+
+bool wants_events(const http::Request& request) {
+  return request.method != http::Method::head && request.header("Accept").contains("text/event-stream");
+}
+
+Result<std::chrono::milliseconds> parse_wait(std::string_view text) {
+  TRY(const std::chrono::milliseconds wait, parse_duration(text));
+  if (wait < std::chrono::milliseconds::zero() || wait > service::kLongestWait) {
+    return fail(Code::invalid_argument,
+                fmt::format("wait is {}: give at most {}", text, format_duration(service::kLongestWait)));
+  }
+  return wait;
+}
+
+Result<Revision> last_event_of(const http::Request& request) {
+  const std::string_view id = trim(request.header("Last-Event-ID"));
+  if (id.empty()) return 0;
+  return parse_uint(id, "Last-Event-ID");
+}
+
+Task<http::Response> wait_or_stream(service::Context& context, http::Request& request, Result<Waiting> waiting,
+                                    BuildResponse say) {
+  if (!waiting) return ready(http::Response::error(waiting.error(), request.request_id));
+  const bool events = wants_events(request);
+  request.begin_to_wait({kValuesHeader});
+  if (waiting->fresh.asked()) return catch_up_and_wait(context, request, *std::move(waiting), say, events);
+  if (events) return ready(event_stream(context, *std::move(waiting)));
+  return wait_and_respond(context, request, *std::move(waiting), say);
+}
+
+}  // namespace cc::api::native

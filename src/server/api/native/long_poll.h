@@ -1,0 +1,42 @@
+// Common parts of long polls and event streams.
+#pragma once
+
+#include <chrono>
+#include <string_view>
+#include <vector>
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "net/http/message/request_response.h"
+#include "server/service/cluster/read_consistency.h"
+#include "server/service/context.h"
+#include "server/service/watch.h"
+
+namespace cc::api::native {
+
+bool wants_events(const http::Request& request);  // Accept: text/event-stream
+// "30s", at most service::kLongestWait.
+Result<std::chrono::milliseconds> parse_wait(std::string_view text);
+// The revision of a Last-Event-ID; 0 without one.
+Result<Revision> last_event_of(const http::Request& request);
+
+// The parameters of a wait. requires: service::authorise_watch() has allowed it.
+struct Waiting {
+  service::SessionPtr session;
+  InstanceIdentity instance;
+  std::vector<view::Interest> interests;
+  Mono until;
+  service::ReadConsistency fresh;  // consistency of the first read
+};
+// Builds the response at the end of the wait: there are changes, or the time is up.
+using BuildResponse = http::Response (*)(const service::Context& context, const http::Request& request,
+                                         service::Watch& watch);
+
+// Waits, and builds the response with `say`. A client that accepts events gets each config's newest release or
+// tombstone in the order of their revisions, first the existing ones and then the new ones, until it disconnects, the
+// node stops, or its session ends. A release that was replaced before it could be sent is skipped, so a slow client
+// needs no queue.
+Task<http::Response> wait_or_stream(service::Context& context, http::Request& request, Result<Waiting> waiting,
+                                    BuildResponse say);
+
+}  // namespace cc::api::native

@@ -1,0 +1,211 @@
+#include "server/api/native/responses.h"
+
+#include <array>
+#include <charconv>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "net/http/message/etag.h"
+#include "server/api/gray_releases_header.h"
+#include "server/api/native/handler.h"
+#include "server/api/untrusted_content.h"
+#include "server/service/secrets/secret_visibility.h"
+
+namespace cc::api::native {
+namespace {
+
+// Decimal digits without an allocation.
+class Digits {
+ public:
+  explicit Digits(std::uint64_t number)
+      : end_(std::to_chars(digits_.data(), digits_.data() + digits_.size(), number).ptr) {}
+  operator std::string_view() const { return {digits_.data(), static_cast<std::size_t>(end_ - digits_.data())}; }
+
+ private:
+  std::array<char, 20> digits_;
+  char* end_;
+};
+
+// The headers that are equal for all configs of a format, as bytes, because reads are frequent.
+std::string_view lines_of(Format format) {
+  static const auto kLines = [] {
+    std::array<std::string, 6> lines;
+    for (std::size_t i = 0; i < lines.size(); ++i) {
+      const auto each = static_cast<Format>(i);
+      lines.at(i) =
+          fmt::format("Content-Type: {}\r\n{}X-Config-Format: {}\r\n", media_type(each), kUserContent, to_string(each));
+    }
+    return lines;
+  }();
+  return kLines[static_cast<std::size_t>(format)];
+}
+
+http::Response dry_run_answer(const service::Change& change) {
+  http::Response response(204);
+  name_gray_releases(response, change);
+  return response;
+}
+
+}  // namespace
+
+http::Response content_answer(const http::Request& request, ReleasePtr release) {
+  const std::string_view opaque = std::string_view(release->etag).substr(1, release->etag.size() - 2);
+  const std::string_view none_match = request.header("If-None-Match");
+  const bool known = !none_match.empty() && http::if_none_match_matches(none_match, opaque);
+  http::Response response(known ? 304 : 200);
+  response.header("ETag", release->etag)
+      .header("X-Config-Revision", Digits(release->revision))
+      .header("X-Config-Version", Digits(release->version));
+  if (known) return response;
+  response.header_lines(lines_of(release->format));
+  if (release->secret || release->shows_values) response.header("X-Config-Secret", "true");
+  if (!release->gray_name.empty()) response.header("X-Config-Gray", release->gray_name);
+  if (service::is_masked(*release)) {
+    response.header("X-Config-Masked", "true");
+  } else {
+    response.header("X-Config-Md5", release->md5);
+  }
+  const std::string_view content = release->content;
+  response.shared_body(std::move(release), content);
+  return response;
+}
+
+http::Response no_content_answer(const http::Request& request, std::string_view key, const ReleasePtr& release) {
+  if (!release) {
+    return http::Response::error({.code = Code::not_found, .message = fmt::format("there is no config {}", key)},
+                                 request.request_id);
+  }
+  http::Response response = http::Response::error(
+      {.code = Code::not_found,
+       .message = fmt::format("the config {} was deleted at revision {}", key, release->revision)},
+      request.request_id);
+  response.header("X-Config-Revision", Digits(release->revision)).header("X-Config-Deleted", "true");
+  return response;
+}
+
+json::object problem_json(const Error& error) {
+  json::object problem{{"message", error.message}};
+  boost::system::error_code none;
+  if (const json::value details = json::parse(error.details, none); !none && details.is_object()) {
+    for (const auto& member : details.get_object())
+      problem[member.key()] = member.value();
+  }
+  return problem;
+}
+
+json::object refusal_json(const Error& error) {
+  json::object out{{"code", to_string(error.code)}, {"message", error.message}};
+  boost::system::error_code none;
+  if (json::value details = json::parse(error.details, none); !none && details.is_object())
+    out["details"] = std::move(details);
+  return out;
+}
+
+void add_warnings(json::object& to, const std::vector<lint::Problem>& warnings) {
+  if (warnings.empty()) return;
+  json::array all;
+  for (const lint::Problem& warning : warnings)
+    all.push_back(lint::to_json(warning));
+  to["warnings"] = std::move(all);
+}
+
+json::object published_json(const service::Published& published) {
+  json::object out{{"key", published.key},
+                   {"version", published.version},
+                   {"revision", published.revision},
+                   {"md5", published.md5},
+                   {"sha256", published.sha256}};
+  if (published.unchanged) out["unchanged"] = true;
+  add_warnings(out, published.warnings);
+  if (!published.gray_releases.empty()) {
+    json::array names;
+    for (const std::string& name : published.gray_releases)
+      names.emplace_back(name);
+    out["gray_releases"] = std::move(names);
+  }
+  return out;
+}
+
+Result<http::Response> published_answer(const service::Change& change) {
+  if (change.dry_run) return dry_run_answer(change);
+  if (change.published.size() != 1 + change.together_with.size())
+    return fail(Code::internal,
+                "the log did not return the published configs: check that all nodes have the same version");
+  const service::Published& published = change.published.front();
+  json::object body = published_json(published);
+  mark_emergency(body, change);
+  add_other_configs(body, change.together_with);
+  http::Response response = http::Response::json(published.first ? 201 : 200, json::serialize(body));
+  mark_repeated(response, change.repeated);
+  return response;
+}
+
+http::Response committed_answer(const service::Change& change) {
+  if (change.dry_run) return dry_run_answer(change);
+  json::array published;
+  for (const service::Published& one : change.published) {
+    json::object item = published_json(one);
+    item["deleted"] = one.deleted;
+    published.push_back(std::move(item));
+  }
+  json::object body{{"revision", change.revision}, {"published", std::move(published)}};
+  mark_emergency(body, change);
+  http::Response response = json_response(200, body);
+  mark_repeated(response, change.repeated);
+  return response;
+}
+
+void add_other_configs(json::object& body, const std::vector<std::string>& together_with) {
+  if (together_with.empty()) return;
+  json::array keys;
+  for (const std::string& key : together_with)
+    keys.emplace_back(key);
+  body["together_with"] = std::move(keys);
+}
+
+void mark_emergency(json::object& body, const service::Change& change) {
+  if (change.emergency) body["emergency"] = true;
+}
+
+void mark_repeated(http::Response& response, bool repeated) {
+  if (repeated) response.header("X-Config-Repeated", "true");
+}
+
+json::object info_json(const ReleaseInfo& info) {
+  json::object out{{"key", info.key},
+                   {"version", info.version},
+                   {"revision", info.revision},
+                   {"deleted", info.deleted},
+                   {"format", to_string(info.format)},
+                   {"secret", info.secret},
+                   {"size", info.size},
+                   {"md5", info.md5},
+                   {"sha256", info.sha256},
+                   {"author", info.author},
+                   {"comment", info.comment},
+                   {"time", format_time(info.time)}};
+  if (info.rolled_back_from) out["rolled_back_from"] = *info.rolled_back_from;
+  if (!info.draft_author.empty()) out["draft_author"] = info.draft_author;
+  if (!info.warnings.empty()) out["warnings"] = json::parse(info.warnings);
+  if (info.change_request != 0) out["change_request"] = info.change_request;
+  if (!info.emergency.empty()) out["emergency"] = info.emergency;
+  return out;
+}
+
+std::uint64_t shown_size(const Release& release) {
+  return service::is_masked(release) ? 0 : release.content.size();
+}
+
+json::object change_json(const Release& release) {
+  json::object out{{"key", release.key_text},    {"revision", release.revision},
+                   {"version", release.version}, {"format", to_string(release.format)},
+                   {"secret", release.secret},   {"md5", release.md5},
+                   {"sha256", release.sha256},   {"size", shown_size(release)},
+                   {"deleted", release.deleted}};
+  if (!release.gray_name.empty()) out["gray"] = release.gray_name;
+  return out;
+}
+
+}  // namespace cc::api::native

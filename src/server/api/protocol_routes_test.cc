@@ -1,0 +1,43 @@
+#include <fstream>
+#include <memory>
+#include <set>
+#include <string>
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include "net/http/router.h"
+#include "server/api/apollo/open_api.h"
+#include "server/api/apollo/routes.h"
+#include "server/api/consul/routes.h"
+#include "server/api/nacos/name_mapping.h"
+#include "server/api/nacos/routes.h"
+#include "server/api/spring/routes.h"
+#include "server/service/test_node.h"
+
+namespace cc::api {
+namespace {
+
+// tests/integration/test_hidden_objects.py sends requests to each route of the file.
+TEST(ProtocolRoutes, AreAllListedForTheTestOfPermissions) {
+  service::TestNode node;
+  http::Router router;
+  consul::add_routes(router, node.context(), {});
+  apollo::add_routes(router, node.context(), false);
+  apollo::add_open_api_routes(router, node.context());
+  spring::add_routes(router, node.context());
+  nacos::add_routes(router, node.context(), std::make_shared<const nacos::NameMapping>(node.context()));
+  std::set<std::string> served, listed;
+  for (const http::Router::Route& route : router.routes()) {
+    // RoutePrefix adds each handler a second time, with two slashes.
+    if (!route.pattern.contains("//"))
+      served.insert(fmt::format("{} {}", http::to_string(route.method), route.pattern));
+  }
+  std::ifstream file(CC_SOURCE_DIR "/tests/data/protocol_routes.txt");
+  for (std::string line; std::getline(file, line);)
+    listed.insert(line);
+  EXPECT_EQ(served, listed) << "add the route to tests/data/protocol_routes.txt";
+}
+
+}  // namespace
+}  // namespace cc::api

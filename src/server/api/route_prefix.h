@@ -1,0 +1,40 @@
+// The path prefix of a protocol: /apollo/{environment} on the port of /v1, and / on a separate port, which serves one
+// environment.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "net/http/router.h"
+
+namespace cc::api {
+
+class RoutePrefix {
+ public:
+  // "/apollo/{env}"
+  static RoutePrefix path(std::string pattern) { return {std::move(pattern), {}}; }
+  static RoutePrefix root(std::string environment) { return {{}, std::move(environment)}; }
+
+  // The first capture of a request is its environment. The cost of the handler must be bounded.
+  void add(http::Router& router, std::string_view path, http::Handler handler) const {
+    if (!environment_.empty()) {
+      handler = [environment = environment_, handler = std::move(handler)](http::Request& request) {
+        request.captures.insert(request.captures.begin(), environment);
+        return handler(request);
+      };
+    }
+    // If the configured address ends with '/', the path begins with two slashes; the original servers of these
+    // protocols accept this.
+    router.add(http::Method::get, pattern_ + "/" + std::string(path), handler, http::Cost::bounded);
+    router.add(http::Method::get, pattern_ + std::string(path), std::move(handler), http::Cost::bounded);
+  }
+
+ private:
+  RoutePrefix(std::string pattern, std::string environment)
+      : pattern_(std::move(pattern)), environment_(std::move(environment)) {}
+
+  std::string pattern_, environment_;
+};
+
+}  // namespace cc::api

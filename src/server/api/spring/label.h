@@ -1,0 +1,20 @@
+// The label of a request: a branch of Git for Spring's server, a cluster here.
+#pragma once
+
+#include <string>
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "server/service/configs/property_sources.h"
+#include "server/service/context.h"
+
+namespace cc::api::spring {
+
+// The cluster that the label `asked.cluster` means: the target of its mapping, or the cluster with its name. `main` and
+// `master` mean `default` unless one of the applications has such a cluster. not_found if none of them has the cluster,
+// so that a client with a list of labels tries the next one.
+// requires: service::authorise_sources() succeeded.
+Task<Result<std::string>> cluster_of_label(service::Context& context, const service::Call& call,
+                                           const service::SourcesRequest& asked);
+
+}  // namespace cc::api::spring

@@ -1,0 +1,262 @@
+#include "server/api/spring/routes.h"
+
+#include <algorithm>
+#include <array>
+#include <span>
+#include <utility>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "documents/keys/nested_keys.h"
+#include "documents/keys/properties_text.h"
+#include "server/api/authentication.h"
+#include "server/api/build_response.h"
+#include "server/api/spring/label.h"
+#include "server/api/spring/request.h"
+#include "server/api/spring_responses.h"
+#include "server/service/configs/config_lookup.h"
+#include "server/service/configs/property_sources.h"
+#include "server/service/response_work.h"
+#include "server/service/secrets/secret_visibility.h"
+
+namespace cc::api::spring {
+namespace {
+
+namespace json = boost::json;
+using service::PropertySource;
+using service::PropertySources;
+using service::SourcesRequest;
+
+constexpr std::string_view kPlainJson = "application/json";
+constexpr std::string_view kVersionedJson = "application/vnd.spring-cloud.config-server.v2+json";
+
+// Applications read their configs when they start and when they refresh, often right after a publication that another
+// node has acknowledged: they get everything that any node has acknowledged, as long as there is a leader.
+// Replaces the label in `asked` by its cluster.
+Task<Result<service::Call>> admit_client(service::Context& context, const http::Request& request,
+                                         SourcesRequest& asked) {
+  const std::string authorization = authorization_of(request);
+  CO_TRY(service::Call call, call_of(context, request, authorization));
+  CO_TRYV(service::authorise_sources(context, call, asked));
+  const Mono until = std::min<Mono>(call.deadline, context.clock.now() + service::kLongestBarrier);
+  if (co_await service::await_consistency(context, call.session, until, {.strong = true})) {
+    CO_TRY(call.caller, call.session->caller(context.directory, context.clock.wall()));
+    CO_TRYV(service::authorise_sources(context, call, asked));
+  }
+  if (asked.cluster.contains(',')) {
+    co_return fail(Code::invalid_argument,
+                   "Several labels in one request are not supported. Set spring.cloud.config.send-all-labels to false");
+  }
+  CO_TRY(asked.cluster, co_await cluster_of_label(context, call, asked));
+  co_return call;
+}
+
+void note_readers(service::Context& context, const http::Request& request, const service::Call& call,
+                  const PropertySources& sources) {
+  for (const PropertySource& source : sources)
+    record_client(context, request, *call.session, *source.config->release, "spring", &call.instance);
+}
+
+// --- the configuration of an application ---
+
+bool is_conditional(const PropertySource& source) {
+  return !source.document->on_profile.empty();
+}
+
+// Numbers keep their digits, also those that no type of the JSON library can hold.
+void append_source(std::string& list, std::string_view name, std::span<const PropertySource> documents) {
+  const auto text = [](std::string_view of) { return json::serialize(json::string_view(of)); };
+  list += fmt::format(R"({}{{"name":{},"source":{{)", list.empty() ? "" : ",", text(name));
+  bool first = true;
+  for (const auto& [key, value, type] : service::merged_keys(documents)) {
+    if (!std::exchange(first, false)) list += ',';
+    list.append(text(key)).append(":");
+    list += type == ValueType::number || type == ValueType::boolean ? value : text(value);
+  }
+  list += "}}";
+}
+
+// When an application is refreshed, Spring Cloud replaces the sources with the same names, and keeps those that the
+// response lacks. So each config is always one source with its key as the name, however many documents it has, and an
+// empty one when it has no keys or was deleted.
+//
+// Documents for some profiles, and those that follow them, are sources of their own: a client asks once without and
+// once with its profiles, and of two sources with the same name it uses only one.
+std::string sources_json(const service::SourcesAndConfigs& found) {
+  const std::span<const PropertySource> sources = found.sources;
+  std::string list;
+  std::size_t next = 0;
+  for (const ConfigPlace& config : found.configs) {
+    std::size_t first = config.end;
+    while (first > next && sources[first - 1].config->release->key_text == config.key &&
+           !is_conditional(sources[first - 1]))
+      --first;
+    for (; next < first; ++next) {
+      const PropertySource& one = sources[next];
+      const auto number = one.document - one.config->documents.data();
+      append_source(list, fmt::format("{} (document #{})", one.config->release->key_text, number),
+                    sources.subspan(next, 1));
+    }
+    append_source(list, config.key, sources.subspan(first, config.end - first));
+    next = config.end;
+  }
+  return "[" + list + "]";
+}
+
+Task<Result<http::Response>> read_environment(service::Context& context, http::Request& request, SourcesRequest asked) {
+  const std::string &applications = request.captures.at(1), &profiles = request.captures.at(2);
+  const std::string label = asked.cluster;
+  CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
+  CO_TRY(const service::SourcesAndConfigs found, co_await service::find_sources_and_configs(context, call, asked));
+  const PropertySources& sources = found.sources;
+  note_readers(context, request, call, sources);
+  const auto text_or_null = [](std::string text) { return text.empty() ? json::value() : json::value(text); };
+  const Revision revision = service::revision_of(sources);
+  const std::string_view type = request.header("Accept").contains(kVersionedJson) ? kVersionedJson : kPlainJson;
+  const auto build = [&]() -> Result<http::Response> {
+    const json::object body{{"name", applications},
+                            {"profiles", json::array{json::value(profiles)}},
+                            {"label", text_or_null(label)},
+                            {"version", text_or_null(revision == 0 ? "" : std::to_string(revision))},
+                            {"state", nullptr}};
+    std::string text = json::serialize(body);
+    text.insert(text.size() - 1, R"(,"propertySources":)" + sources_json(found));
+    http::Response response(200);
+    response.header("Content-Type", type);
+    response.body(std::move(text));
+    return response;
+  };
+  co_return co_await build_response(context, call, request, service::bytes_to_merge(sources, false), build);
+}
+
+// --- the same as one file ---
+
+// Spring's server replaces placeholders in the text of YAML, so `port: ${PORT:80}` becomes a number.
+void type_replaced_values(FlatKeys& resolved, const FlatKeys& written) {
+  for (std::size_t i = 0; i < resolved.size(); ++i) {
+    FlatKey& one = resolved[i];
+    if (one.value == written[i].value || !is_literal_value(one.value)) continue;
+    one.type = one.value == "true" || one.value == "false" ? ValueType::boolean : ValueType::number;
+  }
+}
+
+Task<Result<http::Response>> read_merged(service::Context& context, http::Request& request, SourcesRequest asked,
+                                         std::string_view format) {
+  CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
+  CO_TRY(const PropertySources sources, co_await service::find_sources(context, call, asked));
+  note_readers(context, request, call, sources);
+  CO_TRY(const bool resolves, resolves_placeholders(request));
+  const auto build = [&]() -> Result<http::Response> {
+    FlatKeys keys = service::merged_keys(sources);
+    if (resolves) {
+      TRY(FlatKeys resolved, resolve_placeholders(keys));
+      if (format != "json") type_replaced_values(resolved, keys);
+      keys = std::move(resolved);
+    }
+    if (format == "json") return http::Response::json(200, nested_json(keys));
+    return http::Response::text(200, format == "properties" ? properties_text(keys) : nested_yaml(keys));
+  };
+  co_return co_await build_response(context, call, request, service::bytes_to_merge(sources, resolves), build);
+}
+
+// --- one config as text ---
+
+// Of the applications or of the shared one. A file of a repository such as shop-dev.yml also has its old name.
+ReleasePtr find_file(const service::Context& context, const service::Call& call, const SourcesRequest& asked,
+                     std::string_view file) {
+  const std::array<std::string_view, 1> label{asked.cluster};
+  const auto clusters = service::clusters_to_search(label);
+  const auto find = [&](const std::string& application, std::string_view name) {
+    return service::find_config(context.view, asked.environment, application, clusters,
+                                file_names(name, asked.profiles), call.instance);
+  };
+  std::vector<std::string> applications = asked.applications;
+  const std::string& shared = context.directory->policy().shared_application;
+  if (!shared.empty() && call.caller->may(Permission::read, asked.environment, shared)) applications.push_back(shared);
+  for (const std::string& application : applications) {
+    if (ReleasePtr release = find(application, file)) return release;
+  }
+  // Spring's server gives every file to every application. Here the caller must be allowed to read its owner.
+  std::vector<std::string> owners = asked.applications;
+  const std::string_view stem = file.substr(0, std::min(file.rfind('.'), context.limits.name));
+  for (std::size_t end = stem.size(); end != 0 && end != std::string_view::npos; end = stem.rfind('-', end - 1)) {
+    std::string owner(stem.substr(0, end));
+    if (!owner.contains('/') && call.caller->may(Permission::read, asked.environment, owner))
+      owners.push_back(std::move(owner));
+  }
+  for (const std::string& application : owners) {
+    const auto config = config_of_file(file, application);
+    if (ReleasePtr release = config ? find(application, *config) : nullptr) return release;
+  }
+  return nullptr;
+}
+
+Task<Result<http::Response>> read_file(service::Context& context, http::Request& request, SourcesRequest asked,
+                                       std::string_view file) {
+  CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
+  CO_TRY(const bool resolves, resolves_placeholders(request));
+  ReleasePtr release = find_file(context, call, asked, file);
+  if (!release) {
+    co_return fail(Code::not_found,
+                   fmt::format("No config {} in {}/{}", file, asked.environment, asked.applications.front()));
+  }
+  CO_TRY(release, service::reveal(context, call, std::move(release)));
+  context.reads->add(asked.environment);
+  record_client(context, request, *call.session, *release, "spring", &call.instance);
+  if (!resolves || request.header("Accept").starts_with("application/octet-stream") || !release->content.contains("${"))
+    co_return raw_answer(release);
+  CO_TRY(const PropertySources sources, co_await service::find_sources(context, call, asked));
+  note_readers(context, request, call, sources);
+  const auto build = [&]() -> Result<http::Response> {
+    TRY(std::string text, resolve_placeholders_in(release->content, service::merged_keys(sources)));
+    return text_answer(release->format, std::move(text));
+  };
+  co_return co_await build_response(context, call, request, service::kLargeResponse, build);
+}
+
+// --- dispatch by the form of the path ---
+
+Task<Result<http::Response>> read_path(service::Context& context, http::Request& request) {
+  const std::vector<std::string>& path = request.captures;  // the environment, and one to four more segments
+  const std::string& environment = path.at(0);
+  if (path.size() == 5) {
+    const SourcesRequest asked = sources_request_of(environment, path[1], path[2], path[3]);
+    co_return co_await read_file(context, request, asked, path[4]);
+  }
+  if (path.size() == 4 && request.query("useDefaultLabel")) {
+    const SourcesRequest asked = sources_request_of(environment, path[1], path[2], {});
+    co_return co_await read_file(context, request, asked, path[3]);
+  }
+  if (path.size() < 4) {
+    if (const auto file = merged_file_of(path.back())) {
+      const std::string_view label = path.size() == 3 ? std::string_view(path[1]) : std::string_view();
+      const SourcesRequest asked = sources_request_of(environment, file->application, file->profiles, label);
+      co_return co_await read_merged(context, request, asked, file->format);
+    }
+  }
+  if (path.size() == 2 || (path.size() == 3 && has_merged_format(path[2]))) {
+    co_return fail(Code::not_found,
+                   fmt::format("{} has no profile. Use a path such as /shop/default or /shop-dev.yml", path.back()));
+  }
+  const std::string_view label = path.size() == 4 ? std::string_view(path[3]) : std::string_view();
+  const SourcesRequest asked = sources_request_of(environment, path[1], path[2], label);
+  co_return co_await read_environment(context, request, asked);
+}
+
+Task<http::Response> answer_client(service::Context& context, http::Request& request) {
+  auto response = co_await read_path(context, request);
+  if (!response) co_return spring_error(context, response.error(), request);
+  mark_stale(context, *response);
+  co_return *std::move(response);
+}
+
+}  // namespace
+
+void add_routes(http::Router& router, service::Context& context, const RoutePrefix& at) {
+  for (const char* path : {"/{file}", "/{application}/{profiles}", "/{application}/{profiles}/{label}",
+                           "/{application}/{profiles}/{label}/{file...}"})
+    at.add(router, path, [&context](http::Request& request) { return answer_client(context, request); });
+}
+
+}  // namespace cc::api::spring

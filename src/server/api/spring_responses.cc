@@ -1,0 +1,68 @@
+#include "server/api/spring_responses.h"
+
+#include <utility>
+
+#include <boost/json.hpp>
+
+#include "base/text/text.h"
+#include "server/api/untrusted_content.h"
+
+namespace cc::api {
+namespace {
+
+std::string_view reason_of(unsigned status) {
+  switch (status) {
+    case 400:
+      return "Bad Request";
+    case 401:
+      return "Unauthorized";
+    case 403:
+      return "Forbidden";
+    case 404:
+      return "Not Found";
+    case 412:
+      return "Precondition Failed";
+    case 413:
+      return "Payload Too Large";
+    case 429:
+      return "Too Many Requests";
+    case 503:
+      return "Service Unavailable";
+    case 504:
+      return "Gateway Timeout";
+    default:
+      return "Internal Server Error";
+  }
+}
+
+http::Response answer_of_format(Format format) {
+  http::Response response(200);
+  mark_user_content(response, media_type(format == Format::properties ? Format::text : format));
+  return response;
+}
+
+}  // namespace
+
+http::Response spring_error(const service::Context& context, const Error& error, const http::Request& request) {
+  http::Response response = http::Response::error(error, request.request_id);  // sets status and headers
+  response.body(boost::json::serialize(boost::json::object{{"timestamp", format_time(context.clock.wall())},
+                                                           {"status", response.status},
+                                                           {"error", reason_of(response.status)},
+                                                           {"message", error.message},
+                                                           {"path", request.path()}}));
+  return response;
+}
+
+http::Response raw_answer(const ReleasePtr& release) {
+  http::Response response = answer_of_format(release->format);
+  response.shared_body(release, release->content);
+  return response;
+}
+
+http::Response text_answer(Format format, std::string text) {
+  http::Response response = answer_of_format(format);
+  response.body(std::move(text));
+  return response;
+}
+
+}  // namespace cc::api

@@ -1,0 +1,30 @@
+// Login with OpenID Connect (single sign-on): GET /v1/sso/login redirects to the provider, GET /v1/sso/callback back to
+// the console, logged in.
+#pragma once
+
+#include <string>
+
+#include "net/http/router.h"
+#include "server/api/sso/provider.h"
+#include "server/identity/group_grants.h"
+#include "server/service/context.h"
+
+namespace cc::api::sso {
+
+struct Options {
+  std::string name;  // display name of the provider
+  std::string scopes = "openid profile email";
+  std::string user_claim = "preferred_username", groups_claim = "groups";
+  identity::GroupGrants grants;
+  std::string url;  // the address of the console for browsers; empty: the Host header of their requests
+};
+
+struct SingleSignOn {
+  Provider provider;
+  Options options;
+};
+
+// `sso` must outlive the router; several I/O threads can share it.
+void add_routes(http::Router& router, service::Context& context, SingleSignOn& sso);
+
+}  // namespace cc::api::sso

@@ -1,0 +1,48 @@
+#include "server/archive/access_check.h"
+
+#include <fmt/format.h>
+
+#include "server/archive/primary.h"
+#include "server/archive/schema.h"
+
+namespace cc::archive {
+namespace {
+
+constexpr std::string_view kPrivileges = R"sql(
+SELECT current_setting('transaction_read_only')::boolean, n.oid IS NOT NULL,
+       COALESCE(has_schema_privilege(n.oid, 'CREATE') AND has_schema_privilege(n.oid, 'USAGE'),
+                has_database_privilege(current_database(), 'CREATE')),
+       quote_ident(current_database()), quote_ident(current_user)
+FROM (SELECT) AS one LEFT JOIN pg_namespace n ON n.nspname = 'config_center')sql";
+
+Result<> check_privileges(Connection& connection, const std::string& server) {
+  const pqxx::result found = connection.run(std::string(kPrivileges));
+  const auto row = found[0];
+  const bool read_only = row[0].as<bool>(), has_schema = row[1].as<bool>(), may_create = row[2].as<bool>();
+  if (read_only) {
+    return fail(
+        Code::permission_denied,
+        fmt::format("PostgreSQL at {} permits only reading: check default_transaction_read_only and its disk", server));
+  }
+  if (!may_create) {
+    const std::string privilege =
+        has_schema ? "USAGE, CREATE ON SCHEMA config_center" : "CREATE ON DATABASE " + row[3].as<std::string>();
+    return fail(Code::permission_denied,
+                fmt::format("PostgreSQL at {} does not let the user create tables. Run as the owner: GRANT {} TO {}",
+                            server, privilege, row[4].as<std::string>()));
+  }
+  TRYV(schema_version(connection));
+  return {};
+}
+
+}  // namespace
+
+Result<std::string> check_access(const Options& options, const Clock& clock) {
+  const Limit limit{.until = clock.now() + std::chrono::seconds(45), .cancelled = {}};
+  TRY(const Primary primary, Primary::find(options, clock, limit));
+  std::string server = primary.server().to_string();
+  TRYV(primary.with(limit, [&](Connection& connection) { return check_privileges(connection, server); }));
+  return server;
+}
+
+}  // namespace cc::archive

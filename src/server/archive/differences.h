@@ -1,0 +1,17 @@
+// Compares the state with the archive.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "store/state/feed/projection_feed.h"
+
+namespace cc::archive {
+
+// Each difference as text: "release 17 (prod/shop/default/a.yaml version 3): sha256 is …, in the archive …". Data that
+// only the archive has is no difference, because nodes delete old data.
+std::vector<std::string> differences(const std::vector<state::FeedRelease>& here,
+                                     const std::vector<state::FeedRelease>& archived);
+std::vector<std::string> differences(const std::vector<AuditRecord>& here, const std::vector<AuditRecord>& archived);
+
+}  // namespace cc::archive

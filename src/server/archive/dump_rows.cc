@@ -1,0 +1,115 @@
+// Cursors and INSERT instead of COPY: libpqxx 6 and 7 have no common way to pass the lines of COPY unchanged.
+#include "server/archive/dump_rows.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <string>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "server/archive/dump_file.h"
+#include "server/archive/schema.h"
+
+namespace cc::archive {
+namespace {
+
+constexpr std::uint64_t kBatchRows = 1000;
+constexpr std::uint64_t kBatchBytes = 8u << 20;
+
+// Only releases can be large.
+std::uint64_t rows_to_fetch(Connection& connection, std::string_view table) {
+  if (table != "release") return kBatchRows;
+  const auto largest = connection.run("SELECT greatest(max(size), 1) FROM release")[0][0].as<std::uint64_t>();
+  return std::clamp<std::uint64_t>(kBatchBytes / largest, 1, kBatchRows);
+}
+
+Result<> write_table(Connection& connection, std::string_view table, DumpWriter& to) {
+  TRYV(to.write_line(fmt::format("table {}", table)));
+  const std::string fetch = fmt::format("FETCH {} FROM dumped", rows_to_fetch(connection, table));
+  connection.run(fmt::format("DECLARE dumped NO SCROLL CURSOR FOR SELECT to_json(t) FROM \"{}\" t", table));
+  std::uint64_t count = 0;
+  for (pqxx::result rows = connection.run(fetch); !rows.empty(); rows = connection.run(fetch)) {
+    for (const auto& row : rows) {
+      TRYV(to.write_line({row[0].c_str(), row[0].size()}));
+      ++count;
+    }
+  }
+  connection.run("CLOSE dumped");
+  return to.write_line(fmt::format("rows {}", count));
+}
+
+Result<> create_partitions(Connection& connection, std::string_view months) {
+  if (months.empty()) return {};
+  for (const std::string_view month : split(months, ' ')) {
+    const auto start = parse_time(fmt::format("{}-01T00:00:00Z", month));
+    if (!start) return damaged_dump("a month is invalid");
+    const std::chrono::year_month_day day(std::chrono::floor<std::chrono::days>(*start));
+    create_partition(connection, day.year() / day.month());
+  }
+  return {};
+}
+
+Result<> load_table(Connection& connection, std::string_view table, DumpReader& from) {
+  TRY(const std::string name, from.read_after("table"));
+  if (name != table) return damaged_dump(fmt::format("the table {} is missing", table));
+  const std::string insert =
+      fmt::format("INSERT INTO \"{0}\" SELECT * FROM json_populate_recordset(NULL::\"{0}\", $1)", table);
+  std::string batch, line;
+  const auto flush = [&] {
+    if (!batch.empty()) connection.run(insert, {"[" + batch + "]"});
+    batch.clear();
+  };
+  while (true) {
+    TRY(line, from.read_line());
+    if (!line.starts_with('{')) break;
+    if (!batch.empty()) batch += ',';
+    batch += line;
+    if (batch.size() >= kBatchBytes) flush();
+  }
+  flush();
+  const auto count = connection.run(fmt::format("SELECT count(*) FROM \"{}\"", table))[0][0].as<std::uint64_t>();
+  if (line == fmt::format("rows {}", count)) return {};
+  return damaged_dump(
+      fmt::format("the table {} has {} rows, but the dump says \"{}\"", table, count, printable(line, 40)));
+}
+
+}  // namespace
+
+Result<> write_rows(Connection& connection, const Path& to) {
+  TRY(const std::uint64_t version, schema_version(connection));
+  connection.run("SET LOCAL TimeZone = 'UTC'; SET LOCAL bytea_output = 'hex'");
+  std::string months = "months";
+  for (const auto& row : connection.run("SELECT DISTINCT to_char(time, 'YYYY-MM') FROM audit ORDER BY 1"))
+    months += " " + row[0].as<std::string>();
+  TRY(DumpWriter file, DumpWriter::create(to));
+  TRYV(file.write_line(fmt::format("schema {}", version)));
+  TRYV(file.write_line(months));
+  for (const std::string_view table : kDataTables)
+    TRYV(write_table(connection, table, file));
+  return file.finish();
+}
+
+Result<> load_rows(Connection& connection, const Dump& dump) {
+  TRY(DumpReader file, DumpReader::open(dump.file));
+  TRY(const std::string schema, file.read_after("schema"));
+  const std::uint64_t version = parse_uint(schema, "the version").value_or(0);
+  if (version == 0) return damaged_dump("its version is invalid");
+  TRYV(require_known_schema(version));
+  migrate_tables(connection, 0, version);
+  TRY(const std::string months, file.read_after("months"));
+  TRYV(create_partitions(connection, months));
+  for (const std::string_view table : kDataTables)
+    TRYV(load_table(connection, table, file));
+  TRYV(file.finish());
+  migrate_tables(connection, version, newest_schema_version());
+  const auto cluster_id = connection.run("SELECT coalesce(max(cluster_id), '') FROM position")[0][0].as<std::string>();
+  if (!cluster_id.empty() && cluster_id == dump.cluster_id) return {};
+  return fail(Code::conflict,
+              fmt::format("the dump contains the archive of another cluster, \"{}\", but the backup is of {}: it is "
+                          "not used",
+                          printable(cluster_id, 100), dump.cluster_id));
+}
+
+}  // namespace cc::archive

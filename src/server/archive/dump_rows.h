@@ -1,0 +1,25 @@
+// Copies the rows of the archive between PostgreSQL and the file of a dump, in batches of limited size. Both functions
+// work in the open transaction, and throw the exceptions of libpqxx. Only for src/server/archive.
+#pragma once
+
+#include <array>
+#include <string_view>
+
+#include "base/result.h"
+#include "base/system/file.h"
+#include "server/archive/connection.h"
+#include "server/archive/dump.h"
+
+namespace cc::archive {
+
+// The tables with data, in the order of a dump. `position` is first, as in the transactions of the writer.
+inline constexpr std::array<std::string_view, 7> kDataTables{"position", "environment", "application", "cluster",
+                                                             "config",   "release",     "audit"};
+
+// Creates the file `to`.
+Result<> write_rows(Connection& connection, const Path& to);
+
+// Creates the tables in the first schema of the search_path, inserts all rows, and migrates them to the newest version.
+Result<> load_rows(Connection& connection, const Dump& dump);
+
+}  // namespace cc::archive

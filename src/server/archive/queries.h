@@ -1,0 +1,34 @@
+// SQL queries to one server of the archive. Results end at a position; newer data comes from the node's own state.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "model/types.h"
+#include "server/archive/connection.h"
+#include "store/state/feed/projection_feed.h"
+#include "store/state/queries/queries.h"
+
+namespace cc::archive {
+
+template <class T>
+struct Numbered {
+  std::uint64_t id;
+  T item;
+};
+
+// Newest first, with numbers less than `before`, at most `at_most`.
+std::vector<Numbered<ReleaseInfo>> query_history(Connection& connection, const std::string& key, std::uint64_t before,
+                                                 std::size_t at_most);
+std::vector<AuditRecord> query_audit(Connection& connection, const state::AuditFilter& filter, std::uint64_t before,
+                                     std::size_t at_most);
+// Null if there is none.
+ReleasePtr query_release(Connection& connection, const ConfigKey& key, Version version);
+
+// All releases with numbers in (after, until], by number.
+std::vector<state::FeedRelease> query_releases(Connection& connection, std::uint64_t after, std::uint64_t until);
+std::vector<AuditRecord> query_audits(Connection& connection, std::uint64_t after, std::uint64_t until);
+
+}  // namespace cc::archive

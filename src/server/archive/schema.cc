@@ -1,0 +1,116 @@
+#include "server/archive/schema.h"
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "embedded/archive_migrations.h"
+#include "model/unreleased_format.h"
+
+namespace cc::archive {
+namespace {
+
+std::uint64_t number_of(std::string_view file) {
+  return parse_uint(file.substr(0, file.find('_')), "the number of a migration").value();
+}
+
+// The versions before the first release also numbered their schemas from 1, but in a table with another name.
+Result<> refuse_unreleased(Connection& connection) {
+  if (!has_table(connection, "schema_version")) return {};
+  return fail(Code::unavailable, unreleased_format("the archive in the schema config_center",
+                                                   "a new installation with another database, or rename that schema"));
+}
+
+}  // namespace
+
+std::uint64_t newest_schema_version() {
+  return number_of(embedded::archive_migrations.back().first);
+}
+
+bool has_table(Connection& connection, const std::string& name) {
+  return connection.run("SELECT to_regclass($1) IS NOT NULL", {"config_center." + name})[0][0].as<bool>();
+}
+
+Result<std::uint64_t> schema_version(Connection& connection) {
+  TRYV(refuse_unreleased(connection));
+  if (!has_table(connection, "migration")) return 0;
+  const auto found = connection.run("SELECT version FROM config_center.migration")[0][0].as<std::uint64_t>();
+  TRYV(require_known_schema(found));
+  return found;
+}
+
+Result<> require_known_schema(std::uint64_t version) {
+  if (version <= newest_schema_version()) return {};
+  return fail(Code::unavailable, fmt::format("the archive has schema version {}, but this program knows only {}: "
+                                             "install the version of config-center that wrote it",
+                                             version, newest_schema_version()));
+}
+
+Result<bool> needs_migration(Connection& connection) {
+  TRY(const std::uint64_t found, schema_version(connection));
+  return found != newest_schema_version();
+}
+
+Result<> migrate(Connection& connection) {
+  TRY(const std::uint64_t before, schema_version(connection));
+  if (before == newest_schema_version()) return {};
+  connection.begin();
+  lock_schema(connection);
+  TRY(const std::uint64_t found, schema_version(connection));  // another node may have migrated it meanwhile
+  create_schema(connection);
+  migrate_tables(connection, found, newest_schema_version());
+  connection.commit();
+  return {};
+}
+
+void lock_schema(Connection& connection) {
+  connection.run("SELECT pg_advisory_xact_lock(hashtext('config-center archive'))");
+}
+
+// CREATE SCHEMA IF NOT EXISTS would need CREATE on the database even if the schema exists.
+void create_schema(Connection& connection) {
+  if (connection.run("SELECT FROM pg_namespace WHERE nspname = 'config_center'").empty())
+    connection.run("CREATE SCHEMA config_center");
+}
+
+void migrate_tables(Connection& connection, std::uint64_t from, std::uint64_t to) {
+  if (from == 0) {
+    connection.run("CREATE TABLE migration (version bigint NOT NULL)");
+    connection.run("INSERT INTO migration VALUES (0)");
+  }
+  for (const auto& [name, sql] : embedded::archive_migrations) {
+    if (number_of(name) > from && number_of(name) <= to) connection.run(std::string(sql));
+  }
+  connection.run(fmt::format("UPDATE migration SET version = {}", to));
+}
+
+std::string partition_name(std::chrono::year_month month) {
+  return fmt::format("audit_{:04}_{:02}", static_cast<int>(month.year()), static_cast<unsigned>(month.month()));
+}
+
+// CREATE TABLE … PARTITION OF would wait for all readers of the table, such as a backup, and block new ones.
+void create_partition(Connection& connection, std::chrono::year_month month) {
+  const auto start = [](std::chrono::year_month of) {
+    return fmt::format("{:04}-{:02}-01 00:00:00+00", static_cast<int>(of.year()), static_cast<unsigned>(of.month()));
+  };
+  const std::string name = partition_name(month);
+  connection.run(fmt::format("CREATE TABLE {} (LIKE audit INCLUDING DEFAULTS INCLUDING CONSTRAINTS)", name));
+  connection.run(fmt::format("ALTER TABLE audit ATTACH PARTITION {} FOR VALUES FROM ('{}') TO ('{}')", name,
+                             start(month), start(month + std::chrono::months(1))));
+}
+
+Result<std::optional<Position>> read_position(Connection& connection) {
+  if (!has_table(connection, "migration")) {
+    TRYV(refuse_unreleased(connection));
+    return std::nullopt;
+  }
+  const auto rows =
+      connection.run("SELECT cluster_id, release, audit, release_written, audit_written, revision FROM position");
+  if (rows.empty()) return std::nullopt;
+  const auto number = [&](int column) { return rows[0][column].as<std::uint64_t>(); };
+  return Position{.cluster_id = rows[0][0].as<std::string>(),
+                  .at = {.release = number(1), .audit = number(2)},
+                  .written = {.release = number(3), .audit = number(4)},
+                  .revision = number(5)};
+}
+
+}  // namespace cc::archive

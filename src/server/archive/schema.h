@@ -1,0 +1,54 @@
+// The schema of the archive (sql/archive/), and its position.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "base/result.h"
+#include "model/types.h"
+#include "server/archive/connection.h"
+#include "store/state/feed/projection_feed.h"
+
+namespace cc::archive {
+
+// Creates or migrates the schema, in one transaction; several nodes may call it at the same time. unavailable if a
+// newer version of the product has written it, or one before the first release.
+Result<> migrate(Connection& connection);
+// Whether migrate() would change something. Same errors as migrate().
+Result<bool> needs_migration(Connection& connection);
+// The current version, 0 if there is no schema. Same errors as migrate().
+Result<std::uint64_t> schema_version(Connection& connection);
+
+// The version that migrate() creates.
+std::uint64_t newest_schema_version();
+// unavailable for a newer one.
+Result<> require_known_schema(std::uint64_t version);
+
+// The steps of migrate(), for the open transaction. Tables are those of the first schema of its search_path.
+// Waits until no other transaction creates or replaces the archive, and keeps them waiting.
+void lock_schema(Connection& connection);
+// Creates the schema config_center unless it exists.
+void create_schema(Connection& connection);
+// Changes the tables from one version to a later one. With `from` 0 it creates them.
+void migrate_tables(Connection& connection, std::uint64_t from, std::uint64_t to);
+
+// The partition of the table `audit` for one month in UTC: "audit_2026_11".
+std::string partition_name(std::chrono::year_month month);
+void create_partition(Connection& connection, std::chrono::year_month month);
+
+// Whether the schema config_center has a table with this name.
+bool has_table(Connection& connection, const std::string& name);
+
+struct Position {
+  std::string cluster_id;
+  state::FeedPosition at;       // the archive is complete up to here
+  state::FeedPosition written;  // the newest position ever: greater than `at` during a rebuild
+  Revision revision = 0;        // complete up to this revision
+  bool rebuilding() const { return at.release < written.release || at.audit < written.audit; }
+};
+// Nothing until a node has created the archive. unavailable if a version before the first release has written it.
+Result<std::optional<Position>> read_position(Connection& connection);
+
+}  // namespace cc::archive

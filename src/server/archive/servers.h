@@ -1,0 +1,65 @@
+// The servers of the archive as seen by this node: which one is the primary, and the position of each. A thread checks
+// them regularly, and callers can check immediately.
+#pragma once
+
+#include <functional>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "base/clock.h"
+#include "server/archive/pool.h"
+#include "server/archive/schema.h"
+
+namespace cc::archive {
+
+struct ServerState {
+  bool answers = false;
+  bool primary = false;
+  std::optional<Position> position;  // nothing if there is no archive
+  std::string trouble;               // why it does not answer; "" before the first check
+};
+
+// Thread-safe.
+class Servers {
+ public:
+  // `looked` runs on the checking thread after each check of all servers.
+  Servers(Pool& pool, const Clock& clock, std::function<void()> looked);
+  ~Servers();
+
+  std::vector<ServerState> all() const;
+
+  // The position that the primary had when it last answered, or that of a later note(). Without an archive there, it is
+  // empty. Nothing if neither has happened since the node's start.
+  std::optional<Position> last_position() const;
+  void note(const Position& position);
+
+  // Checks now, the last known primary first. unavailable if no server is a primary.
+  Result<std::size_t> find_primary(const std::stop_token& stop);
+
+  // The order in which to query the servers: first the replicas that have everything up to `needed`, in rotation,
+  // then the primary if it has that.
+  std::vector<std::size_t> readers(const state::FeedPosition& needed);
+
+  // The server is not used again before the next successful check.
+  void failed(std::size_t server, const Error& why);
+
+  // Checks the server now.
+  ServerState look(std::size_t server, const std::stop_token& stop);
+
+ private:
+  void run(const std::stop_token& stop);
+
+  Pool& pool_;
+  const Clock& clock_;
+  std::function<void()> looked_;
+  mutable std::mutex mutex_;
+  std::vector<ServerState> states_;        // guarded by mutex_
+  std::optional<Position> last_position_;  // guarded by mutex_
+  std::size_t turn_ = 0;                   // guarded by mutex_
+  std::jthread thread_;
+};
+
+}  // namespace cc::archive

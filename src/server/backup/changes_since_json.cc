@@ -1,0 +1,154 @@
+#include "server/backup/changes_since_json.h"
+
+#include <boost/json.hpp>
+
+#include "base/crypto/crypto.h"
+#include "base/text/text.h"
+
+namespace cc::backup {
+namespace {
+
+namespace json = boost::json;
+
+std::string text_of(const json::object& object, std::string_view name) {
+  return std::string(object.at(name).as_string());
+}
+std::uint64_t number_of(const json::object& object, std::string_view name) {
+  return object.at(name).to_number<std::uint64_t>();
+}
+// Throws for an invalid time, as the other functions do.
+Wall time_of(const json::object& object, std::string_view name) {
+  return parse_time(text_of(object, name)).value();
+}
+
+std::string base64_member(const json::object& object, std::string_view name) {
+  return from_base64(text_of(object, name)).value();
+}
+
+state::LaterAccess read_access(const json::object& object) {
+  state::LaterAccess access;
+  for (const json::value& each : object.at("users").as_array()) {
+    const json::object& user = each.as_object();
+    access.users[text_of(user, "name")] = {.created = user.at("created_ms").to_number<std::int64_t>(),
+                                           .disabled = user.at("disabled").as_bool(),
+                                           .password_hash = base64_member(user, "sealed")};
+  }
+  for (const json::value& each : object.at("grants").as_array()) {
+    const json::object& grant = each.as_object();
+    access.grants.insert(state::LaterAccess::RoleGrant{.user = text_of(grant, "user"),
+                                                       .role = text_of(grant, "role"),
+                                                       .environment = text_of(grant, "environment"),
+                                                       .application = text_of(grant, "application"),
+                                                       .department = text_of(grant, "department")});
+  }
+  for (const json::value& each : object.at("keys").as_array()) {
+    const json::object& key = each.as_object();
+    access.keys[text_of(key, "id")] = {.sealed = base64_member(key, "sealed"),
+                                       .applications = text_of(key, "applications")};
+  }
+  for (const json::value& each : object.at("subscriptions").as_array())
+    access.subscriptions.insert(std::string(each.as_string()));
+  for (const json::value& each : object.at("withdrawn").as_array())
+    access.withdrawn.insert(each.to_number<std::uint64_t>());
+  for (const json::value& each : object.at("sent_back").as_array())
+    access.sent_back.insert(each.to_number<std::uint64_t>());
+  access.keyring = base64_member(object, "keyring");
+  return access;
+}
+
+json::object access_json(const state::LaterAccess& access) {
+  json::array users;
+  json::array grants;
+  json::array keys;
+  for (const auto& [name, user] : access.users) {
+    users.push_back(json::object{{"name", name},
+                                 {"created_ms", user.created},
+                                 {"disabled", user.disabled},
+                                 {"sealed", to_base64(user.password_hash)}});
+  }
+  for (const auto& grant : access.grants) {
+    grants.push_back(json::object{{"user", grant.user},
+                                  {"role", grant.role},
+                                  {"environment", grant.environment},
+                                  {"application", grant.application},
+                                  {"department", grant.department}});
+  }
+  for (const auto& [id, key] : access.keys)
+    keys.push_back(json::object{{"id", id}, {"sealed", to_base64(key.sealed)}, {"applications", key.applications}});
+  json::object out;
+  out["users"] = std::move(users);
+  out["grants"] = std::move(grants);
+  out["keys"] = std::move(keys);
+  out["subscriptions"] = json::array(access.subscriptions.begin(), access.subscriptions.end());
+  out["withdrawn"] = json::array(access.withdrawn.begin(), access.withdrawn.end());
+  out["sent_back"] = json::array(access.sent_back.begin(), access.sent_back.end());
+  out["keyring"] = to_base64(access.keyring);
+  return out;
+}
+
+state::ChangesSince read_since(const json::object& object) {
+  state::ChangesSince since{.cluster_id = text_of(object, "cluster_id"),
+                            .from = number_of(object, "from_revision"),
+                            .found = time_of(object, "found"),
+                            .applied = number_of(object, "applied"),
+                            .revision = number_of(object, "revision"),
+                            .last_release = number_of(object, "last_release"),
+                            .last_audit = number_of(object, "last_audit"),
+                            .last_change_request = number_of(object, "last_change_request"),
+                            .version_floor = number_of(object, "version_floor"),
+                            .access = read_access(object.at("access").as_object())};
+  for (const json::value& each : object.at("configs").as_array()) {
+    const json::object& config = each.as_object();
+    since.configs.push_back({.key = text_of(config, "key"),
+                             .version = number_of(config, "version"),
+                             .deleted = config.at("deleted").as_bool(),
+                             .author = text_of(config, "author"),
+                             .time = time_of(config, "time")});
+  }
+  for (const json::value& each : object.at("others").as_array()) {
+    const json::object& other = each.as_object();
+    since.others.push_back({.action = text_of(other, "action"),
+                            .target = text_of(other, "target"),
+                            .actor = text_of(other, "actor"),
+                            .time = time_of(other, "time")});
+  }
+  return since;
+}
+
+}  // namespace
+
+json::object to_json(const state::ChangesSince& since) {
+  json::array configs;
+  json::array others;
+  configs.reserve(since.configs.size());
+  others.reserve(since.others.size());
+  for (const auto& config : since.configs) {
+    configs.push_back({{"key", config.key},
+                       {"version", config.version},
+                       {"deleted", config.deleted},
+                       {"author", config.author},
+                       {"time", format_time(config.time)}});
+  }
+  for (const auto& other : since.others) {
+    others.push_back({{"action", other.action},
+                      {"target", other.target},
+                      {"actor", other.actor},
+                      {"time", format_time(other.time)}});
+  }
+  return {{"cluster_id", since.cluster_id},       {"from_revision", since.from},
+          {"found", format_time(since.found)},    {"applied", since.applied},
+          {"revision", since.revision},           {"last_release", since.last_release},
+          {"last_audit", since.last_audit},       {"last_change_request", since.last_change_request},
+          {"version_floor", since.version_floor}, {"configs", std::move(configs)},
+          {"others", std::move(others)},          {"access", access_json(since.access)}};
+}
+
+Result<state::ChangesSince> parse_changes_since(std::string_view text) {
+  try {
+    return read_since(json::parse(text).as_object());
+  } catch (const std::exception&) {
+    return fail(Code::invalid_argument, "this is not what `config-center backup compare -o json` writes");
+  }
+}
+
+}  // namespace cc::backup

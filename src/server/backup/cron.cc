@@ -1,0 +1,203 @@
+#include "server/backup/cron.h"
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <optional>
+#include <vector>
+
+#include <absl/time/civil_time.h>
+#include <absl/time/time.h>
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+
+namespace cc::backup {
+namespace {
+
+struct Field {
+  std::string_view name;
+  unsigned least, most;
+  std::vector<std::string_view> names;  // names of the numbers from `least` on
+};
+
+const std::array<Field, 5>& fields() {
+  static const std::array<Field, 5> all = {
+      Field{"minute", 0, 59, {}}, Field{"hour", 0, 23, {}}, Field{"day of the month", 1, 31, {}},
+      Field{"month", 1, 12, {"jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"}},
+      Field{"day of the week", 0, 7, {"sun", "mon", "tue", "wed", "thu", "fri", "sat"}}};
+  return all;
+}
+
+constexpr std::array<std::pair<std::string_view, std::string_view>, 7> kShort = {{{"@hourly", "0 * * * *"},
+                                                                                  {"@daily", "0 0 * * *"},
+                                                                                  {"@midnight", "0 0 * * *"},
+                                                                                  {"@weekly", "0 0 * * 0"},
+                                                                                  {"@monthly", "0 0 1 * *"},
+                                                                                  {"@yearly", "0 0 1 1 *"},
+                                                                                  {"@annually", "0 0 1 1 *"}}};
+
+std::optional<unsigned> value_of(const Field& field, std::string_view text) {
+  std::string lower(text);
+  std::ranges::transform(lower, lower.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  if (const auto named = std::ranges::find(field.names, lower); named != field.names.end()) {
+    return field.least + static_cast<unsigned>(named - field.names.begin());
+  }
+  const auto number = parse_uint(text, "");
+  if (!number || *number < field.least || *number > field.most) return std::nullopt;
+  return static_cast<unsigned>(*number);
+}
+
+// "*", "5", "mon", "1-5", each with "/step"; adds the matching values. Returns false for any other text.
+bool add_part(const Field& field, std::string_view text, std::vector<unsigned>& values) {
+  unsigned step = 1;
+  const std::size_t slash = text.find('/');
+  if (slash != std::string_view::npos) {
+    const auto given = parse_uint(text.substr(slash + 1), "");
+    if (!given || *given == 0 || *given > field.most) return false;
+    step = static_cast<unsigned>(*given);
+    text = text.substr(0, slash);
+  }
+  unsigned first = field.least, last = field.most;
+  if (text != "*") {
+    const std::size_t dash = text.find('-');
+    const auto from = value_of(field, text.substr(0, dash));
+    const auto to = dash == std::string_view::npos ? from : value_of(field, text.substr(dash + 1));
+    if (!from || !to || *from > *to) return false;
+    first = *from;
+    last = dash == std::string_view::npos && slash != std::string_view::npos ? field.most : *to;  // "5/10": from 5
+  }
+  for (unsigned value = first; value <= last; value += step)
+    values.push_back(value);
+  return true;
+}
+
+Result<std::vector<unsigned>> values_of(const Field& field, std::string_view text) {
+  std::vector<unsigned> values;
+  for (const std::string_view part : split(text, ',')) {
+    if (add_part(field, part, values)) continue;
+    return fail(Code::invalid_argument, fmt::format("\"{}\" is no {}: * or {} to {}, also as 1-3, */2 or 1,3", part,
+                                                    field.name, field.least, field.most));
+  }
+  return values;
+}
+
+Wall wall_of(absl::Time time) {
+  return Wall(std::chrono::milliseconds(absl::ToUnixMillis(time)));
+}
+
+}  // namespace
+
+Result<Cron> Cron::parse(std::string_view text) {
+  Cron cron;
+  cron.text_ = std::string(trim(text));
+  std::string_view rest = cron.text_;
+  for (const std::string_view prefix : {"CRON_TZ=", "TZ="}) {
+    if (!rest.starts_with(prefix)) continue;
+    cron.zone_ = std::string(rest.substr(prefix.size(), rest.find(' ') - prefix.size()));
+    rest = trim(rest.substr(std::min(rest.find(' '), rest.size())));
+    absl::TimeZone zone;
+    if (cron.zone_.empty() || !absl::LoadTimeZone(cron.zone_, &zone)) {
+      return fail(Code::invalid_argument, fmt::format("unknown time zone \"{}\": use a name from /usr/share/zoneinfo, "
+                                                      "like Europe/Berlin or UTC (package tzdata)",
+                                                      cron.zone_));
+    }
+  }
+  const auto named = std::ranges::find(kShort, rest, &std::pair<std::string_view, std::string_view>::first);
+  if (named != kShort.end()) rest = named->second;
+  std::vector<std::string_view> given;
+  for (const std::string_view part : split(rest, ' '))
+    if (!part.empty()) given.push_back(part);
+  if (given.size() != fields().size()) {
+    return fail(
+        Code::invalid_argument,
+        fmt::format("\"{}\" is not a schedule: it has {} fields instead of five: minute, hour, day of the month, "
+                    "month, day of the week; each day at three is \"0 3 * * *\", or @daily at midnight",
+                    text, given.size()));
+  }
+  const auto read = [&](std::size_t field, auto& into) -> Result<> {
+    TRY(const auto values, values_of(fields().at(field), given[field]));
+    for (const unsigned value : values)
+      into.set(value % into.size());  // 7 is Sunday, like 0
+    return {};
+  };
+  TRYV(read(0, cron.minutes_));
+  TRYV(read(1, cron.hours_));
+  TRYV(read(2, cron.days_));
+  TRYV(read(3, cron.months_));
+  TRYV(read(4, cron.weekdays_));
+  cron.every_hour_ = given[1].starts_with('*');
+  cron.any_day_ = given[2].starts_with('*');
+  cron.any_weekday_ = given[4].starts_with('*');
+  return cron;
+}
+
+bool Cron::matches(std::chrono::sys_days day) const {
+  const std::chrono::year_month_day date(day);
+  if (!months_.test(static_cast<unsigned>(date.month()))) return false;
+  const bool of_month = days_.test(static_cast<unsigned>(date.day()));
+  const bool of_week = weekdays_.test(std::chrono::weekday(day).c_encoding());
+  return any_day_ || any_weekday_ ? of_month && of_week : of_month || of_week;
+}
+
+std::chrono::minutes Cron::longest_interval() const {
+  using std::chrono::minutes;
+  minutes longest{0};
+  std::optional<minutes> first, last;  // of a day
+  for (std::size_t minute = 0; minute < std::size_t{24} * 60; ++minute) {
+    if (!hours_.test(minute / 60) || !minutes_.test(minute % 60)) continue;
+    const minutes time(minute);
+    longest = std::max(longest, time - last.value_or(time));
+    first = first.value_or(time);
+    last = time;
+  }
+  if (!first || !last) return longest;
+  // Dates and weekdays repeat every 28 years. Twice that contains each interval.
+  constexpr int kDays = 2 * 28 * 366;
+  std::optional<std::chrono::days> before;
+  for (std::chrono::days day{0}; day.count() < kDays; ++day) {
+    if (!matches(std::chrono::sys_days(day))) continue;
+    if (before) longest = std::max<minutes>(longest, day - *before + *first - *last);
+    before = day;
+  }
+  return before ? longest : minutes(0);
+}
+
+Result<Wall> Cron::next(Wall after) const {
+  absl::TimeZone zone = absl::LocalTimeZone();
+  if (!zone_.empty()) absl::LoadTimeZone(zone_, &zone);
+  const absl::Time since = absl::FromUnixMillis(after.time_since_epoch().count());
+  const absl::CivilDay first(zone.At(since).cs);
+  constexpr int kDays = 40 * 366;
+  for (int i = 0; i < kDays; ++i) {
+    const absl::CivilDay day = first + i;
+    if (!matches(std::chrono::sys_days(std::chrono::days(day - absl::CivilDay(1970, 1, 1))))) continue;
+    std::optional<absl::Time> earliest;
+    const auto consider = [&](absl::Time at) {
+      if (at > since && (!earliest || at < *earliest)) earliest = at;
+    };
+    for (int minute = 0; minute < 24 * 60; ++minute) {
+      if (!hours_.test(static_cast<std::size_t>(minute / 60)) || !minutes_.test(static_cast<std::size_t>(minute % 60)))
+        continue;
+      const absl::TimeZone::TimeInfo at =
+          zone.At(absl::CivilSecond(day.year(), day.month(), day.day(), minute / 60, minute % 60));
+      if (at.kind == absl::TimeZone::TimeInfo::SKIPPED) {
+        if (!every_hour_) consider(at.trans);
+      } else {
+        consider(at.pre);
+        if (every_hour_) consider(at.post);
+      }
+      if (earliest && at.kind == absl::TimeZone::TimeInfo::UNIQUE) break;  // all later candidates are later
+    }
+    if (earliest) return wall_of(*earliest);
+  }
+  return fail(Code::invalid_argument, fmt::format("\"{}\" has no next time: there is no such day", text_));
+}
+
+Result<> check_cron(std::string_view text) {
+  TRY(const Cron cron, Cron::parse(text));
+  TRYV(cron.next(Wall()));
+  return {};
+}
+
+}  // namespace cc::backup

@@ -1,0 +1,21 @@
+// A folder as a storage of backups, and any local file as a file of a storage.
+#pragma once
+
+#include <memory>
+#include <stop_token>
+#include <string_view>
+
+#include "base/system/file.h"
+#include "server/backup/storage.h"
+
+namespace cc::backup {
+
+inline constexpr std::string_view kUnfinished = ".unfinished";  // suffix of a file while it is written
+
+// The folder is created when the first file is stored. A stored file is renamed if possible, and otherwise copied.
+// `stop`: see open_storage().
+std::shared_ptr<Storage> folder(const Path& path, const std::stop_token& stop = {});
+
+File file_at(const Path& path);
+
+}  // namespace cc::backup

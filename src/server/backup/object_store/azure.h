@@ -1,0 +1,35 @@
+// Azure Blob Storage. Internal to src/server/backup.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "base/clock.h"
+#include "base/result.h"
+#include "server/backup/object_store/bucket.h"
+#include "server/backup/object_store/http_client.h"
+#include "server/backup/storage.h"
+
+namespace cc::backup {
+
+struct AzureAccount {
+  std::string name;
+  Endpoint endpoint;  // https://ACCOUNT.blob.core.windows.net by default
+  std::string key;    // 64 bytes; empty if `sas` is set
+  std::string sas;    // "sv=…&sig=…", added to the query of each request
+};
+// Parses the connection string from Azure's portal: "AccountName=…;AccountKey=…;EndpointSuffix=…" or
+// "BlobEndpoint=…;SharedAccessSignature=…". `endpoint`: replaces the endpoint in it unless empty.
+Result<AzureAccount> parse_connection_string(std::string_view text, std::string_view endpoint);
+
+struct AzureOptions {
+  AzureAccount account;
+  Bucket container;
+  HttpClient::Options web;
+};
+// Large files are uploaded in blocks, which become visible when their list is committed. The store deletes uncommitted
+// blocks after a week.
+std::shared_ptr<Storage> azure(AzureOptions options, const Clock& clock);
+
+}  // namespace cc::backup

@@ -1,0 +1,30 @@
+// A location in an object store: its endpoint, and a bucket with a prefix. Internal to src/server/backup.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+
+namespace cc::backup {
+
+struct Endpoint {
+  std::string scheme, authority;  // "https", "host:9000"
+  std::string path;               // "" or "/account"
+
+  std::string url() const { return scheme + "://" + authority + path; }
+};
+// http://… or https://…; invalid_argument for anything else.
+Result<Endpoint> parse_endpoint(std::string_view text);
+
+struct Bucket {
+  std::string name;
+  std::string prefix;  // "" or "some/prefix/"
+};
+// "bucket" or "bucket/some/prefix".
+Result<Bucket> parse_bucket(std::string_view text);
+
+// The name after the bucket's prefix; empty if the key has another prefix or is in a subfolder.
+std::string_view name_below(const Bucket& bucket, std::string_view key);
+
+}  // namespace cc::backup

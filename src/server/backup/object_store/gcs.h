@@ -1,0 +1,26 @@
+// Google Cloud Storage with a service account. (For HMAC keys use its S3 API: s3.h.) Internal to src/server/backup.
+#pragma once
+
+#include <memory>
+
+#include "base/clock.h"
+#include "server/backup/object_store/bucket.h"
+#include "server/backup/object_store/gcs_token.h"
+#include "server/backup/object_store/http_client.h"
+#include "server/backup/storage.h"
+
+namespace cc::backup {
+
+inline constexpr const char* kGoogleEndpoint = "https://storage.googleapis.com";
+
+struct GcsOptions {
+  ServiceAccount account;
+  Endpoint endpoint;
+  Bucket bucket;
+  HttpClient::Options web;
+};
+// Large files are uploaded in pieces, and become visible with the last one. After a broken connection the upload
+// continues at the position that the store reports. The store deletes unfinished uploads after a week.
+std::shared_ptr<Storage> gcs(GcsOptions options, const Clock& clock);
+
+}  // namespace cc::backup

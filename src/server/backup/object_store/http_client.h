@@ -1,0 +1,71 @@
+// HTTP requests to object stores, by libcurl, with retries. Internal to src/server/backup.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <stop_token>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/result.h"
+
+namespace cc::backup {
+
+using Headers = std::vector<std::pair<std::string, std::string>>;
+
+struct HttpRequest {
+  std::string method = "GET";
+  std::string url;  // encoded
+  Headers headers;
+  std::string_view body = {};
+};
+
+struct HttpResponse {
+  long status = 0;
+  Headers headers;
+  std::string body;
+  std::string_view header(std::string_view name) const;  // empty if the header is missing
+  bool good() const { return status >= 200 && status < 300; }
+};
+
+class HttpClient {
+ public:
+  struct Options {
+    std::string ca_file;
+    std::chrono::milliseconds timeout;
+    std::stop_token stop;
+  };
+  explicit HttpClient(Options options);
+  ~HttpClient();
+  HttpClient(HttpClient&&) noexcept;
+  HttpClient& operator=(HttpClient&&) = delete;
+
+  // Creates the request. Called for each attempt, since a signature contains the time.
+  using Make = std::function<Result<HttpRequest>()>;
+  // Whether to retry after this response, in addition to 408, 429 and all from 500 on.
+  using Again = std::function<bool(const HttpResponse&)>;
+
+  // Retries with growing pauses, or after the time in Retry-After, if there is no response or a response that allows
+  // a retry. After the last attempt, returns that response. unavailable if there was none; permission_denied, without
+  // a retry, if the server's certificate is not trusted.
+  Result<HttpResponse> send(const Make& make, const Again& again = {});
+
+  // Reads part of a body; `make` is called with a Range ("bytes=5-9"). After a broken connection it continues where it
+  // stopped. The result has all bytes, with the status of the first part; 416 means none.
+  Result<HttpResponse> get(const std::function<Result<HttpRequest>(std::string range)>& make, std::uint64_t offset,
+                           std::size_t size);
+
+ private:
+  struct Impl;
+  std::unique_ptr<Impl> impl_;
+};
+
+// The error for an unsuccessful response, with `what` was requested and the server's message.
+std::unexpected<Error> refused(const HttpResponse& answer, std::string_view what);
+
+}  // namespace cc::backup

@@ -1,0 +1,27 @@
+// An object store with the API of Amazon S3. Internal to src/server/backup.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "base/clock.h"
+#include "server/backup/object_store/bucket.h"
+#include "server/backup/object_store/http_client.h"
+#include "server/backup/object_store/s3_signature.h"
+#include "server/backup/storage.h"
+
+namespace cc::backup {
+
+struct S3Options {
+  std::string scheme = "s3";  // for messages
+  Endpoint endpoint;
+  Bucket bucket;
+  bool virtual_host = false;  // the bucket is part of the host name instead of the path
+  SigningKey key;
+  HttpClient::Options web;
+};
+// Large files are uploaded in parts, and become visible when the last one is complete. The checksum that the store
+// reports for each part is compared, and a part with a wrong one is sent again.
+std::shared_ptr<Storage> s3(S3Options options, const Clock& clock);
+
+}  // namespace cc::backup

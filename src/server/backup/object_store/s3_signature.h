@@ -1,0 +1,38 @@
+// Signs a request with version 4 of Amazon's signature, in the variant for S3 and compatible services: the path is
+// encoded once and not normalised. Internal to src/server/backup.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/clock.h"
+
+namespace cc::backup {
+
+struct SigningKey {
+  std::string id, secret;
+  std::string token = {};  // session token; empty if there is none
+  std::string region;
+  std::string service = "s3";
+};
+
+struct ToSign {
+  std::string method;
+  std::string path;                                          // encoded
+  std::vector<std::pair<std::string, std::string>> query;    // not encoded
+  std::vector<std::pair<std::string, std::string>> headers;  // all signed headers, including "host" and "x-amz-date"
+  std::string payload_sha256;                                // hex
+};
+
+// "a=1&b=", encoded, in the order in which it is signed.
+std::string query_text(std::vector<std::pair<std::string, std::string>> query);
+
+std::string canonical_request(const ToSign& request);
+// "20150830T123600Z"
+std::string amazon_time(Wall time);
+// The value of the header "authorization".
+std::string authorization(const SigningKey& key, const ToSign& request, Wall time);
+
+}  // namespace cc::backup

@@ -1,0 +1,112 @@
+#include "server/identity/caller.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace cc::identity {
+namespace {
+
+using testing::HasSubstr;
+
+Grant grant(Role role, std::string environment = {}, std::string application = {}, std::string department = {}) {
+  return {.role = role,
+          .scope = {.environment = std::move(environment),
+                    .application = std::move(application),
+                    .department = std::move(department)}};
+}
+
+Caller user_with(std::vector<Grant> grants) {
+  return {.kind = Caller::Kind::user,
+          .name = "ann",
+          .grants = std::move(grants),
+          .departments = std::make_shared<const Departments>(Departments{{"shop", "sales"}, {"ledger", "finance"}})};
+}
+
+TEST(Caller, HasAPermissionWithinTheScopeOfItsGrant) {
+  const Caller everywhere = user_with({grant(Role::publisher)});
+  EXPECT_TRUE(everywhere.may(Permission::publish, "prod", "shop"));
+  EXPECT_TRUE(everywhere.may(Permission::read));
+
+  const Caller in_prod = user_with({grant(Role::publisher, "prod")});
+  EXPECT_TRUE(in_prod.may(Permission::publish, "prod", "shop"));
+  EXPECT_TRUE(in_prod.may(Permission::read, "prod"));
+  EXPECT_FALSE(in_prod.may(Permission::publish, "dev", "shop"));
+  EXPECT_FALSE(in_prod.may(Permission::read));
+
+  const Caller of_shop = user_with({grant(Role::publisher, "", "shop")});
+  EXPECT_TRUE(of_shop.may(Permission::publish, "prod", "shop"));
+  EXPECT_TRUE(of_shop.may(Permission::read, "", "shop"));
+  EXPECT_FALSE(of_shop.may(Permission::publish, "prod", "ledger"));
+  EXPECT_FALSE(of_shop.may(Permission::read, "prod"));
+
+  const Caller of_sales = user_with({grant(Role::publisher, "", "", "sales")});
+  EXPECT_TRUE(of_sales.may(Permission::publish, "prod", "shop"));
+  EXPECT_FALSE(of_sales.may(Permission::publish, "prod", "ledger"));
+  EXPECT_FALSE(of_sales.may(Permission::publish, "prod", "of no department"));
+  EXPECT_FALSE(of_sales.may(Permission::read, "prod"));
+
+  const Caller shop_in_prod = user_with({grant(Role::publisher, "prod", "shop")});
+  EXPECT_TRUE(shop_in_prod.may(Permission::publish, "prod", "shop"));
+  EXPECT_FALSE(shop_in_prod.may(Permission::publish, "dev", "shop"));
+  EXPECT_FALSE(shop_in_prod.may(Permission::publish, "prod", "ledger"));
+}
+
+TEST(Caller, KeepsTheRolesOfItsGrantsSeparate) {
+  const Caller caller = user_with({grant(Role::viewer), grant(Role::publisher, "dev")});
+  EXPECT_TRUE(caller.may(Permission::read, "prod", "shop"));
+  EXPECT_FALSE(caller.may(Permission::publish, "prod", "shop"));
+  EXPECT_TRUE(caller.may(Permission::publish, "dev", "shop"));
+}
+
+TEST(Caller, SeesPlacesThatContainOneWithPermission) {
+  const Caller shop_in_prod = user_with({grant(Role::viewer, "prod", "shop")});
+  EXPECT_TRUE(shop_in_prod.may_somewhere(Permission::read));
+  EXPECT_TRUE(shop_in_prod.may_somewhere(Permission::read, "prod"));
+  EXPECT_FALSE(shop_in_prod.may_somewhere(Permission::read, "dev"));
+  EXPECT_TRUE(shop_in_prod.may_somewhere(Permission::read, "", "shop"));
+  EXPECT_FALSE(shop_in_prod.may_somewhere(Permission::read, "", "ledger"));
+  EXPECT_FALSE(shop_in_prod.may_somewhere(Permission::publish));
+
+  const Caller of_sales = user_with({grant(Role::viewer, "", "", "sales")});
+  EXPECT_TRUE(of_sales.may_somewhere(Permission::read, "prod"));
+  EXPECT_TRUE(of_sales.may_somewhere(Permission::read, "", "shop"));
+  EXPECT_FALSE(of_sales.may_somewhere(Permission::read, "", "ledger"));
+}
+
+TEST(Caller, HasAPermissionThroughoutAScopeOnlyIfAGrantCoversAllOfIt) {
+  const Caller of_shop = user_with({grant(Role::admin, "", "shop")});
+  EXPECT_TRUE(of_shop.may_throughout(Permission::manage_users, {.application = "shop"}));
+  EXPECT_TRUE(of_shop.may_throughout(Permission::manage_users, {.environment = "prod", .application = "shop"}));
+  EXPECT_FALSE(of_shop.may_throughout(Permission::manage_users, {}));
+  EXPECT_FALSE(of_shop.may_throughout(Permission::manage_users, {.environment = "prod"}));
+  EXPECT_FALSE(of_shop.may_throughout(Permission::manage_users, {.department = "sales"}));
+
+  const Caller of_sales = user_with({grant(Role::admin, "", "", "sales")});
+  EXPECT_TRUE(of_sales.may_throughout(Permission::manage_users, {.department = "sales"}));
+  EXPECT_TRUE(of_sales.may_throughout(Permission::manage_users, {.application = "shop"}));
+  EXPECT_FALSE(of_sales.may_throughout(Permission::manage_users, {.application = "ledger"}));
+  EXPECT_FALSE(of_sales.may_throughout(Permission::manage_users, {}));
+}
+
+TEST(Caller, GetsAnErrorWithPermissionPlaceAndSufficientRole) {
+  const auto refused = user_with({grant(Role::viewer)}).require(Permission::publish, "prod", "shop");
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, Code::permission_denied);
+  EXPECT_EQ(
+      refused.error().message,
+      "ann may not publish in environment prod, application shop; an administrator can grant the role publisher there");
+  EXPECT_EQ(user_with({}).require(Permission::manage_users).error().message,
+            "ann may not manage users and roles; an administrator can grant the role admin");
+  const Caller key{.kind = Caller::Kind::access_key, .name = "key:ck_1", .grants = {}, .departments = {}};
+  EXPECT_THAT(key.require(Permission::publish, "prod", "shop").error().message,
+              HasSubstr("the access key ck_1 may not publish in environment prod, application shop"));
+}
+
+TEST(Caller, MayDoEverythingAsTheSystem) {
+  const Caller system{.kind = Caller::Kind::system, .name = "system", .grants = {}, .departments = {}};
+  EXPECT_TRUE(system.may(Permission::operate));
+  EXPECT_TRUE(system.require(Permission::publish, "prod", "shop"));
+}
+
+}  // namespace
+}  // namespace cc::identity

@@ -1,0 +1,319 @@
+#include "server/identity/lockout.h"
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include <gtest/gtest.h>
+
+namespace cc::identity {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Lockout::Options kOptions{.failures = 3,
+                                    .many_failures = 20,
+                                    .lock = 64min,
+                                    .remember_at_most = 100,
+                                    .known_slots = 4,
+                                    .slots_per_network = 2,
+                                    .unknown_slots = 5};
+
+class LockoutTest : public testing::Test {
+ protected:
+  void fail_times(int times, const std::string& user, const std::string& address) {
+    for (int i = 0; i < times; ++i)
+      lockout.failed(user, address);
+  }
+  bool locked(const std::string& user, const std::string& address) { return !lockout.check(user, address); }
+  // Seconds until the user may try again there.
+  std::string wait(const std::string& user, const std::string& address) {
+    const auto checked = lockout.check(user, address);
+    return checked ? "" : checked.error().details;
+  }
+  static std::string seconds(int count) { return R"({"retry_after_seconds":)" + std::to_string(count) + "}"; }
+  static std::string other(int number) {
+    return "10." + std::to_string(number / 65536) + "." + std::to_string(number / 256 % 256) + "." +
+           std::to_string(number % 256);
+  }
+
+  ManualClock clock;
+  Lockout lockout{clock, kOptions};
+};
+
+TEST_F(LockoutTest, DelaysAUserOnlyAtTheAddressOfTheFailures) {
+  fail_times(2, "ann", "192.0.2.1");
+  EXPECT_FALSE(locked("ann", "192.0.2.1"));
+  lockout.failed("ann", "192.0.2.1");
+  EXPECT_TRUE(locked("ann", "192.0.2.1"));
+  EXPECT_FALSE(locked("ann", "192.0.2.2"));
+  EXPECT_FALSE(locked("bob", "192.0.2.1"));
+}
+
+TEST_F(LockoutTest, DoublesTheDelayUpToALimit) {
+  fail_times(3, "ann", "192.0.2.1");
+  for (const int minutes : {1, 2, 4, 8, 16, 32, 64, 64}) {
+    EXPECT_EQ(wait("ann", "192.0.2.1"), seconds(minutes * 60));
+    clock.advance(std::chrono::minutes(minutes) - 1ms);
+    EXPECT_TRUE(locked("ann", "192.0.2.1"));
+    clock.advance(1ms);
+    EXPECT_FALSE(locked("ann", "192.0.2.1"));
+    lockout.failed("ann", "192.0.2.1");
+  }
+}
+
+TEST_F(LockoutTest, ReportsTheRemainingTime) {
+  fail_times(3, "ann", "192.0.2.1");
+  clock.advance(1500ms);
+  const auto refused = lockout.check("ann", "192.0.2.1");
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, Code::exhausted);
+  EXPECT_EQ(refused.error().message, "too many failed logins; try again in 59 seconds");
+}
+
+TEST_F(LockoutTest, ForgetsFailuresAfterAWhile) {
+  fail_times(2, "ann", "192.0.2.1");
+  clock.advance(2 * 64min);
+  fail_times(2, "ann", "192.0.2.1");
+  EXPECT_FALSE(locked("ann", "192.0.2.1"));
+}
+
+TEST_F(LockoutTest, ResetsTheCountAfterALogin) {
+  for (int round = 0; round < 5; ++round) {
+    fail_times(2, "ann", "192.0.2.1");
+    lockout.succeeded("ann", "192.0.2.1");
+  }
+  EXPECT_FALSE(locked("ann", "192.0.2.1"));
+}
+
+// An attacker who knows the administrator's name and tries passwords from many addresses all day.
+TEST_F(LockoutTest, DoesNotLockUsersAfterGuessesFromManyAddresses) {
+  lockout.succeeded("admin", "192.0.2.1");
+  for (int i = 0; i < 1'000; ++i)
+    lockout.failed("admin", other(i));
+  EXPECT_FALSE(locked("admin", "192.0.2.1"));
+  fail_times(2, "admin", "192.0.2.1");
+  EXPECT_FALSE(locked("admin", "192.0.2.1")) << "where the user is known, the first failures are free as ever";
+  EXPECT_FALSE(locked("admin", "198.51.100.7")) << "the first try is free everywhere";
+  lockout.failed("admin", "198.51.100.7");
+  EXPECT_TRUE(locked("admin", "198.51.100.7")) << "but one wrong password is enough";
+  lockout.failed("ann", "198.51.100.8");
+  EXPECT_FALSE(locked("ann", "198.51.100.8"));
+}
+
+// An office behind one address, where an attacker tries the accounts of all users.
+TEST_F(LockoutTest, DelaysOnlyNewDevicesAfterGuessesFromTheSameAddress) {
+  lockout.succeeded("ann", "192.0.2.1");
+  for (int i = 0; i < 20; ++i)
+    lockout.failed("user" + std::to_string(i), "192.0.2.1");
+  EXPECT_FALSE(locked("ann", "192.0.2.1"));
+  EXPECT_EQ(wait("new", "192.0.2.1"), seconds(64 * 60 / 20));
+  EXPECT_FALSE(locked("new", "192.0.2.2"));
+  clock.advance(192s);
+  EXPECT_FALSE(locked("new", "192.0.2.1"));
+  lockout.failed("another", "192.0.2.1");
+  EXPECT_TRUE(locked("new", "192.0.2.1"));
+  clock.advance(64min);
+  lockout.failed("another", "192.0.2.1");
+  EXPECT_FALSE(locked("new", "192.0.2.1")) << "the count of a network begins again";
+}
+
+TEST_F(LockoutTest, DoesNotDelayANetworkWithAFewFailuresAtATime) {
+  for (int i = 0; i < 40; ++i) {
+    clock.advance(kOptions.lock / 10);
+    lockout.failed("user " + std::to_string(i), "192.0.2.1");
+    ASSERT_FALSE(locked("new", "192.0.2.1")) << "after " << i + 1 << " failures";
+  }
+}
+
+TEST_F(LockoutTest, TreatsAddressesOfOneNetworkAsOneClient) {
+  for (int i = 0; i < 3; ++i)
+    lockout.failed("ann", "2001:db8:1:2::" + std::to_string(i));
+  EXPECT_TRUE(locked("ann", "2001:db8:1:2:9:9:9:9"));
+  EXPECT_FALSE(locked("ann", "2001:db8:1:3::1"));
+  fail_times(2, "bob", "192.0.2.1");
+  lockout.failed("bob", "::ffff:192.0.2.1");
+  EXPECT_TRUE(locked("bob", "192.0.2.1"));
+}
+
+TEST_F(LockoutTest, KnowsEarlierLoginsOfAUser) {
+  lockout.mark_known("ann", "192.0.2.1");
+  for (int i = 0; i < 20; ++i)
+    lockout.failed("user" + std::to_string(i), "192.0.2.1");
+  EXPECT_FALSE(locked("ann", "192.0.2.1"));
+  EXPECT_TRUE(locked("new", "192.0.2.1"));
+}
+
+TEST_F(LockoutTest, CanBeInspectedAndRemovedByAnAdministrator) {
+  EXPECT_EQ(lockout.status_of("ann").failures, 0u);
+  fail_times(3, "ann", "192.0.2.1");
+  fail_times(4, "ann", "192.0.2.2");
+  EXPECT_EQ(lockout.status_of("ann").failures, 7u);
+  EXPECT_EQ(lockout.status_of("ann").locked, 2min);
+  EXPECT_EQ(lockout.status_of("bob").locked, 0min);
+  fail_times(3, "bob", "192.0.2.1");
+  lockout.unlock("ann");
+  EXPECT_EQ(lockout.status_of("ann").failures, 0u);
+  EXPECT_EQ(lockout.status_of("ann").locked, 0min);
+  EXPECT_FALSE(locked("ann", "192.0.2.1"));
+  EXPECT_FALSE(locked("ann", "192.0.2.2"));
+  EXPECT_TRUE(locked("bob", "192.0.2.1"));
+}
+
+TEST_F(LockoutTest, LimitsItsMemory) {
+  fail_times(2, "ann", "192.0.2.1");
+  for (int i = 0; i < 1'000; ++i)
+    lockout.failed("user" + std::to_string(i), other(i));
+  lockout.failed("ann", "192.0.2.1");
+  EXPECT_FALSE(locked("ann", "192.0.2.1")) << "forgotten: the crowd came between";
+  fail_times(3, "bob", "192.0.2.2");
+  EXPECT_TRUE(locked("bob", "192.0.2.2"));
+}
+
+TEST_F(LockoutTest, ReservesPlacesForOthersDuringGuesses) {
+  lockout.mark_known("ann", "192.0.2.1");
+  std::vector<Lockout::Slot> taken;
+  const auto take = [&](const std::string& user, const std::string& address) {
+    auto place = lockout.acquire_slot(user, address);
+    if (place) taken.push_back(*std::move(place));
+    return place.has_value();
+  };
+  EXPECT_TRUE(take("admin", "192.0.2.1"));
+  EXPECT_TRUE(take("root", "192.0.2.1"));
+  EXPECT_FALSE(take("test", "192.0.2.1")) << "an address has few";
+  EXPECT_TRUE(take("admin", "192.0.2.2"));
+  EXPECT_TRUE(take("admin", "192.0.2.3"));
+  EXPECT_TRUE(take("admin", "192.0.2.4"));
+  EXPECT_FALSE(take("admin", "192.0.2.5")) << "all of them together have a share";
+  for (int i = 0; i < 4; ++i)
+    EXPECT_TRUE(take("ann", "192.0.2.1"));
+  EXPECT_FALSE(take("ann", "192.0.2.1"));
+  taken.clear();
+  EXPECT_TRUE(take("admin", "192.0.2.5"));
+  fail_times(3, "admin", "192.0.2.6");
+  const auto refused = lockout.acquire_slot("admin", "192.0.2.6");
+  ASSERT_FALSE(refused) << "who has to wait has none";
+  EXPECT_EQ(refused.error().details, seconds(60));
+}
+
+// An attacker may rent addresses of all kinds, and use each slot as soon as it is free.
+TEST_F(LockoutTest, AcceptsACorrectPasswordDuringGuessesFromManyAddresses) {
+  const auto guesser = [](int number) {
+    return number % 2 == 0 ? "2001:db8:" + std::to_string(number) + "::1" : other(number);
+  };
+  int next = 0;
+  std::vector<Lockout::Slot> waiting;
+  const auto fill = [&] {
+    for (int i = 0; i < 50; ++i) {
+      if (auto place = lockout.acquire_slot("admin", guesser(next++))) waiting.push_back(*std::move(place));
+    }
+  };
+  for (int round = 0; round < 20; ++round) {
+    fill();
+    auto admin = lockout.acquire_slot("admin", "198.51.100.7");
+    ASSERT_TRUE(admin) << admin.error().message;
+    fill();
+    EXPECT_TRUE(admin->begin()) << "nor is the place taken away";
+    waiting.clear();
+  }
+}
+
+TEST_F(LockoutTest, PrefersClientsWithoutFailures) {
+  std::vector<Lockout::Slot> waiting;
+  for (int i = 0; i < 5; ++i) {  // unrelated networks
+    const std::string address = std::to_string(20 + i) + ".0.0.1";
+    lockout.failed("admin", address);
+    waiting.push_back(lockout.acquire_slot("admin", address).value());
+  }
+  auto admin = lockout.acquire_slot("admin", "198.51.100.7");
+  ASSERT_TRUE(admin);
+  EXPECT_TRUE(admin->begin());
+  const auto displaced = waiting.back().begin();
+  ASSERT_FALSE(displaced);
+  EXPECT_EQ(displaced.error().details, seconds(1));
+  EXPECT_TRUE(waiting.front().begin());
+}
+
+TEST_F(LockoutTest, KeepsThePlaceOfARunningAttempt) {
+  std::vector<Lockout::Slot> working;
+  for (int i = 0; i < 5; ++i) {
+    working.push_back(lockout.acquire_slot("admin", other(i)).value());
+    EXPECT_TRUE(working.back().begin());
+  }
+  EXPECT_FALSE(lockout.acquire_slot("admin", "198.51.100.7")) << "they are done in a moment";
+  working.pop_back();
+  EXPECT_TRUE(lockout.acquire_slot("admin", "198.51.100.7"));
+}
+
+class SharedLockout : public LockoutTest {
+ protected:
+  SharedLockout() {
+    lockout.observe({.failed = [this](const std::string& who, auto, bool) { failed.push_back(who); },
+                     .forgotten = [this](const std::string& who) { forgotten.insert(who); },
+                     .locked = [this](const std::string& who, auto left) { locks.emplace_back(who, left); }});
+  }
+  void tell_other() {
+    for (const auto& [who, left] : locks)
+      second.lock(who, left);
+  }
+
+  std::vector<std::string> failed;
+  std::set<std::string> forgotten;
+  std::vector<std::pair<std::string, std::chrono::milliseconds>> locks;
+  Lockout second{clock, kOptions};
+};
+
+TEST_F(SharedLockout, DelaysAUserOnAllNodes) {
+  fail_times(4, "ann", "192.0.2.1");
+  tell_other();
+  EXPECT_FALSE(second.check("ann", "192.0.2.1"));
+  EXPECT_TRUE(second.check("ann", "192.0.2.2"));
+  EXPECT_TRUE(second.check("bob", "192.0.2.1"));
+  EXPECT_EQ(second.status_of("ann").locked, 2min);
+  clock.advance(2min);
+  EXPECT_TRUE(second.check("ann", "192.0.2.1"));
+}
+
+TEST_F(SharedLockout, AddsFailuresOnOtherNodes) {
+  lockout.failed("ann", "192.0.2.1");
+  for (const std::string& who : std::vector(failed))
+    lockout.set_failures(who, 5);
+  EXPECT_EQ(wait("ann", "192.0.2.1"), seconds(4 * 60));
+  EXPECT_EQ(lockout.status_of("ann").failures, 5u);
+}
+
+TEST_F(SharedLockout, KeepsItsOwnFailuresIfOtherNodesKnowFewer) {
+  fail_times(2, "ann", "192.0.2.1");
+  for (const std::string& who : std::vector(failed))
+    lockout.set_failures(who, 1);
+  EXPECT_EQ(lockout.status_of("ann").failures, 2u);
+  lockout.failed("ann", "192.0.2.1");
+  EXPECT_TRUE(locked("ann", "192.0.2.1"));
+}
+
+TEST_F(SharedLockout, UnlocksAUserOnAllNodes) {
+  fail_times(3, "ann", "192.0.2.1");
+  tell_other();
+  lockout.unlock("ann");
+  second.unlock("ann");
+  EXPECT_TRUE(second.check("ann", "192.0.2.1"));
+  EXPECT_EQ(second.status_of("ann").locked, 0min);
+  EXPECT_EQ(forgotten.size(), 2u) << "of the account, and of the account there";
+}
+
+TEST_F(SharedLockout, ForgetsFailuresOnAllNodesAfterALogin) {
+  lockout.failed("ann", "192.0.2.1");
+  const std::set<std::string> counted(failed.begin(), failed.end());
+  lockout.succeeded("ann", "192.0.2.1");
+  ASSERT_EQ(forgotten.size(), 1u) << "those of the account there";
+  EXPECT_TRUE(counted.contains(*forgotten.begin()));
+}
+
+TEST_F(SharedLockout, SendsNoNamesInPlainText) {
+  fail_times(3, "ann", "192.0.2.1");
+  for (const std::string& who : failed)
+    EXPECT_TRUE(who.size() == 64 && who.find_first_not_of("0123456789abcdef") == std::string::npos) << who;
+}
+
+}  // namespace
+}  // namespace cc::identity

@@ -1,0 +1,74 @@
+#include "server/identity/password.h"
+
+#include <array>
+
+#include <sodium.h>
+#include <zxcvbn.h>
+
+#include "base/text/text.h"
+
+namespace cc::identity {
+namespace {
+
+constexpr std::size_t kShortest = 8, kLongest = 256;
+
+// OWASP's minimum for Argon2id: 19 MiB, two passes. With more, a few logins could fill the memory of a small node.
+constexpr unsigned long long kPasses = 2;
+constexpr std::size_t kMemory = 19u << 20;
+
+// The lockout allows a few hundred guesses a day for each address. 2^16 guesses take months.
+constexpr double kFewGuesses = 16;  // bits
+constexpr std::size_t kLookedAt = 64;
+
+bool is_tried_first(std::string_view password, std::string_view user) {
+  const std::string begin(password.substr(0, kLookedAt)), name(user);
+  std::array<const char*, 6> own_words{
+      "config-center", "configcenter", "nacos", "apollo", name.empty() ? nullptr : name.c_str(), nullptr};
+  return ZxcvbnMatch(begin.c_str(), own_words.data(), nullptr) < kFewGuesses;
+}
+
+bool sodium_ready() {
+  static const bool ready = sodium_init() >= 0;
+  return ready;
+}
+
+}  // namespace
+
+Result<> check_password(std::string_view password, std::string_view user) {
+  if (password.size() < kShortest || password.size() > kLongest) {
+    return fail(Code::invalid_argument, "use at least 8 characters, and at most 256 bytes");
+  }
+  if (find_invalid_utf8(password) != std::string_view::npos || password.find('\0') != std::string_view::npos)
+    return fail(Code::invalid_argument, "the password is not valid UTF-8");
+  if (is_tried_first(password, user)) {
+    return fail(Code::invalid_argument, "this password is easy to guess; use several words, or a random one");
+  }
+  return {};
+}
+
+double estimated_entropy_bits(std::string_view secret) {
+  constexpr std::size_t kEnough = 100;
+  return ZxcvbnMatch(std::string(secret.substr(0, kEnough)).c_str(), nullptr, nullptr);
+}
+
+Result<std::string> hash_password(std::string_view password) {
+  std::array<char, crypto_pwhash_STRBYTES> out{};
+  if (!sodium_ready() || crypto_pwhash_str_alg(out.data(), password.data(), password.size(), kPasses, kMemory,
+                                               crypto_pwhash_ALG_ARGON2ID13) != 0) {
+    return fail(Code::unavailable, "not enough memory to hash a password; try again");
+  }
+  return std::string(out.data());
+}
+
+bool verify_password(std::string_view hash, std::string_view password) noexcept {
+  std::array<char, crypto_pwhash_STRBYTES> text{};
+  if (!sodium_ready() || hash.size() >= text.size()) return false;
+  // Takes the same time for an unknown user and for a user without a password.
+  const bool has_password = hash.starts_with('$');
+  const std::string_view looked_at = has_password ? hash : kDummyHash;
+  looked_at.copy(text.data(), looked_at.size());
+  const bool right = crypto_pwhash_str_verify(text.data(), password.data(), password.size()) == 0;
+  return right && has_password;
+}
+
+}  // namespace cc::identity

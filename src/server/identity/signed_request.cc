@@ -1,0 +1,41 @@
+#include "server/identity/signed_request.h"
+
+#include <array>
+#include <optional>
+
+#include <openssl/evp.h>
+#include <openssl/hmac.h>
+
+#include "base/crypto/crypto.h"
+#include "base/text/text.h"
+#include "server/identity/token.h"
+
+namespace cc::identity {
+
+std::string sign_target(std::string_view key, std::string_view timestamp, std::string_view target) {
+  const std::string text = std::string(timestamp) + "\n" + std::string(target);
+  std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
+  unsigned size = 0;
+  HMAC(EVP_sha1(), key.data(), static_cast<int>(key.size()), reinterpret_cast<const unsigned char*>(text.data()),
+       text.size(), digest.data(), &size);
+  return to_base64(std::string_view(reinterpret_cast<const char*>(digest.data()), size));
+}
+
+const AccessKey* find_signer(const SignedRequest& request, std::span<const AccessKey* const> keys,
+                             std::span<const std::string> secrets, Wall now) {
+  const auto sent = parse_uint(request.timestamp, "Timestamp");
+  constexpr std::uint64_t kLatest = 1ull << 53;
+  if (!sent || *sent > kLatest) return nullptr;
+  const auto age = now.time_since_epoch() - std::chrono::milliseconds(*sent);
+  if (age > kSignatureTime || age < -kSignatureTime) return nullptr;
+  for (const AccessKey* key : keys) {
+    const auto text = text_of_access_key(secrets, *key);
+    if (!text) continue;
+    for (const std::string& target : request.targets) {
+      if (equal_in_constant_time(sign_target(*text, request.timestamp, target), request.signature)) return key;
+    }
+  }
+  return nullptr;
+}
+
+}  // namespace cc::identity

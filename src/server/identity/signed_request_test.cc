@@ -1,0 +1,60 @@
+#include "server/identity/signed_request.h"
+
+#include <gtest/gtest.h>
+
+#include "server/identity/token.h"
+
+namespace cc::identity {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr std::string_view kInstallation = "a secret of at least thirty-two bytes";
+constexpr std::string_view kTimestamp = "1700000000000";
+const Wall kSigned = Wall(1'700'000'000'000ms);
+
+class SignedRequestTest : public testing::Test {
+ protected:
+  const AccessKey* signer(const std::string& signature, Wall now = kSigned, std::string_view timestamp = kTimestamp) {
+    return find_signer({.timestamp = timestamp, .signature = signature, .targets = targets}, keys,
+                       std::vector{std::string(kInstallation)}, now);
+  }
+
+  NewAccessKey made = make_access_key(kInstallation);
+  AccessKey key{.id = made.id, .secret_hash = made.secret_hash, .sealed = made.sealed};
+  std::vector<const AccessKey*> keys{&key};
+  std::vector<std::string> targets{"/apollo/prod/configs/shop/default/application",
+                                   "/configs/shop/default/application"};
+};
+
+TEST_F(SignedRequestTest, SignsLikeApollo) {
+  EXPECT_EQ(sign_target("0123456789abcdef0123456789abcdef", kTimestamp,
+                        "/apollo/prod/configs/shop/default/application?ip=10.0.0.1&label=a+b"),
+            "m16OkoeJtu/jlxclOUVjojmPPHE=");
+}
+
+TEST_F(SignedRequestTest, AcceptsASignatureOfAnyOfTheTargets) {
+  for (const std::string& target : targets)
+    EXPECT_EQ(signer(sign_target(made.text, kTimestamp, target)), &key);
+  EXPECT_EQ(signer(sign_target(made.text, kTimestamp, "/other")), nullptr);
+  EXPECT_EQ(signer(sign_target("another key", kTimestamp, targets[0])), nullptr);
+  EXPECT_EQ(signer(""), nullptr);
+}
+
+TEST_F(SignedRequestTest, ExpiresAfterAMinute) {
+  const std::string signature = sign_target(made.text, kTimestamp, targets[0]);
+  EXPECT_EQ(signer(signature, kSigned + 60s), &key);
+  EXPECT_EQ(signer(signature, kSigned - 60s), &key);
+  EXPECT_EQ(signer(signature, kSigned + 61s), nullptr);
+  EXPECT_EQ(signer(signature, kSigned - 61s), nullptr);
+  for (const std::string_view broken : {"", "x", "-1", "18446744073709551615"})
+    EXPECT_EQ(signer(sign_target(made.text, broken, targets[0]), kSigned, broken), nullptr) << broken;
+}
+
+TEST_F(SignedRequestTest, RejectsAKeyThatCannotBeDecrypted) {
+  key.sealed = make_access_key("another secret of this installation").sealed;
+  EXPECT_EQ(signer(sign_target(made.text, kTimestamp, targets[0])), nullptr);
+}
+
+}  // namespace
+}  // namespace cc::identity

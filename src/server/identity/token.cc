@@ -1,0 +1,174 @@
+#include "server/identity/token.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+#include <sodium.h>
+
+#include "base/crypto/crypto.h"
+
+namespace cc::identity {
+namespace {
+
+namespace json = boost::json;
+
+constexpr std::size_t kLongestToken = 4096;
+
+// Seconds with three decimal places, as RFC 7519 allows.
+double numeric_date(Wall time) {
+  return static_cast<double>(time.time_since_epoch().count()) / 1000.0;
+}
+
+std::optional<Wall> time_in(const json::object& claims, std::string_view name) {
+  const json::value* value = claims.if_contains(name);
+  if (value == nullptr || !value->is_number()) return std::nullopt;
+  const double seconds = value->to_number<double>();
+  if (!(seconds >= 0 && seconds < 1e11)) return std::nullopt;
+  return Wall(std::chrono::milliseconds(std::llround(seconds * 1000)));
+}
+
+std::optional<Revision> revision_in(const json::object& claims, std::string_view name) {
+  const json::value* value = claims.if_contains(name);
+  if (value == nullptr || value->is_double()) return std::nullopt;
+  boost::system::error_code error;
+  const auto revision = value->to_number<Revision>(error);
+  if (error) return std::nullopt;
+  return revision;
+}
+
+std::optional<std::string> text_in(const json::object& claims, std::string_view name) {
+  const json::value* value = claims.if_contains(name);
+  if (value == nullptr || !value->is_string() || value->get_string().empty()) return std::nullopt;
+  return std::string(value->get_string());
+}
+
+std::optional<json::object> object_in(std::string_view part) {
+  const auto bytes = from_base64url(part);
+  if (!bytes) return std::nullopt;
+  boost::system::error_code error;
+  json::value value = json::parse(*bytes, error);
+  if (error || !value.is_object()) return std::nullopt;
+  return std::move(value).as_object();
+}
+
+const unsigned char* bytes_of(std::string_view text) {
+  return reinterpret_cast<const unsigned char*>(text.data());
+}
+
+constexpr std::size_t kNonce = crypto_aead_xchacha20poly1305_ietf_NPUBBYTES,
+                      kTag = crypto_aead_xchacha20poly1305_ietf_ABYTES;
+static_assert(crypto_aead_xchacha20poly1305_ietf_KEYBYTES == 32, "as many bytes as HMAC-SHA256 has");
+
+std::string key_for_sealing(std::string_view secret) {
+  return hmac_sha256(secret, "sealed access keys");
+}
+
+std::optional<std::string> unseal(std::string_view secret, std::string_view id, std::string_view sealed) {
+  if (sealed.size() < kNonce + kTag) return std::nullopt;
+  std::string text(sealed.size() - kNonce - kTag, '\0');
+  const int failed = crypto_aead_xchacha20poly1305_ietf_decrypt(
+      reinterpret_cast<unsigned char*>(text.data()), nullptr, nullptr, bytes_of(sealed) + kNonce,
+      sealed.size() - kNonce, bytes_of(id), id.size(), bytes_of(sealed), bytes_of(key_for_sealing(secret)));
+  if (failed != 0) return std::nullopt;
+  return text;
+}
+
+std::string signature_of(std::string_view signed_part, std::string_view secret) {
+  return to_base64url(hmac_sha256(secret, signed_part));
+}
+
+std::string proof(std::string_view signature, std::string_view challenge) {
+  return to_base64url(hmac_sha256(signature, fmt::format("proof of the secret\n{}", challenge)));
+}
+
+}  // namespace
+
+std::string issue_token(const Claims& claims, std::string_view secret) {
+  static const std::string header = to_base64url(R"({"alg":"HS256","typ":"JWT"})");
+  const json::object body{{"sub", claims.user},
+                          {"jti", claims.token_id},
+                          {"epoch", claims.epoch},
+                          {"iat", numeric_date(claims.issued)},
+                          {"exp", numeric_date(claims.expires)},
+                          {"renewable_until", numeric_date(claims.renewable_until)}};
+  std::string token = header + "." + to_base64url(json::serialize(body));
+  const std::string signature = signature_of(token, secret);
+  return token + "." + signature;
+}
+
+Result<Claims> verify_token(std::string_view token, std::string_view secret, Wall now) {
+  const auto refused = fail(Code::unauthenticated, "the token is not valid or has expired; log in again");
+  const std::size_t second_dot = token.rfind('.');
+  if (secret.empty() || token.size() > kLongestToken || second_dot == std::string_view::npos) return refused;
+  const std::string_view signed_part = token.substr(0, second_dot);
+  // Only tokens with our signature are parsed.
+  if (!equal_in_constant_time(token.substr(second_dot + 1), signature_of(signed_part, secret))) return refused;
+  const std::size_t first_dot = signed_part.find('.');
+  if (first_dot == std::string_view::npos) return refused;
+  const auto header = object_in(signed_part.substr(0, first_dot));
+  const auto body = object_in(signed_part.substr(first_dot + 1));
+  if (!header || !body || text_in(*header, "alg") != "HS256" || header->contains("crit")) return refused;
+  const auto user = text_in(*body, "sub"), id = text_in(*body, "jti");
+  const auto epoch = revision_in(*body, "epoch");
+  const auto issued = time_in(*body, "iat"), expires = time_in(*body, "exp");
+  if (!user || !id || !epoch || !issued || !expires || *expires <= now) return refused;
+  return Claims{.user = *user,
+                .token_id = *id,
+                .epoch = *epoch,
+                .issued = *issued,
+                .expires = *expires,
+                .renewable_until = std::max(*expires, time_in(*body, "renewable_until").value_or(Wall{}))};
+}
+
+std::string_view claims_of(std::string_view token) {
+  return token.substr(0, token.rfind('.'));
+}
+
+Result<std::string> prove_secret(std::string_view claims, std::string_view secret, std::string_view challenge) {
+  const std::size_t dot = claims.find('.');
+  if (secret.empty() || claims.size() > kLongestToken || dot == std::string_view::npos ||
+      !object_in(claims.substr(0, dot)) || !object_in(claims.substr(dot + 1))) {
+    return fail(Code::invalid_argument, "claims are the first two parts of a token, with the point between them");
+  }
+  return proof(signature_of(claims, secret), challenge);
+}
+
+std::string expected_proof(std::string_view token, std::string_view challenge) {
+  return proof(token.substr(std::min(token.size(), token.rfind('.') + 1)), challenge);
+}
+
+// Begins with the nonce. Can be decrypted only for the same `id`.
+std::string seal_access_key(std::string_view secret, std::string_view id, std::string_view text) {
+  std::string out = random_bytes(kNonce);
+  out.resize(kNonce + text.size() + kTag);
+  auto* to = reinterpret_cast<unsigned char*>(out.data());
+  crypto_aead_xchacha20poly1305_ietf_encrypt(to + kNonce, nullptr, bytes_of(text), text.size(), bytes_of(id), id.size(),
+                                             nullptr, to, bytes_of(key_for_sealing(secret)));
+  return out;
+}
+
+NewAccessKey make_access_key(std::string_view secret) {
+  NewAccessKey key;
+  // Only letters, digits and underscores, so that a double click selects the whole key.
+  key.id = "ck_" + to_hex(random_bytes(8));
+  key.text = key.id + "_" + to_hex(random_bytes(32));
+  key.secret_hash = hash_access_key(key.text);
+  key.sealed = seal_access_key(secret, key.id, key.text);
+  return key;
+}
+
+std::optional<std::string> text_of_access_key(std::span<const std::string> secrets, const AccessKey& key) {
+  for (const std::string& secret : secrets) {
+    std::optional<std::string> text = unseal(secret, key.id, key.sealed);
+    if (text && hash_access_key(*text) == key.secret_hash) return text;
+  }
+  return std::nullopt;
+}
+
+std::string hash_access_key(std::string_view text) {
+  return sha256_hex(text);
+}
+
+}  // namespace cc::identity

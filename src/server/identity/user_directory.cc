@@ -1,0 +1,154 @@
+#include "server/identity/user_directory.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/text/text.h"
+#include "server/identity/address.h"
+#include "server/identity/token.h"
+
+namespace cc::identity {
+namespace {
+
+constexpr std::size_t kLongestAuthorization = 8192;
+
+std::unexpected<Error> not_authenticated() {
+  return fail(Code::unauthenticated, "the token or access key is not valid here or has expired; log in again");
+}
+
+bool is_valid(const AccessKey& key, Wall now) {
+  return !key.revoked && !key.paused && (!key.expires || *key.expires > now);
+}
+
+bool is_bearer(std::string_view scheme) {
+  constexpr std::string_view kBearer = "bearer ";
+  return scheme.size() > kBearer.size() && equal_ignoring_case(scheme.substr(0, kBearer.size()), kBearer);
+}
+
+}  // namespace
+
+UserDirectory::UserDirectory(Content content, Policy policy)
+    : content_(std::move(content)), policy_(std::move(policy)) {
+  for (std::size_t i = 0; i < content_.users.size(); ++i)
+    user_by_name_.emplace(content_.users[i].name, i);
+  for (std::size_t i = 0; i < content_.keys.size(); ++i) {
+    key_by_hash_.emplace(content_.keys[i].secret_hash, i);
+    for (Scope& scope : scopes_of_key(content_.keys[i].environment, content_.keys[i].applications))
+      keys_by_application_.emplace(std::move(scope.application), i);
+  }
+  anonymous_ = std::make_shared<const Caller>(Caller{
+      .name = "anonymous", .departments = content_.departments, .anonymous_may_read = policy_.anonymous_may_read});
+}
+
+Result<CallerPtr> UserDirectory::authenticate(std::string_view authorization, std::string_view address,
+                                              Wall now) const {
+  TRY(const Credential credential, read(authorization, now));
+  return find_caller(credential, address, now);
+}
+
+Result<Credential> UserDirectory::read(std::string_view authorization, Wall now) const {
+  if (authorization.empty()) return Credential{};
+  if (authorization.size() > kLongestAuthorization || !is_bearer(authorization)) return not_authenticated();
+  std::string_view shown = authorization.substr(authorization.find(' ') + 1);
+  while (shown.starts_with(' '))
+    shown.remove_prefix(1);
+  if (shown.starts_with("ck_")) return Credential{.token = {}, .key_hash = hash_access_key(shown)};
+  auto claims = verify_token(shown, policy_.jwt_secret, now);
+  if (!claims) return not_authenticated();
+  return Credential{.token = *std::move(claims), .key_hash = {}};
+}
+
+Result<CallerPtr> UserDirectory::find_caller(const Credential& credential, std::string_view address, Wall now,
+                                             const RevokedTokens& revoked_since) const {
+  if (!credential.token && credential.key_hash.empty()) return anonymous_;
+  CallerPtr caller = credential.token ? caller_of_token(*credential.token, now, revoked_since)
+                                      : caller_of_key(credential.key_hash, address, now);
+  if (!caller) return not_authenticated();
+  return caller;
+}
+
+CallerPtr UserDirectory::caller_of_key(const std::string& hash, std::string_view address, Wall now) const {
+  const auto at = key_by_hash_.find(hash);
+  if (at == key_by_hash_.end()) return nullptr;
+  const AccessKey& key = content_.keys[at->second];
+  if (!is_valid(key, now)) return nullptr;
+  if (!key.addresses.empty() &&
+      std::ranges::none_of(key.addresses, [&](const std::string& range) { return address_in_range(address, range); })) {
+    return nullptr;
+  }
+  return std::make_shared<const Caller>(caller_of(key));
+}
+
+Caller UserDirectory::caller_of(const AccessKey& key) const {
+  std::vector<Grant> grants;
+  for (Scope& scope : scopes_of_key(key.environment, key.applications))
+    grants.push_back({.role = key.role, .scope = std::move(scope)});
+  if (!policy_.shared_application.empty()) {
+    grants.push_back(
+        {.role = Role::viewer,
+         .scope = {.environment = key.environment, .application = policy_.shared_application, .department = {}}});
+  }
+  return {.kind = Caller::Kind::access_key,
+          .name = "key:" + key.id,
+          .grants = std::move(grants),
+          .token_id = {},
+          .expires = key.expires.value_or(Wall{}),
+          .departments = content_.departments,
+          .anonymous_may_read = policy_.anonymous_may_read,
+          .reveals_what_it_reads = key.role == Role::viewer && key.secrets};
+}
+
+CallerPtr UserDirectory::caller_of_token(const Claims& claims, Wall now, const RevokedTokens& revoked_since) const {
+  if (claims.expires <= now || content_.revoked_tokens.contains(claims.token_id) ||
+      revoked_since.contains(claims.token_id))
+    return nullptr;
+  const User* user = find_user(claims.user);
+  // Tokens are compared by epoch, not by time, since clocks differ between nodes. A user who was deleted and created
+  // again has a new epoch.
+  if (user == nullptr || user->disabled || claims.epoch != user->token_epoch) return nullptr;
+  Caller caller = caller_of(*user);
+  caller.token_id = claims.token_id;
+  caller.expires = claims.expires;
+  caller.renewable_until = claims.renewable_until;
+  return std::make_shared<const Caller>(std::move(caller));
+}
+
+Caller UserDirectory::caller_of(const User& user) const {
+  return {.kind = Caller::Kind::user,
+          .name = user.name,
+          .grants = user.grants,
+          .token_id = {},
+          .departments = content_.departments,
+          .anonymous_may_read = policy_.anonymous_may_read};
+}
+
+CallerPtr UserDirectory::find_by_name(std::string_view name, Wall now) const {
+  constexpr std::string_view kKey = "key:";
+  if (name.starts_with(kKey)) {
+    const auto key = std::ranges::find(content_.keys, name.substr(kKey.size()), &AccessKey::id);
+    if (key == content_.keys.end() || !is_valid(*key, now)) return nullptr;
+    return std::make_shared<const Caller>(caller_of(*key));
+  }
+  const User* const user = find_user(name);
+  if (user == nullptr || user->disabled) return nullptr;
+  return std::make_shared<const Caller>(caller_of(*user));
+}
+
+std::vector<const AccessKey*> UserDirectory::valid_keys(std::string_view environment, std::string_view application,
+                                                        Wall now) const {
+  std::vector<const AccessKey*> valid;
+  const auto [first, last] = keys_by_application_.equal_range(application);
+  for (auto at = first; at != last; ++at) {
+    const AccessKey& key = content_.keys[at->second];
+    if (key.role == Role::viewer && is_valid(key, now) && (key.environment.empty() || key.environment == environment))
+      valid.push_back(&key);
+  }
+  return valid;
+}
+
+const User* UserDirectory::find_user(std::string_view name) const {
+  const auto at = user_by_name_.find(name);
+  return at == user_by_name_.end() ? nullptr : &content_.users[at->second];
+}
+
+}  // namespace cc::identity

@@ -1,0 +1,96 @@
+// Users, access keys and permissions. An immutable value that all I/O threads share, and replace when the state
+// changes. Lookups take no lock and do no I/O.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+#include "base/clock.h"
+#include "base/result.h"
+#include "model/roles.h"
+#include "model/types.h"
+#include "server/identity/caller.h"
+#include "server/identity/token.h"
+
+namespace cc::identity {
+
+using RevokedTokens = std::unordered_map<std::string, Wall>;  // token id → its expiry
+
+// Settings for checking contents: server/service/checks/lint_and_schema_policy.h.
+struct ContentRules {
+  using Lists = std::unordered_map<std::string, std::vector<std::string>>;
+  Lists readers;           // by application: "spring-boot@3.5"
+  Lists refused_warnings;  // by environment: codes, or "all"
+};
+
+// A parsed credential with a verified signature. It stays valid when the directory changes; the caller must be looked
+// up again.
+struct Credential {
+  std::optional<Claims> token;
+  std::string key_hash;  // of an access key; without key and token the caller is anonymous
+};
+
+// Settings of a node for authentication and access.
+struct Policy {
+  std::string jwt_secret;                     // signs tokens
+  std::vector<std::string> key_secrets = {};  // decrypt access keys; the first is the current one
+  bool anonymous_may_read = false;
+  std::vector<std::string> allowed_hosts{};  // host names for anonymous reads, see is_allowed_host()
+  std::string shared_application{};          // readable with every access key; empty if there is none
+};
+
+class UserDirectory {
+ public:
+  struct Content {
+    std::vector<User> users;      // ordered by name
+    std::vector<AccessKey> keys;  // ordered by id
+    RevokedTokens revoked_tokens;
+    std::shared_ptr<const Departments> departments = std::make_shared<const Departments>();
+    ContentRules rules{};
+  };
+  UserDirectory(Content content, Policy policy);
+
+  // `authorization`: value of the Authorization header ("Bearer <jwt or access key>") or "" (anonymous). Errors are
+  // unauthenticated, here and below, and do not reveal which part was wrong.
+  Result<Credential> read(std::string_view authorization, Wall now) const;
+  // `address`: the client's, for keys that are limited to addresses. `revoked_since`: tokens that were revoked after
+  // this directory was created.
+  Result<CallerPtr> find_caller(const Credential& credential, std::string_view address, Wall now,
+                                const RevokedTokens& revoked_since = {}) const;
+  Result<CallerPtr> authenticate(std::string_view authorization, std::string_view address, Wall now) const;
+
+  // Finds a user or access key by its name in audit records, with its current permissions. For scheduled jobs. Null
+  // if it was deleted, disabled or revoked, or has expired.
+  CallerPtr find_by_name(std::string_view name, Wall now) const;
+
+  const User* find_user(std::string_view name) const;
+  // The valid access keys of an application for the environment, without those of pipelines. Their address ranges are
+  // not checked. With the application "": the keys for all applications, which are not among those of any other.
+  std::vector<const AccessKey*> valid_keys(std::string_view environment, std::string_view application, Wall now) const;
+  const std::vector<User>& users() const { return content_.users; }     // by name
+  const std::vector<AccessKey>& keys() const { return content_.keys; }  // by id
+  const std::shared_ptr<const Departments>& departments() const { return content_.departments; }
+  const ContentRules& content_rules() const { return content_.rules; }
+  const Policy& policy() const { return policy_; }
+
+ private:
+  CallerPtr caller_of_key(const std::string& hash, std::string_view address, Wall now) const;
+  Caller caller_of(const AccessKey& key) const;
+  Caller caller_of(const User& user) const;
+  CallerPtr caller_of_token(const Claims& claims, Wall now, const RevokedTokens& revoked_since) const;
+
+  Content content_;
+  std::map<std::string, std::size_t, std::less<>> user_by_name_;
+  std::unordered_map<std::string, std::size_t> key_by_hash_;
+  std::multimap<std::string, std::size_t, std::less<>> keys_by_application_;
+  CallerPtr anonymous_;
+  Policy policy_;
+};
+using UserDirectoryPtr = std::shared_ptr<const UserDirectory>;
+
+}  // namespace cc::identity

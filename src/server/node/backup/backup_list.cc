@@ -1,0 +1,40 @@
+#include "server/node/backup/backup_list.h"
+
+#include <utility>
+
+#include "server/backup/cron.h"
+
+namespace cc::node {
+namespace {
+
+service::KnownBackup known(const backup::StoredBackup& kept) {
+  service::KnownBackup out{.name = kept.file.name, .bytes = kept.bytes, .trouble = kept.trouble};
+  if (!kept.manifest) return out;
+  out.time = kept.manifest->time;
+  out.revision = kept.manifest->contents.position.revision;
+  out.verified = kept.verified;
+  out.restored = kept.restored;
+  return out;
+}
+
+}  // namespace
+
+Result<service::BackupReport> StoredBackupList::report() {
+  TRY(const auto storage, open_storage(settings_, clock_));
+  service::BackupReport report{.where = storage->where("")};
+  TRY(const auto all, backup::list(storage, settings_.security.encryption_key, clock_.wall()));
+  for (const backup::StoredBackup& kept : all)
+    report.backups.push_back(known(kept));
+  if (made_ == nullptr) return report;
+  report.schedule = settings_.backup.cron;
+  if (const auto cron = backup::Cron::parse(settings_.backup.cron)) {
+    if (const auto next = cron->next(clock_.wall())) report.next = *next;
+  }
+  const ScheduledBackups::Status status = made_->status();
+  report.last_attempt = status.attempt;
+  report.successes = status.successes;
+  report.failures = status.failures;
+  return report;
+}
+
+}  // namespace cc::node

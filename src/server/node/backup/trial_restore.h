@@ -1,0 +1,21 @@
+// The most thorough verification of a backup: restores it into a temporary folder, starts a node on it, and sends it
+// requests.
+#pragma once
+
+#include <stop_token>
+
+#include "base/clock.h"
+#include "base/result.h"
+#include "base/system/file.h"
+#include "server/backup/backup.h"
+#include "server/node/settings/settings.h"
+
+namespace cc::node {
+
+// requires: verify_backup() has succeeded. `scratch`: a folder on a disk with room for three copies of the state. The
+// node needs as much memory as any other. It connects to no other node, database or cache, and listens on this machine
+// only. unavailable once `stop` is requested.
+Result<> trial_restore(const Settings& settings, const backup::File& backup, const Path& scratch, const Clock& clock,
+                       const backup::Progress& progress = {}, const std::stop_token& stop = {});
+
+}  // namespace cc::node

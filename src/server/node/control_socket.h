@@ -1,0 +1,52 @@
+// Requests to a running node from its own machine, without a login, for an operator who can read its data folder: reset
+// a password, and write the state file.
+//
+// File permissions protect it: the socket is in the data folder, which other users cannot open, and the node accepts
+// only its own user and root. These can read the secrets that sign tokens anyway. No secret is sent over a network,
+// and the audit log records the change.
+#pragma once
+
+#include <memory>
+#include <stop_token>
+#include <string>
+#include <thread>
+
+#include "base/clock.h"
+#include "base/result.h"
+#include "base/system/file.h"
+#include "store/consensus/log.h"
+
+namespace cc::node {
+
+struct PasswordReset {
+  std::string user, password;
+};
+
+class ControlSocket {
+ public:
+  // Serves requests on its own thread until it is destroyed.
+  static Result<std::unique_ptr<ControlSocket>> open(const Path& data_dir, consensus::Log& log, const Clock& clock);
+  ~ControlSocket();
+  ControlSocket(const ControlSocket&) = delete;
+  ControlSocket& operator=(const ControlSocket&) = delete;
+
+ private:
+  ControlSocket(int socket, Path file, consensus::Log& log, const Clock& clock);
+  void run(const std::stop_token& stop);
+
+  const int socket_;
+  const Path file_;
+  consensus::Log& log_;
+  const Clock& clock_;
+  std::jthread thread_;
+};
+
+// The client: sends the request to the node that runs on this data folder, and waits for the result. unavailable if
+// no node runs.
+Result<> reset_password(const Path& data_dir, const PasswordReset& reset);
+
+// If a node runs on this data folder, waits until its state file contains every change that it has acknowledged. Under
+// load, it commits to that file up to 250 ms later.
+Result<> flush_running_node(const Path& data_dir);
+
+}  // namespace cc::node

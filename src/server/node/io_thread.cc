@@ -1,0 +1,333 @@
+#include "server/node/io_thread.h"
+
+#include <pthread.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/system/memory_size.h"
+#include "server/api/apollo/open_api.h"
+#include "server/api/apollo/routes.h"
+#include "server/api/authentication.h"
+#include "server/api/console/documentation.h"
+#include "server/api/console/routes.h"
+#include "server/api/consul/request.h"
+#include "server/api/consul/routes.h"
+#include "server/api/nacos/request.h"
+#include "server/api/nacos/routes.h"
+#include "server/api/native/routes.h"
+#include "server/api/probe/routes.h"
+#include "server/api/session_cookie.h"
+#include "server/api/spring/routes.h"
+#include "server/api/sso/routes.h"
+#include "server/identity/address.h"
+#include "server/node/settings/allowed_hosts.h"
+#include "server/node/waiting_for_cluster.h"
+#include "server/service/access/load_user_directory.h"
+#include "server/service/change_requests/change_requests.h"
+#include "server/service/gray/gray.h"
+
+namespace cc::node {
+
+identity::Policy policy_of(const Settings& settings) {
+  return {.jwt_secret = settings.security.jwt_secret,
+          .key_secrets = encryption_keys(settings),
+          .anonymous_may_read = settings.security.anonymous_read,
+          .allowed_hosts = settings.security.anonymous_read ? allowed_hosts_of(settings) : std::vector<std::string>(),
+          .shared_application = settings.security.shared_application};
+}
+
+namespace {
+
+// Null if no proxies are configured.
+Result<std::function<bool(std::string_view)>> trusted_proxies_of(const Settings& settings) {
+  TRY(auto proxies, identity::AddressRanges::parse(settings.server.trusted_proxies));
+  if (proxies.empty()) return nullptr;
+  return [proxies = std::move(proxies)](std::string_view address) { return proxies.contains(address); };
+}
+
+}  // namespace
+
+IoThread::IoThread(const Shared& shared)
+    : shared_(shared),
+      context_{.io = io_,
+               .clock = shared.clock,
+               .view = view_,
+               .directory = service::make_user_directory({}, policy_of(shared.settings)),
+               .log = shared.log,
+               .queries = shared.queries,
+               .workers = shared.workers,
+               .lockout = shared.lockout,
+               .audit = shared.audit,
+               .archive = shared.archive,
+               .flat = service::FlatConfigCache(cache_size(service::FlatConfigCache::kMostBytes))},
+      nacos_names_(std::make_shared<const api::nacos::NameMapping>(context_)) {
+  context_.limits.content = shared.settings.server.max_content;
+  context_.limits.transfer = 8 * std::min<std::uint64_t>(shared.settings.server.max_body, 1ull << 60);
+  context_.jwt_secret = shared.settings.security.jwt_secret;
+  context_.encryption_key = shared.settings.security.encryption_key;
+  context_.jwt_expiration = shared.settings.security.jwt_expiration;
+  context_.timeout = shared.settings.server.timeout;
+  context_.node_version = CC_VERSION;
+  context_.edge = shared.edge;
+  context_.instances = &shared.instances;
+  context_.recent_metrics = &shared.recent_metrics;
+  context_.backups = &shared.backups;
+  context_.notifications = &shared.notifications;
+  if (shared.settings.limits.requests_per_user != 0 || shared.settings.limits.requests_per_address != 0)
+    context_.sessions.limit(shared.rates);
+  api::native::add_all_routes(router_, context_);
+  api::probe::add_routes(router_, context_);
+  if (shared.settings.protocols.consul)
+    api::consul::add_routes(router_, context_, {.allow_empty = shared.settings.protocols.consul_allow_empty});
+  if (shared.settings.protocols.apollo) {
+    api::apollo::add_routes(router_, context_, shared.tls != nullptr);
+    api::apollo::add_open_api_routes(router_, context_);
+  }
+  if (shared.settings.protocols.spring) api::spring::add_routes(router_, context_);
+  if (shared.settings.protocols.nacos) api::nacos::add_routes(router_, context_, nacos_names_);
+  if (shared.sso != nullptr) api::sso::add_routes(router_, context_, *shared.sso);
+  using api::console::Site;
+  api::console::add_routes(router_, api::console::embedded_files(Site::console));
+  api::console::add_documentation_routes(router_, api::console::embedded_files(Site::documentation));
+  add_waiting_routes(waiting_router_, shared.waits_for);
+}
+
+std::vector<http::Server*> IoThread::api_servers() const {
+  std::vector<http::Server*> servers;
+  if (server_) servers.push_back(server_.get());
+  for (const OwnPort& own : own_ports_) {
+    if (own.server) servers.push_back(own.server.get());
+  }
+  return servers;
+}
+
+IoThread::~IoThread() {
+  io_.stop();
+  if (thread_.joinable()) thread_.join();
+}
+
+Result<> IoThread::admit(const http::Request& request) {
+  if (!serving_) return fail(not_serving(shared_.waits_for()));
+  if (api::consul::is_kv_path(request.path()))
+    return api::admit_large_body(context_, request, api::consul::authorization_of(request));
+  if (api::apollo::is_open_api_path(request.path()))
+    return api::admit_large_body(context_, request, api::apollo::open_api_authorization(request));
+  if (api::nacos::is_nacos_path(request.path())) {
+    // Clients of Nacos 1 send the token after the content. Until it arrives, the request counts for the last user who
+    // logged in from that address.
+    const std::string authorization = api::nacos::authorization_in_head(request);
+    if (authorization.empty() && shared_.lockout.is_known_network(request.remote_address)) return {};
+    return api::admit_large_body(context_, request, authorization);
+  }
+  TRY(const api::Authorization authorization, api::authorization_of(context_, request));
+  return api::admit_large_body(context_, request, authorization.view());
+}
+
+Result<std::unique_ptr<http::Server>> IoThread::create_api_server(std::uint16_t port, std::string_view port_setting,
+                                                                  bool listens) {
+  const Settings& settings = shared_.settings;
+  TRY(auto trusts_proxy, trusted_proxies_of(settings));
+  http::Server::Options options{.host = settings.server.host,
+                                .port = port,
+                                .port_setting = port_setting,
+                                .limits = {.body = settings.server.max_body,
+                                           .header_time = settings.server.header_timeout,
+                                           .body_time = settings.server.timeout,
+                                           .write_time = settings.server.timeout,
+                                           .idle_time = settings.server.idle_timeout},
+                                .compress = true,
+                                .tls = shared_.tls,
+                                .admit = [this](const http::Request& request) { return admit(request); },
+                                .on_answered =
+                                    [this](std::string_view route, http::Method method, unsigned status,
+                                           std::optional<std::chrono::nanoseconds> took) {
+                                      requests_.add(route, http::to_string(method), status, took);
+                                    },
+                                .probes = {"/livez", "/readyz", "/healthz"},
+                                .trusts_proxy = std::move(trusts_proxy)};
+  if (!listens)
+    return http::Server::for_background(io_, std::move(options), waiting_router_, shared_.usage, shared_.clock);
+  return http::Server::listen(io_, std::move(options), waiting_router_, shared_.usage, shared_.clock);
+}
+
+Result<> IoThread::create_api_servers(std::optional<std::uint16_t> port) {
+  const bool listens = port.has_value();
+  TRY(server_, create_api_server(port.value_or(0), "server.port", listens));
+  const auto& protocols = shared_.settings.protocols;
+  if (protocols.apollo_port != 0) {
+    OwnPort& own = own_ports_.emplace_back();
+    api::apollo::add_routes(own.router, context_, shared_.tls != nullptr,
+                            api::RoutePrefix::root(protocols.apollo_environment));
+    TRY(own.server, create_api_server(protocols.apollo_port, "protocols.apollo_port", listens));
+  }
+  if (protocols.spring_port != 0) {
+    OwnPort& own = own_ports_.emplace_back();
+    api::spring::add_routes(own.router, context_, api::RoutePrefix::root(protocols.spring_environment));
+    TRY(own.server, create_api_server(protocols.spring_port, "protocols.spring_port", listens));
+  }
+  return {};
+}
+
+Result<std::uint16_t> IoThread::listen(std::uint16_t port, IoThread& background) {
+  TRYV(create_api_servers(port));
+  const std::vector<http::Server*> own = api_servers(), theirs = background.api_servers();
+  for (std::size_t i = 0; i < own.size(); ++i)
+    own[i]->use_background(*theirs[i]);
+  return server_->port();
+}
+
+Result<> IoThread::serve_in_background(unsigned threads) {
+  context_.watch_memory.most *= threads;  // all their HTTP clients with many keys wait here
+  return create_api_servers(std::nullopt);
+}
+
+Result<std::uint16_t> IoThread::listen_nacos(std::uint16_t port, std::string_view port_setting) {
+  const Settings& settings = shared_.settings;
+  TRY(auto trusts_proxy, trusted_proxies_of(settings));
+  nacos_clients_.emplace(context_, nacos_names_);
+  TRY(nacos_server_,
+      grpc::Server::listen(io_,
+                           {.host = settings.server.host,
+                            .port = port,
+                            .port_setting = port_setting,
+                            .calls = {"/Request/request"},
+                            .streams = {"/BiRequestStream/requestBiStream"},
+                            .limits = {.receive_time = settings.server.timeout, .write_time = settings.server.timeout},
+                            .tls = shared_.tls,
+                            .trusts_proxy = std::move(trusts_proxy),
+                            .make_service = [this](grpc::Peer& peer) { return nacos_clients_->connect(peer); }},
+                           shared_.usage, shared_.clock));
+  return nacos_server_->port();
+}
+
+Result<std::uint16_t> IoThread::listen_metrics(std::uint16_t port, const http::Router& router,
+                                               http::ResourceUsage& usage) {
+  const auto& monitoring = shared_.settings.monitoring;
+  http::Server::Options options{.host = monitoring.host.empty() ? shared_.settings.server.host : monitoring.host,
+                                .port = port,
+                                .port_setting = "monitoring.prometheus_port",
+                                .limits = {},
+                                .compress = true,
+                                .tls = monitoring.tls ? shared_.tls : nullptr,
+                                .admit = {},
+                                .on_answered = {},
+                                .probes = {}};
+  TRY(metrics_server_, http::Server::listen(io_, std::move(options), router, usage, shared_.clock));
+  return metrics_server_->port();
+}
+
+void IoThread::run_task(std::string_view name, Task<> task) {
+  if (!tasks_) tasks_.emplace(io_.get_executor());
+  tasks_->spawn(name, std::move(task));
+}
+
+void IoThread::publish(state::DueChangeRequest due, std::function<void(Result<>)> then) {
+  asio::post(io_, [this, due, then = std::move(then)] {
+    if (!serving_ || stopping_) return then(fail(Code::unavailable, "the node is not ready"));
+    const auto task = [](service::Context& context, state::DueChangeRequest request,
+                         std::function<void(Result<>)> done) -> Task<> {
+      done(co_await service::publish_due_change_request(context, request));
+    };
+    run_task("scheduled change request", task(context_, due, then));
+  });
+}
+
+void IoThread::check_gray_step(std::string key, std::string name, std::function<void(Result<Revision>)> then) {
+  asio::post(io_, [this, key = std::move(key), name = std::move(name), then = std::move(then)] {
+    if (!serving_ || stopping_) return then(fail(Code::unavailable, "the node is not ready"));
+    const auto task = [](service::Context& context, std::string config, std::string gray,
+                         std::function<void(Result<Revision>)> done) -> Task<> {
+      done(co_await service::check_gray_step(context, config, gray));
+    };
+    run_task("step of a gray release", task(context_, key, name, then));
+  });
+}
+
+void IoThread::run() {
+  for (http::Server* server : api_servers())
+    server->start();
+  if (metrics_server_) metrics_server_->start();
+  if (nacos_server_) nacos_server_->start();
+  thread_ = std::thread([this] {
+    ::pthread_setname_np(::pthread_self(), server_->port() == 0 ? "cc-background" : "cc-io");
+    io_.run();
+  });
+}
+
+void IoThread::post_message(MessagePtr message, std::function<void()> taken) {
+  asio::post(io_, [this, message = std::move(message), taken = std::move(taken), committed = shared_.clock.now()] {
+    handle_message(*message, committed);
+    if (taken) taken();
+  });
+}
+
+void IoThread::handle_message(const Message& message, Mono committed) {
+  const std::size_t waiting = view_.waiters();
+  context_.version = message.version;
+  if (message.keyring) context_.keyring = message.keyring;
+  if (message.schemas) context_.schemas = message.schemas;
+  if (message.directory) service::replace_directory(context_, message.directory);
+  if (!message.revoked_tokens.empty()) service::revoke_tokens(context_, message.revoked_tokens);
+  if (message.everything) {
+    view_.load(message.releases, message.revision);
+  } else {
+    view_.update(message.releases, message.revision);
+  }
+  if (message.mappings && service::replace_mappings(context_, message.mappings) && nacos_clients_)
+    nacos_clients_->follow_mappings();
+  if (!message.probes.empty()) context_.probes.add(message.probes);
+  // The watchers that this wakes are first in the queue of this thread, and are answered there.
+  if (view_.waiters() < waiting)
+    asio::post(io_, [this, committed] { watch_latency_.add(shared_.clock.now() - committed); });
+  if (message.cluster_id.empty()) return;
+  context_.cluster_id = message.cluster_id;
+  serving_ = true;
+  if (server_) server_->use(router_);
+  for (OwnPort& own : own_ports_)
+    own.server->use(own.router);
+}
+
+void IoThread::revoke(const identity::RevokedTokens& tokens) {
+  asio::post(io_, [this, tokens] { service::revoke_tokens(context_, tokens); });
+}
+
+void IoThread::begin_drain() {
+  asio::post(io_, [this] {
+    context_.draining = true;
+    for (http::Server* server : api_servers())
+      server->close_after_answers();
+    // A load balancer that has not noticed the stop yet would send the redirected clients here again.
+    if (nacos_server_ && !context_.group->alone()) nacos_server_->stop_accepting();
+    if (nacos_clients_) nacos_clients_->redirect_clients();
+  });
+}
+
+void IoThread::stop(Mono deadline, std::function<void()> stopped) {
+  asio::post(io_, [this, deadline, stopped = std::move(stopped)] {
+    service::stop_waiting(context_);
+    stopping_.emplace(io_.get_executor());
+    stopping_->spawn("stop", [](IoThread& self, Mono until, std::function<void()> done) -> Task<> {
+      for (http::Server* server : self.api_servers())
+        co_await server->stop(until);
+      if (self.nacos_server_) co_await self.nacos_server_->stop(until);
+      if (self.metrics_server_) co_await self.metrics_server_->stop(until);
+      if (self.tasks_) {
+        self.tasks_->cancel();
+        co_await self.tasks_->join();
+      }
+      done();
+    }(*this, deadline, stopped));
+  });
+}
+
+IoThread::Statistics IoThread::statistics() const {
+  const std::size_t of_nacos = nacos_clients_ ? nacos_clients_->waiters() : 0;
+  return {
+      .watchers = view_.waiters() - std::min(of_nacos, view_.waiters()) + (nacos_clients_ ? nacos_clients_->size() : 0),
+      .configs = view_.configs(),
+      .content_bytes = view_.content_bytes(),
+      .revision = view_.revision()};
+}
+
+}  // namespace cc::node

@@ -1,0 +1,39 @@
+// Creates a cluster at its first start: its id, its keyring, its initial environments, its administrator.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <stop_token>
+#include <string>
+#include <string_view>
+
+#include "base/clock.h"
+#include "base/system/file.h"
+#include "model/name_mappings.h"
+#include "store/consensus/log.h"
+
+namespace cc::node {
+
+struct CreateClusterOptions {
+  consensus::Log& log;
+  Path data_dir;
+  const Clock& clock;
+  const char* given_password;                // CONFIG_CENTER_ADMIN_PASSWORD, or null
+  std::function<std::string()> cluster_id;   // the cluster id in this node's state, or ""; thread-safe
+  std::vector<std::string> encryption_keys;  // encrypt the keyring; at least one
+  std::vector<Mapping> mappings;
+};
+// For the leader: creates the cluster if there is none. Waits until that is committed or a stop is requested. Without
+// a given password it generates one and stores it in data_dir/admin-password, mode 0600, to be shown once. Several
+// leaders may try this one after the other: the first committed command decides, and the passwords of the others are
+// deleted.
+Result<> create_cluster(const CreateClusterOptions& start, const std::stop_token& stop);
+
+// Deletes the stored password of another cluster, whose creation was not committed.
+void forget_other_password(const Path& data_dir, std::string_view cluster_id);
+
+// The generated password, until it has been shown.
+std::optional<std::string> password_to_show(const Path& data_dir);
+void password_was_shown(const Path& data_dir);
+
+}  // namespace cc::node

@@ -1,0 +1,91 @@
+// The steps of gray releases (docs/gray-releases.md). A leader's job: the next step and its time are in the state, so
+// that the next leader continues.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <future>
+#include <map>
+#include <optional>
+#include <stop_token>
+#include <string>
+#include <vector>
+
+#include "base/clock.h"
+#include "model/gray.h"
+#include "server/node/leader/gray_health_check.h"
+#include "store/consensus/log.h"
+#include "store/proto/command.pb.h"
+#include "store/state/queries/queries.h"
+
+namespace cc::node {
+
+struct GrayStepping {
+  consensus::Log& log;
+  const state::Queries& queries;
+  const Clock& clock;
+  // Whether the new content causes problems; an error if the guard does not respond. Called by several threads.
+  std::function<Result<Verdict>(const GrayRelease&)> ask_guard;
+  // service::check_gray_step(). Blocks.
+  std::function<Result<Revision>(const GrayRelease&)> check_step;
+};
+
+// Handles all gray releases with steps for one term of a leader. Those that change together (GrayRule::change_request)
+// are handled as one. Not thread-safe.
+class GrayStepper {
+ public:
+  GrayStepper(const GrayStepping& of, const std::stop_token& stop);
+
+  // Uses the responses of the guards, runs the steps that are due, and promotes after the last one. Then it asks the
+  // guards without waiting for them, so that one that does not respond delays only its own gray release. A step that
+  // the state would refuse, for example in a freeze time, is not proposed: the refusal is stored once as the problem of
+  // the gray release, and the step is retried every 10 seconds. Steps whose author has lost the permission are paused.
+  void run_once();
+  // Waits until all guards have responded. For tests.
+  void wait_for_guards() const;
+
+ private:
+  // What this leader remembers about a gray release in addition to the state. Reset when the gray release changes.
+  struct Watched {
+    Revision revision = 0;        // revision of the gray release
+    Wall due{};                   // changes without a revision when the first instance reads it
+    std::optional<Mono> asked{};  // time of the last response of the guard
+    std::optional<Mono> tried{};  // time of the last attempt of a step
+    bool is_good = false;         // the last response of the guard
+    std::string guard_problem{}, step_problem{};
+  };
+  // A request to a guard.
+  struct Question {
+    Revision revision = 0;  // of the gray release when the guard was asked
+    std::future<Result<Verdict>> answer;
+  };
+  static bool has_answer(const Question& question) {
+    return question.answer.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
+  }
+  struct Step {
+    bool hold = false, wait = false;
+    std::string problem{};
+    Revision schemas = 0;
+  };
+
+  // Returns false if the guard must be asked first.
+  bool update(const GrayRelease& release);
+  void take_answer(const GrayRelease& release, Watched& watched);
+  void act_on(const Result<Verdict>& verdict, const GrayRelease& release, Watched& watched);
+  void ask_guards(std::vector<const GrayRelease*> releases);
+  void take_step(const GrayRelease& release, Watched& watched);
+  Result<> advance(const GrayRelease& release);
+  Result<> step(const GrayRelease& release, const Step& how);
+  Result<> end(const GrayRelease& release, bool promote, const std::string& reason, Revision schemas = 0);
+  Result<> propose_step(log::Command command);
+
+  const GrayStepping& of_;
+  const std::stop_token& stop_;
+  std::map<std::string, Watched> watched_;     // by id_of()
+  std::map<std::string, Question> questions_;  // by id_of()
+};
+
+// Runs until a stop is requested.
+void step_gray_releases(const GrayStepping& stepping, const std::stop_token& stop);
+
+}  // namespace cc::node

@@ -1,0 +1,29 @@
+// Deletes old history from the nodes' state. A job of the leader: history is part of the state, so deletions go through
+// the log.
+#pragma once
+
+#include <chrono>
+#include <stop_token>
+
+#include "base/clock.h"
+#include "server/archive/archive.h"
+#include "store/consensus/log.h"
+#include "store/state/queries/queries.h"
+
+namespace cc::node {
+
+struct Retention {
+  consensus::Log& log;
+  const state::Queries& queries;
+  const archive::Archive* archive;  // null without an archive
+  const Clock& clock;
+  state::Queries::Keep keep;
+  std::chrono::milliseconds every{2'000};
+};
+
+// Periodically, until a stop is requested: stores the position of the archive in the state, and deletes history that
+// is older than the retention and was archived at the previous run. The age is measured by the cluster clock
+// (store/state/cluster_clock.h), which this job advances.
+void forget_history(const Retention& retention, const std::stop_token& stop);
+
+}  // namespace cc::node

@@ -1,0 +1,95 @@
+#include "server/node/leader/job_list.h"
+
+#include <algorithm>
+#include <chrono>
+
+#include "base/system/thread_priority.h"
+#include "server/node/leader/cluster_version.h"
+#include "server/node/leader/gray_health_check.h"
+#include "server/node/leader/gray_steps.h"
+#include "server/node/leader/history_retention.h"
+#include "server/node/leader/notification_job.h"
+#include "server/node/leader/replace_keyring.h"
+#include "server/node/leader/scheduled_changes.h"
+#include "server/node/leader/wait_for_log.h"
+#include "server/service/gray/gray_guard.h"
+#include "store/sealing/keyring.h"
+
+namespace cc::node {
+namespace {
+
+Result<Verdict> ask_guard_of(const JobContext& context, const GrayRelease& release, const std::stop_token& stop) {
+  TRY(const state::Sealing stored, context.queries.sealing());
+  const auto keys = encryption_keys(context.settings);
+  TRY(const sealing::Keyring keyring, sealing::Keyring::unwrap(stored.wrapped, keys));
+  TRY(const service::GuardAccess guard, service::open_guard(keyring, release.steps));
+  return GuardClient(notification_options(context.settings)).ask(release, guard, stop);
+}
+
+}  // namespace
+
+void add_leader_jobs(LeaderJobs& jobs, const JobContext& context) {
+  jobs.add("replace a dropped keyring", [context](const std::stop_token& stop, consensus::Term) {
+    replace_dropped_keyring({.log = context.log,
+                             .queries = context.queries,
+                             .clock = context.clock,
+                             .encryption_keys = encryption_keys(context.settings)},
+                            stop);
+  });
+  jobs.add("raise the version of the group", [context](const std::stop_token& stop, consensus::Term) {
+    raise_version(context.log, context.clock, context.cluster_id, stop);
+  });
+  if (archive::Archive* archive = context.archive) {
+    jobs.add("write the archive", [archive](const std::stop_token& stop, consensus::Term) {
+      set_background_priority();
+      archive->write(stop);
+    });
+  }
+  if (ScheduledBackups* backups = context.backups) {
+    jobs.add("backups", [backups, idle = context.settings.backup.priority == "idle"](const std::stop_token& stop,
+                                                                                     consensus::Term) {
+      if (idle) set_idle_priority();
+      backups->run(stop);
+    });
+  }
+  jobs.add("forget history", [context](const std::stop_token& stop, consensus::Term) {
+    forget_history({.log = context.log,
+                    .queries = context.queries,
+                    .archive = context.archive,
+                    .clock = context.clock,
+                    .keep = {.versions = context.settings.history.releases,
+                             .audit = context.settings.history.audit,
+                             .tokens = std::max<std::chrono::milliseconds>(context.settings.security.jwt_expiration,
+                                                                           std::chrono::hours(24))}},
+                   stop);
+  });
+  jobs.add("scheduled changes", [context](const std::stop_token& stop, consensus::Term) {
+    publish_scheduled({.queries = context.queries, .clock = context.clock, .thread = context.thread}, stop);
+  });
+  jobs.add("steps of gray releases", [context](const std::stop_token& stop, consensus::Term) {
+    const auto ask_guard = [&](const GrayRelease& release) { return ask_guard_of(context, release, stop); };
+    const auto check_step = [&](const GrayRelease& release) {
+      LogFuture<Revision> checked;
+      context.thread.check_gray_step(release.key, release.name, checked.callback());
+      return checked.get(stop);
+    };
+    step_gray_releases({.log = context.log,
+                        .queries = context.queries,
+                        .clock = context.clock,
+                        .ask_guard = ask_guard,
+                        .check_step = check_step},
+                       stop);
+  });
+  if (context.settings.notifications.enabled) {
+    jobs.add("notifications", [sender = &context.notifications](const std::stop_token& stop, consensus::Term) {
+      set_background_priority();
+      sender->run(stop);
+    });
+  }
+  if (context.edge != nullptr) {
+    jobs.add("edge copy",
+             [edge = context.edge](const std::stop_token& stop, consensus::Term term) { edge->write(stop, term); });
+  }
+}
+
+}  // namespace cc::node

@@ -1,0 +1,37 @@
+// All jobs that run on the leader only.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "base/clock.h"
+#include "server/archive/archive.h"
+#include "server/node/backup/scheduled_backups.h"
+#include "server/node/io_thread.h"
+#include "server/node/leader/leader_jobs.h"
+#include "server/node/settings/settings.h"
+#include "server/notifications/retrying_sender.h"
+#include "server/redis/edge_copy.h"
+#include "store/consensus/log.h"
+#include "store/state/queries/queries.h"
+
+namespace cc::node {
+
+// Objects that the jobs use. They must outlive the jobs.
+struct JobContext {
+  const Settings& settings;
+  const Clock& clock;
+  consensus::Log& log;
+  const state::Queries& queries;
+  IoThread& thread;                         // publishes scheduled changes, and checks steps of gray releases
+  std::function<std::string()> cluster_id;  // "" until there is a cluster; thread-safe
+  archive::Archive* archive;                // null without an archive
+  ScheduledBackups* backups;                // null if scheduled backups are disabled
+  notifications::RetryingSender& notifications;
+  redis::EdgeCopy* edge;  // null without Redis
+};
+
+// Call it before LeaderJobs::start(). Node adds the job that creates the cluster.
+void add_leader_jobs(LeaderJobs& jobs, const JobContext& context);
+
+}  // namespace cc::node

@@ -1,0 +1,62 @@
+// Jobs that run on the leader only. Each has its own thread, starts when this node becomes leader, and gets a stop
+// request when the node is no longer leader.
+//
+// Jobs of two leaders may overlap for a short time: a leader that is cut off learns up to one election timeout later
+// that it was replaced, and its jobs need a moment to stop. Meanwhile the next leader may have started its own jobs.
+// So every effect of a job must be safe in one of these ways: it goes through the log, where a replaced leader cannot
+// commit; it can be repeated without harm; or it is fenced by the term: the job writes its term with the data, and
+// the target refuses smaller terms.
+#pragma once
+
+#include <condition_variable>
+#include <functional>
+#include <list>
+#include <mutex>
+#include <stop_token>
+#include <string>
+#include <thread>
+
+#include "store/consensus/log.h"
+
+namespace cc::node {
+
+class LeaderJobs {
+ public:
+  // Must return soon after a stop request. Functions registered with std::stop_callback must not block, because they
+  // run on the log thread. Exceptions are logged. A job that returns by itself is not started again before the next
+  // term in which this node leads.
+  using Job = std::function<void(std::stop_token, consensus::Term)>;
+
+  LeaderJobs() = default;
+  ~LeaderJobs();  // calls stop()
+  LeaderJobs(const LeaderJobs&) = delete;
+  LeaderJobs& operator=(const LeaderJobs&) = delete;
+
+  void add(std::string name, Job job);  // call it before start()
+  void start();                         // no job runs before this call; call it once
+
+  // As consensus::Observer::leads. Thread-safe; does not wait for jobs. A job of an earlier term ends before it
+  // starts in this term, so a job never runs twice at the same time on a node.
+  void lead(bool leads, consensus::Term term);
+
+  void stop();  // requests all jobs to stop, permanently, and waits for them
+
+ private:
+  struct Runner {
+    std::string name;
+    Job job;
+    std::thread thread;
+  };
+
+  void run(const Runner& runner);
+  void replace_term(consensus::Term term);
+
+  std::mutex mutex_;
+  std::condition_variable changed_;
+  consensus::Term term_ = 0;    // the term in which this node leads; 0 if it does not lead. Guarded by mutex_
+  std::stop_source stop_term_;  // for the jobs of term_; guarded by mutex_
+  bool stopping_ = false;       // guarded by mutex_
+  std::list<Runner> runners_;
+};
+
+}  // namespace cc::node

@@ -1,0 +1,27 @@
+// The notification settings of a node, and the connection between src/server/notifications and the log of this node.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "base/async/event_notifier.h"
+#include "base/clock.h"
+#include "server/node/settings/settings.h"
+#include "server/notifications/retrying_sender.h"
+#include "store/consensus/log.h"
+#include "store/state/queries/queries.h"
+
+namespace cc::node {
+
+// requires: the settings are valid.
+notifications::Options notification_options(const Settings& settings);
+
+// `log` and `queries` must outlive it. `cluster_id` returns "" until there is a cluster; it must be thread-safe.
+std::unique_ptr<notifications::RetryingSender> make_retrying_sender(const Settings& settings, const Path& state_file,
+                                                                    EventNotifier& committed, consensus::Log& log,
+                                                                    const state::Queries& queries,
+                                                                    std::function<std::string()> cluster_id,
+                                                                    const Clock& clock);
+
+}  // namespace cc::node

@@ -1,0 +1,21 @@
+// Publishes scheduled change requests at their time. It runs on the leader. The state contains the times, so a new
+// leader continues.
+#pragma once
+
+#include <stop_token>
+
+#include "base/clock.h"
+#include "server/node/io_thread.h"
+#include "store/state/queries/queries.h"
+
+namespace cc::node {
+
+struct ScheduledChanges {
+  const state::Queries& queries;
+  const Clock& clock;
+  IoThread& thread;  // publishes them
+};
+// Runs until a stop is requested.
+void publish_scheduled(const ScheduledChanges& changes, const std::stop_token& stop);
+
+}  // namespace cc::node

@@ -1,0 +1,51 @@
+// Lets a job of the leader wait for the result of a proposal or a read barrier.
+#pragma once
+
+#include <chrono>
+#include <condition_variable>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <stop_token>
+#include <string>
+#include <utility>
+
+#include "base/result.h"
+#include "store/consensus/log.h"
+
+namespace cc::node {
+
+// The result may arrive after this object is destroyed.
+template <class T>
+class LogFuture {
+ public:
+  auto callback() {  // the callback to pass to the log
+    return [shared = shared_](Result<T> answer) {
+      {
+        const std::lock_guard lock(shared->mutex);
+        shared->answer = std::move(answer);
+      }
+      shared->there.notify_all();
+    };
+  }
+  Result<T> get(const std::stop_token& stop) {
+    std::unique_lock lock(shared_->mutex);
+    if (!shared_->there.wait(lock, stop, [&] { return shared_->answer.has_value(); }))
+      return fail(Code::unavailable, "this node no longer leads its group");
+    return *std::move(shared_->answer);
+  }
+
+ private:
+  struct Shared {
+    std::mutex mutex;
+    std::condition_variable_any there;
+    std::optional<Result<T>> answer;
+  };
+  std::shared_ptr<Shared> shared_ = std::make_shared<Shared>();
+};
+
+// Proposes a log::Command. Returns the error if it is refused.
+Result<> propose_and_wait(consensus::Log& log, std::string command, std::chrono::milliseconds timeout,
+                          const std::stop_token& stop);
+
+}  // namespace cc::node

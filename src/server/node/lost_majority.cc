@@ -1,0 +1,39 @@
+#include "server/node/lost_majority.h"
+
+#include <fmt/format.h>
+
+#include "server/node/data_folder.h"
+#include "store/consensus/log.h"
+
+namespace cc::node {
+namespace {
+
+// Opening a mistyped folder would create it.
+Result<DataFolder> open_existing(const Settings& settings) {
+  const Path log = settings.data_dir / "raft";
+  std::error_code error;
+  if (!std::filesystem::is_directory(log, error)) {
+    return fail(Code::not_found, fmt::format("there is no log in {}: use the data folder of the node with the newest "
+                                             "log entry, on the machine of that node",
+                                             log.string()));
+  }
+  return DataFolder::open(settings.data_dir);
+}
+
+consensus::Options options_of(const Settings& settings, const DataFolder& folder) {
+  return {.directory = folder.path() / "raft", .node_id = settings.raft.node_id, .address = settings.raft.address};
+}
+
+}  // namespace
+
+Result<consensus::Log::LastEntry> end_of_log(const Settings& settings) {
+  TRY(const DataFolder folder, open_existing(settings));
+  return consensus::Log::last_entry_on_disk(options_of(settings, folder));
+}
+
+Result<consensus::Log::LastEntry> recover_group(const Settings& settings) {
+  TRY(const DataFolder folder, open_existing(settings));
+  return consensus::Log::recover(options_of(settings, folder));
+}
+
+}  // namespace cc::node

@@ -1,0 +1,62 @@
+// Maintenance of a node's data folder: compacts the state file, and deletes files that crashes and restores have
+// left. Runs on a schedule or on request, with or without a running node.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <mutex>
+#include <optional>
+#include <stop_token>
+#include <vector>
+
+#include "base/clock.h"
+#include "base/result.h"
+#include "base/system/file.h"
+#include "server/node/settings/settings.h"
+#include "store/state/sqlite/maintenance.h"
+
+namespace cc::node {
+
+struct Leftover {
+  Path path;
+  std::uint64_t bytes = 0;
+  std::string why;  // why it is deleted
+};
+struct MaintenanceResult {
+  state::FileSpace before, after;  // space of the state file
+  // Deleted files: temporary files of a backup or restore that was interrupted more than a day ago, and data that a
+  // restore has set aside for longer than maintenance.keep.
+  std::vector<Leftover> removed;
+};
+// not_found if there is no state.
+Result<MaintenanceResult> maintain_data_folder(const Settings& settings, Wall now, const std::stop_token& stop);
+// Returns what maintenance would do; changes nothing.
+Result<MaintenanceResult> preview_maintenance(const Settings& settings, Wall now);
+
+// Runs maintenance on every node by maintenance.schedule. Also runs it when changes are refused because the disk is
+// full and the state file can shrink.
+class Maintenance {
+ public:
+  // `shrink_log` requests the log to delete the entries that the state contains. It must be thread-safe.
+  Maintenance(const Settings& settings, const Clock& clock, std::function<void()> shrink_log)
+      : settings_(settings), clock_(clock), shrink_log_(std::move(shrink_log)) {}
+
+  // Runs until a stop is requested. Runs that were missed while the node was stopped are skipped.
+  void run(const std::stop_token& stop);
+
+  // Counts since the node's start. Thread-safe.
+  struct Status {
+    std::optional<Wall> success;  // time of the last one
+    std::uint64_t successes = 0, failures = 0;
+  };
+  Status status() const;
+
+ private:
+  const Settings& settings_;
+  const Clock& clock_;
+  const std::function<void()> shrink_log_;
+  mutable std::mutex mutex_;
+  Status status_;  // guarded by mutex_
+};
+
+}  // namespace cc::node

@@ -1,0 +1,58 @@
+// Alert rules that a node evaluates itself (monitoring.alert_rules) and reports to webhooks, for installations without
+// Prometheus.
+#pragma once
+
+#include <condition_variable>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <mutex>
+#include <optional>
+#include <stop_token>
+#include <string>
+#include <thread>
+
+#include "base/clock.h"
+#include "net/monitor/alert_evaluation.h"
+#include "server/node/settings/settings.h"
+
+namespace cc::node {
+
+// The rules of the settings or of their file, with all webhooks; nothing if there are none.
+Result<std::optional<monitor::AlertRules>> alert_rules_of(const Settings& settings);
+
+class Alerting {
+ public:
+  // `port`: of the API. `page` returns the metrics; it may wait for the I/O threads. `clock` must outlive this object.
+  Alerting(monitor::AlertRules rules, const Settings& settings, std::uint16_t port, std::function<std::string()> page,
+           const Clock& clock);
+  ~Alerting();  // waits a few seconds at most for a notification that is being sent
+  Alerting(const Alerting&) = delete;
+  Alerting& operator=(const Alerting&) = delete;
+
+  // Stops evaluating permanently: `page` is no longer called after this returns.
+  void stop_evaluating();
+
+ private:
+  // The queue of one webhook. Notifications are sent in order; the next one is sent after the webhook has accepted
+  // the previous one.
+  struct WebhookQueue {
+    std::string url;
+    std::mutex mutex;
+    std::condition_variable_any filled;
+    std::deque<std::string> waiting;  // guarded by mutex
+    std::jthread thread;
+  };
+  void evaluate_rules(const std::stop_token& stop);
+  static void enqueue(WebhookQueue& queue, const std::string& notification);
+  static void send_queued(WebhookQueue& queue, const std::stop_token& stop);
+
+  const std::string url_;
+  monitor::Alerts alerts_;
+  const std::function<std::string()> page_;
+  const Clock& clock_;
+  std::deque<WebhookQueue> queues_;
+  std::jthread evaluation_thread_;
+};
+
+}  // namespace cc::node

@@ -1,0 +1,43 @@
+// The metrics page of a running node. Collects the values of the I/O threads and of all other components.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "net/http/router.h"
+#include "server/node/backup/scheduled_backups.h"
+#include "server/node/io_thread.h"
+#include "server/node/maintenance.h"
+#include "server/node/monitoring/counters.h"
+#include "server/notifications/retrying_sender.h"
+#include "server/service/cluster/audit_writer.h"
+
+namespace cc::node {
+
+struct MetricsSources {
+  const Settings& settings;
+  consensus::Log& log;
+  const state::Queries& queries;
+  Counters& counters;
+  const service::AuditWriter& audit;
+  http::TlsContext* tls;            // null without TLS
+  const archive::Archive* archive;  // null without an archive
+  asio::thread_pool& workers;
+  const http::ResourceUsage& usage;
+  const std::vector<std::unique_ptr<IoThread>>& threads;
+  const redis::EdgeCopy* edge = nullptr;      // null without Redis
+  const ScheduledBackups* backups = nullptr;  // null if scheduled backups are disabled
+  const Maintenance* maintenance = nullptr;   // null if scheduled maintenance is disabled
+  const notifications::RetryingSender* notifications = nullptr;
+};
+
+// Returns the page. Blocks until all I/O threads have answered. They must run, and this must not be called on one of
+// them.
+std::string metrics_page(const MetricsSources& sources);
+
+// Adds GET <metrics_path>. Its handlers stay on the I/O thread that serves them, and request the values of the others
+// and of a worker.
+void add_metrics_route(http::Router& router, const MetricsSources& sources);
+
+}  // namespace cc::node

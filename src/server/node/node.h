@@ -1,0 +1,70 @@
+// Creates a running node from the settings, and stops it. Members are created bottom-up and destroyed in reverse
+// order; each gets the objects that it uses.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <stop_token>
+#include <string>
+#include <vector>
+
+#include "base/clock.h"
+#include "base/result.h"
+#include "model/types.h"
+#include "server/node/data_folder.h"
+#include "server/node/settings/certificate_warnings.h"
+#include "server/node/settings/settings.h"
+
+namespace cc::node {
+
+class Node {
+ public:
+  // Callbacks of a node, called on its own threads: they must not block, and must not stop the node.
+  struct Events {
+    // Called once: the node has loaded its data and is ready.
+    std::function<void(Revision)> serving;
+    // The node cannot continue and must be stopped. The message gives the reason and what to do.
+    std::function<void(const Error&)> failed;
+    // The state is damaged, or differs from that of the majority: the node must be stopped at once, and must not use
+    // this state again. May be called repeatedly, also while the node starts or stops.
+    std::function<void(const std::string& why)> state_is_wrong = [](const std::string&) {};
+  };
+
+  // Opens the state and the log, and listens. The node is ready as soon as its state belongs to a cluster: after a
+  // restart immediately, even if it reaches no other node; at the first start after the leader of the group has
+  // created the cluster. `settings` must contain the secrets (complete_secrets). Once `stop` is requested, copying of
+  // the state ends early, with `unavailable`. `fetch_state`: see consensus::Options.
+  static Result<std::unique_ptr<Node>> start(Settings settings, DataFolder folder, const Clock& clock, Events events,
+                                             const std::stop_token& stop = {}, bool fetch_state = false);
+  ~Node();  // calls stop()
+
+  std::uint16_t nacos_port() const;  // port for the gRPC clients of Nacos; 0 if they are not served
+  std::uint16_t port() const;
+  std::uint16_t metrics_port() const;  // 0 if monitoring is disabled
+
+  // The cluster that the node serves or will serve in a moment; "" while there is none. Then waits_for() gives the
+  // reason.
+  std::string cluster_id() const;
+  std::string waits_for() const;
+  // The id of the leader; empty without a leader.
+  NodeId leader() const;
+
+  Result<> reload_tls();
+  std::vector<Certificate> certificates() const;  // the certificates in use
+  // Call it before stop() if clients or other nodes could notice the stop. A leader transfers its leadership, with a
+  // time limit. `then` runs once, on any thread.
+  void transfer_leadership(std::move_only_function<void()> then);
+  // From now on /readyz reports that the node is not ready, while all requests are still served. Returns how long to
+  // wait before stop() so that load balancers notice: settings.server.drain; 0 if there are no other nodes.
+  std::chrono::milliseconds begin_drain();
+  // Stops accepting, answers watchers, lets requests finish until settings.server.stop_timeout, closes the log.
+  void stop();
+
+ private:
+  struct Impl;
+  explicit Node(std::unique_ptr<Impl> impl);
+  std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace cc::node

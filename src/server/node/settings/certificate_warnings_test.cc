@@ -1,0 +1,41 @@
+#include "server/node/settings/certificate_warnings.h"
+
+#include <gmock/gmock.h>
+
+#include "server/node/settings/settings.h"
+
+namespace cc::node {
+namespace {
+
+using testing::HasSubstr;
+using namespace std::chrono_literals;
+
+Certificate certificate_for(std::vector<std::string> names, Wall now) {
+  return {.setting = "server.tls.certificate_file",
+          .file = "/etc/server.pem",
+          .facts = {.from = now - 1h, .until = now + 24h * 90, .names = std::move(names)}};
+}
+
+TEST(Certificates, ReportInvalidAndExpiringCertificates) {
+  const Wall now = SystemClock().wall();
+  Certificate certificate = certificate_for({"app1"}, now);
+  EXPECT_EQ(warning_of(certificate, now), "");
+  EXPECT_THAT(warning_of(certificate, now + 24h * 80), HasSubstr("expires at"));
+  EXPECT_THAT(warning_of(certificate, now + 24h * 91), HasSubstr("expired at"));
+  EXPECT_THAT(warning_of(certificate, now - 2h), HasSubstr("clock"));
+}
+
+TEST(Certificates, ReportCertificatesForAnotherHost) {
+  const Wall now = SystemClock().wall();
+  Settings settings{};
+  settings.server.host = "127.0.0.1";
+  for (const char* own : {"127.0.0.1", "localhost"})
+    EXPECT_EQ(warning_of_names(settings, {certificate_for({"elsewhere.invalid", own}, now)}), "") << own;
+  EXPECT_THAT(warning_of_names(settings, {certificate_for({"elsewhere.invalid"}, now)}),
+              HasSubstr("/etc/server.pem is for elsewhere.invalid"));
+  EXPECT_THAT(warning_of_names(settings, {certificate_for({}, now)}), HasSubstr("no name"));
+  EXPECT_EQ(warning_of_names(settings, {}), "") << "plain HTTP";
+}
+
+}  // namespace
+}  // namespace cc::node

@@ -1,0 +1,71 @@
+#include "server/node/settings/environment_variables.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "server/node/settings/settings.h"
+
+namespace cc::node {
+namespace {
+
+constexpr std::string_view kPrefix = "CONFIG_CENTER_";
+
+// Variables of the product that are not settings: for the first start, clients, programs of `watch --exec`, the
+// compose file, and the tests.
+constexpr std::array<std::string_view, 17> kNoSettings = {
+    "ADMIN_PASSWORD", "SERVER", "TOKEN", "CA_FILE", "CERT_FILE", "KEY_FILE",    "KEY",      "VERSION", "REVISION",
+    "DELETED",        "FILE",   "IMAGE", "BINARY",  "SANITIZER", "DISK_FAULTS", "INSTANCE", "LABELS"};
+constexpr std::string_view kOfTests = "TEST_";
+
+// CONFIG_CENTER_PORT=tcp://10.0.0.1:8848, CONFIG_CENTER_SERVICE_HOST, CONFIG_CENTER_PORT_8848_TCP_ADDR and the like.
+bool is_link_to_service(std::string_view name, std::string_view value) {
+  return name.ends_with("SERVICE_HOST") || name.contains("SERVICE_PORT") || name.contains("_TCP") ||
+         name.contains("_UDP") || (name.ends_with("PORT") && value.contains("://"));
+}
+
+std::vector<std::string> names_of_settings() {
+  std::vector<std::string> names;
+  for (const Setting& setting : all_settings()) {
+    for (const std::string& variable : setting.environment_variables()) {
+      names.push_back(variable);
+      if (setting.secret) names.push_back(variable + "_FILE");
+    }
+  }
+  return names;
+}
+
+}  // namespace
+
+std::vector<std::string> environment_of_process() {
+  std::vector<std::string> all;
+  for (char** at = environ; *at != nullptr; ++at)
+    all.emplace_back(*at);
+  return all;
+}
+
+Result<> check_variables(const std::vector<std::string>& environment) {
+  const std::vector<std::string> settings = names_of_settings();
+  for (const std::string_view each : environment) {
+    const std::string_view variable = each.substr(0, each.find('='));
+    if (!variable.starts_with(kPrefix) || std::ranges::find(settings, variable) != settings.end()) continue;
+    const std::string_view name = variable.substr(kPrefix.size());
+    const std::string_view value = each.substr(std::min(each.size(), variable.size() + 1));
+    if (std::ranges::find(kNoSettings, name) != kNoSettings.end() || name.starts_with(kOfTests) ||
+        is_link_to_service(name, value))
+      continue;
+    const std::string_view near = closest_match(variable, {settings.begin(), settings.end()});
+    return fail(Code::invalid_argument,
+                fmt::format("{}: unknown setting; {}", variable,
+                            near.empty() ? "unset the variable, or take a name from: config-center config reference"
+                                         : fmt::format("did you mean {}?", near)));
+  }
+  return {};
+}
+
+}  // namespace cc::node

@@ -1,0 +1,17 @@
+// The settings protocols.nacos_namespaces, nacos_groups and nacos_data_ids: the mappings of a new cluster.
+#pragma once
+
+#include <vector>
+
+#include "model/name_mappings.h"
+#include "server/node/settings/settings.h"
+
+namespace cc::node {
+
+// requires: the settings are valid.
+std::vector<Mapping> initial_mappings(const Settings& settings);
+
+// Logs the mappings of the settings that the cluster does not have, except the default one: they have no effect.
+void warn_of_ignored_mappings(const Settings& settings, const NameMappings& of_cluster);
+
+}  // namespace cc::node

@@ -1,0 +1,18 @@
+// Parses the nodes of a group: "node-a@10.0.0.1:7848,node-b@10.0.0.2:7848".
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "store/consensus/log.h"
+
+namespace cc::node {
+
+// invalid_argument unless `text` is host:port with a port from 1 on.
+Result<> check_address(std::string_view text);
+
+// invalid_argument, with the wrong member, for invalid text or if `self` is missing. "" is an empty list.
+Result<std::vector<consensus::Peer>> parse_peers(std::string_view text, const NodeId& self);
+
+}  // namespace cc::node

@@ -1,0 +1,89 @@
+// Checks which other users can read or write files with secrets.
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+#include <system_error>
+
+#include <filesystem>
+#include <optional>
+
+#include <fmt/format.h>
+
+#include "server/node/settings/settings.h"
+
+namespace cc::node {
+namespace {
+
+// Container engines mount secrets and settings read-only or as single files, and set their modes. Only processes in
+// the container can access them.
+bool is_mounted_secret(const Path& file) {
+  const std::string path = file.string();
+  if (path.starts_with("/run/secrets/") || path.starts_with("/var/run/secrets/")) return true;
+  struct statvfs system{};
+  if (::statvfs(file.c_str(), &system) == 0 && (system.f_flag & ST_RDONLY) != 0) return true;
+  struct statx found{};
+  return ::statx(AT_FDCWD, file.c_str(), 0, 0, &found) == 0 && (found.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
+}
+
+// Whether the permissions of a parent folder prevent access by other users.
+bool is_closed_off(const Path& file) {
+  std::error_code gone;
+  for (Path folder = std::filesystem::canonical(file, gone).parent_path(); !folder.empty();
+       folder = folder.parent_path()) {
+    struct stat found{};
+    if (::stat(folder.c_str(), &found) == 0 && (found.st_mode & S_IXOTH) == 0) return true;
+    if (folder == folder.root_path()) break;
+  }
+  return false;
+}
+
+// Returns 0 for a file that does not exist, that other users cannot reach, or that is mounted as a secret.
+mode_t mode_for_others(const Path& file) {
+  struct stat found{};
+  if (::stat(file.c_str(), &found) != 0 || !S_ISREG(found.st_mode)) return 0;
+  const mode_t mode = found.st_mode & S_IRWXO;
+  return mode == 0 || is_mounted_secret(file) || is_closed_off(file) ? 0 : mode;
+}
+
+// Lists all files with secrets, each with the setting that names it.
+std::vector<SecretFile> all_of(const Settings& settings) {
+  std::vector<SecretFile> all = settings.secret_files;
+  const auto add = [&](std::string_view setting, const std::string& file) {
+    if (!file.empty()) all.push_back({.setting = std::string(setting), .file = file});
+  };
+  add("server.tls.key_file", settings.server.tls_key_file);
+  add("raft.tls.key_file", settings.raft.tls_key_file);
+  return all;
+}
+
+std::string readable_by_all(const SecretFile& secret) {
+  return fmt::format("{}: every user of this machine may read {}: chmod o= {}", secret.setting, secret.file.string(),
+                     secret.file.string());
+}
+
+}  // namespace
+
+Result<> check_secret_files(const Settings& settings) {
+  for (const SecretFile& each : all_of(settings)) {
+    const mode_t mode = mode_for_others(each.file);
+    if ((mode & S_IWOTH) != 0) {
+      return fail(Code::invalid_argument, fmt::format("{}: every user of this machine may change {}: chmod o= {}",
+                                                      each.setting, each.file.string(), each.file.string()));
+    }
+    if ((mode & S_IROTH) != 0 && settings.production()) return fail(Code::invalid_argument, readable_by_all(each));
+  }
+  return {};
+}
+
+std::vector<std::string> warnings_of_secret_files(const Settings& settings) {
+  std::vector<std::string> all;
+  std::optional<Path> told;  // reports a settings file only once
+  for (const SecretFile& each : all_of(settings)) {
+    if ((mode_for_others(each.file) & S_IROTH) == 0 || told == each.file) continue;
+    told = each.file;
+    all.push_back(readable_by_all(each));
+  }
+  return all;
+}
+
+}  // namespace cc::node

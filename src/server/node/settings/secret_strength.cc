@@ -1,0 +1,67 @@
+#include "server/node/settings/secret_strength.h"
+
+#include <algorithm>
+#include <cctype>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "server/identity/password.h"
+#include "server/node/settings/settings.h"
+
+namespace cc::node {
+namespace {
+
+std::string in_lower_case(std::string_view text) {
+  std::string lower(text);
+  std::ranges::transform(lower, lower.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  return lower;
+}
+
+// Whether it has few different characters or repeats its beginning.
+bool is_a_pattern(std::string_view secret) {
+  constexpr std::size_t kFewest = 8;  // one in 25 million strings of 32 random hexadecimal digits has fewer
+  if (std::set<char>(secret.begin(), secret.end()).size() < kFewest) return true;
+  for (std::size_t period = 1; period <= secret.size() / 2; ++period) {
+    if (secret.substr(period) == secret.substr(0, secret.size() - period)) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+bool is_well_known(std::string_view secret) {
+  const auto is_one = [](const std::string& lower) {
+    return std::ranges::any_of(
+        std::vector<std::string_view>{"changeme", "change-me", "secretkey01234567890123456789", "your-secret",
+                                      "example", "default", "thisismycustomsecretkey"},
+        [&](std::string_view word) { return lower.contains(word); });
+  };
+  const auto decoded = from_base64(secret);
+  return is_one(in_lower_case(secret)) || (decoded && is_one(in_lower_case(*decoded)));
+}
+
+std::string_view weakness_of(std::string_view secret) {
+  // 32 random decimal digits have at least 78 bits, and as many hexadecimal digits 100.
+  constexpr double kFewBits = 70;
+  if (is_a_pattern(secret)) return "has few different characters or repeats a pattern";
+  if (identity::estimated_entropy_bits(secret) < kFewBits) return "is made of words or sequences that can be guessed";
+  return {};
+}
+
+std::vector<std::string> guessable_secrets(const Settings& settings) {
+  std::vector<std::string> all;
+  if (!settings.production()) return all;
+  for (const auto& [name, secret] : {std::pair("security.jwt_secret", &settings.security.jwt_secret),
+                                     std::pair("security.encryption_key", &settings.security.encryption_key),
+                                     std::pair("raft.secret", &settings.raft.secret)}) {
+    if (const std::string_view why = weakness_of(*secret); !secret->empty() && !why.empty())
+      all.push_back(fmt::format("{} {}: make another with openssl rand -hex 32; docs/security.md says how to change it",
+                                name, why));
+  }
+  return all;
+}
+
+}  // namespace cc::node

@@ -1,0 +1,22 @@
+// Detects weak secrets. For passwords see server/identity/password.h.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace cc::node {
+
+struct Settings;
+
+// Whether it is an example from a manual, in upper or lower case. Also knows the two examples of Nacos in Base64.
+bool is_well_known(std::string_view secret);
+
+// Why a secret of 32 bytes or more was probably not generated, as the end of a sentence: "has few different
+// characters or repeats a pattern"; "" if it looks random.
+std::string_view weakness_of(std::string_view secret);
+
+// In production: a warning for each weak secret, with what to do.
+std::vector<std::string> guessable_secrets(const Settings& settings);
+
+}  // namespace cc::node

@@ -1,0 +1,195 @@
+// The settings of a node, in ascending priority: YAML at CONFIG_PATH, environment variables, flags.
+//
+// settings_table.cc declares every setting once, with name, default and description. From that table come the YAML
+// reader, CONFIG_CENTER_<SECTION>_<KEY>, the flags of `serve`, `config show`, and docs/settings.md. Inner code gets
+// the values that it needs as arguments and reads no settings itself.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <cstdlib>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "base/system/file.h"
+#include "model/node_id.h"
+#include "server/node/settings/environment_variables.h"
+
+namespace cc::node {
+
+// A file that holds a secret.
+struct SecretFile {
+  std::string setting;
+  Path file;
+};
+
+struct Settings {
+  struct {
+    std::string host;
+    std::uint16_t port;
+    unsigned workers;
+    std::uint64_t max_connections;
+    std::chrono::milliseconds timeout, stop_timeout, drain;
+    std::uint64_t max_content, max_body, transfer_memory, min_free_disk;
+    std::chrono::milliseconds header_timeout, idle_timeout;
+    std::string tls_certificate_file, tls_key_file, tls_client_ca_file, tls_plain_http_from;
+    bool tls_ends_at_proxy;
+    std::string trusted_proxies;  // address ranges
+  } server;
+  struct {
+    std::string host, username, password, database, sslmode, root_certificate;
+    std::uint16_t port;
+    unsigned pool_size;
+    std::chrono::milliseconds max_lifetime;
+  } database;
+  struct {
+    std::string host, username, password, key_prefix, sentinels, sentinel_primary, sentinel_password;
+    bool tls_enabled;
+    std::string tls_ca_file, tls_certificate_file, tls_key_file;
+    std::uint16_t port;
+    unsigned pool_size;
+  } cache;
+  struct {
+    NodeId node_id;
+    std::string address, listen, peers, secret;
+    bool join;
+    std::string tls_certificate_file, tls_key_file, tls_ca_file;
+    std::chrono::milliseconds election_timeout, heartbeat_interval;
+    unsigned snapshot_entries;
+    std::uint64_t copied_state;
+  } raft;
+  struct {
+    std::uint64_t releases;
+    std::chrono::milliseconds audit;
+  } history;
+  struct {
+    std::string jwt_secret, encryption_key, previous_encryption_key;
+    std::chrono::milliseconds jwt_expiration;
+    bool anonymous_read;
+    std::string anonymous_hosts;
+    std::string shared_application;
+    unsigned login_failures;
+    std::chrono::milliseconds login_lock;
+  } security;
+  struct {
+    std::string issuer, client_id, client_secret, name, scopes, user_claim, groups_claim, grants, ca_file, url;
+  } sso;
+  struct {
+    std::uint64_t requests_per_user, requests_per_address;
+  } limits;
+  struct {
+    bool apollo, consul, nacos, spring;
+    bool consul_allow_empty;
+    std::uint16_t apollo_port, spring_port;  // 0 for none
+    std::uint16_t nacos_grpc_port;           // 0 for server.port + 1000
+    std::string nacos_namespaces, nacos_groups, nacos_data_ids;
+    std::string apollo_environment, spring_environment;
+  } protocols;
+  struct {
+    std::string host;  // "" for server.host
+    std::uint16_t prometheus_port;
+    bool enabled, tls;
+    std::string metrics_path;
+    std::string alert_rules;  // the name of a file, or a list in the flow style of YAML
+    std::string alert_webhooks;
+  } monitoring;
+  struct {
+    bool enabled;
+    std::string receivers;  // public, private, any
+    std::chrono::milliseconds give_up_after;
+    std::string console_url, ca_file, proxy, no_proxy;
+    std::string guard_hosts;
+    std::string mail_server, mail_username, mail_password, mail_from, mail_start_tls;
+  } notifications;
+  struct {
+    std::string cron;
+    bool enabled;
+    std::chrono::milliseconds restored_every;  // 0 for never
+    unsigned max_backups;
+    std::chrono::milliseconds max_age;
+    std::string priority;                                                        // idle, normal
+    std::string archive;                                                         // referenced, included
+    std::string type, path, endpoint, region, addressing, credentials, ca_file;  // of backup.storage
+    std::chrono::milliseconds timeout;
+  } backup;
+  struct {
+    std::string cron;
+    bool enabled;
+    std::chrono::milliseconds keep;
+  } maintenance;
+  struct {
+    std::string level, format;
+  } log;
+  std::string app_env;  // development, production
+  Path data_dir, temp_dir;
+
+  bool production() const { return app_env == "production"; }
+
+  std::map<std::string, std::string, std::less<>> origin;  // setting → "default", or its file, variable or flag
+  std::vector<SecretFile> secret_files;                    // files that were read
+};
+
+// One declared setting.
+struct Setting {
+  std::string_view name;  // "server.port", "backup.schedule.cron"
+  std::string_view default_text;
+  std::string_view meaning;                // description in one sentence
+  bool secret = false;                     // shown as ***; may come from a file through <name>_file
+  std::string_view variable = {};          // a shorter environment variable: "DATA_DIR"
+  std::string_view default_in_words = {};  // for a default that depends on the machine, such as "cores"
+  std::function<Result<>(Settings&, std::string_view)> set;
+  std::function<std::string(const Settings&)> get;
+
+  std::string flag() const;  // "--server-port"
+  // `variable`, if it exists, then "CONFIG_CENTER_SERVER_PORT". The later one has priority.
+  std::vector<std::string> environment_variables() const;
+};
+const std::vector<Setting>& all_settings();
+
+struct SettingSources {
+  std::string config_path;                   // "" for CONFIG_PATH, or no file
+  std::map<std::string, std::string> flags;  // setting name → text
+  std::function<const char*(const char*)> environment = [](const char* name) -> const char* {
+    return std::getenv(name);
+  };
+  std::vector<std::string> all_variables = environment_of_process();  // "NAME=value"; refuses unknown settings
+};
+
+// invalid_argument, with the file and line, the variable or the flag, and the expected value. If raft.address is not
+// set, it is taken from raft.peers.
+Result<Settings> load_settings(const SettingSources& sources);
+
+// Refuses short secrets, a missing raft.secret if there are other nodes, and in production missing and well-known
+// secrets. Writes nothing.
+Result<> check_secrets(const Settings& settings);
+// Refuses everything else that would prevent a node from starting with these settings: invalid peers and addresses,
+// and missing or invalid files and secrets. Writes nothing.
+Result<> check_settings(const Settings& settings);
+
+// Refuses files with secrets, including the settings file, that every user of the machine can change, and in
+// production also those that every user can read. Accepts files that are mounted into containers. Part of
+// check_settings().
+Result<> check_secret_files(const Settings& settings);
+std::vector<std::string> warnings_of_secret_files(const Settings& settings);  // warns of those that every user can read
+
+// In development, adds the missing secrets. With a raft.secret they are derived from it, so all nodes of the group
+// have the same ones. Otherwise they are generated once and stored, mode 0600, under data_dir/secrets. Refuses what
+// check_secrets() refuses. requires: this process has locked the data folder
+Result<> complete_secrets(Settings& settings);
+
+// security.encryption_key, followed by the previous keys.
+std::vector<std::string> encryption_keys(const Settings& settings);
+
+// Returns YAML that load_settings() can read, with secrets as *** and the origin of each value that is not the
+// default.
+std::string show_settings(const Settings& settings);
+
+// Returns the Markdown tables of docs/settings.md, with default and description of every setting.
+std::string settings_reference();
+
+}  // namespace cc::node

@@ -1,0 +1,114 @@
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/statfs.h>
+#include <system_error>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+
+#include <fmt/format.h>
+#include <linux/magic.h>
+#include <netdb.h>
+
+#include "base/clock.h"
+#include "net/http/server.h"
+#include "server/node/backup/scheduled_backups.h"
+#include "server/node/monitoring/alert_sender.h"
+#include "server/node/settings/peers.h"
+#include "server/node/settings/settings.h"
+
+namespace cc::node {
+namespace {
+
+Result<> check_host(const std::string& host) {
+  addrinfo hints{};
+  hints.ai_flags = AI_PASSIVE;
+  hints.ai_socktype = SOCK_STREAM;
+  addrinfo* found = nullptr;
+  if (const int error = ::getaddrinfo(host.c_str(), nullptr, &hints, &found); error != 0) {
+    return fail(Code::invalid_argument,
+                fmt::format("server.host: \"{}\" is no address: {}", host, ::gai_strerror(error)));
+  }
+  ::freeaddrinfo(found);
+  return {};
+}
+
+// Checks whether the folder can be written to, or can be created if it does not exist; changes nothing. unavailable
+// if not: the folder may be mounted later, so a service manager should start the node again.
+Result<> check_data_dir(const Path& folder) {
+  const auto useless = [&](const Path& at, int error) {
+    return fail(Code::unavailable,
+                fmt::format("data_dir: {} cannot be {}: {}: {}; correct data_dir or the permissions", folder.string(),
+                            at == folder ? "written to" : "made", at.string(), std::system_category().message(error)));
+  };
+  std::error_code gone;
+  Path there = std::filesystem::absolute(folder, gone).lexically_normal();
+  if (!there.has_filename()) there = there.parent_path();
+  const Path whole = there;
+  struct stat found{};
+  while (::stat(there.c_str(), &found) != 0) {
+    if (errno != ENOENT || !there.has_relative_path()) return useless(there == whole ? folder : there, errno);
+    there = there.parent_path();
+  }
+  const Path& named = there == whole ? folder : there;
+  if (!S_ISDIR(found.st_mode)) return useless(named, ENOTDIR);
+  if (::access(there.c_str(), W_OK | X_OK) != 0) return useless(named, errno);
+  // These file systems permit root to write, and cannot contain our files.
+  struct statfs system{};
+  if (::statfs(there.c_str(), &system) == 0 && (system.f_type == PROC_SUPER_MAGIC || system.f_type == SYSFS_MAGIC))
+    return useless(named, EROFS);
+  return {};
+}
+
+Result<> check_tls(std::string_view section, const std::string& certificate, const std::string& key,
+                   const std::string& ca) {
+  if (certificate.empty()) return {};
+  auto loaded = http::TlsContext::load(certificate, key, ca);
+  if (!loaded) return fail(std::move(loaded).error().with_context(section));
+  return {};
+}
+
+// If raft.address and raft.peers have different addresses for this node, one of them is wrong.
+Result<> check_own_address(const Settings& settings) {
+  const auto& raft = settings.raft;
+  if (raft.join && settings.origin.at("raft.address") == "default") {
+    return fail(Code::invalid_argument,
+                fmt::format("raft.join needs raft.address: host:port at which the other nodes reach this one, the same "
+                            "as for config-center cluster add; {} works on one machine only",
+                            raft.address));
+  }
+  TRY(const auto peers, parse_peers(raft.peers, raft.node_id));
+  for (const consensus::Peer& peer : peers) {
+    if (peer.id == raft.node_id && peer.address != raft.address) {
+      return fail(Code::invalid_argument, fmt::format("raft.address is {} ({}), but raft.peers ({}) has {} for this "
+                                                      "node, {}: correct one of them, or remove raft.address",
+                                                      raft.address, settings.origin.at("raft.address"),
+                                                      settings.origin.at("raft.peers"), peer.address, peer.id));
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<> check_settings(const Settings& settings) {
+  TRYV(check_secrets(settings));
+  TRYV(check_secret_files(settings));
+  TRYV(check_own_address(settings));
+  TRYV(check_data_dir(settings.data_dir));
+  TRYV(check_host(settings.server.host));
+  const auto& server = settings.server;
+  const auto& raft = settings.raft;
+  TRYV(check_tls("server.tls", server.tls_certificate_file, server.tls_key_file, server.tls_client_ca_file));
+  TRYV(check_tls("raft.tls", raft.tls_certificate_file, raft.tls_key_file, raft.tls_ca_file));
+  if (settings.backup.enabled) {
+    const SystemClock clock;
+    if (auto opened = open_storage(settings, clock); !opened)
+      return fail(std::move(opened).error().with_context("backup.storage"));
+  }
+  TRYV(alert_rules_of(settings));
+  return {};
+}
+
+}  // namespace cc::node

@@ -1,0 +1,414 @@
+#include "server/node/settings/settings.h"
+
+#include <algorithm>
+#include <cctype>
+#include <cstring>
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "base/crypto/crypto.h"
+#include "server/node/settings/allowed_hosts.h"
+#include "server/node/settings/peers.h"
+#include "server/node/settings/secret_strength.h"
+#include "server/node/settings/security_warnings.h"
+
+namespace cc::node {
+namespace {
+
+using testing::AllOf;
+using testing::Contains;
+using testing::HasSubstr;
+using namespace std::chrono_literals;
+
+class SettingsTest : public testing::Test {
+ protected:
+  Result<Settings> load(const std::string& yaml) {
+    const Path file = folder_.path() / "config-center.yaml";
+    EXPECT_TRUE(write_file(file, yaml));
+    return load_settings(
+        {.config_path = file.string(), .flags = flags_, .environment = [this](const char* name) -> const char* {
+           const auto found = environment_.find(name);
+           return found == environment_.end() ? nullptr : found->second.c_str();
+         }});
+  }
+  std::string error_of(const std::string& yaml) {
+    auto settings = load(yaml);
+    return settings ? "accepted" : settings.error().message;
+  }
+
+  TempDirectory folder_;
+  std::map<std::string, std::string> flags_, environment_;
+};
+
+TEST_F(SettingsTest, HasDefaultsForASingleNode) {
+  const auto settings = load("").value();
+  EXPECT_EQ(settings.server.host, "127.0.0.1");
+  EXPECT_EQ(settings.server.port, 8848);
+  EXPECT_EQ(settings.server.timeout, 30s);
+  EXPECT_EQ(settings.security.jwt_expiration, 24h);
+  EXPECT_EQ(settings.server.max_content, 1u << 20);
+  EXPECT_FALSE(settings.security.anonymous_read);
+}
+
+TEST_F(SettingsTest, PrefersVariablesToTheFileAndFlagsToBoth) {
+  EXPECT_EQ(load("server: {port: 1001}").value().server.port, 1001);
+  environment_["CONFIG_CENTER_SERVER_PORT"] = "1002";
+  EXPECT_EQ(load("server: {port: 1001}").value().server.port, 1002);
+  flags_["server.port"] = "1003";
+  const auto settings = load("server: {port: 1001}").value();
+  EXPECT_EQ(settings.server.port, 1003);
+  EXPECT_EQ(settings.origin.at("server.port"), "--server-port");
+}
+
+TEST_F(SettingsTest, RejectsUnknownVariablesWithASuggestion) {
+  const auto error = [](std::string variable) {
+    const auto checked = check_variables({std::move(variable)});
+    return checked ? "" : checked.error().message;
+  };
+  EXPECT_THAT(error("CONFIG_CENTER_SERVER_PROT=1"),
+              AllOf(HasSubstr("CONFIG_CENTER_SERVER_PROT"), HasSubstr("did you mean CONFIG_CENTER_SERVER_PORT?")));
+  EXPECT_NE(error("CONFIG_CENTER_SEVER_PORT=1"), "");
+  for (const char* known :
+       {"CONFIG_CENTER_SERVER_PORT=1", "CONFIG_CENTER_RAFT_SECRET_FILE=x", "CONFIG_CENTER_TOKEN=x", "PATH=/bin",
+        // Kubernetes creates these for a service named config-center.
+        "CONFIG_CENTER_SERVICE_HOST=10.0.0.1", "CONFIG_CENTER_SERVICE_PORT_HTTP=8848",
+        "CONFIG_CENTER_PORT=tcp://10.0.0.1:8848", "CONFIG_CENTER_PORT_8848_TCP_ADDR=10.0.0.1"})
+    EXPECT_EQ(error(known), "") << known;
+}
+
+TEST_F(SettingsTest, ReportsTheLineOfAnUnknownKeyWithASuggestion) {
+  const std::string message = error_of("server:\n  host: 0.0.0.0\n  prot: 9000\n");
+  EXPECT_THAT(message, HasSubstr("line 3"));
+  EXPECT_THAT(message, HasSubstr("server.port"));
+  EXPECT_THAT(error_of("sever: {port: 1}"), HasSubstr("line 1"));
+}
+
+TEST_F(SettingsTest, ExplainsInvalidValues) {
+  EXPECT_THAT(error_of("server:\n  timeout: 30"), HasSubstr("line 2"));
+  EXPECT_THAT(error_of("server: {timeout: 30}"), HasSubstr("30s"));
+  EXPECT_THAT(error_of("server: {port: 99999}"), HasSubstr("65535"));
+  EXPECT_THAT(error_of("server: {workers: 0}"), HasSubstr("1 to 256"));
+  EXPECT_THAT(error_of("security: {anonymous_read: yes}"), HasSubstr("true"));
+  EXPECT_THAT(error_of("backup: {storage: {type: ftp}}"), HasSubstr("local, s3, azure, gcs"));
+  EXPECT_THAT(error_of("server:\n  port: 1\n  port: 2\n"), HasSubstr("duplicate key"));
+  EXPECT_THAT(error_of("server: [1, 2"), HasSubstr("line 1"));
+  EXPECT_THAT(error_of(",,,, server: {port: 1}"), HasSubstr("line 1"));
+  EXPECT_THAT(error_of("server: {tls: {key_file: a}}"), HasSubstr("certificate_file"));
+}
+
+TEST_F(SettingsTest, RejectsEmptyValuesThatWouldChangeTheMeaning) {
+  EXPECT_THAT(error_of("server:\n  host:\n"), AllOf(HasSubstr("line 2"), HasSubstr("0.0.0.0")));
+  environment_["CONFIG_CENTER_SERVER_HOST"] = "";
+  EXPECT_THAT(error_of(""), AllOf(HasSubstr("CONFIG_CENTER_SERVER_HOST"), HasSubstr("0.0.0.0")));
+  environment_ = {{"DATA_DIR", ""}};
+  EXPECT_THAT(error_of(""), HasSubstr("DATA_DIR"));
+  environment_.clear();
+  EXPECT_THAT(error_of("raft: {address: ''}"), HasSubstr("host:port"));
+}
+
+TEST_F(SettingsTest, HasAVariableForEverySettingAlsoWithAShortName) {
+  for (const Setting& setting : all_settings()) {
+    std::string name(setting.name);
+    std::ranges::replace(name, '.', '_');
+    std::ranges::transform(name, name.begin(), [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
+    EXPECT_THAT(setting.environment_variables(), Contains("CONFIG_CENTER_" + name));
+  }
+  environment_["CONFIG_CENTER_APP_ENV"] = "production";
+  EXPECT_TRUE(load("").value().production());
+  environment_["APP_ENV"] = "development";
+  EXPECT_TRUE(load("").value().production()) << "the longer name is the more deliberate one";
+  environment_["CONFIG_CENTER_LOG_LEVEL"] = "debug";
+  EXPECT_EQ(load("").value().log.level, "debug");
+}
+
+TEST_F(SettingsTest, RejectsSeveralDocumentsAndRepeatedSettings) {
+  EXPECT_THAT(error_of("server: {port: 1}\n---\nserver: {port: 2}\n"),
+              AllOf(HasSubstr("line 3"), HasSubstr("second document")));
+  EXPECT_THAT(error_of("server.port: 9000\nserver: {port: 9001}\n"), AllOf(HasSubstr("line 2"), HasSubstr("twice")));
+  EXPECT_THAT(error_of("server: {tls.key_file: a, tls: {key_file: b}}\n"), HasSubstr("twice"));
+  EXPECT_EQ(load("server.port: 9000\nserver: {workers: 2}\n").value().server.port, 9000);
+}
+
+TEST_F(SettingsTest, ReportsSectionsUsedAsValuesAndValuesUsedAsSections) {
+  EXPECT_THAT(error_of("server:\n  port: {a: 1}\n"), AllOf(HasSubstr("line 2"), HasSubstr("takes a value")));
+  EXPECT_THAT(error_of("server: 9000\n"), HasSubstr("section"));
+  EXPECT_THAT(error_of("server: [1, 2]\n"), HasSubstr("section"));
+  EXPECT_THAT(error_of("raft: {peers: [{1: a}]}\n"), HasSubstr("plain text"));
+}
+
+TEST_F(SettingsTest, ValidatesUnusedSettings) {
+  EXPECT_THAT(error_of("backup: {schedule: {cron: nonsense}}"), HasSubstr("five"));
+  EXPECT_THAT(error_of("cache: {sentinels: 'a:26379,b'}"), HasSubstr("host:port"));
+  EXPECT_TRUE(load("cache: {sentinels: ['a:26379', 'b:26379']}"));
+}
+
+TEST_F(SettingsTest, FindsErrorsBeforeTheStart) {
+  const auto checked = [&](const std::string& yaml) {
+    const auto settings = load(yaml);
+    if (!settings) return "not read: " + settings.error().message;
+    const auto fine = check_settings(*settings);
+    return fine ? std::string("fine") : fine.error().message;
+  };
+  EXPECT_EQ(checked(""), "fine");
+  EXPECT_THAT(checked("raft: {peers: junk}"), HasSubstr("raft.peers"));
+  EXPECT_THAT(checked("raft: {peers: 2@b:1}"), HasSubstr("this node"));
+  EXPECT_THAT(checked("server: {host: no-such-host.invalid}"), HasSubstr("no-such-host.invalid"));
+  EXPECT_THAT(checked("server: {tls: {certificate_file: /nowhere, key_file: /nowhere}}"), HasSubstr("/nowhere"));
+  EXPECT_THAT(checked("security: {jwt_secret: short}"), HasSubstr("32"));
+  EXPECT_THAT(checked("monitoring: {alert_rules: /nowhere}"), HasSubstr("/nowhere"));
+}
+
+TEST_F(SettingsTest, WarnsOfANodeInProductionWithoutTls) {
+  const auto exposures = [&](const std::string& server) {
+    return security_warnings(load("app_env: production\nserver: {" + server + "}").value());
+  };
+  EXPECT_THAT(exposures("host: 0.0.0.0"), testing::ElementsAre(HasSubstr("plain HTTP")));
+  EXPECT_THAT(exposures("host: 10.0.0.21"), testing::SizeIs(1));
+  EXPECT_THAT(exposures("host: 127.0.0.1"), testing::IsEmpty());
+  EXPECT_THAT(exposures("host: localhost"), testing::IsEmpty());
+  EXPECT_THAT(exposures("host: 0.0.0.0, tls: {ends_at_proxy: true}"), testing::IsEmpty());
+  EXPECT_THAT(exposures("host: 0.0.0.0, tls: {certificate_file: a, key_file: b}"), testing::IsEmpty());
+  EXPECT_THAT(security_warnings(load("server: {host: 0.0.0.0}").value()), testing::IsEmpty())
+      << "it is a development's";
+}
+
+TEST_F(SettingsTest, WarnsOfAnonymousReadsFromOtherMachines) {
+  const auto exposures = [&](const std::string& host) {
+    return security_warnings(load("security: {anonymous_read: true}\nserver: {host: " + host + "}").value());
+  };
+  EXPECT_THAT(exposures("0.0.0.0"), testing::ElementsAre(HasSubstr("security.anonymous_read")));
+  EXPECT_THAT(exposures("127.0.0.1"), testing::IsEmpty());
+}
+
+TEST_F(SettingsTest, AllowsTheHostNamesInItsSettings) {
+  const auto settings = load(
+                            "security: {anonymous_hosts: \"config.example.com, .example.org\"}\n"
+                            "raft: {peers: \"1@a.example.net:1,2@b.example.net:1\"}\n"
+                            "sso: {url: \"https://console.example.net\"}")
+                            .value();
+  EXPECT_THAT(allowed_hosts_of(settings), testing::IsSupersetOf({"config.example.com", ".example.org", "a.example.net",
+                                                                 "b.example.net", "console.example.net"}));
+  EXPECT_THAT(error_of("security: {anonymous_hosts: \"https://config.example.com\"}"), HasSubstr("not a host name"));
+}
+
+TEST_F(SettingsTest, AcceptsListsAndCommaSeparatedText) {
+  const auto settings = load("raft:\n  peers:\n    - 1@10.0.0.1:7848\n    - 2@10.0.0.2:7848\n").value();
+  const auto peers = parse_peers(settings.raft.peers, 1).value();
+  ASSERT_EQ(peers.size(), 2u);
+  EXPECT_EQ(peers[1].address, "10.0.0.2:7848");
+}
+
+TEST_F(SettingsTest, RequiresPeersWithUniqueIdsAndAddresses) {
+  const auto refusal = [](std::string_view text) {
+    const auto peers = parse_peers(text, 1);
+    return peers ? "accepted" : peers.error().message;
+  };
+  EXPECT_EQ(refusal("1@a:1, 2@[::1]:7848"), "accepted");
+  EXPECT_THAT(refusal("1@a:1,1@b:1"), HasSubstr("node_id 1 is given twice"));
+  EXPECT_THAT(refusal("1@a:1,2@a:1"), AllOf(HasSubstr("nodes 1 and 2"), HasSubstr("a:1")));
+  EXPECT_THAT(refusal("2@a:1,3@b:1"), HasSubstr("this node, 1"));
+  for (const char* junk : {"a:1", "1@a", "1@:1", "1@a:0", "1@a:65536", "1@a:x"})
+    EXPECT_THAT(refusal(junk), HasSubstr("is not node_id@host:port")) << junk;
+}
+
+TEST_F(SettingsTest, RequiresTheAddressThatItsPeersUse) {
+  const std::string peers = "peers: [1@10.0.0.1:7848, 2@10.0.0.2:7849], secret: " + std::string(40, 's');
+  EXPECT_EQ(load("raft: {node_id: 2, " + peers + "}").value().raft.address, "10.0.0.2:7849");
+  EXPECT_EQ(load("").value().raft.address, "127.0.0.1:7848");
+  EXPECT_TRUE(check_settings(load("raft: {node_id: 2, address: '10.0.0.2:7849', " + peers + "}").value()));
+  const auto refused = check_settings(load("raft: {node_id: 2, address: '10.0.0.9:7849', " + peers + "}").value());
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, Code::invalid_argument);
+  EXPECT_THAT(refused.error().message, AllOf(HasSubstr("10.0.0.9:7849"), HasSubstr("10.0.0.2:7849")));
+}
+
+TEST_F(SettingsTest, RequiresASecretForACluster) {
+  const auto refusal = [&](const std::string& raft) {
+    const auto fine = check_secrets(load("raft: {" + raft + "}").value());
+    return fine ? std::string("accepted") : fine.error().message;
+  };
+  EXPECT_EQ(refusal(""), "accepted");
+  EXPECT_EQ(refusal("peers: 1@a:1"), "accepted") << "there is no other node";
+  for (const char* several : {"peers: '1@a:1,2@b:1'", "join: true"}) {
+    EXPECT_THAT(refusal(several), AllOf(HasSubstr("raft.secret is missing"), HasSubstr("openssl rand -hex 32"),
+                                        HasSubstr("all nodes, the same"), HasSubstr("CONFIG_CENTER_RAFT_SECRET")));
+    EXPECT_EQ(refusal(several + (", secret: " + std::string(32, 's'))), "accepted");
+  }
+  EXPECT_THAT(refusal("secret: short"), HasSubstr("raft.secret has 5 bytes, at least 32"));
+}
+
+TEST_F(SettingsTest, RequiresAllTlsFilesBetweenNodes) {
+  for (const char* some : {"certificate_file: a", "key_file: a, ca_file: b", "certificate_file: a, key_file: b"})
+    EXPECT_THAT(error_of("raft: {tls: {" + std::string(some) + "}}"), HasSubstr("raft.tls needs"));
+  const auto files = load("raft: {tls: {certificate_file: /nowhere, key_file: /nowhere, ca_file: /nowhere}}");
+  const auto refused = check_settings(files.value());
+  ASSERT_FALSE(refused);
+  EXPECT_THAT(refused.error().message, AllOf(HasSubstr("raft.tls"), HasSubstr("/nowhere")));
+}
+
+TEST_F(SettingsTest, DerivesTheSameTokenSecretOnAllNodesOfACluster) {
+  const auto node = [&](const std::string& name, const std::string& raft_secret) {
+    environment_["DATA_DIR"] = (folder_.path() / name).string();
+    auto settings = load("raft: {secret: " + raft_secret + "}").value();
+    EXPECT_TRUE(complete_secrets(settings));
+    EXPECT_FALSE(std::filesystem::exists(folder_.path() / name)) << "there is nothing to keep";
+    return std::pair(settings.security.jwt_secret, settings.security.encryption_key);
+  };
+  const auto one = node("one", std::string(32, 's'));
+  EXPECT_EQ(one, node("two", std::string(32, 's')));
+  EXPECT_NE(one.first, one.second);
+  EXPECT_NE(one.first, node("another group", std::string(32, 't')).first);
+  EXPECT_GE(one.first.size(), 32u);
+
+  environment_["CONFIG_CENTER_SECURITY_JWT_SECRET"] = std::string(32, 'j');
+  EXPECT_EQ(node("given", std::string(32, 's')).first, std::string(32, 'j'));
+
+  environment_["APP_ENV"] = "production";
+  environment_.erase("CONFIG_CENTER_SECURITY_JWT_SECRET");
+  auto production = load("raft: {secret: Ohb6pee6EiY4aing1uthaeHoo5Ung3Ch9theeYah}").value();
+  EXPECT_FALSE(complete_secrets(production)) << "each secret is given, and can be changed alone";
+}
+
+TEST_F(SettingsTest, ReadsSecretsFromFilesAndNeverShowsThem) {
+  const Path secret = folder_.path() / "jwt";
+  ASSERT_TRUE(write_file(secret, std::string(40, 'k') + "\n", 0600));
+  const auto settings = load("security: {jwt_secret_file: " + secret.string() + "}").value();
+  EXPECT_EQ(settings.security.jwt_secret, std::string(40, 'k')) << "without the newline";
+  const std::string shown = show_settings(settings);
+  EXPECT_THAT(shown, HasSubstr("***"));
+  EXPECT_EQ(shown.find("kkkk"), std::string::npos);
+  EXPECT_THAT(error_of("security: {jwt_secret_file: /nowhere}"), HasSubstr("/nowhere"));
+}
+
+TEST_F(SettingsTest, RejectsSecretFilesThatOthersCanRead) {
+  environment_["DATA_DIR"] = (folder_.path() / "data").string();
+  const Path secret = folder_.path() / "jwt";
+  const auto open_folder = [&](bool open) {
+    const auto others = std::filesystem::perms::others_exec;
+    std::filesystem::permissions(folder_.path(), others,
+                                 open ? std::filesystem::perm_options::add : std::filesystem::perm_options::remove);
+  };
+  open_folder(true);
+  const auto checked = [&](unsigned mode) {
+    EXPECT_TRUE(write_file(secret, "Ohb6pee6EiY4aing1uthaeHoo5Ung3Ch9theeYah", mode));
+    const auto settings = load("security: {jwt_secret_file: " + secret.string() + "}").value();
+    const auto fine = check_secret_files(settings);
+    return fine ? fmt::format("{} warnings", warnings_of_secret_files(settings).size()) : fine.error().message;
+  };
+  EXPECT_EQ(checked(0640), "0 warnings");
+  EXPECT_EQ(checked(0644), "1 warnings");
+  EXPECT_THAT(checked(0602), AllOf(HasSubstr("may change"), HasSubstr(secret.string()), HasSubstr("chmod")));
+  environment_["APP_ENV"] = "production";
+  EXPECT_EQ(checked(0600), "0 warnings");
+  EXPECT_THAT(checked(0644), AllOf(HasSubstr("may read"), HasSubstr("security.jwt_secret_file")));
+  open_folder(false);
+  EXPECT_EQ(checked(0644), "0 warnings") << "others do not get there";
+}
+
+TEST_F(SettingsTest, RejectsASettingsFileWithSecretsThatOthersCanRead) {
+  environment_["DATA_DIR"] = (folder_.path() / "data").string();
+  std::filesystem::permissions(folder_.path(), std::filesystem::perms::others_exec, std::filesystem::perm_options::add);
+  const auto checked = [&](const std::string& text, unsigned mode) {
+    const auto settings = load(text).value();
+    std::filesystem::permissions(settings.secret_files.empty() ? folder_.path() : settings.secret_files.front().file,
+                                 static_cast<std::filesystem::perms>(mode));
+    const auto fine = check_secret_files(settings);
+    return fine ? fmt::format("{} warnings", warnings_of_secret_files(settings).size()) : fine.error().message;
+  };
+  const std::string with_secret = "cache: {password: hunter2}";
+  EXPECT_EQ(checked(with_secret, 0644), "1 warnings");
+  environment_["APP_ENV"] = "production";
+  EXPECT_THAT(checked(with_secret, 0644), AllOf(HasSubstr("may read"), HasSubstr("cache.password")));
+  EXPECT_EQ(checked(with_secret, 0640), "0 warnings");
+  EXPECT_EQ(checked("log: {level: warn}", 0755), "0 warnings");
+}
+
+TEST_F(SettingsTest, ShowsSettingsThatCanBeReadAgain) {
+  const auto before = load("server: {port: 1001, timeout: 5s}\nraft: {node_id: 3}").value();
+  const auto after = load(show_settings(before));
+  ASSERT_TRUE(after) << after.error().message << show_settings(before);
+  EXPECT_EQ(after->server.port, 1001);
+  EXPECT_EQ(after->raft.node_id, 3);
+}
+
+TEST_F(SettingsTest, RejectsMissingShortAndWellKnownSecretsInProduction) {
+  environment_["APP_ENV"] = "production";
+  environment_["DATA_DIR"] = (folder_.path() / "data").string();
+  const auto refused = [&](const std::string& secret) {
+    environment_["CONFIG_CENTER_SECURITY_JWT_SECRET"] = secret;
+    environment_["CONFIG_CENTER_SECURITY_ENCRYPTION_KEY"] = "ehrhu6Wah6ahWe0zoh8Ohgh4ohqu0ahZ-Tei5";
+    const auto fine = check_secrets(load("").value());
+    return fine ? std::string() : fine.error().message;
+  };
+  EXPECT_THAT(refused(""), HasSubstr("missing"));
+  EXPECT_THAT(refused("short"), HasSubstr("32"));
+  EXPECT_THAT(refused(std::string(40, 'a')), HasSubstr("few different characters"));
+  EXPECT_THAT(refused("abababab1212121212ababababababababab"), HasSubstr("few different characters"));
+  EXPECT_THAT(refused("Geheimnis!Geheimnis!Geheimnis!Geheimnis!"), HasSubstr("repeats a pattern"));
+  EXPECT_THAT(refused("abcdefgh12345678abcdefgh12345678"), HasSubstr("repeats a pattern"));
+  EXPECT_THAT(refused("abcdefgh12345678abcdefgh12345678x7"), HasSubstr("can be guessed"));
+  EXPECT_THAT(refused("qwertyuiopasdfghjklzxcvbnm123456"), HasSubstr("can be guessed"));
+  EXPECT_THAT(refused("ThisIsTheSecretOfOurCompany2026!"), HasSubstr("can be guessed"));
+  EXPECT_THAT(refused("SecretKey012345678901234567890123456789012345678901234567890123456789"),
+              HasSubstr("well-known"));
+  EXPECT_THAT(refused("VGhpc0lzTXlDdXN0b21TZWNyZXRLZXkwMTIzNDU2Nzg="), HasSubstr("well-known"));
+  EXPECT_THAT(refused("please-changeme-please-changeme-please"), HasSubstr("well-known"));
+  EXPECT_EQ(refused("Ohb6pee6EiY4aing1uthaeHoo5Ung3Ch9theeYah"), "");
+}
+
+TEST_F(SettingsTest, AcceptsGeneratedSecrets) {
+  for (int i = 0; i < 100; ++i) {
+    EXPECT_EQ(weakness_of(to_hex(random_bytes(16))), "");
+    EXPECT_EQ(weakness_of(to_base64url(random_bytes(24))), "");
+  }
+}
+
+// An upgrade must not prevent the start of a node whose data are encrypted with the weak secret.
+TEST_F(SettingsTest, WarnsOfAGuessableSecretInUse) {
+  environment_["APP_ENV"] = "production";
+  environment_["DATA_DIR"] = (folder_.path() / "data").string();
+  environment_["CONFIG_CENTER_SECURITY_JWT_SECRET"] = "Ohb6pee6EiY4aing1uthaeHoo5Ung3Ch9theeYah";
+  environment_["CONFIG_CENTER_SECURITY_ENCRYPTION_KEY"] = "abcdefgh12345678abcdefgh12345678";
+  const auto settings = load("server: {host: 127.0.0.1}").value();
+  EXPECT_FALSE(check_secrets(settings));
+  ASSERT_TRUE(make_directories(settings.data_dir));
+  ASSERT_TRUE(write_file(settings.data_dir / "state.db", ""));
+  EXPECT_TRUE(check_secrets(settings));
+  EXPECT_THAT(security_warnings(settings), testing::ElementsAre(HasSubstr("security.encryption_key")));
+}
+
+TEST_F(SettingsTest, DoesNotReplaceAnUnusableSecret) {
+  environment_["DATA_DIR"] = (folder_.path() / "data").string();
+  const Path kept = folder_.path() / "data/secrets/jwt_secret";
+  ASSERT_TRUE(make_directories(kept));  // a folder cannot be read as a file
+  auto settings = load("").value();
+  EXPECT_FALSE(complete_secrets(settings));
+  EXPECT_TRUE(std::filesystem::is_directory(kept));
+  std::filesystem::remove(kept);
+  ASSERT_TRUE(write_file(kept, "short"));
+  const auto refused = complete_secrets(settings);
+  ASSERT_FALSE(refused);
+  EXPECT_THAT(refused.error().message, HasSubstr("32"));
+}
+
+TEST_F(SettingsTest, GeneratesSecretsOnceInDevelopment) {
+  environment_["DATA_DIR"] = (folder_.path() / "data").string();
+  auto first = load("").value(), second = load("").value();
+  ASSERT_TRUE(complete_secrets(first));
+  ASSERT_TRUE(complete_secrets(second));
+  EXPECT_GE(first.security.jwt_secret.size(), 32u);
+  EXPECT_EQ(first.security.jwt_secret, second.security.jwt_secret);
+  const auto mode = std::filesystem::status(folder_.path() / "data/secrets/jwt_secret").permissions();
+  EXPECT_EQ(static_cast<unsigned>(mode), 0600u);
+}
+
+TEST(SettingsReference, MatchesTheDocumentation) {
+  const auto page = read_file(CC_SOURCE_DIR "/docs/settings.md").value();
+  EXPECT_THAT(page, HasSubstr(settings_reference()))
+      << "docs/settings.md is not what the table says: end it with the output of `config-center config reference`";
+}
+
+}  // namespace
+}  // namespace cc::node

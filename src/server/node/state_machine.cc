@@ -1,0 +1,222 @@
+#include "server/node/state_machine.h"
+
+#include <algorithm>
+#include <iterator>
+#include <span>
+#include <thread>
+#include <utility>
+
+#include "server/service/access/load_user_directory.h"
+#include "store/sealing/sealed_values_in_text.h"
+
+namespace cc::node {
+namespace {
+
+consensus::StateMachine::Applied applied_in(const state::Position& position) {
+  return {.index = position.applied, .crc = position.applied_crc};
+}
+
+class SnapshotOfState final : public consensus::StateMachine::Snapshot {
+ public:
+  explicit SnapshotOfState(std::unique_ptr<state::State::Snapshot> snapshot) : snapshot_(std::move(snapshot)) {}
+  consensus::StateMachine::Applied applied() const override { return applied_in(snapshot_->position()); }
+  std::uint64_t bytes() const override { return snapshot_->bytes(); }
+  Result<> write(const Path& file) override { return snapshot_->write(file); }
+  Result<> secure() override { return snapshot_->secure(); }
+
+ private:
+  std::unique_ptr<state::State::Snapshot> snapshot_;
+};
+
+// For a large state. More threads would wait for each other's allocations and for the disk.
+constexpr unsigned kMostThreadsToLoad = 4;
+
+Result<view::PackedPtr> pack_in_clear(const sealing::Keyring* keyring, Release& release) {
+  if (!release.gray && !is_sealed(release.content) && !sealing::has_sealed_values(release.content))
+    return view::PackedRelease::pack(std::move(release));
+  TRY(const ReleasePtr in_clear, sealing::open_release(keyring, std::make_shared<const Release>(std::move(release))));
+  return view::PackedRelease::pack(in_clear);
+}
+
+}  // namespace
+
+Result<> StateMachine::start_serving(Broadcast broadcast) {
+  broadcast_ = std::move(broadcast);
+  return broadcast_everything();
+}
+
+Result<> StateMachine::broadcast_everything() {
+  behind_ = true;
+  TRYV(state_.commit());  // the following code reads the file
+  auto message = std::make_shared<Message>();
+  TRYV(read_keyring());
+  TRY(message->releases, read_or_take_releases());
+  message->everything = true;
+  message->keyring = keyring_;
+  TRY(message->directory, read_directory());
+  TRY(message->schemas, read_schemas());
+  TRY(message->mappings, read_mappings());
+  const state::Position at = state_.position();
+  message->revision = at.revision;
+  message->version = at.version;
+  message->cluster_id = at.cluster_id;
+  named_ = !message->cluster_id.empty();
+  broadcast_(std::move(message), {});
+  behind_ = false;
+  return {};
+}
+
+void StateMachine::read_ahead() {
+  if (!read_keyring()) return;  // start_serving() reports the error
+  read_ahead_ = {
+      .applied = state_.position().applied,
+      .releases = std::async(std::launch::async, [this, keyring = keyring_] { return read_releases(keyring); })};
+}
+
+// Uses the preloaded releases only if nothing was applied since. Otherwise they may be a mixture of two states.
+Result<StateMachine::Releases> StateMachine::read_or_take_releases() {
+  if (auto ahead = std::exchange(read_ahead_, std::nullopt)) {
+    Result<Releases> releases = ahead->releases.get();
+    if (releases && ahead->applied == state_.position().applied) return releases;
+  }
+  return read_releases(keyring_);
+}
+
+Result<StateMachine::Releases> StateMachine::read_releases(const sealing::KeyringPtr& keyring) const {
+  struct alignas(64) Part {  // each thread writes to its own cache line
+    Releases releases;
+  };
+  std::vector<Part> parts(std::clamp(std::thread::hardware_concurrency(), 1u, kMostThreadsToLoad));
+  TRYV(state_.load_releases(parts.size(), [&](std::size_t part, Release& release) -> Result<> {
+    TRY(parts[part].releases.emplace_back(), pack_in_clear(keyring.get(), release));
+    return {};
+  }));
+  Releases all = std::move(parts.front().releases);
+  for (Part& part : std::span(parts).subspan(1)) {
+    std::ranges::move(part.releases, std::back_inserter(all));
+    part.releases = {};
+  }
+  return all;
+}
+
+Result<identity::UserDirectoryPtr> StateMachine::read_directory() {
+  TRY(state::Identity identity, state_.identity());
+  directory_ = service::make_user_directory(std::move(identity), policy_, directory_);
+  return directory_;
+}
+
+Result<> StateMachine::read_keyring() {
+  TRY(const std::string wrapped, state_.keyring());
+  if (wrapped.empty()) return {};
+  TRY(auto keyring, sealing::Keyring::unwrap(wrapped, encryption_keys_));
+  keyring_ = std::make_shared<const sealing::Keyring>(std::move(keyring));
+  return {};
+}
+
+Result<std::shared_ptr<const state::Schemas>> StateMachine::read_schemas() {
+  TRY(state::Schemas schemas, state_.schemas());
+  return std::make_shared<const state::Schemas>(std::move(schemas));
+}
+
+Result<std::shared_ptr<const NameMappings>> StateMachine::read_mappings() {
+  TRY(NameMappings mappings, state_.mappings());
+  return std::make_shared<const NameMappings>(std::move(mappings));
+}
+
+StateMachine::Applied StateMachine::applied() const {
+  return applied_in(state_.position());
+}
+
+Result<std::string> StateMachine::apply(consensus::Index index, std::string_view command) {
+  return state_.apply(index, command);
+}
+
+Result<> StateMachine::deliver(std::move_only_function<void()> then) {
+  state::Changes changes = state_.take_changes();
+  // Events that were delivered before a rollback are produced again when the entries are applied again.
+  std::erase_if(changes.events, [&](const Event& event) { return event.revision <= delivered_; });
+  MessagePtr message;
+  if (broadcast_) {
+    if (behind_) TRYV(broadcast_everything());
+    TRY(message, message_of(changes));
+  }
+  // Nothing can fail from here on. The counters are updated before the message is sent: a client may read the metrics
+  // as soon as it has its response.
+  if (message && !message->cluster_id.empty()) named_ = true;
+  delivered_ = std::max(delivered_, changes.revision);
+  count(changes.events);
+  if (message) {
+    broadcast_(std::move(message), std::move(then));
+  } else {
+    then();
+  }
+  return {};
+}
+
+Result<MessagePtr> StateMachine::message_of(const state::Changes& changes) {
+  auto message = std::make_shared<Message>();
+  if (changes.identity) {
+    TRY(message->directory, read_directory());
+  } else {
+    message->revoked_tokens = service::make_revoked(changes.revoked_tokens);
+  }
+  if (changes.keyring) {
+    TRYV(read_keyring());
+    message->keyring = keyring_;
+  }
+  if (changes.schemas) {
+    TRY(message->schemas, read_schemas());
+  }
+  if (changes.mappings) {
+    TRY(message->mappings, read_mappings());
+  }
+  message->logins = changes.logins;
+  for (const Event& event : changes.events) {
+    TRY(const ReleasePtr in_clear, sealing::open_release(keyring_.get(), event.release));
+    message->releases.push_back(view::PackedRelease::pack(in_clear));
+  }
+  message->unlocked_users = changes.unlocked_users;
+  message->probes = changes.probes;
+  message->revision = changes.revision;
+  message->version = changes.version;
+  if (!named_) {
+    TRYV(state_.commit());  // the position in the file must include everything that is committed
+    message->cluster_id = state_.position().cluster_id;
+  }
+  return message;
+}
+
+void StateMachine::count(const std::vector<Event>& events) {
+  if (events.empty()) return;
+  const std::lock_guard lock(counters_.mutex);
+  for (const Event& event : events) {
+    if (event.release->revision != event.revision) continue;  // only its gray releases have changed
+    auto& counts = event.release->deleted ? counters_.deletes : counters_.publishes;
+    ++counts[event.release->key.environment];
+  }
+}
+
+Result<> StateMachine::commit() {
+  TRYV(state_.commit());
+  committed_.notify();
+  return {};
+}
+
+void StateMachine::roll_back() {
+  state_.roll_back();
+}
+
+Result<std::unique_ptr<StateMachine::Snapshot>> StateMachine::begin_snapshot() {
+  TRY(auto snapshot, state_.begin_snapshot());
+  return std::make_unique<SnapshotOfState>(std::move(snapshot));
+}
+
+Result<> StateMachine::restore(const Path& file) {
+  TRYV(state_.restore(file));
+  committed_.notify();
+  delivered_ = state_.position().revision;
+  if (broadcast_) return broadcast_everything();
+  return {};
+}
+
+}  // namespace cc::node

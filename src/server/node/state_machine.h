@@ -1,0 +1,113 @@
+// Applies the log on a node: first to the state, then to the I/O threads. Used on the log thread only.
+//
+// deliver() posts the events of a batch to every I/O thread, and answers the proposers when the last thread has
+// applied the batch. So a client that reads after its own publish sees it on every thread of the node.
+#pragma once
+
+#include <functional>
+#include <future>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/async/event_notifier.h"
+#include "model/event.h"
+#include "server/identity/user_directory.h"
+#include "server/node/monitoring/counters.h"
+#include "store/consensus/log.h"
+#include "store/sealing/keyring.h"
+#include "store/state/apply/full_disk_commands.h"
+#include "store/state/apply/leader_time.h"
+#include "store/state/state.h"
+#include "store/view/packed_release.h"
+
+namespace cc::node {
+
+// A message to every I/O thread, in order. Contents are in plain text. Immutable, and shared between the threads.
+struct Message {
+  std::vector<view::PackedPtr> releases;          // the changed releases and tombstones, or all releases
+  bool everything = false;                        // replaces the whole view by `releases`
+  identity::UserDirectoryPtr directory;           // set if it has changed
+  sealing::KeyringPtr keyring;                    // set if it has changed
+  std::shared_ptr<const state::Schemas> schemas;  // set if they have changed
+  std::shared_ptr<const NameMappings> mappings;   // set if they have changed
+  identity::RevokedTokens revoked_tokens;         // tokens revoked since the newest directory
+  std::vector<state::LoginAddress> logins;        // see state::Changes, here and below
+  std::vector<std::string> unlocked_users;
+  std::vector<std::string> probes;
+  Revision revision = 0;
+  std::uint32_t version = 0;  // version of the commands that the group may use
+  std::string cluster_id;     // set when the state belongs to this cluster and may be served
+};
+using MessagePtr = std::shared_ptr<const Message>;
+
+// Sends a message to all I/O threads. `then` (may be empty) runs once, after the last of them has handled it.
+using Broadcast = std::function<void(MessagePtr, std::move_only_function<void()> then)>;
+
+class StateMachine final : public consensus::StateMachine {
+ public:
+  // `committed` is notified when the state file has new changes. One of the `encryption_keys` must decrypt the
+  // keyring.
+  StateMachine(state::State& state, Counters& counters, EventNotifier& committed, identity::Policy policy,
+               std::vector<std::string> encryption_keys = {})
+      : state_(state),
+        counters_(counters),
+        committed_(committed),
+        policy_(std::move(policy)),
+        encryption_keys_(std::move(encryption_keys)) {}
+
+  // Loads the published releases on other threads while the log is opened. Optional: otherwise start_serving() loads
+  // them.
+  void read_ahead();
+
+  // Broadcasts everything that exists now, and from then on every change (nothing while there is no cluster). Call it
+  // once, on the log thread, after the log has been opened.
+  Result<> start_serving(Broadcast broadcast);
+
+  Applied applied() const override;
+  std::string group() const override { return state_.position().cluster_id; }
+  Versions versions() const override { return {.known = state_.known_version(), .used = state_.position().version}; }
+  Result<std::string> apply(consensus::Index index, std::string_view command) override;
+  std::uint64_t running_hash() const override { return state_.running_hash(); }
+  bool essential(std::string_view command) const override { return state::is_essential(command); }
+  std::optional<std::string> with_leader_time(std::string_view command, Wall now) const override {
+    return state::with_leader_time(command, now);
+  }
+  Result<> deliver(std::move_only_function<void()> then) override;
+  Result<> commit() override;
+  void roll_back() override;
+  Result<std::unique_ptr<Snapshot>> begin_snapshot() override;
+  Result<> restore(const Path& file) override;
+
+ private:
+  Result<> broadcast_everything();
+  using Releases = std::vector<view::PackedPtr>;  // ordered by key
+  Result<Releases> read_releases(const sealing::KeyringPtr& keyring) const;
+  Result<Releases> read_or_take_releases();
+  Result<MessagePtr> message_of(const state::Changes& changes);
+  Result<identity::UserDirectoryPtr> read_directory();
+  Result<> read_keyring();
+  Result<std::shared_ptr<const state::Schemas>> read_schemas();
+  Result<std::shared_ptr<const NameMappings>> read_mappings();
+  void count(const std::vector<Event>& events);
+
+  state::State& state_;
+  Counters& counters_;
+  EventNotifier& committed_;
+  identity::Policy policy_;
+  std::vector<std::string> encryption_keys_;
+  sealing::KeyringPtr keyring_;  // null if there is none
+  Broadcast broadcast_;          // empty until start_serving()
+  struct ReadAhead {
+    consensus::Index applied;
+    std::future<Result<Releases>> releases;
+  };
+  std::optional<ReadAhead> read_ahead_;  // until start_serving()
+  identity::UserDirectoryPtr directory_;
+  Revision delivered_ = 0;  // the newest delivered revision
+  bool behind_ = false;     // the I/O threads lack changes: the next message contains everything
+  bool named_ = false;      // the I/O threads have received the cluster id
+};
+
+}  // namespace cc::node

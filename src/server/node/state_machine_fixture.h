@@ -1,0 +1,32 @@
+// A state machine with a state in a temporary folder, for tests.
+#pragma once
+
+#include <memory>
+
+#include <gtest/gtest.h>
+
+#include "server/node/state_machine.h"
+#include "store/state/state_fixture.h"
+
+namespace cc::node {
+
+class StateMachineFixture : public testing::Test {
+ protected:
+  // Applies the command as the next entry of the log.
+  void apply(const log::Command& command) { EXPECT_TRUE(machine_.apply(++index_, command.SerializeAsString())); }
+  void deliver() {
+    EXPECT_TRUE(machine_.deliver([] {}));
+  }
+
+  TempDirectory folder_;
+  state::Commands commands_;
+  std::unique_ptr<state::State> state_ = state::State::open(folder_.path() / "state.db").value();
+  Counters counters_;
+  EventNotifier committed_;
+  StateMachine machine_{*state_, counters_, committed_, {.jwt_secret = "a secret that is long enough for tests"}};
+
+ private:
+  consensus::Index index_ = 0;
+};
+
+}  // namespace cc::node

@@ -1,0 +1,110 @@
+// Messages to the I/O threads, and the state of the node at that time.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "server/node/state_machine_fixture.h"
+
+namespace cc::node {
+namespace {
+
+class StateMachineTest : public StateMachineFixture {
+ protected:
+  void start_serving(StateMachine& machine) {
+    EXPECT_TRUE(machine.start_serving([this](const MessagePtr& message, std::move_only_function<void()> then) {
+      told_.push_back(message->cluster_id);
+      if (then) then();
+    }));
+  }
+  void deliver(const log::Command& command) {
+    apply(command);
+    StateMachineFixture::deliver();
+  }
+
+  // The first message to the I/O threads.
+  std::vector<std::string> contents_told() {
+    std::vector<std::string> contents;
+    EXPECT_TRUE(machine_.start_serving([&](const MessagePtr& message, std::move_only_function<void()>) {
+      EXPECT_TRUE(message->everything);
+      for (const view::PackedPtr& release : message->releases)
+        contents.push_back(release->unpack()->content);
+    }));
+    return contents;
+  }
+
+  std::vector<std::string> told_;  // the cluster id of each message
+};
+
+TEST_F(StateMachineTest, TellsIoThreadsOfANewCluster) {
+  start_serving(machine_);
+  EXPECT_THAT(told_, testing::ElementsAre(""));
+  deliver(commands_.initialize());
+  EXPECT_THAT(told_.back(), commands_.initialize().initialize_cluster().cluster_id());
+  deliver(commands_.put_user("li"));
+  EXPECT_THAT(told_.back(), "") << "they know";
+}
+
+TEST_F(StateMachineTest, TellsIoThreadsOfAnExistingCluster) {
+  deliver(commands_.initialize());
+  ASSERT_TRUE(machine_.commit());
+  start_serving(machine_);
+  EXPECT_THAT(told_.back(), commands_.initialize().initialize_cluster().cluster_id());
+}
+
+TEST_F(StateMachineTest, RejectsASecondCluster) {
+  start_serving(machine_);
+  deliver(commands_.initialize());
+  log::Command second = commands_.initialize();
+  second.mutable_initialize_cluster()->set_cluster_id("another");
+  deliver(second);
+  EXPECT_THAT(told_.back(), "");
+  ASSERT_TRUE(machine_.commit());
+  EXPECT_EQ(machine_.group(), commands_.initialize().initialize_cluster().cluster_id());
+}
+
+TEST_F(StateMachineTest, TellsIoThreadsOfTheClusterInASnapshot) {
+  deliver(commands_.initialize());
+  ASSERT_TRUE(machine_.commit());
+  const Path file = folder_.path() / "snapshot";
+  ASSERT_TRUE(machine_.begin_snapshot().value()->write(file));
+
+  const auto fresh = state::State::open(folder_.path() / "other.db").value();
+  StateMachine other(*fresh, counters_, committed_, {.jwt_secret = "a secret that is long enough for tests"});
+  start_serving(other);
+  EXPECT_THAT(told_.back(), "");
+  ASSERT_TRUE(other.restore(file));
+  EXPECT_EQ(told_.back(), commands_.initialize().initialize_cluster().cluster_id());
+}
+
+TEST_F(StateMachineTest, UsesDataReadAheadIfUnchanged) {
+  deliver(commands_.initialize());
+  deliver(commands_.publish("dev/shop/default/b", "1", "text"));
+  deliver(commands_.publish("dev/shop/default/a", "2", "text"));
+  ASSERT_TRUE(machine_.commit());
+  machine_.read_ahead();
+  EXPECT_THAT(contents_told(), testing::ElementsAre("2", "1"));
+}
+
+TEST_F(StateMachineTest, ReadsDataAgainAfterAChange) {
+  deliver(commands_.initialize());
+  deliver(commands_.publish("dev/shop/default/a", "old", "text"));
+  ASSERT_TRUE(machine_.commit());
+  machine_.read_ahead();
+  deliver(commands_.publish("dev/shop/default/a", "new", "text"));
+  EXPECT_THAT(contents_told(), testing::ElementsAre("new"));
+}
+
+// A client may read the metrics as soon as it has the response to its publish.
+TEST_F(StateMachineTest, CountsAChangeBeforeReportingIt) {
+  deliver(commands_.initialize());
+  std::uint64_t counted = 0;
+  EXPECT_TRUE(machine_.start_serving([&](const MessagePtr& message, std::move_only_function<void()>) {
+    if (message->releases.empty()) return;
+    const std::lock_guard lock(counters_.mutex);
+    counted = counters_.publishes["dev"];
+  }));
+  deliver(commands_.publish("dev/shop/default/a", "x", "text"));
+  EXPECT_EQ(counted, 1u);
+}
+
+}  // namespace
+}  // namespace cc::node

@@ -1,0 +1,56 @@
+#include "server/notifications/ca_store.h"
+
+#include <chrono>
+#include <map>
+#include <mutex>
+#include <utility>
+
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+#include <openssl/x509_vfy.h>
+
+#include "base/clock.h"
+
+namespace cc::notifications {
+namespace {
+
+constexpr std::chrono::seconds kReloadCaStoreAfter{10};
+
+struct LoadedCaStore {
+  X509_STORE* store = nullptr;  // one reference; each connection has its own
+  Mono loaded{};
+};
+
+X509_STORE* load_ca_store(const std::string& file, const std::string& folder) {
+  X509_STORE* const store = X509_STORE_new();
+  if (store == nullptr) return nullptr;
+  if ((!file.empty() && X509_STORE_load_file(store, file.c_str()) != 1) ||
+      (!folder.empty() && X509_STORE_load_path(store, folder.c_str()) != 1)) {
+    X509_STORE_free(store);
+    ERR_clear_error();
+    return nullptr;
+  }
+  // As libcurl does: an intermediate CA can be trusted without its root.
+  X509_STORE_set_flags(store, X509_V_FLAG_TRUSTED_FIRST | X509_V_FLAG_PARTIAL_CHAIN);
+  return store;
+}
+
+}  // namespace
+
+bool use_ca_store(void* ssl_context, const std::string& file, const std::string& folder) {
+  static std::mutex mutex;
+  // Never destroyed, because OpenSSL can be shut down earlier.
+  static auto* const stores = new std::map<std::pair<std::string, std::string>, LoadedCaStore>();
+  const std::lock_guard lock(mutex);
+  LoadedCaStore& known = (*stores)[std::pair(file, folder)];
+  if (known.store == nullptr || mono_now() - known.loaded >= kReloadCaStoreAfter) {
+    X509_STORE_free(known.store);
+    known.store = load_ca_store(file, folder);
+    known.loaded = mono_now();
+  }
+  // SSL_CTX_set1_verify_cert_store(), without the cast in this macro.
+  return known.store != nullptr &&
+         SSL_CTX_ctrl(static_cast<SSL_CTX*>(ssl_context), SSL_CTRL_SET_VERIFY_CERT_STORE, 1, known.store) == 1;
+}
+
+}  // namespace cc::notifications

@@ -1,0 +1,38 @@
+// Descriptions of changes for people, in English or Chinese.
+#pragma once
+
+#include <cstddef>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "model/subscription.h"
+#include "server/notifications/description.h"
+
+namespace cc::notifications {
+
+// The changes of one commit, as one line with details.
+struct Entry {
+  std::string sentence{};
+  std::string comment{};               // can be empty
+  std::vector<std::string> details{};  // changed keys
+  std::string url{};                   // page in the console; empty: unknown
+};
+
+// Each string is one line; control characters are replaced by visible ones.
+struct Text {
+  std::string title{};  // contains "config-center", which robots of DingTalk and Feishu can require as a keyword
+  std::vector<Entry> entries{};
+  std::string link{};  // label for the URLs
+};
+
+// Changes of one commit with the same action are one entry. `console_url` is "" if it is unknown.
+Text text_of(std::span<const Change> changes, Language language, std::string_view console_url);
+
+// "and 3 more", for omitted entries.
+std::string more_text(std::size_t count, Language language);
+
+// The page of the console for a change; "" if there is none.
+std::string url_of(const AuditRecord& record, std::string_view console_url);
+
+}  // namespace cc::notifications

@@ -1,0 +1,15 @@
+// Changes as JSON for programs: CloudEvents 1.0, structured mode (docs/notifications.md).
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "server/notifications/description.h"
+
+namespace cc::notifications {
+
+// `source` identifies the installation. `id` is the same for all attempts.
+std::string cloud_event(const Change& change, std::string_view source, std::string_view id,
+                        std::string_view console_url);
+
+}  // namespace cc::notifications

@@ -1,0 +1,208 @@
+#include "server/notifications/events.h"
+
+#include <algorithm>
+#include <array>
+#include <set>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "model/quote.h"
+
+namespace cc::notifications {
+namespace {
+
+namespace json = boost::json;
+
+constexpr std::string_view kAll = "all", kEmergency = "emergency";
+
+constexpr auto kGroups = std::to_array<EventGroup>({
+    {"publish", "configs published, imported, or restored from a backup", true},
+    {"delete", "configs deleted", true},
+    {"rollback", "configs rolled back", true},
+    {"gray-release", "gray releases started, changed, promoted, abandoned", true},
+    {"change-request", "change requests opened, reviewed, published", true},
+    {kEmergency, "emergency changes, which bypass the rules of their environment", true},
+    {"draft", "drafts saved and discarded"},
+    {"schema", "schemas saved and deleted"},
+    {"environment", "environments and their rules"},
+    {"application", "applications and their clusters"},
+    {"access", "users, roles, access keys"},
+    {"subscription", "subscriptions to notifications"},
+    {"operation", "restores from backups, new encryption keys, mappings of names"},
+    {kAll, "all changes"},
+});
+
+struct Action {
+  std::string_view begins, group;
+};
+// The first match decides.
+constexpr auto kActions = std::to_array<Action>({
+    {"config.delete", "delete"},
+    {"config.rollback", "rollback"},
+    {"config.", "publish"},
+    {"draft.", "draft"},
+    {"gray.", "gray-release"},
+    {"change_request.", "change-request"},
+    {"schema.", "schema"},
+    {"environment.", "environment"},
+    {"mapping.", "operation"},
+    {"cluster.restore", "operation"},
+    {"cluster.", "application"},
+    {"application.", "application"},
+    {"user.", "access"},
+    {"grant.", "access"},
+    {"key.", "access"},
+    {"subscription.", "subscription"},
+    {"encryption.", "operation"},
+});
+
+json::object object_in(const std::string& text) {
+  boost::system::error_code broken;
+  json::value value = text.empty() ? json::value() : json::parse(text, broken);
+  return !broken && value.is_object() ? std::move(value.get_object()) : json::object();
+}
+
+std::string text_in(const json::object& object, std::string_view member) {
+  const json::value* const found = object.if_contains(member);
+  return found != nullptr && found->is_string() ? std::string(found->get_string()) : std::string();
+}
+
+// The scope of a change; "": all environments or applications, or none.
+struct Place {
+  std::string environment, application;
+};
+
+// From the members of the changed object.
+Place place_in_details(const AuditRecord& record) {
+  const json::object details = object_in(record.after.empty() ? record.before : record.after);
+  return {.environment = text_in(details, "environment"), .application = text_in(details, "application")};
+}
+
+Place place_of(const AuditRecord& record, std::string_view group) {
+  const std::string& target = record.target;
+  if (group == "environment") return {.environment = target, .application = {}};
+  if (record.action.starts_with("application.")) return {.environment = {}, .application = target};
+  if (group == "access" || group == "subscription") return place_in_details(record);
+  if (group == "operation" || group.empty()) return {};
+  // A config, a cluster, a pattern of them, or a change request: "prod/12".
+  const std::size_t first = target.find('/');
+  Place place{.environment = target.substr(0, first), .application = {}};
+  if (first != std::string::npos && group != "change-request")
+    place.application = target.substr(first + 1, target.find('/', first + 1) - first - 1);
+  for (std::string* const each : {&place.environment, &place.application}) {
+    if (*each == "*") each->clear();
+  }
+  return place;
+}
+
+// The applications whose configs a change request contains.
+std::set<std::string> applications_of(const AuditRecord& record) {
+  const json::object details = object_in(record.after);
+  std::set<std::string> names;
+  const auto add_all = [&](std::string_view member, const auto& application_of) {
+    const json::value* const all = details.if_contains(member);
+    if (all == nullptr || !all->is_array()) return;
+    for (const json::value& each : all->get_array()) {
+      if (each.is_string()) names.emplace(application_of(std::string_view(each.get_string())));
+    }
+  };
+  add_all("applications", [](std::string_view name) { return name; });
+  add_all("configs", [](std::string_view key) { return parts_of(key).application; });
+  return names;
+}
+
+bool is_in_place(const Subscription& to, const AuditRecord& record, std::string_view group) {
+  if (to.environment.empty() && to.application.empty()) return true;
+  const Place place = place_of(record, group);
+  if (place.environment.empty() && place.application.empty() && group != "schema") return false;
+  const auto fits = [](const std::string& wanted, const std::string& given) {
+    return wanted.empty() || given.empty() || wanted == given;
+  };
+  if (!fits(to.environment, place.environment) || !fits(to.application, place.application)) return false;
+  return group != "change-request" || to.application.empty() || applications_of(record).contains(to.application);
+}
+
+// Whether a change of a gray release has only paused or continued its steps.
+bool has_same_instances(const AuditRecord& record) {
+  constexpr auto kMembers = std::to_array<std::string_view>({"percent", "labels", "addresses", "format", "sha256"});
+  const json::object before = object_in(record.before), after = object_in(record.after);
+  if (!after.contains("sha256")) return false;  // a secret config: its content may have changed
+  return std::ranges::all_of(kMembers, [&](std::string_view member) {
+    const json::value *const old = before.if_contains(member), *const now = after.if_contains(member);
+    return old == nullptr || now == nullptr ? old == now : *old == *now;
+  });
+}
+
+// Whether applications may get other configs after the change.
+bool may_change_configs(const AuditRecord& record) {
+  constexpr auto kOthers =
+      std::to_array<std::string_view>({"change_request.publish", "change_request.gray", "cluster.restore"});
+  if (record.action == "gray.change") return !has_same_instances(record);
+  return record.action.starts_with("config.") || record.action.starts_with("gray.") ||
+         std::ranges::find(kOthers, record.action) != kOthers.end();
+}
+
+bool only_refreshes(MessageForm form) {
+  return form == MessageForm::spring_refresh || form == MessageForm::spring_bus_refresh;
+}
+
+}  // namespace
+
+std::span<const EventGroup> event_groups() {
+  return kGroups;
+}
+
+std::vector<std::string> usual_events() {
+  std::vector<std::string> usual;
+  for (const EventGroup& group : kGroups) {
+    if (group.usual) usual.emplace_back(group.name);
+  }
+  return usual;
+}
+
+Result<> check_events(std::span<const std::string> events) {
+  std::string names;
+  for (const EventGroup& group : kGroups)
+    names += (names.empty() ? "" : ", ") + std::string(group.name);
+  if (events.empty()) return fail(Code::invalid_argument, fmt::format("events: give at least one of {}", names));
+  for (const std::string& event : events) {
+    if (std::ranges::find(kGroups, event, &EventGroup::name) == kGroups.end())
+      return fail(Code::invalid_argument, fmt::format("events: there is no {}; there are: {}", quote(event), names));
+  }
+  return {};
+}
+
+std::string_view group_of(std::string_view action) {
+  const auto found =
+      std::ranges::find_if(kActions, [&](const Action& each) { return action.starts_with(each.begins); });
+  return found == kActions.end() ? std::string_view() : found->group;
+}
+
+Emergency emergency_of(const AuditRecord& record) {
+  if (!record.after.contains("\"emergency\"")) return {};
+  const json::object details = object_in(record.after);
+  const json::value* const mark = details.if_contains("emergency");
+  if (mark == nullptr || (mark->is_bool() && !mark->get_bool())) return {};
+  return {.is_one = true, .reason = mark->is_string() ? std::string(mark->get_string()) : text_in(details, "reason")};
+}
+
+bool is_for(const Subscription& subscription, const AuditRecord& record) {
+  if (subscription.paused) return false;
+  const std::string_view group = group_of(record.action);
+  const auto wants = [&](std::string_view name) {
+    return std::ranges::find(subscription.events, name) != subscription.events.end();
+  };
+  if (!wants(kAll) && (group.empty() || !wants(group)) && !(wants(kEmergency) && emergency_of(record).is_one))
+    return false;
+  if (only_refreshes(subscription.form) && !may_change_configs(record)) return false;
+  return is_in_place(subscription, record, group);
+}
+
+bool includes_all_applications(const Subscription& subscription, const AuditRecord& record) {
+  return subscription.application.empty() || group_of(record.action) != "change-request" ||
+         std::ranges::all_of(applications_of(record),
+                             [&](const std::string& each) { return each == subscription.application; });
+}
+
+}  // namespace cc::notifications

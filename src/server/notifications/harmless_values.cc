@@ -1,0 +1,197 @@
+#include "server/notifications/harmless_values.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <vector>
+
+#include "base/text/text.h"
+
+namespace cc::notifications {
+namespace {
+
+// Lists of words, separated by blanks.
+// Keys with one of these words have secrets, even if they look harmless. The first list also matches parts of words.
+constexpr std::string_view kSecretStems =
+    "pass pwd secret token credential private apikey accesskey signature salt cipher crypt cookie licen mima";
+constexpr std::string_view kSecretWords =
+    "key keys pin pins pw psw otp totp auth authorization code codes seed sign ak sk cvv cvc card account value values";
+// The last word of a key says what kind of value it has.
+constexpr std::string_view kSwitchKeys = "enabled enable disabled required";
+constexpr std::string_view kQuantityKeys =
+    "port ports timeout interval delay period duration ttl age size length capacity limit max maximum min minimum "
+    "count threads connections retries attempts rate ratio percent percentage threshold weight ms millis seconds "
+    "minutes hours days bytes version";
+constexpr std::string_view kChoiceKeys =
+    "level mode type strategy policy format charset encoding locale language timezone zone region profile profiles "
+    "active protocol scheme";
+constexpr std::string_view kHostKeys =
+    "host hosts hostname server servers address addresses addr url urls uri uris endpoint endpoints nodes zone";
+constexpr std::string_view kCommonValues =
+    "true false on off yes no enabled disabled all none always never auto default trace debug info warn warning error "
+    "fatal";
+constexpr std::string_view kQuantityUnits = "ns us ms s m h d b k kb kib ki mb mib mi g gb gib gi %";
+// The keys of these maps are secrets.
+constexpr std::string_view kMapsOfSecrets = "tokens keys apikeys";
+
+constexpr std::string_view kDecimalDigits = "0123456789", kSmallLetters = "abcdefghijklmnopqrstuvwxyz";
+
+bool is_small_letter(char c) {
+  return c >= 'a' && c <= 'z';
+}
+bool is_capital_letter(char c) {
+  return c >= 'A' && c <= 'Z';
+}
+bool is_decimal_digit(char c) {
+  return c >= '0' && c <= '9';
+}
+bool is_beyond_ascii(char c) {
+  return static_cast<unsigned char>(c) >= 0x80;
+}
+bool consists_of(std::string_view text, std::string_view characters) {
+  return text.find_first_not_of(characters) == std::string_view::npos;
+}
+
+bool is_among(std::string_view word, std::string_view list) {
+  return std::ranges::any_of(split(list, ' '), [&](std::string_view each) { return equal_ignoring_case(each, word); });
+}
+
+// The words of ASCII letters, in lower case: "pool.maxIdleMS" has pool, max, idle and ms.
+std::vector<std::string> words_of_key(std::string_view key) {
+  std::vector<std::string> words;
+  char before = ' ';
+  for (std::size_t i = 0; i < key.size(); before = key[i++]) {
+    const char c = key[i];
+    if (!is_small_letter(lower(c))) continue;
+    const bool small_follows = i + 1 < key.size() && is_small_letter(key[i + 1]);
+    if (!is_small_letter(lower(before)) || (is_capital_letter(c) && (is_small_letter(before) || small_follows)))
+      words.emplace_back();
+    words.back() += lower(c);
+  }
+  return words;
+}
+
+bool names_a_secret(const std::vector<std::string>& words) {
+  std::string letters;
+  for (const std::string& word : words) {
+    if (is_among(word, kSecretWords)) return true;
+    letters += word;
+  }
+  return std::ranges::any_of(split(kSecretStems, ' '), [&](std::string_view stem) { return letters.contains(stem); });
+}
+
+// "3", "0.75", "30s". A longer number can be a PIN, unless the key names a quantity.
+bool is_plain_quantity(std::string_view value, bool key_names_one) {
+  if (value.starts_with('-')) value.remove_prefix(1);
+  const std::size_t digits = std::min(value.find_first_not_of("0123456789."), value.size());
+  const std::string_view unit = trim(value.substr(digits));
+  if (digits == 0 || (!unit.empty() && !is_among(unit, kQuantityUnits))) return false;
+  if (key_names_one) return digits <= 10;
+  return digits <= (unit.empty() && !value.contains('.') ? 3u : 4u);
+}
+
+// Short words, each with up to three digits at its end: "round_robin", "UTF-8", "eu-west1".
+bool has_only_plain_words(std::string_view text, std::string_view separators) {
+  while (!text.empty()) {
+    const std::string_view part = text.substr(0, text.find_first_of(separators));
+    const std::string_view letters = part.substr(0, part.find_first_of(kDecimalDigits));
+    const std::string_view digits = part.substr(letters.size());
+    if (letters.size() > 16 || digits.size() > 3 || !consists_of(digits, kDecimalDigits)) return false;
+    if (!std::ranges::all_of(letters, is_capital_letter) &&
+        !(is_small_letter(lower(letters.front())) && consists_of(letters.substr(1), kSmallLetters)))
+      return false;
+    text.remove_prefix(std::min(part.size() + 1, text.size()));
+  }
+  return true;
+}
+
+// [SCHEME://]HOST[:PORT]. A user, a path and a query often contain tokens.
+bool is_plain_host(std::string_view text) {
+  text = trim(text);
+  if (const std::size_t end = text.find("://"); end != std::string_view::npos) {
+    if (!consists_of(text.substr(0, end), kSmallLetters)) return false;
+    text.remove_prefix(end + 3);
+    if (text.ends_with('/')) text.remove_suffix(1);
+  }
+  const std::size_t colon = text.find(':');
+  const std::string_view port = colon == std::string_view::npos ? std::string_view() : text.substr(colon + 1);
+  return port.size() <= 5 && consists_of(port, kDecimalDigits) && has_only_plain_words(text.substr(0, colon), ".-");
+}
+
+// Whether the text between two dots of a key is made of words, as "maxIdle", "oauth2-client" and "log4j" are. Random
+// text has many changes between digits, small letters and capitals.
+bool is_plain_name(std::string_view name) {
+  if (name.size() > 80) return false;
+  std::size_t numbers = 0, letters = 0;
+  for (std::size_t at = name.find_first_of(kDecimalDigits); at != std::string_view::npos;) {
+    const std::size_t end = std::min(name.find_first_not_of(kDecimalDigits, at), name.size());
+    const std::string_view next = name.substr(end, 2);
+    if (++numbers > 2 || end - at > 3 || (next.size() == 2 && consists_of(next, kSmallLetters))) return false;
+    at = name.find_first_of(kDecimalDigits, end);
+  }
+  const std::vector<std::string> words = words_of_key(name);
+  for (const std::string& word : words) {
+    if (word.size() > 24) return false;
+    letters += word.size();
+  }
+  return words.size() + numbers <= 3 || letters >= 3 * words.size() + numbers;
+}
+
+// " (document 2)", which changed_keys() appends; otherwise "".
+std::string_view document_of_key(std::string_view key) {
+  constexpr std::string_view kBegin = " (document ";
+  const std::size_t at = key.rfind(kBegin);
+  if (at == std::string_view::npos || !key.ends_with(')')) return {};
+  const std::string_view number = key.substr(at + kBegin.size(), key.size() - at - kBegin.size() - 1);
+  return consists_of(number, kDecimalDigits) ? key.substr(at) : std::string_view();
+}
+
+}  // namespace
+
+bool is_harmless(std::string_view key, std::string_view value) {
+  constexpr std::size_t kLongestKey = 1000, kLongestHarmless = 80, kLongestChoice = 40;
+  if (key.size() > kLongestKey || value.size() > kLongestHarmless) return false;
+  key.remove_suffix(document_of_key(key).size());
+  const std::vector<std::string> words = words_of_key(key);
+  if (words.empty()) return false;
+  const std::string& last = words.back();
+  if (is_among(last, kSwitchKeys) && is_among(value, "true false")) return true;
+  if (names_a_secret(words) || std::ranges::any_of(key, is_beyond_ascii)) return false;
+  if (value.empty() || is_among(value, kCommonValues)) return true;
+  // "max" comes first in "max-idle", but "rate.app" is no rate.
+  const std::vector<std::string> own = words_of_key(key.substr(key.rfind('.') + 1));
+  const bool is_quantity = is_among(last, kQuantityKeys) || (!own.empty() && is_among(own.front(), "max min"));
+  if (is_plain_quantity(value, is_quantity)) return true;
+  if (is_among(last, kChoiceKeys) && value.size() <= kLongestChoice && has_only_plain_words(value, "-_./, "))
+    return true;
+  return is_among(last, kHostKeys) && std::ranges::all_of(split(value, ','), is_plain_host);
+}
+
+std::string harmless_key(std::string_view key) {
+  constexpr std::size_t kLongestShown = 200;
+  const std::string_view document = document_of_key(key);
+  key.remove_suffix(document.size());
+  const auto is_of_names = [](char c) {
+    return is_small_letter(lower(c)) || is_decimal_digit(c) || is_beyond_ascii(c) ||
+           std::string_view("-_/*$ ").contains(c);
+  };
+  std::string shown;
+  bool in_map_of_secrets = false;
+  while (!key.empty()) {
+    const std::string_view part = key.substr(0, key.find_first_of(".[]"));
+    if (!std::ranges::all_of(part, is_of_names) || shown.size() > kLongestShown) {
+      shown += kHiddenValue;  // also for the rest: it can be an address with a dot in its password
+      break;
+    }
+    const bool is_index = part.size() <= 3 && consists_of(part, kDecimalDigits);
+    shown += is_index || (!in_map_of_secrets && is_plain_name(part)) ? part : kHiddenValue;
+    shown += key.substr(part.size(), 1);
+    key.remove_prefix(std::min(part.size() + 1, key.size()));
+    if (part.empty()) continue;
+    const std::vector<std::string> words = words_of_key(part);
+    in_map_of_secrets = !words.empty() && is_among(words.back(), kMapsOfSecrets);
+  }
+  shown += document;
+  return shown;
+}
+
+}  // namespace cc::notifications

@@ -1,0 +1,79 @@
+// Requests and mails to external servers, with libcurl. Redirects are not followed, certificates are verified, and time
+// and size are limited. Errors contain only the host of an address, because the rest is often a secret.
+#pragma once
+
+#include <chrono>
+#include <memory>
+#include <optional>
+#include <stop_token>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/result.h"
+#include "server/notifications/address_policy.h"
+
+namespace cc::notifications {
+
+struct OutgoingOptions {
+  AddressPolicy address_policy = AddressPolicy::private_networks;
+  std::string ca_file{};   // PEM; empty: the system's CA certificates
+  std::string proxy{};     // http://host:port, which then controls the permitted addresses; empty: none
+  std::string no_proxy{};  // hosts and domains that do not use the proxy, separated by commas
+  std::chrono::milliseconds timeout{10'000};
+};
+
+struct Post {
+  std::string url{};  // http or https; can contain a user name and a password
+  std::vector<std::pair<std::string, std::string>> headers{};
+  std::string body{};
+};
+
+struct MailServer {
+  std::string url{};  // smtp://host:port, or smtps:// for TLS from the start
+  std::string username{}, password{};
+  enum class StartTls { required, offered, never } start_tls = StartTls::required;
+};
+struct Mail {
+  std::string from{};  // addresses without names
+  std::vector<std::string> to{};
+  std::string text{};  // including the header fields (RFC 5322)
+};
+
+struct OutgoingAnswer {
+  unsigned status = 0;
+  std::string body{};  // the first 4 KiB of the body; for get(), the whole body
+  std::chrono::seconds retry_after{0};
+  bool good() const { return status >= 200 && status < 300; }
+};
+
+// Checks for http:// or https:// and a host. A host that is an IP address must be permitted.
+Result<> check_url(const OutgoingOptions& options, const std::string& url);
+// "https://hooks.example.com" for https://hooks.example.com/path.
+std::string server_of(const std::string& url);
+
+// Reuses its connection for the next request. Not thread-safe.
+class Outgoing {
+ public:
+  explicit Outgoing(OutgoingOptions options);
+  ~Outgoing();
+  Outgoing(Outgoing&&) noexcept;
+  Outgoing& operator=(Outgoing&&) = delete;
+
+  // Returns a response with any status as a value. Returns `unavailable` soon after a stop request.
+  Result<OutgoingAnswer> post(const Post& request, const std::stop_token& stop);
+  // Returns exhausted if the response has more than 1 MiB. `bearer`: a token for the header Authorization.
+  Result<OutgoingAnswer> get(const std::string& url, const std::stop_token& stop, const std::string& bearer = {});
+  // Sends the request to each IP address of the host, one after the other, and so to all instances behind it. Returns
+  // the first error or unsuccessful response.
+  Result<OutgoingAnswer> post_to_each(const Post& request, const std::stop_token& stop);
+  // The operator configures the server, so its address is not checked.
+  Result<OutgoingAnswer> mail(const MailServer& server, const Mail& mail, const std::stop_token& stop);
+
+ private:
+  struct Impl;
+  std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace cc::notifications

@@ -1,0 +1,204 @@
+// Compares messages with tests/data/notifications, which follows the documentation of each service.
+#include "server/notifications/message_formats.h"
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+
+#include "base/crypto/crypto.h"
+#include "base/system/file.h"
+#include "server/notifications/cloud_event.h"
+
+namespace cc::notifications {
+namespace {
+
+namespace json = boost::json;
+using testing::AllOf;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::Not;
+
+constexpr std::string_view kConsole = "https://config.example.com/";
+constexpr Wall kTime{std::chrono::milliseconds(1'767'225'600'000)};
+
+Change publish_of(const std::string& key, Revision revision = 42) {
+  Change change{.record = {.id = 4711,
+                           .time = kTime,
+                           .actor = "wang",
+                           .address = "10.0.0.7",
+                           .request_id = {},
+                           .action = "config.publish",
+                           .target = key,
+                           .outcome = "done",
+                           .message = {},
+                           .before = {},
+                           .after = R"({"version":7,"md5":"x"})",
+                           .revision = revision}};
+  change.version = 7;
+  change.comment = "8080 & 8081 are taken";
+  change.keys = {{.key = "db.password", .before = "***", .after = "***"},
+                 {.key = "server.port", .before = "8080", .after = "8090"}};
+  return change;
+}
+
+Text text_in(Language language) {
+  const std::vector<Change> changes{publish_of("prod/shop/default/application.yaml")};
+  return text_of(changes, language, kConsole);
+}
+
+json::value golden(const std::string& name) {
+  return json::parse(read_file(Path(CC_SOURCE_DIR "/tests/data/notifications") / (name + ".json")).value());
+}
+
+TEST(Forms, MatchTheDocumentationOfEachService) {
+  EXPECT_EQ(json::parse(slack_body(text_in(Language::english), Language::english)), golden("slack"));
+  EXPECT_EQ(json::parse(teams_body(text_in(Language::english), Language::english)), golden("teams"));
+  EXPECT_EQ(json::parse(dingtalk_body(text_in(Language::chinese), Language::chinese)), golden("dingtalk"));
+  EXPECT_EQ(json::parse(wecom_body(text_in(Language::chinese), Language::chinese)), golden("wecom"));
+  const FeishuSignature signature{.timestamp = "1767225600", .sign = "SIGN"};
+  EXPECT_EQ(json::parse(feishu_body(text_in(Language::chinese), Language::chinese, &signature)), golden("feishu"));
+  EXPECT_EQ(json::parse(cloud_event(publish_of("prod/shop/default/application.yaml"), "config-center:CLUSTER",
+                                    "CLUSTER-4711", kConsole)),
+            golden("webhook"));
+}
+
+TEST(Forms, IncludeMailHeadersForPrograms) {
+  const std::string mail = mail_text(text_in(Language::chinese), Language::chinese, "config-center@example.com",
+                                     "ops@example.com", "CLUSTER-4711", kTime);
+  EXPECT_THAT(mail, HasSubstr("From: config-center@example.com\r\nTo: ops@example.com\r\nSubject: =?UTF-8?B?"));
+  EXPECT_THAT(mail,
+              HasSubstr("\r\nDate: Thu, 01 Jan 2026 00:00:00 +0000\r\nMessage-ID: <CLUSTER-4711@config-center>\r\n"));
+  const std::size_t body = mail.find("\r\n\r\n");
+  std::string encoded = mail.substr(body + 4);
+  std::erase_if(encoded, [](char c) { return c == '\r' || c == '\n'; });
+  EXPECT_THAT(from_base64(encoded).value(), HasSubstr("server.port: 8080 → 8090"));
+  for (std::size_t at = 0; at < mail.size();) {
+    const std::size_t end = mail.find("\r\n", at);
+    EXPECT_LE(end - at, 78u);
+    at = end + 2;
+  }
+}
+
+TEST(Forms, CombineTheChangesOfACommitIntoOneLine) {
+  std::vector<Change> changes;
+  for (int i = 0; i < 100; ++i)
+    changes.push_back(publish_of(fmt::format("prod/shop/default/{}.yaml", i)));
+  changes.push_back(publish_of("prod/mail/default/a.yaml", 43));
+  const Text text = text_of(changes, Language::english, kConsole);
+  ASSERT_EQ(text.entries.size(), 2u);
+  EXPECT_EQ(text.entries[0].sentence,
+            "wang published 100 configs in prod/shop/default: 0.yaml, 1.yaml, 2.yaml, 3.yaml, 4.yaml, …");
+  EXPECT_EQ(text.title, "[config-center] 2 changes");
+}
+
+TEST(Forms, NameTheApplicationsThatARestoreHasChanged) {
+  std::vector<Change> changes;
+  for (const char* place : {"prod/mail", "prod/shop"}) {
+    Change& change = changes.emplace_back();
+    change.record.actor = "restore";
+    change.record.action = "config.restore";
+    change.record.target = place;
+  }
+  const Text text = text_of(changes, Language::english, kConsole);
+  ASSERT_EQ(text.entries.size(), 1u);
+  EXPECT_EQ(text.entries.front().sentence, "restore restored the configs of prod/mail, prod/shop from a backup");
+  const json::value event = json::parse(cloud_event(changes.back(), "config-center:CLUSTER", "CLUSTER-1", kConsole));
+  EXPECT_EQ(event.at("data").at("environment"), "prod");
+  EXPECT_EQ(event.at("data").at("application"), "shop");
+  EXPECT_EQ(event.at("data").at("name"), "");
+}
+
+TEST(Forms, RespectTheLimitsOfEachService) {
+  std::vector<Change> changes;
+  for (Revision revision = 1; revision <= 10; ++revision) {
+    Change change = publish_of(fmt::format("prod/shop/default/{}{}.yaml", std::string(180, 'a'), revision), revision);
+    change.comment = std::string(500, 'c');
+    for (int i = 0; i < 6; ++i)
+      change.keys.push_back({.key = fmt::format("{}{}", std::string(190, 'k'), i), .before = "1", .after = "2"});
+    changes.push_back(std::move(change));
+  }
+  const Text text = text_of(changes, Language::english, kConsole);
+  const json::value wecom = json::parse(wecom_body(text, Language::english));
+  EXPECT_LE(wecom.at("markdown").at("content").as_string().size(), 4096u);
+  EXPECT_LE(feishu_body(text, Language::english, nullptr).size(), 20'000u);
+  EXPECT_LE(teams_body(text, Language::english).size(), 20'000u);
+  EXPECT_LE(slack_body(text, Language::english).size(), 12'000u);
+  const json::value slack = json::parse(slack_body(text, Language::english));
+  for (const json::value& block : slack.at("blocks").as_array())
+    EXPECT_LE(block.at("text").at("text").as_string().size(), 3000u);
+}
+
+TEST(Forms, SendAtMost25MessagesIn5MinutesToTeams) {
+  EXPECT_GE(limits_of(MessageForm::teams).apart * 25, std::chrono::minutes(5));
+}
+
+TEST(Forms, KeepTheSignsOfAddedAndRemovedKeysInMarkdown) {
+  Change change = publish_of("prod/shop/default/a.yaml");
+  change.keys = {{.key = "added", .before = std::nullopt, .after = "1"},
+                 {.key = "removed", .before = "2", .after = std::nullopt}};
+  const std::vector<Change> changes{change};
+  const Text text = text_of(changes, Language::english, "");
+  EXPECT_THAT(dingtalk_body(text, Language::english), AllOf(HasSubstr("＋ added: 1"), HasSubstr("－ removed: 2")));
+  EXPECT_THAT(slack_body(text, Language::english), AllOf(HasSubstr("+ added: 1"), HasSubstr("- removed: 2")));
+}
+
+TEST(Forms, PreventLinksAndMentionsInTextOfUsers) {
+  Change change = publish_of("prod/shop/default/a.yaml");
+  change.comment = "<!channel> <at id=all></at> [here](http://evil)\nsecond line";
+  const std::vector<Change> changes{change};
+  const Text text = text_of(changes, Language::english, "");
+  EXPECT_THAT(slack_body(text, Language::english), Not(HasSubstr("<!channel>")));
+  EXPECT_THAT(dingtalk_body(text, Language::english), Not(HasSubstr("[here]")));
+  EXPECT_THAT(wecom_body(text, Language::english), Not(HasSubstr("<at")));
+  EXPECT_THAT(text.entries.front().comment, Not(HasSubstr("\n")));
+}
+
+TEST(Forms, ReadTheResultOfARobotFromTheBody) {
+  const auto verdict = [](MessageForm form, unsigned status, const std::string& body) {
+    return judge(form, {.status = status, .body = body}).verdict;
+  };
+  EXPECT_EQ(verdict(MessageForm::dingtalk, 200, R"({"errcode":0,"errmsg":"ok"})"), Verdict::accepted);
+  EXPECT_EQ(verdict(MessageForm::dingtalk, 200, R"({"errcode":310000,"errmsg":"sign not match"})"), Verdict::refused);
+  EXPECT_EQ(verdict(MessageForm::wecom, 200, R"({"errcode":93000,"errmsg":"invalid webhook url"})"), Verdict::refused);
+  EXPECT_EQ(verdict(MessageForm::feishu, 200, R"({"StatusCode":0,"StatusMessage":"success","code":0})"),
+            Verdict::accepted);
+  EXPECT_EQ(verdict(MessageForm::feishu, 200, R"({"code":19021,"msg":"sign match fail"})"), Verdict::refused);
+  EXPECT_EQ(verdict(MessageForm::teams, 202, ""), Verdict::accepted);
+  EXPECT_EQ(verdict(MessageForm::slack, 404, "no_service"), Verdict::refused);
+  EXPECT_EQ(verdict(MessageForm::webhook, 422, ""), Verdict::message_refused);
+  EXPECT_EQ(verdict(MessageForm::webhook, 302, ""), Verdict::refused) << "redirects are not followed";
+}
+
+TEST(Forms, WaitAMinuteAfterTheRateLimitOfARobot) {
+  const auto wait = [](MessageForm form, unsigned status, const std::string& body) {
+    return judge(form, {.status = status, .body = body}).wait;
+  };
+  const std::chrono::minutes minute(1);
+  EXPECT_EQ(wait(MessageForm::dingtalk, 200, R"({"errcode":130101,"errmsg":"send too fast"})"), minute);
+  EXPECT_EQ(wait(MessageForm::dingtalk, 200, R"({"errcode":410100})"), minute);
+  EXPECT_EQ(wait(MessageForm::wecom, 200, R"({"errcode":45009,"errmsg":"api freq out of limit"})"), minute);
+  EXPECT_EQ(wait(MessageForm::feishu, 200, R"({"code":11232,"msg":"frequency limited"})"), minute);
+  EXPECT_EQ(wait(MessageForm::feishu, 400, R"({"code":9499,"msg":"too many request","data":{}})"), minute);
+}
+
+TEST(Forms, DistinguishRefusedContentFromAWrongAddress) {
+  const auto verdict = [](MessageForm form, const std::string& body) {
+    return judge(form, {.status = 200, .body = body}).verdict;
+  };
+  EXPECT_EQ(verdict(MessageForm::dingtalk, R"({"errcode":430101})"), Verdict::message_refused) << "an unsafe link";
+  EXPECT_EQ(verdict(MessageForm::wecom, R"({"errcode":40058})"), Verdict::message_refused) << "too long";
+  EXPECT_EQ(verdict(MessageForm::feishu, R"({"code":9499,"msg":"Bad Request","data":{}})"), Verdict::message_refused);
+}
+
+TEST(Forms, OmitErrorsAndChecksumsFromTheDetailsOfAWebhook) {
+  Change change;
+  change.record.action = "gray.change";
+  change.record.target = "prod/shop/default/a.yaml";
+  change.record.after = R"({"name":"canary","held":true,"size":12,"sha256":"ab","problem":"hunter2 is too short",)"
+                        R"("why":"hunter2 is too short","unknown":["hunter2"]})";
+  const json::value event = json::parse(cloud_event(change, "config-center:CLUSTER", "CLUSTER-1", ""));
+  EXPECT_EQ(event.at("data").at("details"), json::parse(R"({"name":"canary","held":true,"size":12})"));
+}
+
+}  // namespace
+}  // namespace cc::notifications

@@ -1,0 +1,147 @@
+// Sends notifications of changes to the receivers of subscriptions. It is a projection of the audit records, and runs
+// on the leader.
+//
+// The state has a position for each subscription: audit records up to it are processed. Later records are sent in
+// order. A message is retried at increasing intervals until the receiver accepts it. After Options::give_up_after it is
+// marked as failed, and the next one is sent. Positions and results are written to the log in batches
+// (RecordDeliveries), so a new leader continues there. Messages that were sent but not recorded are sent again with the
+// same id.
+//
+// One thread reads the records. Each receiver with pending messages gets its own thread, so a receiver that hangs
+// delays neither other receivers nor publishes (run_limit.h).
+#pragma once
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <future>
+#include <map>
+#include <optional>
+#include <span>
+#include <stop_token>
+#include <string>
+#include <vector>
+
+#include "base/async/event_notifier.h"
+#include "base/clock.h"
+#include "model/subscription.h"
+#include "server/notifications/delivery_attempt.h"
+#include "server/notifications/description.h"
+#include "server/notifications/options.h"
+#include "store/sealing/keyring.h"
+#include "store/state/feed/notification_feed.h"
+
+namespace cc::notifications {
+
+// The progress of a subscription.
+struct Progress {
+  std::string subscription{};
+  Revision made = 0;
+  std::uint64_t position = 0;
+  std::vector<Delivery> deliveries{};  // since the previous report; the one that is failing now is waiting
+  Subscription::Failure failure{};
+};
+
+class RetryingSender {
+ public:
+  // The interface to the node. All functions can block for seconds, and return early when a stop is requested.
+  struct Source {
+    Path state_file;
+    EventNotifier& committed;  // notified when the file has new commits
+    // Waits until the file contains everything that earlier leaders have recorded.
+    std::function<Result<>(const std::stop_token& stop)> catch_up;
+    std::function<Result<sealing::KeyringPtr>()> keyring;
+    std::function<std::string()> cluster_id;  // "" until there is a cluster
+    // Writes the progress to the log; fails after `patience`.
+    std::function<Result<>(const std::vector<Progress>& progress, std::chrono::milliseconds patience,
+                           const std::stop_token& stop)>
+        record;
+  };
+  // `clock` must outlive the sender.
+  RetryingSender(Options options, Source source, const Clock& clock);
+  ~RetryingSender();
+
+  // Runs until a stop is requested, and returns about a second later.
+  void run(const std::stop_token& stop);
+
+  // Counted since the start of the node. Thread-safe.
+  struct Status {
+    std::uint64_t delivered = 0, refused = 0 /* attempts */, given_up = 0;
+    std::uint64_t failing = 0;  // receivers whose latest attempt failed
+  };
+  Status status() const;
+  const Options& options() const { return options_; }
+
+ private:
+  // The result of one thread for one receiver.
+  struct Run {
+    std::uint64_t position = 0;
+    bool all = false;      // no messages are left to send
+    bool repeats = false;  // a user has requested this run
+    std::vector<Delivery> deliveries{};
+    Subscription::Failure failure{};
+    std::optional<Delivery> failing{};   // the message that the receiver does not accept
+    std::chrono::milliseconds pause{0};  // delay before the next run
+  };
+  struct Channel {
+    Subscription subscription{};  // with the current position and failure
+    Result<Receiver> receiver;
+    std::string server{};       // of the receiver
+    bool has_news = false;      // there can be records after its position
+    bool repeats = false;       // a user has requested a retry
+    Mono due{};                 // nothing is sent before this time
+    std::stop_source cancel{};  // ends its run
+    std::future<Run> running;
+    std::vector<Delivery> deliveries{};  // not recorded yet
+    std::optional<Delivery> failing{};   // as in Run
+    std::uint64_t recorded_position = 0;
+    std::uint64_t recorded_attempts = 0;  // of the failing message
+    Mono recorded{};
+  };
+  // Deliveries for which a user has requested a retry: those that are waiting, up to this audit record. A later one is
+  // the message that is failing now.
+  using Repeated = std::optional<std::uint64_t>;
+
+  Result<> follow(const std::stop_token& stop);
+  Result<> look_for_changes_of_subscriptions(const std::stop_token& stop);
+  void update(Subscription subscription, const sealing::Keyring* keyring);
+  Result<> read_records(const std::stop_token& stop);
+  void start_runs(const std::stop_token& stop);
+  void start_run(Channel& channel, const std::stop_token& stop);
+  void collect_runs();
+  void take(Channel& channel, Run run);
+  static void drop_surplus(Channel& channel);
+  std::chrono::milliseconds next_look() const;
+  bool is_worth_recording(const Channel& channel, Mono now) const;
+  void record(const std::stop_token& stop, bool last);
+
+  // Runs on its own thread.
+  Run run_for(const Subscription& subscription, const Receiver& receiver, Repeated repeated,
+              const std::stop_token& stop);
+  Result<> send_next(Sender& sender, const Subscription& subscription, const Receiver& receiver, Run& run,
+                     const std::stop_token& stop);
+  Result<> send_again(Sender& sender, const Subscription& subscription, const Receiver& receiver, std::uint64_t until,
+                      Run& run, const std::stop_token& stop);
+  Result<bool> is_given_up(const Attempt& attempt, std::uint64_t record, const Deadline& until) const;
+  Result<std::vector<Change>> describe_all(const Subscription& subscription, std::span<const AuditRecord> records,
+                                           const Deadline& until) const;
+  std::string message_id(std::uint64_t record) const;
+  Deadline reading(const std::stop_token& stop) const;
+
+  const Options options_;
+  const Source source_;
+  const Clock& clock_;
+  const std::size_t most_runs_;
+  const state::NotificationFeed feed_;
+  ChangeDescriber describer_{feed_};
+  std::string cluster_id_;
+  state::NotificationFeed::Generation generation_;
+  std::map<std::string, Channel> channels_;  // by name of the subscription
+  std::vector<std::future<Run>> leftover_;   // of deleted subscriptions
+  std::uint64_t read_until_ = 0;             // all channels have seen the audit records up to this id
+  Mono last_recorded_{};
+  std::atomic<std::uint64_t> delivered_{0}, refused_{0}, given_up_{0}, failing_{0};
+};
+
+}  // namespace cc::notifications

@@ -1,0 +1,22 @@
+// Tests whether a node could write the edge copy. Changes nothing.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "base/clock.h"
+#include "base/result.h"
+#include "server/redis/primary.h"
+
+namespace cc::redis {
+
+struct CheckedAccess {
+  std::string primary;  // host:port
+  std::string warning;  // empty: none
+};
+
+// Logs in at the primary, and checks that it accepts the commands of a node for keys with this prefix. Errors say what
+// to do. Blocks for some seconds.
+Result<CheckedAccess> check_access(const Servers& servers, std::string_view key_prefix, const Clock& clock);
+
+}  // namespace cc::redis

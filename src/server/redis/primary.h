@@ -1,0 +1,35 @@
+// Finds the Redis primary and connects to it: the server in the settings, or the one that most Sentinels name,
+// because some may not know about a failover yet. The server must confirm its role (ROLE): data that is written to a
+// replica is lost.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "base/system/host_port.h"
+#include "server/redis/redis.h"
+
+namespace cc::redis {
+
+struct Servers {
+  HostAndPort address;  // used without Sentinels
+  std::vector<HostAndPort> sentinels;
+  std::string sentinel_primary;  // its name in the Sentinels
+  std::string password, sentinel_password;
+  Tls tls = {};               // for all connections
+  std::string username = {};  // for Redis, not for the Sentinels; empty: the default user
+};
+
+struct PrimaryConnection {
+  Redis redis;
+  std::vector<std::string> replicas;  // host:port, as reported by the primary
+};
+
+// unavailable, with the errors of all servers that were tried.
+Result<PrimaryConnection> find_primary(const Servers& servers, const ExchangeTimeout& timeout);
+
+// Whether `redis` is still the primary; the error describes the change. Unreachable Sentinels are not an error.
+Result<> still_primary(Redis& redis, const Servers& servers, const ExchangeTimeout& timeout);
+
+}  // namespace cc::redis

@@ -1,0 +1,73 @@
+// One connection to a Redis server or a Sentinel. Blocks the calling thread, but each exchange only for a limited
+// time, and not after `stop` was requested. After a connection error it cannot be used any more: create a new one.
+//
+// Not thread-safe. The process must ignore SIGPIPE.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <initializer_list>
+#include <memory>
+#include <stop_token>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/clock.h"
+#include "base/result.h"
+#include "base/system/host_port.h"
+#include "server/redis/redis_socket.h"
+
+namespace cc::redis {
+
+// host:port
+std::string to_string(const HostAndPort& address);
+
+struct Reply {
+  enum class Kind { nothing, text, number, list, error };
+  Kind kind = Kind::nothing;
+  std::string text;  // for an error: the message from Redis, "READONLY You can't …"
+  std::int64_t number = 0;
+  std::vector<Reply> items;
+};
+
+// The time limit for one exchange, and a way to cancel it. `clock` must outlive all users.
+struct ExchangeTimeout {
+  const Clock& clock;
+  std::stop_token stop = {};
+  std::chrono::milliseconds each{3000};
+};
+
+// All errors are `unavailable` and name the server, including errors that Redis returns. READONLY, LOADING and similar
+// ones mean that another server should be used.
+class Redis {
+ public:
+  // Connects, and authenticates if there is a password. An empty `username` is the default user.
+  static Result<Redis> connect(const HostAndPort& address, std::string_view password, ExchangeTimeout timeout,
+                               const Tls& tls = {}, std::string_view username = {});
+  Redis(Redis&&) noexcept;
+  Redis& operator=(Redis&&) noexcept;
+  ~Redis();
+
+  // Adds a command to the next exchange.
+  void add(std::initializer_list<std::string_view> command);
+  // Sends all added commands, and returns their replies in order. Errors from Redis are replies, too.
+  Result<std::vector<Reply>> exchange();
+
+  // Sends one command after the added ones, and returns its reply. An error from Redis is returned as an Error.
+  Result<Reply> ask(std::initializer_list<std::string_view> command);
+
+  // A transaction: begin(), add() its commands, commit(). commit() returns false, and changes nothing, if another
+  // client has changed a watched key. Returns an error if any command was refused.
+  void begin();
+  Result<bool> commit();
+
+  const HostAndPort& address() const;
+
+ private:
+  struct Impl;
+  explicit Redis(std::unique_ptr<Impl> impl);
+  std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace cc::redis

@@ -1,0 +1,90 @@
+// A redis-server for tests: on a free port, without persistence, stopped by the destructor. The program must be
+// installed.
+#pragma once
+
+#include <signal.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <string>
+#include <thread>
+#include <vector>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <spawn.h>
+
+#include "base/system/file.h"
+#include "base/system/port_fixture.h"
+#include "server/redis/redis.h"
+
+namespace cc::redis {
+
+class RedisServer {
+ public:
+  // With `tls` enabled its port accepts only TLS; `more` has the options for the certificate.
+  explicit RedisServer(std::vector<std::string> more = {}, Tls tls = {})
+      : port_(free_port()), more_(std::move(more)), tls_(std::move(tls)) {
+    ::signal(SIGPIPE, SIG_IGN);  // as the node does
+    start();
+  }
+  ~RedisServer() { kill(); }
+  RedisServer(const RedisServer&) = delete;
+  RedisServer& operator=(const RedisServer&) = delete;
+
+  void start() {
+    std::vector<std::string> words{"redis-server",
+                                   "--bind",
+                                   "127.0.0.1",
+                                   tls_.enabled ? "--tls-port" : "--port",
+                                   std::to_string(port_),
+                                   "--dir",
+                                   directory_.path().string(),
+                                   "--save",
+                                   "",
+                                   "--appendonly",
+                                   "no",
+                                   "--logfile",
+                                   (directory_.path() / "log").string()};
+    if (tls_.enabled) words.insert(words.end(), {"--port", "0"});
+    words.insert(words.end(), more_.begin(), more_.end());
+    std::vector<char*> arguments;
+    for (std::string& word : words)
+      arguments.push_back(word.data());
+    arguments.push_back(nullptr);
+    process_ = ::fork();
+    if (process_ == 0) {
+      ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+      ::execvp(arguments.front(), arguments.data());
+      ::_exit(127);
+    }
+    while (!connect()) {
+      ASSERT_EQ(::waitpid(process_, nullptr, WNOHANG), 0) << "redis-server has ended; is it installed?";
+      std::this_thread::sleep_for(std::chrono::milliseconds(5));
+    }
+  }
+  void kill() {
+    if (process_ <= 0) return;
+    ::kill(process_, SIGKILL);
+    ::waitpid(process_, nullptr, 0);
+    process_ = 0;
+  }
+  void signal(int number) const { ::kill(process_, number); }
+
+  HostAndPort address() const { return {.host = "127.0.0.1", .port = port_}; }
+  Result<Redis> connect(ExchangeTimeout timeout) const {
+    return Redis::connect(address(), "", std::move(timeout), tls_);
+  }
+  Result<Redis> connect() const { return connect({.clock = clock_}); }
+
+ private:
+  SystemClock clock_;
+  TempDirectory directory_;
+  std::uint16_t port_;
+  std::vector<std::string> more_;
+  Tls tls_;
+  pid_t process_ = 0;
+};
+
+}  // namespace cc::redis

@@ -1,0 +1,123 @@
+#include "server/redis/redis_socket.h"
+
+#include <arpa/inet.h>
+#include <poll.h>
+#include <sys/socket.h>
+
+#include <array>
+#include <cerrno>
+#include <cstring>
+
+#include <fmt/format.h>
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+#include <openssl/x509v3.h>
+
+namespace cc::redis {
+namespace {
+
+constexpr std::string_view kClosed = "the server has closed the connection";
+
+std::string openssl_reason() {
+  std::array<char, 256> reason{};
+  const unsigned long code = ERR_get_error();
+  ERR_clear_error();
+  if (code == 0) return std::string(kClosed);
+  if (ERR_GET_REASON(code) == SSL_R_WRONG_VERSION_NUMBER) return "the server does not use TLS; see cache.tls.enabled";
+  ERR_error_string_n(code, reason.data(), reason.size());
+  return reason.data();
+}
+
+std::unexpected<Error> unreadable(std::string_view setting, const std::string& file) {
+  return fail(Code::unavailable, fmt::format("{}: read {}: {}", setting, file, openssl_reason()));
+}
+
+Result<RedisSocket::Moved> moved_by_system(ssize_t count, short wait_for) {
+  if (count > 0) return RedisSocket::Moved{.bytes = static_cast<std::size_t>(count)};
+  if (count < 0 && (errno == EAGAIN || errno == EINTR)) return RedisSocket::Moved{.wait_for = wait_for};
+  return fail(Code::unavailable, count == 0 ? std::string(kClosed) : std::strerror(errno));
+}
+
+}  // namespace
+
+void RedisSocket::FreeSession::operator()(ssl_st* session) const noexcept {
+  SSL_free(session);
+}
+
+Result<> RedisSocket::encrypt(const Tls& tls, const std::string& host) {
+  ERR_clear_error();
+  const std::unique_ptr<SSL_CTX, void (*)(SSL_CTX*)> context(SSL_CTX_new(TLS_client_method()), SSL_CTX_free);
+  if (!context) return fail(Code::unavailable, openssl_reason());
+  SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION);
+  SSL_CTX_set_options(context.get(), SSL_OP_IGNORE_UNEXPECTED_EOF);
+  SSL_CTX_set_mode(context.get(), SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
+  SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER, nullptr);
+  if (tls.ca_file.empty()) {
+    SSL_CTX_set_default_verify_paths(context.get());
+  } else if (SSL_CTX_load_verify_file(context.get(), tls.ca_file.c_str()) != 1) {
+    return unreadable("cache.tls.ca_file", tls.ca_file);
+  }
+  if (!tls.certificate_file.empty()) {
+    if (SSL_CTX_use_certificate_chain_file(context.get(), tls.certificate_file.c_str()) != 1)
+      return unreadable("cache.tls.certificate_file", tls.certificate_file);
+    if (SSL_CTX_use_PrivateKey_file(context.get(), tls.key_file.c_str(), SSL_FILETYPE_PEM) != 1)
+      return unreadable("cache.tls.key_file", tls.key_file);
+  }
+  session_.reset(SSL_new(context.get()));
+  if (!session_) return fail(Code::unavailable, openssl_reason());
+  SSL_set_fd(session_.get(), socket_);
+  std::array<unsigned char, sizeof(in6_addr)> address{};
+  const bool is_address = ::inet_pton(AF_INET, host.c_str(), address.data()) == 1 ||
+                          ::inet_pton(AF_INET6, host.c_str(), address.data()) == 1;
+  if (is_address) {
+    X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(session_.get()), host.c_str());
+  } else {
+    SSL_set1_host(session_.get(), host.c_str());
+    SSL_set_tlsext_host_name(session_.get(), host.c_str());
+  }
+  SSL_set_connect_state(session_.get());
+  return {};
+}
+
+Result<RedisSocket::Moved> RedisSocket::result_of(int result, std::size_t bytes) const {
+  if (result == 1) return Moved{.bytes = bytes};
+  switch (SSL_get_error(session_.get(), result)) {
+    case SSL_ERROR_WANT_READ:
+      return Moved{.wait_for = POLLIN};
+    case SSL_ERROR_WANT_WRITE:
+      return Moved{.wait_for = POLLOUT};
+    default:
+      return fail(Code::unavailable, openssl_reason());
+  }
+}
+
+Result<RedisSocket::Moved> RedisSocket::handshake() {
+  if (!session_) return Moved{};
+  ERR_clear_error();
+  const int result = SSL_do_handshake(session_.get());
+  if (const long verified = SSL_get_verify_result(session_.get()); result != 1 && verified != X509_V_OK) {
+    ERR_clear_error();
+    return fail(Code::unavailable, fmt::format("its certificate is not trusted: {}; see cache.tls.ca_file",
+                                               X509_verify_cert_error_string(verified)));
+  }
+  return result_of(result, 0);
+}
+
+Result<RedisSocket::Moved> RedisSocket::send(std::string_view bytes) {
+  if (!session_)
+    return moved_by_system(::send(socket_, bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL), POLLOUT);
+  ERR_clear_error();
+  std::size_t put = 0;
+  const int result = SSL_write_ex(session_.get(), bytes.data(), bytes.size(), &put);
+  return result_of(result, put);
+}
+
+Result<RedisSocket::Moved> RedisSocket::receive(char* to, std::size_t size) {
+  if (!session_) return moved_by_system(::recv(socket_, to, size, MSG_DONTWAIT), POLLIN);
+  ERR_clear_error();
+  std::size_t got = 0;
+  const int result = SSL_read_ex(session_.get(), to, size, &got);
+  return result_of(result, got);
+}
+
+}  // namespace cc::redis

@@ -1,0 +1,39 @@
+#include "server/service/access/load_user_directory.h"
+
+#include <utility>
+
+namespace cc::service {
+
+identity::UserDirectoryPtr make_user_directory(state::Identity identity, identity::Policy policy,
+                                               const identity::UserDirectoryPtr& before) {
+  identity::Departments departments;
+  identity::ContentRules rules;
+  for (Environment& environment : identity.environments) {
+    if (!environment.refuse_warnings.empty())
+      rules.refused_warnings.emplace(std::move(environment.name), std::move(environment.refuse_warnings));
+  }
+  for (Application& application : identity.applications) {
+    if (!application.readers.empty()) rules.readers.emplace(application.name, std::move(application.readers));
+    if (!application.department.empty())
+      departments.emplace(std::move(application.name), std::move(application.department));
+  }
+  const bool same_departments = before && *before->departments() == departments;
+  identity::UserDirectory::Content content{
+      .users = std::move(identity.users),
+      .keys = std::move(identity.keys),
+      .revoked_tokens = make_revoked(identity.revoked_tokens),
+      .departments = same_departments ? before->departments()
+                                      : std::make_shared<const identity::Departments>(std::move(departments)),
+      .rules = std::move(rules)};
+  return std::make_shared<const identity::UserDirectory>(std::move(content), std::move(policy));
+}
+
+identity::RevokedTokens make_revoked(const std::vector<state::RevokedToken>& tokens) {
+  identity::RevokedTokens revoked;
+  revoked.reserve(tokens.size());
+  for (const state::RevokedToken& token : tokens)
+    revoked.emplace(token.id, token.expires);
+  return revoked;
+}
+
+}  // namespace cc::service

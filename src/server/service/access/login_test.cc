@@ -1,0 +1,399 @@
+#include "server/service/access/login.h"
+
+#include <gmock/gmock.h>
+
+#include "server/identity/password.h"
+#include "server/service/access/sso.h"
+#include "server/service/access/users.h"
+#include "server/service/test_node.h"
+
+namespace cc::service {
+namespace {
+
+using namespace std::chrono_literals;
+using testing::HasSubstr;
+using testing::Not;
+
+class LoginTest : public testing::Test {
+ protected:
+  LoginTest() { make("ann", "password of ann"); }
+
+  void make(const std::string& name, const std::string& password) {
+    ASSERT_TRUE(node.run(put_user(node.context(), admin, {.name = name, .display_name = {}, .password = password})));
+    admin = node.admin();
+  }
+  Result<Login> log_in(const std::string& user, const std::string& password, const std::string& address = "10.0.0.1") {
+    Call call = node.nobody();
+    call.address = address;
+    return node.run(service::log_in(node.context(), call, user, password));
+  }
+  Result<Login> sign_on(const std::string& subject, const std::string& name) {
+    const Call call = node.nobody();
+    const identity::GroupGrants none;
+    return node.run(log_in_by_sso(node.context(), call, {.subject = subject, .name = name}, none));
+  }
+  Result<identity::CallerPtr> caller_of(const Login& login) {
+    Context& context = node.context();
+    auto session = context.sessions.open(context.directory, "Bearer " + login.token, "10.0.0.1", node.clock().wall());
+    if (!session) return fail(std::move(session).error());
+    return (*session)->caller(context.directory, node.clock().wall());
+  }
+  AuditRecord last(const std::string& action) {
+    const auto records = node.audited({.action = action});
+    return records.empty() ? AuditRecord{} : records.front();
+  }
+
+  TestNode node;
+  Call admin = node.admin();
+};
+
+TEST_F(LoginTest, ReturnsAValidTokenForTheCorrectPassword) {
+  const Login login = log_in("ann", "password of ann").value();
+  EXPECT_EQ(login.user, "ann");
+  EXPECT_EQ(login.expires, node.clock().wall() + 24h);
+  const auto caller = caller_of(login).value();
+  EXPECT_EQ(caller->name, "ann");
+  EXPECT_EQ(caller->expires, login.expires);
+  const AuditRecord record = last("login");
+  EXPECT_EQ(record.actor, "ann");
+  EXPECT_EQ(record.target, "ann");
+  EXPECT_EQ(record.outcome, "done");
+  EXPECT_EQ(record.address, "10.0.0.1");
+}
+
+TEST_F(LoginTest, ReturnsTheSameErrorForWrongPasswordsAndUnknownOrDisabledUsers) {
+  make("bob", "password of bob");
+  ASSERT_TRUE(node.run(put_user(node.context(), admin, {.name = "bob", .disabled = true})));
+  const auto wrong = log_in("ann", "a wrong password"), unknown = log_in("carl", "a wrong password"),
+             disabled = log_in("bob", "password of bob"), empty = log_in("", "");
+  for (const auto* result : {&wrong, &unknown, &disabled, &empty}) {
+    ASSERT_FALSE(*result);
+    EXPECT_EQ(result->error().code, Code::unauthenticated);
+    EXPECT_EQ(result->error().message, "the user name or the password is wrong");
+  }
+}
+
+TEST_F(LoginTest, RecordsAFailureWithTheNameOnlyIfTheUserExists) {
+  ASSERT_FALSE(log_in("ann", "a wrong password"));
+  AuditRecord record = last("login");
+  EXPECT_EQ(record.actor, "anonymous");
+  EXPECT_EQ(record.target, "ann");
+  EXPECT_EQ(record.outcome, "unauthenticated");
+  ASSERT_FALSE(log_in("oops my password", "ann"));
+  record = last("login");
+  EXPECT_EQ(record.target, "(no such user)");
+  for (const AuditRecord& one : node.audited()) {
+    for (const std::string& text : {one.actor, one.target, one.message, one.before, one.after})
+      EXPECT_THAT(text, Not(testing::AnyOf(HasSubstr("password of"), HasSubstr("wrong password"), HasSubstr("oops"),
+                                           HasSubstr("argon2"))));
+  }
+}
+
+TEST_F(LoginTest, DelaysAfterFailuresOnlyThatUserAtThatAddress) {
+  make("bob", "password of bob");
+  for (int i = 0; i < 5; ++i)
+    EXPECT_EQ(log_in("ann", "a wrong password").error().code, Code::unauthenticated);
+  const auto locked = log_in("ann", "password of ann");
+  ASSERT_FALSE(locked);
+  EXPECT_EQ(locked.error().code, Code::exhausted);
+  EXPECT_EQ(locked.error().details, R"({"retry_after_seconds":10})");
+  EXPECT_EQ(last("login").outcome, "exhausted");
+  EXPECT_TRUE(log_in("ann", "password of ann", "10.0.0.2"))
+      << "an attacker at another address does not lock out the user";
+  EXPECT_TRUE(log_in("bob", "password of bob"));
+  node.clock().advance(10s);
+  EXPECT_TRUE(log_in("ann", "password of ann"));
+}
+
+// All users of an office have the same address.
+TEST_F(LoginTest, DoesNotDelayKnownDevicesForOthersAtTheSameAddress) {
+  const Login before = log_in("ann", "password of ann").value();
+  for (int i = 0; i < 5; ++i)
+    ASSERT_FALSE(log_in("ann", "a wrong password"));
+  ASSERT_EQ(log_in("ann", "password of ann").error().code, Code::exhausted);
+  const auto on_device = [&](const std::string& user, const std::string& password, const std::string& mark) {
+    return node.run(service::log_in(node.context(), node.nobody(), user, password, mark));
+  };
+  EXPECT_EQ(on_device("ann", "password of ann", before.device_token).value().device_token, before.device_token);
+  EXPECT_EQ(on_device("ann", "password of ann", "x" + before.device_token).error().code, Code::exhausted);
+  for (int i = 0; i < 5; ++i)
+    EXPECT_EQ(on_device("ann", "a wrong password", before.device_token).error().code, Code::unauthenticated);
+  EXPECT_EQ(on_device("ann", "password of ann", before.device_token).error().code, Code::exhausted)
+      << "who has the device guesses no more than others";
+}
+
+TEST_F(LoginTest, LetsAnAdministratorUnlockAUser) {
+  for (int i = 0; i < 5; ++i)
+    ASSERT_FALSE(log_in("ann", "a wrong password"));
+  ASSERT_EQ(log_in("ann", "password of ann").error().code, Code::exhausted);
+  EXPECT_EQ(node.run(unlock_user(node.context(), node.as(node.token("ann")), "ann")).error().code,
+            Code::permission_denied);
+  EXPECT_EQ(node.run(unlock_user(node.context(), node.admin(), "nobody")).error().code, Code::not_found);
+  ASSERT_TRUE(node.run(unlock_user(node.context(), node.admin(), "ann")));
+  EXPECT_TRUE(log_in("ann", "password of ann"));
+  // The refusals are recorded a moment later, and may come last.
+  EXPECT_TRUE(std::ranges::any_of(node.audited({.action = "user.unlock"}), [](const AuditRecord& record) {
+    return record.actor == "admin" && record.outcome == "done";
+  }));
+}
+
+TEST_F(LoginTest, LocksAnUnknownUserLikeAKnownOne) {
+  for (int i = 0; i < 5; ++i)
+    ASSERT_FALSE(log_in("carl", "a wrong password"));
+  EXPECT_EQ(log_in("carl", "a wrong password").error().code, Code::exhausted);
+}
+
+TEST_F(LoginTest, ResetsTheCountAfterALogin) {
+  for (int round = 0; round < 3; ++round) {
+    for (int i = 0; i < 4; ++i)
+      ASSERT_FALSE(log_in("ann", "a wrong password"));
+    ASSERT_TRUE(log_in("ann", "password of ann")) << round;
+  }
+}
+
+TEST_F(LoginTest, LimitsConcurrentAttempts) {
+  const Call call = node.nobody();
+  std::vector<decltype(node.start(service::log_in(node.context(), call, "", "")))> tries;
+  for (int i = 0; i < 30; ++i)
+    tries.push_back(node.start(service::log_in(node.context(), call, "ann", "a wrong password")));
+  int looked_at = 0;
+  for (const auto& one : tries)
+    looked_at += one->value().error().code == Code::unauthenticated ? 1 : 0;
+  EXPECT_GE(looked_at, 5);
+  EXPECT_LE(looked_at, 6) << "one more for each further worker";
+}
+
+TEST_F(LoginTest, RejectsAttemptsBeyondTheCapacityOfTheWorkers) {
+  unsigned& working = node.context().working[static_cast<std::size_t>(Work::password)];
+  working = 1000;
+  const auto refused = log_in("ann", "password of ann");
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, Code::exhausted);
+  working = 0;
+  EXPECT_TRUE(log_in("ann", "password of ann"));
+  EXPECT_EQ(working, 0u);
+}
+
+TEST_F(LoginTest, RejectsAUserWhoIsDisabledDuringTheCheck) {
+  const Call call = node.nobody();
+  const auto trying = node.start(service::log_in(node.context(), call, "ann", "password of ann"));
+  auto directory = identity::UserDirectory::Content{.users = node.context().directory->users()};
+  for (User& user : directory.users)
+    user.disabled = true;
+  replace_directory(node.context(), std::make_shared<identity::UserDirectory>(
+                                        std::move(directory), identity::Policy{.jwt_secret = "secret"}));
+  EXPECT_EQ(trying->value().error().code, Code::unauthenticated);
+}
+
+TEST_F(LoginTest, RejectsASingleSignOnOfAUserWhoIsDeletedMeanwhile) {
+  const Call call = node.nobody();
+  const identity::GroupGrants none;
+  node.machine().hold();
+  const auto trying = node.start(log_in_by_sso(node.context(), call, {.subject = "1", .name = "mei"}, none));
+  node.until([&] { return node.machine().holds(); });
+  const auto deleting = node.start(delete_user(node.context(), admin, "mei"));
+  node.until([&] { return node.machine().holds(2); });
+  node.machine().release();
+  EXPECT_EQ(trying->value().error().code, Code::conflict);
+  EXPECT_TRUE(deleting->value());
+}
+
+TEST_F(LoginTest, FindsTheUserOfASingleSignOnByItsSubject) {
+  EXPECT_EQ(sign_on("1", "mei").value().user, "mei");
+  EXPECT_EQ(sign_on("1", "mei.lin").value().user, "mei");
+  EXPECT_EQ(sign_on("1", "ann").value().user, "mei") << "the new name is that of another user";
+  EXPECT_EQ(sign_on("2", "mei").error().code, Code::permission_denied);
+  EXPECT_EQ(sign_on("2", "Mei").error().code, Code::invalid_argument);
+  ASSERT_TRUE(node.run(set_password(node.context(), admin, "mei", "a new password", {})));
+  EXPECT_EQ(sign_on("1", "mei.lin").value().user, "mei") << "a password does not separate user and account";
+  ASSERT_TRUE(node.run(put_user(node.context(), node.admin(), {.name = "mei", .disabled = true})));
+  EXPECT_EQ(sign_on("1", "mei.wu").error().code, Code::permission_denied);
+}
+
+TEST_F(LoginTest, HandlesAClockThatWasSetBack) {
+  const Login old = log_in("ann", "password of ann").value();
+  node.clock().advance(-1h);
+  ASSERT_TRUE(node.run(set_password(node.context(), admin, "ann", "a new password", {})));
+  EXPECT_FALSE(caller_of(old)) << "issued an hour after the password was changed, by the clock";
+  EXPECT_TRUE(caller_of(log_in("ann", "a new password").value()));
+}
+
+TEST_F(LoginTest, EndsATokenIssuedForTheOldPasswordDuringItsChange) {
+  node.machine().hold();
+  const auto changing = node.start(set_password(node.context(), admin, "ann", "a new password", {}));
+  node.until([&] { return node.machine().holds(); });  // committed, but not applied to the directory yet
+  node.clock().advance(1ms);
+  const Login late = log_in("ann", "password of ann").value();
+  EXPECT_TRUE(caller_of(late));
+  node.machine().release();
+  ASSERT_TRUE(changing->value());
+  EXPECT_FALSE(caller_of(late));
+}
+
+TEST_F(LoginTest, DoesNotRestoreTokensWhenAUserIsEnabledAgain) {
+  const Login stolen = log_in("ann", "password of ann").value();
+  ASSERT_TRUE(node.run(put_user(node.context(), admin, {.name = "ann", .disabled = true})));
+  admin = node.admin();
+  ASSERT_TRUE(node.run(put_user(node.context(), admin, {.name = "ann", .disabled = false})));
+  EXPECT_FALSE(caller_of(stolen));
+  EXPECT_TRUE(caller_of(log_in("ann", "password of ann").value()));
+}
+
+TEST_F(LoginTest, EndsOnlyThisTokenAtLogout) {
+  const Login one = log_in("ann", "password of ann").value(), other = log_in("ann", "password of ann").value();
+  ASSERT_TRUE(node.run(log_out(node.context(), node.as("Bearer " + one.token))));
+  EXPECT_FALSE(caller_of(one));
+  EXPECT_TRUE(caller_of(other));
+  EXPECT_EQ(last("token.revoke").actor, "ann");
+}
+
+TEST_F(LoginTest, RenewsALoginForTheFullDuration) {
+  const Login first = log_in("ann", "password of ann").value();
+  node.clock().advance(23h);
+  const Login renewed = service::renew_login(node.context(), node.as("Bearer " + first.token)).value();
+  EXPECT_EQ(renewed.expires, first.expires + 23h);
+  node.clock().advance(2h);
+  EXPECT_FALSE(caller_of(first));
+  EXPECT_EQ(caller_of(renewed).value()->name, "ann");
+}
+
+TEST_F(LoginTest, EndsALoginWithAPasswordAfterSevenLifetimesOfAToken) {
+  const Wall end = node.clock().wall() + 7 * 24h;
+  Login login = log_in("ann", "password of ann").value();
+  while (node.clock().wall() + 23h < end) {
+    node.clock().advance(23h);
+    login = service::renew_login(node.context(), node.as("Bearer " + login.token)).value();
+  }
+  EXPECT_EQ(login.expires, end);
+  node.clock().advance(23h);
+  EXPECT_FALSE(caller_of(login));
+}
+
+TEST_F(LoginTest, DoesNotExtendASingleSignOn) {
+  const Login first = sign_on("1", "mei").value();
+  node.clock().advance(23h);
+  const Login renewed = service::renew_login(node.context(), node.as("Bearer " + first.token)).value();
+  EXPECT_EQ(renewed.expires, first.expires);
+  node.clock().advance(1h);
+  EXPECT_FALSE(caller_of(renewed));
+}
+
+TEST_F(LoginTest, EndsAllRenewedTokensOfThisLoginAtLogout) {
+  const Login first = log_in("ann", "password of ann").value(), other = log_in("ann", "password of ann").value();
+  node.clock().advance(1h);
+  const Login renewed = service::renew_login(node.context(), node.as("Bearer " + first.token)).value();
+  ASSERT_TRUE(node.run(log_out(node.context(), node.as("Bearer " + first.token))));
+  EXPECT_FALSE(caller_of(first));
+  EXPECT_FALSE(caller_of(renewed));
+  EXPECT_TRUE(caller_of(other));
+  // This also holds after the token of the logout would have expired, and the directory is rebuilt.
+  node.clock().advance(23h + 30min);
+  admin = node.admin();
+  make("bob", "password of bob");
+  EXPECT_FALSE(caller_of(renewed));
+}
+
+TEST_F(LoginTest, RenewsLoginsOnlyOfUsers) {
+  EXPECT_EQ(service::renew_login(node.context(), node.nobody()).error().code, Code::unauthenticated);
+}
+
+TEST_F(LoginTest, RejectsALogoutWithoutALogin) {
+  EXPECT_EQ(node.run(log_out(node.context(), node.nobody())).error().code, Code::unauthenticated);
+  Call key = node.system();
+  key.caller = std::make_shared<identity::Caller>(
+      identity::Caller{.kind = identity::Caller::Kind::access_key, .name = "key:ck_1"});
+  EXPECT_EQ(node.run(log_out(node.context(), key)).error().code, Code::invalid_argument);
+}
+
+TEST_F(LoginTest, EndsAllTokensWhenAUserChangesTheirPassword) {
+  const Login login = log_in("ann", "password of ann").value();
+  const Call ann = node.as("Bearer " + login.token);
+  EXPECT_EQ(node.run(set_password(node.context(), ann, "ann", "a new password", {})).error().code,
+            Code::invalid_argument);
+  EXPECT_EQ(node.run(set_password(node.context(), ann, "ann", "a new password", "wrong password")).error().code,
+            Code::permission_denied);
+  EXPECT_EQ(last("user.password").outcome, "permission_denied");
+  EXPECT_EQ(node.run(set_password(node.context(), ann, "ann", "short", "password of ann")).error().code,
+            Code::invalid_argument);
+  EXPECT_TRUE(caller_of(login));
+  ASSERT_TRUE(node.run(set_password(node.context(), ann, "ann", "a new password", "password of ann")));
+  EXPECT_FALSE(caller_of(login));
+  EXPECT_FALSE(log_in("ann", "password of ann"));
+  EXPECT_TRUE(log_in("ann", "a new password"));
+}
+
+TEST_F(LoginTest, RequiresTheCurrentPasswordAlsoFromAdministratorsForTheirOwn) {
+  node.user("bob", {{.role = Role::admin, .scope = {}}});
+  const Call bob = node.as(node.token("bob"));
+  EXPECT_EQ(node.run(set_password(node.context(), bob, "bob", "a thief's password", {})).error().code,
+            Code::invalid_argument);
+  EXPECT_EQ(node.run(set_password(node.context(), bob, "bob", "a thief's password", "a guess")).error().code,
+            Code::permission_denied);
+  EXPECT_EQ(node.run(put_user(node.context(), bob, {.name = "bob", .password = "a thief's password"})).error().code,
+            Code::invalid_argument);
+  EXPECT_TRUE(node.run(set_password(node.context(), bob, "ann", "another password", {})));
+}
+
+TEST_F(LoginTest, RejectsAPasswordChangeBasedOnAnOldPassword) {
+  const Call victim = node.as(node.token("ann")), thief = node.as(node.token("ann"));
+  node.machine().hold();
+  const auto changing =
+      node.start(set_password(node.context(), victim, "ann", "the victim's new one", "password of ann"));
+  node.until([&] { return node.machine().holds(); });  // committed, but not applied to the directory yet
+  // This thread still accepts the old password.
+  const auto stealing = node.start(set_password(node.context(), thief, "ann", "the thief's own", "password of ann"));
+  node.until([&] { return node.machine().holds(2); });
+  node.machine().release();
+  ASSERT_TRUE(changing->value());
+  EXPECT_EQ(stealing->value().error().code, Code::conflict);
+  EXPECT_FALSE(log_in("ann", "the thief's own"));
+  EXPECT_TRUE(log_in("ann", "the victim's new one"));
+}
+
+TEST_F(LoginTest, LetsAnAdministratorSetAPasswordDuringAChangeByTheUser) {
+  const Call ann = node.as(node.token("ann"));
+  node.machine().hold();
+  const auto changing = node.start(set_password(node.context(), ann, "ann", "a new password", "password of ann"));
+  node.until([&] { return node.machine().holds(); });
+  const auto taking = node.start(set_password(node.context(), admin, "ann", "the administrator's", {}));
+  node.until([&] { return node.machine().holds(2); });
+  node.machine().release();
+  ASSERT_TRUE(changing->value());
+  EXPECT_TRUE(taking->value());
+  EXPECT_TRUE(log_in("ann", "the administrator's"));
+}
+
+TEST_F(LoginTest, RejectsAPasswordChangeAfterALogoutDuringTheCheck) {
+  const Login login = log_in("ann", "password of ann").value();
+  const Call ann = node.as("Bearer " + login.token);
+  const auto changing = node.start(set_password(node.context(), ann, "ann", "a new password", "password of ann"));
+  EXPECT_FALSE(changing->done()) << "a worker looks at the password";
+  auto content = identity::UserDirectory::Content{.users = node.context().directory->users()};
+  content.revoked_tokens.emplace(ann.caller->token_id, ann.caller->expires);
+  replace_directory(node.context(), std::make_shared<identity::UserDirectory>(
+                                        std::move(content), identity::Policy{.jwt_secret = node.context().jwt_secret}));
+  EXPECT_EQ(changing->value().error().code, Code::unauthenticated);
+  EXPECT_TRUE(log_in("ann", "password of ann"));
+}
+
+TEST_F(LoginTest, LimitsGuessesOfTheCurrentPasswordInPasswordChanges) {
+  const Call ann = node.as(node.token("ann"));
+  for (int i = 0; i < 5; ++i)
+    ASSERT_FALSE(node.run(set_password(node.context(), ann, "ann", "a new password", "wrong password")));
+  EXPECT_EQ(node.run(set_password(node.context(), ann, "ann", "a new password", "password of ann")).error().code,
+            Code::exhausted);
+}
+
+TEST_F(LoginTest, LetsOnlyAdministratorsSetPasswordsOfOthers) {
+  make("bob", "password of bob");
+  const Call bob = node.as(node.token("bob"));
+  EXPECT_EQ(node.run(set_password(node.context(), bob, "ann", "a new password", "password of ann")).error().code,
+            Code::permission_denied);
+  EXPECT_EQ(last("user.password").actor, "bob");
+  ASSERT_TRUE(node.run(set_password(node.context(), admin, "ann", "a new password", {})));
+  EXPECT_TRUE(log_in("ann", "a new password"));
+  EXPECT_EQ(node.run(set_password(node.context(), admin, "carl", "a new password", {})).error().code, Code::not_found);
+}
+
+}  // namespace
+}  // namespace cc::service

@@ -1,0 +1,148 @@
+#include "server/service/access/manage_access_keys.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "model/name_check.h"
+#include "model/quote.h"
+#include "server/identity/address.h"
+#include "server/identity/token.h"
+#include "server/service/admin_helpers.h"
+#include "server/service/authorization.h"
+#include "server/service/checks/content_check.h"
+#include "server/service/propose.h"
+#include "server/service/secrets/key_rotation.h"
+#include "store/proto/command.pb.h"
+
+namespace cc::service {
+namespace {
+
+constexpr std::size_t kMostAddresses = 100, kMostKeyApplications = 100;
+
+const AccessKey* find_key(const Context& context, std::string_view id) {
+  const auto& keys = context.directory->keys();
+  const auto at = std::ranges::find(keys, id, &AccessKey::id);
+  return at == keys.end() ? nullptr : &*at;
+}
+
+bool may_manage_key(const identity::Caller& caller, const AccessKey& key) {
+  return std::ranges::all_of(scopes_of_key(key.environment, key.applications), [&](const Scope& scope) {
+    return caller.may(Permission::manage_keys, scope.environment, scope.application);
+  });
+}
+
+Result<> check(const KeyRequest& request, const Limits& limits, Wall now) {
+  if (request.role == Role::admin)
+    return fail(Code::invalid_argument, "an access key cannot have the role admin: log in as a user instead");
+  if (request.role == Role::emergency)
+    return fail(Code::invalid_argument,
+                "an access key cannot have the role emergency: only users can make emergency changes");
+  if (request.role != Role::viewer && request.secrets.value_or(false))
+    return fail(Code::invalid_argument, "only a key with the role viewer can read secret configs: omit secrets");
+  if (request.applications.empty() && request.environment.empty())
+    return fail(Code::invalid_argument, "give the scope of the role: an environment, an application, or both");
+  if (request.applications.size() > kMostKeyApplications) {
+    return fail(Code::invalid_argument,
+                fmt::format("a key is for at most {} applications; create one for the whole environment instead",
+                            kMostKeyApplications));
+  }
+  for (const std::string& application : request.applications)
+    TRYV(check_new_name(application, "application", limits.name));
+  if (!request.environment.empty()) TRYV(check_new_name(request.environment, "environment", limits.name));
+  TRYV(check_text(limits, request.description, "description"));
+  if (request.addresses.size() > kMostAddresses)
+    return fail(Code::invalid_argument, fmt::format("a key holds at most {} address ranges", kMostAddresses));
+  for (const std::string& range : request.addresses)
+    TRYV(identity::check_address_range(range));
+  if (request.expires && *request.expires <= now)
+    return fail(Code::invalid_argument, "expires_at is in the past; give a later time, or omit it");
+  return {};
+}
+
+// The caller needs all permissions of the role that the key gets.
+Result<> authorise_role(Context& context, const Call& call, Role role, const Scope& scope) {
+  for (const Permission permission : kPermissions) {
+    if (!allows(role, permission) || call.caller->may_throughout(permission, scope)) continue;
+    TRYV(authorise(context, call, permission, "key.create", scope.application, scope.environment, scope.application));
+    return fail(Code::permission_denied,
+                fmt::format("a key with the role {} in {} can only be created by a user who has this role there",
+                            to_string(role), scope.to_string()));
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<state::Page<AccessKey>> list_keys(Context& context, const Call& call, const state::PageRequest& page) {
+  if (!call.caller->may_somewhere(Permission::manage_keys))
+    TRYV(authorise(context, call, Permission::manage_keys, "key.list", ""));
+  return page_by_name(
+      context.directory->keys(), page, [](const AccessKey& key) -> const std::string& { return key.id; },
+      [&](const AccessKey& key) { return may_manage_key(*call.caller, key); });
+}
+
+Task<Result<CreatedKey>> create_key(Context& context, const Call& call, KeyRequest request) {
+  std::ranges::sort(request.applications);
+  request.applications.erase(std::ranges::unique(request.applications).begin(), request.applications.end());
+  const std::vector<Scope> scopes = scopes_of_key(request.environment, request.applications);
+  for (const Scope& scope : scopes) {
+    CO_TRYV(authorise(context, call, Permission::manage_keys, "key.create", scope.application, scope.environment,
+                      scope.application));
+  }
+  CO_TRYV(check(request, context.limits, context.clock.wall()));
+  for (const Scope& scope : scopes) {
+    if (request.role != Role::viewer) CO_TRYV(authorise_role(context, call, request.role, scope));
+  }
+  CO_TRY(const std::string secret, co_await secret_for_access_keys(context, call));
+  const auto made = identity::make_access_key(secret);
+  log::Command command;
+  auto& what = *command.mutable_create_access_key();
+  what.set_id(made.id);
+  what.set_secret_hash(made.secret_hash);
+  what.set_sealed(made.sealed);
+  what.set_description(request.description);
+  for (const std::string& application : request.applications)
+    what.add_applications(application);
+  what.set_without_secrets(request.role == Role::viewer && !request.secrets.value_or(true));
+  what.set_environment(request.environment);
+  if (request.role != Role::viewer) what.set_role(std::string(to_string(request.role)));
+  for (const std::string& range : request.addresses)
+    what.add_addresses(range);
+  if (request.expires) what.set_expires_ms(request.expires->time_since_epoch().count());
+  CO_TRY(const log::Outcome outcome, co_await propose(context, call, std::move(command)));
+  if (call.dry_run) co_return CreatedKey{};
+  // If the response was lost, the repeated request returns the same key.
+  const AccessKey* key = find_key(context, outcome.id());
+  auto text =
+      key != nullptr ? identity::text_of_access_key(context.directory->policy().key_secrets, *key) : std::nullopt;
+  if (!text) {
+    co_return fail(Code::conflict, fmt::format("an earlier request had the Idempotency-Key {}, and its access key "
+                                               "cannot be shown again; create another one with a new Idempotency-Key",
+                                               call.idempotency_key.empty() ? call.request_id : call.idempotency_key));
+  }
+  co_return CreatedKey{.key = *key, .text = *std::move(text), .repeated = outcome.repeated_request()};
+}
+
+Task<Result<RevokedKey>> revoke_key(Context& context, const Call& call, std::string id) {
+  const AccessKey* key = find_key(context, id);
+  // The refusal is the same as for a key that does not exist, and does not name its application.
+  if (key == nullptr || !may_manage_key(*call.caller, *key))
+    CO_TRYV(authorise(context, call, Permission::manage_keys, "key.revoke", id));
+  if (key == nullptr) {
+    co_return fail(Code::not_found,
+                   fmt::format("there is no access key {}; see GET /v1/keys, or config-center key list", quote(id)));
+  }
+  AccessKey revoked = *key;
+  log::Command command;
+  command.mutable_revoke_access_key()->set_id(id);
+  CO_TRY(const CommitResult done, co_await propose_done(context, call, std::move(command)));
+  if (!call.dry_run) {
+    revoked.revoked = true;
+    revoked.paused = false;
+  }
+  co_return RevokedKey{.key = std::move(revoked), .repeated = done.repeated, .dependents = done.dependents};
+}
+
+}  // namespace cc::service

@@ -1,0 +1,136 @@
+#include "server/service/access/sso.h"
+
+#include <algorithm>
+#include <memory>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "model/quote.h"
+#include "server/service/access/user_names.h"
+#include "server/service/admin_helpers.h"
+#include "server/service/checks/content_check.h"
+#include "server/service/cluster/audit_writer.h"
+#include "store/proto/command.pb.h"
+
+namespace cc::service {
+namespace {
+
+// For User::sso_account.
+std::string sso_account_of(const SsoIdentity& identity) {
+  return sha256_hex(identity.issuer + "\n" + identity.subject);
+}
+
+// The steps after a login need no permissions of the user.
+Call as_system(const Call& call) {
+  auto caller = std::make_shared<identity::Caller>();
+  caller->kind = identity::Caller::Kind::system;
+  caller->name = "system";
+  Call out = call;
+  out.caller = std::move(caller);
+  return out;
+}
+
+const User* find_sso_user(const Context& context, const std::string& account) {
+  const std::vector<User>& users = context.directory->users();
+  const auto at = std::ranges::find(users, account, &User::sso_account);
+  return at == users.end() ? nullptr : &*at;
+}
+
+// While a login waits for the log, the user can be deleted or disabled.
+Result<User> require_sso_user(const Context& context, const std::string& account) {
+  const User* const found = find_sso_user(context, account);
+  if (found == nullptr) return fail(Code::conflict, "the user was deleted during the login: log in again");
+  if (found->disabled) {
+    return fail(Code::permission_denied,
+                fmt::format("the user {} is disabled; an administrator can enable it", quote(found->name)));
+  }
+  return *found;
+}
+
+Task<Result<>> create_sso_user(Context& context, const Call& call, const SsoIdentity& identity,
+                               const std::string& account) {
+  if (context.directory->find_user(identity.name) != nullptr) {
+    co_return fail(Code::permission_denied,
+                   fmt::format("there is another user {} here: an administrator can delete that one, or change the "
+                               "setting sso.user_claim",
+                               quote(identity.name)));
+  }
+  CO_TRYV(check_new_user_name(identity.name, context.directory->users(), context.limits));
+  log::Command command;
+  log::PutUser& what = *command.mutable_put_user();
+  what.set_name(identity.name);
+  what.set_sso_account(account);
+  what.set_create_only(true);
+  what.set_display_name(identity.display_name);
+  const auto done = co_await propose_done(context, call, std::move(command));
+  // Another login of this account may have created the user first.
+  if (!done && find_sso_user(context, account) == nullptr) co_return fail(done.error());
+  co_return Result<>{};
+}
+
+Task<Result<CommitResult>> set_sso_display_name(Context& context, const Call& call, const std::string& user,
+                                                const std::string& display_name) {
+  log::Command command;
+  command.mutable_put_user()->set_name(user);
+  command.mutable_put_user()->set_display_name(display_name);
+  co_return co_await propose_done(context, call, std::move(command));
+}
+
+Task<Result<>> set_grants(Context& context, const Call& call, const User& user, const std::vector<std::string>& groups,
+                          const identity::GroupGrants& grants) {
+  std::set<Grant> all, wanted;
+  for (const auto& [group, given] : grants) {
+    all.insert(given.begin(), given.end());
+    if (std::ranges::find(groups, group) != groups.end()) wanted.insert(given.begin(), given.end());
+  }
+  for (const Grant& grant : all) {
+    const bool is_granted = std::ranges::find(user.grants, grant) != user.grants.end();
+    if (is_granted == wanted.contains(grant)) continue;
+    log::Command command;
+    log::ChangeGrant& what = *command.mutable_change_grant();
+    what.set_user(user.name);
+    what.set_role(std::string(to_string(grant.role)));
+    what.mutable_scope()->set_environment(grant.scope.environment);
+    what.mutable_scope()->set_application(grant.scope.application);
+    what.set_revoke(is_granted);
+    // The role of the last administrator cannot be revoked, and an environment may not exist: the login continues in
+    // both cases.
+    const auto done = co_await propose_done(context, call, std::move(command));
+    if (!done && done.error().code != Code::conflict && done.error().code != Code::not_found)
+      co_return fail(done.error());
+  }
+  co_return Result<>{};
+}
+
+}  // namespace
+
+void record_refused_sso(Context& context, const Call& call, const Error& refusal) {
+  record_audit(context, call, "anonymous", "login", "(single sign-on)", &refusal);
+}
+
+Task<Result<Login>> log_in_by_sso(Context& context, const Call& call, SsoIdentity identity,
+                                  const identity::GroupGrants& grants) {
+  const Call system = as_system(call);
+  const std::string account = sso_account_of(identity);
+  if (!check_text(context.limits, identity.display_name, "display name") ||
+      !check_label(identity.display_name, "display name")) {
+    identity.display_name.clear();
+  }
+  if (find_sso_user(context, account) == nullptr) {
+    CO_TRYV(co_await create_sso_user(context, system, identity, account));
+  }
+  CO_TRY(User user, require_sso_user(context, account));
+  if (user.display_name != identity.display_name) {
+    CO_TRYV(co_await set_sso_display_name(context, system, user.name, identity.display_name));
+    CO_TRY(user, require_sso_user(context, account));
+  }
+  CO_TRYV(co_await set_grants(context, system, user, identity.groups, grants));
+  CO_TRY(user, require_sso_user(context, account));
+  // Only the provider can extend this login: it knows whether the person still has an account.
+  co_return begin_login(context, call, user.name, context.jwt_expiration);
+}
+
+}  // namespace cc::service

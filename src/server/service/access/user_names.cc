@@ -1,0 +1,51 @@
+#include "server/service/access/user_names.h"
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+
+#include <fmt/format.h>
+
+#include "base/text/unicode.h"
+#include "model/name_check.h"
+#include "model/quote.h"
+#include "server/service/checks/content_check.h"
+
+namespace cc::service {
+namespace {
+
+constexpr std::array<std::string_view, 3> kReservedUserNames{"anonymous", "system", "restore"};
+constexpr std::string_view kReservedUserPrefix = "key:";
+
+bool looks_reserved(std::string_view name) {
+  for (std::size_t size = 1; size <= name.size(); ++size) {
+    if (look_alike(name.substr(0, size), kReservedUserPrefix)) return true;
+  }
+  return std::ranges::any_of(kReservedUserNames, [&](std::string_view reserved) { return look_alike(name, reserved); });
+}
+
+}  // namespace
+
+Result<> check_user_name(const std::string& name, const Limits& limits) {
+  TRYV(check_name(name, "user name", limits.name));
+  const bool is_reserved = name.starts_with(kReservedUserPrefix) ||
+                           std::ranges::find(kReservedUserNames, std::string_view(name)) != kReservedUserNames.end();
+  if (!is_reserved) return {};
+  return fail(Code::invalid_argument, fmt::format("a user cannot be named {}: the name is reserved", quote(name)));
+}
+
+Result<> check_new_user_name(const std::string& name, const std::vector<User>& users, const Limits& limits) {
+  TRYV(check_user_name(name, limits));
+  TRYV(check_nfc(name, "user name"));
+  if (looks_reserved(name)) {
+    return fail(Code::invalid_argument,
+                fmt::format("a user cannot be named {}: it looks like a reserved name; use another name", quote(name)));
+  }
+  const auto other = std::ranges::find_if(users, [&](const User& user) { return look_alike(name, user.name); });
+  if (other == users.end()) return {};
+  return fail(Code::invalid_argument,
+              fmt::format("a user cannot be named {}: it looks like the user {}; use another name", quote(name),
+                          quote(other->name)));
+}
+
+}  // namespace cc::service

@@ -1,0 +1,115 @@
+#include "server/service/access/users.h"
+
+#include <fmt/format.h>
+
+#include "model/name_check.h"
+#include "model/quote.h"
+#include "server/identity/password.h"
+#include "server/service/access/user_names.h"
+#include "server/service/admin_helpers.h"
+#include "server/service/authorization.h"
+#include "server/service/checks/content_check.h"
+#include "server/service/on_worker.h"
+#include "server/service/propose.h"
+#include "store/proto/command.pb.h"
+
+namespace cc::service {
+namespace {
+
+Result<> authorise_seeing(Context& context, const Call& call, std::string_view action, std::string_view target) {
+  if (call.caller->may_somewhere(Permission::manage_users)) return {};
+  return authorise(context, call, Permission::manage_users, action, target);
+}
+
+}  // namespace
+
+Result<state::Page<User>> list_users(Context& context, const Call& call, const state::PageRequest& page) {
+  TRYV(authorise_seeing(context, call, "user.list", ""));
+  return page_by_name(
+      context.directory->users(), page, [](const User& user) -> const std::string& { return user.name; },
+      [](const User&) { return true; });
+}
+
+Result<User> read_user(Context& context, const Call& call, const std::string& name) {
+  const bool oneself = call.caller->kind == identity::Caller::Kind::user && call.caller->name == name;
+  if (!oneself) TRYV(authorise_seeing(context, call, "user.read", name));
+  if (const User* user = context.directory->find_user(name)) return *user;
+  return fail(Code::not_found, fmt::format("there is no user {}", quote(name)));
+}
+
+Task<Result<CommitResult>> put_user(Context& context, const Call& call, UserChange change) {
+  const User* there = context.directory->find_user(change.name);
+  const std::string_view action = there != nullptr ? "user.update" : "user.create";
+  CO_TRYV(authorise(context, call, Permission::manage_users, action, change.name));
+  CO_TRYV(check_user_name(change.name, context.limits));
+  if (there == nullptr) CO_TRYV(check_new_user_name(change.name, context.directory->users(), context.limits));
+  if (change.display_name) CO_TRYV(check_text(context.limits, *change.display_name, "display name"));
+  if (change.display_name) CO_TRYV(check_label(*change.display_name, "display name"));
+  if (change.password) CO_TRYV(identity::check_password(*change.password, change.name));
+  if (change.password && call.caller->kind == identity::Caller::Kind::user && call.caller->name == change.name) {
+    co_return fail(Code::invalid_argument,
+                   "to change your own password, give the current one, too: PUT /v1/users/{name}/password or "
+                   "config-center user password");
+  }
+  if (there == nullptr && !change.password) {
+    co_return fail(Code::invalid_argument,
+                   fmt::format("there is no user {}; to create it, give a password", quote(change.name)));
+  }
+  log::Command command;
+  auto& what = *command.mutable_put_user();
+  what.set_name(change.name);
+  if (change.display_name) what.set_display_name(*change.display_name);
+  if (change.disabled) what.set_disabled(*change.disabled);
+  if (change.password) {
+    CO_TRY(*what.mutable_password_hash(), co_await on_worker(context, call, Work::password, [&](const Deadline&) {
+      return identity::hash_password(*change.password);
+    }));
+  }
+  co_return co_await propose_done(context, call, std::move(command));
+}
+
+Task<Result<CommitResult>> unlock_user(Context& context, const Call& call, std::string name) {
+  CO_TRYV(authorise(context, call, Permission::manage_users, "user.unlock", name));
+  CO_TRYV(check_user_name(name, context.limits));
+  log::Command command;
+  command.mutable_record_audit()->set_unlocked_user(name);
+  co_return co_await propose_done(context, call, std::move(command));
+}
+
+Task<Result<CommitResult>> delete_user(Context& context, const Call& call, std::string name) {
+  CO_TRYV(authorise(context, call, Permission::manage_users, "user.delete", name));
+  CO_TRYV(check_user_name(name, context.limits));
+  log::Command command;
+  command.mutable_delete_user()->set_name(name);
+  co_return co_await propose_done(context, call, std::move(command));
+}
+
+Task<Result<CommitResult>> change_grant(Context& context, const Call& call, std::string user, Grant grant,
+                                        bool revoke) {
+  const Scope& scope = grant.scope;
+  if (!call.caller->may_throughout(Permission::manage_users, scope)) {
+    CO_TRYV(authorise(context, call, Permission::manage_users, revoke ? "grant.revoke" : "grant.add", user,
+                      scope.environment, scope.application));
+  }
+  CO_TRYV(check_user_name(user, context.limits));
+  for (const auto& [name, what] :
+       {std::pair(&scope.environment, "environment"), std::pair(&scope.application, "application"),
+        std::pair(&scope.department, "department")}) {
+    if (name->empty()) continue;
+    CO_TRYV(revoke ? check_name(*name, what, context.limits.name) : check_new_name(*name, what, context.limits.name));
+  }
+  if (!scope.department.empty() && !scope.application.empty()) {
+    co_return fail(Code::invalid_argument, "a grant is for an application or for a department; give only one of them");
+  }
+  log::Command command;
+  auto& what = *command.mutable_change_grant();
+  what.set_user(user);
+  what.set_role(std::string(to_string(grant.role)));
+  what.mutable_scope()->set_environment(scope.environment);
+  what.mutable_scope()->set_application(scope.application);
+  what.mutable_scope()->set_department(scope.department);
+  what.set_revoke(revoke);
+  co_return co_await propose_done(context, call, std::move(command));
+}
+
+}  // namespace cc::service

@@ -1,0 +1,32 @@
+// Users and their roles. Visible with the permission `manage_users` anywhere; changes require it everywhere, changes of
+// roles within their scope.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "model/roles.h"
+#include "server/service/commit_result.h"
+#include "server/service/context.h"
+#include "store/state/queries/queries.h"
+
+namespace cc::service {
+
+Result<state::Page<User>> list_users(Context& context, const Call& call, const state::PageRequest& page);
+Result<User> read_user(Context& context, const Call& call, const std::string& name);  // also the caller
+
+// Absent fields stay unchanged. A new user needs a password. This cannot change the caller's own password.
+struct UserChange {
+  std::string name;
+  std::optional<std::string> display_name, password;
+  std::optional<bool> disabled;
+};
+Task<Result<CommitResult>> put_user(Context& context, const Call& call, UserChange change);
+// Resets the counts of failed logins of the user, on all nodes.
+Task<Result<CommitResult>> unlock_user(Context& context, const Call& call, std::string name);
+Task<Result<CommitResult>> delete_user(Context& context, const Call& call, std::string name);
+Task<Result<CommitResult>> change_grant(Context& context, const Call& call, std::string user, Grant grant, bool revoke);
+
+}  // namespace cc::service

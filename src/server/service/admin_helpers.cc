@@ -1,0 +1,28 @@
+#include "server/service/admin_helpers.h"
+
+#include <memory>
+#include <utility>
+
+#include "base/crypto/crypto.h"
+#include "server/service/propose.h"
+#include "store/proto/command.pb.h"
+
+namespace cc::service {
+
+Call system_call(const Context& context) {
+  return {.caller = std::make_shared<const identity::Caller>(
+              identity::Caller{.kind = identity::Caller::Kind::system, .name = "system"}),
+          .request_id = random_id(),
+          .deadline = context.clock.now() + context.timeout};
+}
+
+Task<Result<CommitResult>> propose_done(Context& context, const Call& call, log::Command command) {
+  CO_TRY(const log::Outcome outcome, co_await propose(context, call, std::move(command)));
+  CommitResult done{
+      .revision = outcome.revision(), .created = outcome.created(), .repeated = outcome.repeated_request()};
+  for (const log::Dependent& one : outcome.dependents())
+    done.dependents.push_back({.kind = one.kind(), .name = one.name(), .scope = one.scope(), .effect = one.effect()});
+  co_return done;
+}
+
+}  // namespace cc::service

@@ -1,0 +1,35 @@
+// Helpers of the services for administration; only for this folder.
+#pragma once
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "server/service/commit_result.h"
+#include "server/service/context.h"
+#include "store/state/queries/page.h"
+
+namespace cc::service {
+
+// A new call with all permissions, for what the leader does by itself.
+Call system_call(const Context& context);
+
+Task<Result<CommitResult>> propose_done(Context& context, const Call& call, log::Command command);
+
+// One page of the `items` for which `shown` is true. requires: `items` are sorted by `name_of`, and these names are
+// unique.
+template <class T, class NameOf, class Shown>
+Result<state::Page<T>> page_by_name(const std::vector<T>& items, const state::PageRequest& request,
+                                    const NameOf& name_of, const Shown& shown) {
+  constexpr char kByName = 'n';
+  TRY(const std::string after, state::decode_cursor(request, kByName));
+  auto at = after.empty() ? items.begin() : std::ranges::upper_bound(items, after, {}, name_of);
+  state::Page<T> page;
+  for (; at != items.end(); ++at) {
+    if (shown(*at) && !state::add_to_page(page, request.limit, kByName, *at, name_of)) break;
+  }
+  return page;
+}
+
+}  // namespace cc::service

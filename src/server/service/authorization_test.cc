@@ -1,0 +1,60 @@
+#include "server/service/authorization.h"
+
+#include <utility>
+
+#include <gmock/gmock.h>
+
+#include "server/service/propose.h"
+#include "server/service/test_node.h"
+
+namespace cc::service {
+namespace {
+
+using testing::HasSubstr;
+
+TEST(Authorise, AllowsPermittedRequestsAndRecordsRefusedOnes) {
+  TestNode node;
+  node.user("vera", {{.role = Role::viewer, .scope = {.environment = "dev"}}});
+  const Call vera = node.as(node.token("vera"));
+  EXPECT_TRUE(authorise(node.context(), vera, Permission::read, "config.read", "dev/a/b/c", "dev", "a"));
+  const auto refused = authorise(node.context(), vera, Permission::publish, "config.publish", "dev/a/b/c", "dev", "a");
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, Code::permission_denied);
+
+  const auto records = node.audited({.outcome = "permission_denied"});
+  ASSERT_EQ(records.size(), 1u);
+  EXPECT_EQ(records[0].actor, "vera");
+  EXPECT_EQ(records[0].action, "config.publish");
+  EXPECT_EQ(records[0].target, "dev/a/b/c");
+  EXPECT_EQ(records[0].request_id, vera.request_id);
+  EXPECT_EQ(records[0].revision, 0u);
+}
+
+TEST(Authorise, AsksAnonymousCallersToLogIn) {
+  TestNode node;
+  const auto refused = authorise(node.context(), node.nobody(), Permission::read, "config.read", "dev/a/b/c");
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, Code::unauthenticated);
+}
+
+TEST(Authorise, RecordsInvalidTextSafely) {
+  TestNode node;
+  EXPECT_FALSE(authorise(node.context(), node.nobody(), Permission::read, "config.read", "\xff", "\xff", "\xff"));
+  ASSERT_EQ(node.audited({.action = "config.read"}).size(), 1u);
+  log::Command command;
+  command.mutable_put_environment()->set_name("test");
+  EXPECT_TRUE(node.run(propose(node.context(), node.admin(), std::move(command))));
+}
+
+TEST(Authorise, RefusesAListOnlyIfTheCallerMaySeeNothing) {
+  TestNode node;
+  node.user("vera", {{.role = Role::viewer, .scope = {.environment = "dev", .application = "shop"}}});
+  const Call vera = node.as(node.token("vera"));
+  EXPECT_TRUE(authorise_somewhere(node.context(), vera, Permission::read, "config.list"));
+  EXPECT_TRUE(authorise_somewhere(node.context(), vera, Permission::read, "config.list", "dev"));
+  EXPECT_FALSE(authorise_somewhere(node.context(), vera, Permission::read, "config.list", "prod"));
+  EXPECT_FALSE(authorise_somewhere(node.context(), vera, Permission::edit_draft, "draft.list"));
+}
+
+}  // namespace
+}  // namespace cc::service

@@ -1,0 +1,50 @@
+#include "server/service/await_log.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/deferred.hpp>
+
+#include "server/service/context.h"
+
+namespace cc::service {
+
+// Shared by the waiting coroutine and the callback of the log, since either may be destroyed first. Only the I/O thread
+// accesses it; the log's thread only passes the pointer on.
+struct Pending {
+  Pending(asio::io_context& io, Mono::duration patience) : timer(io, patience) {}
+  asio::steady_timer timer;
+  std::optional<Result<std::string>> answer;
+};
+
+namespace {
+
+// The log reports its own timeouts, with the reason. This is the additional time before the caller gives up.
+constexpr std::chrono::milliseconds kGrace{500};
+
+}  // namespace
+
+void take(LogAnswer answer) {
+  answer.to->answer = std::move(answer.answer);
+  answer.to->timer.cancel();
+}
+
+Task<Result<std::string>> await_log(Context& context, Mono deadline, AskLog ask) {
+  const Mono::duration patience = std::max(deadline - context.clock.now(), Mono::duration::zero());
+  const auto pending = std::make_shared<Pending>(context.io, patience + kGrace);
+  ask(std::chrono::ceil<consensus::Log::Timeout>(patience),
+      [&inbox = *context.answers, to = pending](Result<std::string> answer) mutable {
+        inbox.put({.to = std::move(to), .answer = std::move(answer)});
+      });
+  const auto [ended] = co_await pending->timer.async_wait(asio::as_tuple(asio::deferred));
+  if (pending->answer) co_return *std::move(pending->answer);
+  if (ended) co_return fail(Code::unavailable, "the request was cancelled");
+  if (!takes_changes(context.group->status())) {
+    co_return fail(Code::unavailable, "there was no leader within the time limit of the request");
+  }
+  co_return fail(Code::timeout, "the log did not respond within the time limit of the request");
+}
+
+}  // namespace cc::service

@@ -1,0 +1,193 @@
+// Publishes change requests, immediately or at a scheduled time.
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "server/service/admin_helpers.h"
+#include "server/service/authorization.h"
+#include "server/service/change_requests/change_requests.h"
+#include "server/service/checks/content_check.h"
+#include "server/service/cluster/read_consistency.h"
+#include "server/service/configs/command_conversion.h"
+#include "server/service/configs/configs.h"
+#include "server/service/on_worker.h"
+#include "server/service/propose.h"
+#include "server/service/secrets/content_encryption.h"
+#include "server/service/secrets/secret_visibility.h"
+
+namespace cc::service {
+namespace {
+
+// A scheduled publish that is later than this fails, for example after the restore of an old backup: users no longer
+// expect it.
+constexpr std::chrono::milliseconds kPublishedLate = std::chrono::hours(1);
+
+Result<> authorise_publishing(Context& context, const Call& call, const ChangeRequest& request) {
+  for (const ProposedConfig& config : request.configs) {
+    TRYV(authorise(context, call, config.remove ? Permission::remove : Permission::publish, "change_request.publish",
+                   config.key));
+    TRYV(authorise_secrecy(context, call, config.key, config.secret));
+  }
+  return {};
+}
+
+Task<Result<ChangeRequest>> load_change_request(Context& context, const Call& call, std::uint64_t number) {
+  // Contents that the caller may not read are not loaded. require_visible() then refuses the request.
+  const state::Visible readable = visible_to(call, Permission::read_draft);
+  co_return co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
+    return queries.change_request(number, readable);
+  });
+}
+
+// `seen`: the revision of the contents that the user has seen.
+Task<Result<ChangeRequest>> request_to_publish(Context& context, const Call& call, std::uint64_t number,
+                                               std::optional<Revision> seen) {
+  CO_TRYV(authorise_somewhere(context, call, Permission::read_draft, "change_request.publish"));
+  CO_TRY(ChangeRequest request, co_await load_change_request(context, call, number));
+  if (seen.value_or(0) > request.revision) {  // on another node, which is ahead of this one
+    // Without a leader, the proposal fails, too.
+    static_cast<void>(co_await await_consistency(context, call.session, call.deadline, {.strong = true}));
+    CO_TRY(request, co_await load_change_request(context, call, number));
+  }
+  CO_TRYV(require_visible(context, call, "change_request.publish", request));
+  CO_TRYV(authorise_publishing(context, call, request));
+  co_return request;
+}
+
+// Creates the publish command for one config, with all checks of a normal publish.
+Task<Result<log::PublishConfigs::One>> one_of(Context& context, const Call& call, const ProposedConfig& config,
+                                              Warnings& warnings) {
+  const ConfigKey& key = config.key;
+  const std::string name = key.to_string();
+  log::PublishConfigs::One one;
+  put(key, *one.mutable_key());
+  if (config.remove) {
+    one.set_remove(true);
+    co_return one;
+  }
+  auto content = open_text(context.keyring.get(), name, config.content);
+  if (!content) co_return fail(Code::corruption, fmt::format("the content of {} cannot be decrypted", name));
+  const bool secret = config.secret.value_or(is_secret(context, key));
+  // Reviewed content may contain secrets in clear.
+  CO_TRY(CheckedContent sums, co_await check_and_seal(context, call, content_policy(context, key, secret), name,
+                                                      config.format, *content, in_clear(true)));
+  if (!secret) warnings[name] = sums.warnings;
+  one.set_format(std::string(to_string(config.format)));
+  if (config.secret) one.set_secret(*config.secret);
+  if (is_secret(context, key)) mark_same_as_published(context.view.find(name), sums, one);
+  put_warnings(secret, sums.warnings, one);
+  put_content(context.keyring.get(), key, secret, *std::move(content), std::move(sums), one);
+  co_return one;
+}
+
+// Publishes for all instances, or with `gray` for some instances.
+Task<Result<log::Outcome>> propose_publishing(Context& context, const Call& call, const ChangeRequestToPublish& wanted,
+                                              const GrayChange* gray, Warnings& warnings) {
+  CO_TRYV(check_text(context.limits, wanted.comment, "comment"));
+  Result<log::Outcome> outcome;
+  ProposalRetry retry;
+  do {
+    CO_TRY(const ChangeRequest request, co_await request_to_publish(context, call, wanted.number, wanted.revision));
+    log::Command command;
+    log::PublishChangeRequest& what = *command.mutable_publish_change_request();
+    what.set_number(wanted.number);
+    what.set_revision(wanted.revision.value_or(request.revision));
+    log::PublishConfigs& publishing = *what.mutable_configs();
+    publishing.set_comment(wanted.comment.empty() ? request.title : wanted.comment);
+    publishing.set_action("config.publish");
+    for (const ProposedConfig& config : request.configs) {
+      // The log detects whether this request is repeated, and refuses contents that the user has not seen.
+      if (request.is_closed() || request.revision != what.revision()) break;
+      CO_TRY(*publishing.add_configs(), co_await one_of(context, call, config, warnings));
+    }
+    skip_unchanged(context, call, publishing);
+    if (gray != nullptr) {
+      GrayChange prepared = *gray;  // after the check of the permissions: errors show which hosts are permitted
+      CO_TRYV(prepare_steps(context, GraySteps(), prepared));
+      put(prepared, *what.mutable_gray());
+      what.mutable_gray()->set_comment(publishing.comment());
+    }
+    outcome = co_await propose(context, call, std::move(command));
+  } while (co_await retry.must_retry(context, call, outcome));
+  co_return outcome;
+}
+
+// Publishes with the permissions of the user who scheduled it. If another leader has tried this already, the result is
+// the same.
+Task<Result<>> publish_as_scheduled(Context& context, const ChangeRequest& request, Wall due) {
+  const Wall now = context.clock.wall();
+  if (now - due > kPublishedLate) {
+    co_return fail(Code::conflict, fmt::format("it was scheduled for {}, but no leader could publish it within {}",
+                                               format_time(due), format_duration(kPublishedLate)));
+  }
+  identity::CallerPtr caller = context.directory->find_by_name(request.scheduled_by, now);
+  if (!caller) {
+    co_return fail(Code::permission_denied,
+                   fmt::format("{}, who scheduled it, cannot log in any more", request.scheduled_by));
+  }
+  Call call = system_call(context);
+  call.caller = std::move(caller);
+  CO_TRYV(authorise_publishing(context, call, request));  // the recorded failure names the missing permission
+  call.idempotency_key = fmt::format("change-request-{}-{}", request.number, due.time_since_epoch().count());
+  CO_TRYV(co_await publish_change_request(context, call,
+                                          {.number = request.number, .comment = {}, .revision = request.revision}));
+  co_return Result<>{};
+}
+
+}  // namespace
+
+Task<Result<Change>> publish_change_request(Context& context, const Call& call, ChangeRequestToPublish wanted) {
+  Warnings warnings;
+  CO_TRY(log::Outcome outcome, co_await propose_publishing(context, call, wanted, nullptr, warnings));
+  co_return change_of(context, call, std::move(outcome), std::move(warnings));
+}
+
+Task<Result<ChangeRequestDone>> start_gray_change_request(Context& context, const Call& call,
+                                                          ChangeRequestToPublish wanted, GrayChange gray) {
+  CO_TRYV(check_gray_name(gray.name));
+  if (gray.rule) CO_TRYV(check_rule(*gray.rule));
+  Warnings warnings;
+  CO_TRY(const log::Outcome outcome, co_await propose_publishing(context, call, wanted, &gray, warnings));
+  co_return ChangeRequestDone{.number = wanted.number, .repeated = outcome.repeated_request()};
+}
+
+Task<Result<ChangeRequestDone>> schedule_change_request(Context& context, const Call& call, std::uint64_t number,
+                                                        std::optional<Wall> at, std::optional<Revision> revision) {
+  if (!call.emergency.empty())
+    co_return fail(Code::invalid_argument, "an emergency change cannot be scheduled: publish it now, without a time");
+  const Wall now = context.clock.wall();
+  if (at && *at <= now) {
+    co_return fail(Code::invalid_argument,
+                   fmt::format("{} is in the past: give a later time, or none to publish now", format_time(*at)));
+  }
+  CO_TRY(const ChangeRequest request, co_await request_to_publish(context, call, number, revision));
+  log::Command command;
+  log::ScheduleChangeRequest& what = *command.mutable_schedule_change_request();
+  what.set_number(number);
+  what.set_revision(revision.value_or(request.revision));
+  if (at) what.set_at_ms(at->time_since_epoch().count());
+  CO_TRY(const log::Outcome outcome, co_await propose(context, call, std::move(command)));
+  co_return ChangeRequestDone{.number = number, .repeated = outcome.repeated_request()};
+}
+
+Task<Result<>> publish_due_change_request(Context& context, state::DueChangeRequest due) {
+  const Call system = system_call(context);
+  // A new leader may not have applied yet that the schedule was cancelled at the previous one.
+  CO_TRYV(co_await await_consistency(context, system.session, system.deadline, {.strong = true}));
+  CO_TRY(const ChangeRequest request, co_await load_change_request(context, system, due.number));
+  if (request.due != due.due) co_return Result<>{};  // the schedule was changed, or another leader has published it
+  const auto published = co_await publish_as_scheduled(context, request, due.due);
+  if (published) co_return published;
+  const Error& why = published.error();
+  if (why.code == Code::unavailable || why.code == Code::timeout || why.code == Code::exhausted) co_return published;
+  log::Command command;
+  log::ScheduleChangeRequest& what = *command.mutable_schedule_change_request();
+  what.set_number(due.number);
+  what.set_failure(why.message);
+  CO_TRYV(co_await propose(context, system, std::move(command)));
+  co_return Result<>{};
+}
+
+}  // namespace cc::service

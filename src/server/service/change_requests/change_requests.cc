@@ -1,0 +1,363 @@
+#include "server/service/change_requests/change_requests.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "base/text/text.h"
+#include "documents/diff/diff.h"
+#include "model/quote.h"
+#include "server/service/authorization.h"
+#include "server/service/checks/content_check.h"
+#include "server/service/configs/command_conversion.h"
+#include "server/service/on_worker.h"
+#include "server/service/propose.h"
+#include "server/service/secrets/content_encryption.h"
+#include "server/service/secrets/secret_visibility.h"
+
+namespace cc::service {
+namespace {
+
+constexpr std::size_t kLongestTitle = 200;  // bytes
+constexpr std::size_t kMostProposed = 1000;
+
+Result<> check_title(const std::string& title) {
+  if (trim(title).empty()) return fail(Code::invalid_argument, "a change request needs a title");
+  if (title.size() > kLongestTitle) {
+    return fail(Code::invalid_argument, fmt::format("the title has {} bytes; give at most {}, and the rest as the "
+                                                    "description",
+                                                    title.size(), kLongestTitle));
+  }
+  return check_label(title, "title");
+}
+
+bool no_content(const ConfigKey&) {
+  return false;
+}
+
+Result<> authorise_all(Context& context, const Call& call, Permission permission, std::string_view action,
+                       const ChangeRequest& request) {
+  for (const ProposedConfig& config : request.configs)
+    TRYV(authorise(context, call, permission, action, config.key));
+  return {};
+}
+
+// Reads only the contents that `with_content` selects.
+Task<Result<ChangeRequest>> find_request(Context& context, const Call& call, std::uint64_t number,
+                                         state::Visible with_content = no_content) {
+  CO_TRYV(authorise_somewhere(context, call, Permission::read_draft, "change_request.read"));
+  CO_TRY(ChangeRequest request, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
+           return queries.change_request(number, with_content);
+         }));
+  CO_TRYV(require_visible(context, call, "change_request.read", request));
+  co_return request;
+}
+
+// Reads and decrypts the draft. `hidden`: errors must not show its content, because the caller may not see it.
+Task<Result<>> take_draft(Context& context, const Call& call, WantedConfig& wanted, bool& hidden, std::string& author) {
+  CO_TRY(Draft draft, co_await query_state(context, call, Work::query,
+                                           [&](const state::Queries& queries) { return queries.draft(wanted.key); }));
+  if (draft.revision != *wanted.draft) {
+    co_return fail(Code::conflict, fmt::format("{} saved the draft of {} again, at revision {}: look at it, then open "
+                                               "the change request for that revision",
+                                               draft.author, draft.key, draft.revision));
+  }
+  // A secret draft becomes a secret config, also with a change request.
+  if (draft.secret && !wanted.secret.value_or(true))
+    CO_TRYV(authorise(context, call, Permission::reveal, "change_request.open", wanted.key));
+  if (draft.secret && !wanted.secret) wanted.secret = true;
+  hidden = hides_draft(context, call, wanted.key, draft);
+  author = draft.author;
+  CO_TRY(draft, sealing::open_draft(context.keyring.get(), std::move(draft)));
+  wanted.content = std::move(draft.content);
+  wanted.format = draft.format;
+  co_return Result<>{};
+}
+
+// Checks the content with the rules for publishing, and encrypts it like a draft.
+Task<Result<log::ChangeItem>> item_of(Context& context, const Call& call, WantedConfig wanted) {
+  const ConfigKey& key = wanted.key;
+  const std::string name = key.to_string();
+  log::ChangeItem item;
+  put(key, *item.mutable_key());
+  if (wanted.expected) put(*wanted.expected, *item.mutable_expected());
+  if (wanted.remove || wanted.keep) {
+    item.set_remove(wanted.remove);
+    item.set_keep(wanted.keep);
+    co_return item;
+  }
+  bool hidden = false;
+  std::string author;
+  if (wanted.draft) {
+    CO_TRYV(co_await take_draft(context, call, wanted, hidden, author));
+    item.set_draft(*wanted.draft);
+  }
+  const bool secret = wanted.secret.value_or(is_secret(context, key));
+  if (secret && !context.keyring)
+    co_return fail(Code::unavailable, "secrets are not encrypted yet: try again in a moment");
+  CO_TRYV(check_size(context.limits, wanted.content, key.name));
+  CO_TRYV(check_new_key(context, key));
+  if (!wanted.may_be_empty && !wanted.draft) CO_TRYV(check_not_emptied(context, key, wanted.content));
+  if (secret) CO_TRYV(check_not_masked(wanted.content, key.name));
+  const Format format = wanted.format ? *wanted.format : format_of(context, key);
+  const auto checked = co_await check_and_seal(context, call, content_policy(context, key, secret), name, format,
+                                               wanted.content, in_clear(false));
+  if (!checked && hidden) {
+    co_return fail(checked.error().code,
+                   fmt::format("the draft of {} is invalid: contact {}, who saved it", name, author));
+  }
+  CO_TRYV(checked);
+  item.set_format(std::string(to_string(format)));
+  if (wanted.secret) item.set_secret(*wanted.secret);
+  if (context.keyring) wanted.content = context.keyring->seal(name, wanted.content);
+  item.set_md5(md5_hex(wanted.content));
+  item.set_content(std::move(wanted.content));
+  co_return item;
+}
+
+Result<> check_wanted(Context& context, const Call& call, const ChangeRequestChange& change, std::string_view action) {
+  if (change.configs.size() > kMostProposed) {
+    return fail(Code::invalid_argument, fmt::format("a change request has at most {} configs", kMostProposed));
+  }
+  for (const WantedConfig& wanted : change.configs) {
+    TRYV(authorise(context, call, Permission::edit_draft, action, wanted.key));
+    TRYV(authorise_secrecy(context, call, wanted.key, wanted.secret));
+  }
+  return {};
+}
+
+// Bytes of the contents that stay in the change request.
+std::uint64_t kept_size(const std::vector<WantedConfig>& configs, const ChangeRequest& there) {
+  std::set<ConfigKey> kept;
+  for (const WantedConfig& wanted : configs)
+    if (wanted.keep) kept.insert(wanted.key);
+  std::uint64_t size = 0;
+  for (const ProposedConfig& config : there.configs)
+    if (kept.contains(config.key)) size += config.size;
+  return size;
+}
+
+// `total`: bytes of the contents that the change request keeps.
+Task<Result<>> put_items(Context& context, const Call& call, const std::vector<WantedConfig>& configs,
+                         std::uint64_t total, log::PutChangeRequest& into) {
+  for (const WantedConfig& wanted : configs) {
+    CO_TRY(log::ChangeItem item, co_await item_of(context, call, wanted));
+    total += item.content().size();
+    if (total > context.limits.transfer) {
+      co_return fail(Code::exhausted,
+                     fmt::format("the contents have more than {} in all: open several change requests",
+                                 format_size(context.limits.transfer)),
+                     fmt::format(R"({{"limit_bytes":{}}})", context.limits.transfer));
+    }
+    *into.add_items() = std::move(item);
+  }
+  co_return Result<>{};
+}
+
+ChangeRequestDone done_of(const log::Outcome& outcome) {
+  return {.number = parse_uint(outcome.id(), "number").value_or(0), .repeated = outcome.repeated_request()};
+}
+
+// --- responses ---
+
+bool is_secret_now(const Context& context, const ProposedConfig& config) {
+  return config.hidden || config.secret.value_or(false) || is_secret(context, config.key);
+}
+
+// The rule is the same as for drafts: the author can always see the content.
+bool hides(const Context& context, const Call& call, const ProposedConfig& config) {
+  return config.author != call.caller->name && is_secret_now(context, config) && !may_reveal(*call.caller, config.key);
+}
+
+// A comment refers to a line of the new content. Hidden content is not checked, because the error would show its
+// length.
+Result<> check_commented_line(const Context& context, const Call& call, const ChangeRequest& request,
+                              const Review& review) {
+  if (review.line == 0) return {};
+  for (const ProposedConfig& config : request.configs) {
+    if (config.key.to_string() != review.key || config.remove || hides(context, call, config)) continue;
+    const auto content = open_text(context.keyring.get(), review.key, config.content);
+    if (!content || request.is_closed()) continue;
+    const auto lines = static_cast<std::size_t>(std::ranges::count(*content, '\n')) + 1;
+    if (review.line > lines) {
+      return fail(Code::invalid_argument,
+                  fmt::format("the new content of {} has no line {}: give 1 to {}", review.key, review.line, lines));
+    }
+  }
+  return {};
+}
+
+void mark_hidden(const Context& context, const Call& call, ChangeRequest& request) {
+  for (ProposedConfig& config : request.configs)
+    config.hidden = !request.is_closed() && !config.remove && hides(context, call, config);
+}
+
+ShownConfig show_config(const Call& call, const sealing::Keyring* keyring, ProposedConfig config,
+                        const ReleasePtr& published, bool masked, bool closed) {
+  const std::string name = config.key.to_string();
+  const bool is_there = published && !published->deleted;
+  ShownConfig shown{.config = std::move(config),
+                    .published_version = is_there ? published->version : 0,
+                    .published_content = {},
+                    .diff = {},
+                    .outdated = false,
+                    .masked = masked};
+  if (is_there) shown.published_format = published->format;
+  shown.published_secret = published && published->secret;
+  shown.config.hidden = masked && !closed;
+  const Revision revision = is_there ? published->revision : 0;
+  shown.outdated = !closed && revision != shown.config.base_revision;
+  if (closed) {
+    shown.config.content.clear();
+    return shown;
+  }
+  if (masked) {
+    shown.config.content = shown.config.remove ? "" : std::string(kMask);
+    shown.published_content = is_there ? std::string(kMask) : "";
+    return shown;
+  }
+  shown.config.content = open_text(keyring, name, shown.config.content).value_or("");
+  if (is_there) shown.published_content = masked_for(*call.caller, published)->content;
+  shown.diff = unified_diff(shown.published_content, shown.config.content,
+                            is_there ? fmt::format("{} (version {})", name, published->version) : "(nothing published)",
+                            shown.config.remove ? "(deleted)" : name);
+  return shown;
+}
+
+std::uint32_t needed_in(const std::vector<Environment>& environments, const std::string& name) {
+  const auto at = std::ranges::find(environments, name, &Environment::name);
+  return at == environments.end() ? 0 : at->approvals;
+}
+
+}  // namespace
+
+Result<> require_visible(Context& context, const Call& call, std::string_view action, const ChangeRequest& request) {
+  return hide_refusal(authorise_all(context, call, Permission::read_draft, action, request),
+                      fmt::format("there is no change request {}", request.number));
+}
+
+Task<Result<ChangeRequestDone>> put_change_request(Context& context, const Call& call, ChangeRequestChange change) {
+  const bool is_new = change.number == 0;
+  const std::string_view action = is_new ? "change_request.open" : "change_request.update";
+  if (is_new && change.configs.empty()) co_return fail(Code::invalid_argument, "a change request needs a config");
+  if (is_new || change.title) CO_TRYV(check_title(change.title.value_or("")));
+  if (change.description) CO_TRYV(check_text(context.limits, *change.description, "description"));
+  CO_TRYV(check_wanted(context, call, change, action));
+  if (is_new && std::ranges::any_of(change.configs, &WantedConfig::keep))
+    co_return fail(Code::invalid_argument, "a new change request has no configs that could be kept");
+  std::uint64_t kept = 0;
+  if (!is_new) {
+    CO_TRY(const ChangeRequest there, co_await find_request(context, call, change.number));
+    CO_TRYV(authorise_all(context, call, Permission::edit_draft, action, there));
+    kept = kept_size(change.configs, there);
+  }
+  Result<log::Outcome> outcome;
+  ProposalRetry retry;
+  do {
+    log::Command command;
+    log::PutChangeRequest& what = *command.mutable_put_change_request();
+    what.set_number(change.number);
+    if (change.title) what.set_title(*change.title);
+    if (change.description) what.set_description(*change.description);
+    if (change.expected) put(*change.expected, *what.mutable_expected());
+    CO_TRYV(co_await put_items(context, call, change.configs, kept, what));
+    outcome = co_await propose(context, call, std::move(command));
+  } while (co_await retry.must_retry(context, call, outcome));
+  CO_TRYV(outcome);
+  co_return done_of(*outcome);
+}
+
+Task<Result<ChangeRequestDone>> review_change_request(Context& context, const Call& call, std::uint64_t number,
+                                                      Review review) {
+  const std::string action = "change_request." + review.verdict;
+  const auto has_comment = [&](const ConfigKey& key) { return review.line != 0 && key.to_string() == review.key; };
+  CO_TRY(const ChangeRequest request, co_await find_request(context, call, number, has_comment));
+  const bool own = request.author == call.caller->name;
+  if (review.verdict == "approve" || review.verdict == "send_back" || (review.verdict == "withdraw" && !own)) {
+    CO_TRYV(authorise_all(context, call, Permission::publish, action, request));
+  } else if (review.verdict != "comment" && review.verdict != "withdraw") {
+    co_return fail(
+        Code::invalid_argument,
+        fmt::format("the verdict is {}: give comment, approve, send_back or withdraw", quote(review.verdict)));
+  }
+  CO_TRYV(check_text(context.limits, review.text, "comment"));
+  if (trim(review.text).empty() && (review.verdict == "comment" || review.verdict == "send_back"))
+    co_return fail(Code::invalid_argument, "the text is missing: describe the required changes");
+  if (review.verdict == "approve" && !review.revision) {
+    co_return fail(Code::invalid_argument,
+                   "the revision is missing: give the revision of the contents that you have reviewed");
+  }
+  const auto is_meant = [&](const ProposedConfig& config) { return config.key.to_string() == review.key; };
+  if (!review.key.empty() && std::ranges::none_of(request.configs, is_meant))
+    co_return fail(Code::invalid_argument, fmt::format("{} is not in change request {}", quote(review.key), number));
+  CO_TRYV(check_commented_line(context, call, request, review));
+  log::Command command;
+  log::ReviewChangeRequest& what = *command.mutable_review_change_request();
+  what.set_number(number);
+  what.set_verdict(review.verdict);
+  what.set_text(review.text);
+  what.set_key(review.key);
+  what.set_line(review.line);
+  if (review.revision) what.set_revision(*review.revision);
+  CO_TRY(const log::Outcome outcome, co_await propose(context, call, std::move(command)));
+  co_return done_of(outcome);
+}
+
+Task<Result<state::Page<ShownChangeRequest>>> list_change_requests(Context& context, const Call& call,
+                                                                   ChangeRequestFilter filter,
+                                                                   state::PageRequest page) {
+  CO_TRYV(authorise_somewhere(context, call, Permission::read_draft, "change_request.list", filter.environment,
+                              filter.application));
+  using Found = std::pair<state::Page<ChangeRequest>, std::vector<Environment>>;
+  CO_TRY(Found found,
+         co_await query_state(context, call, Work::scan, [&](const state::Queries& queries) -> Result<Found> {
+           TRY(auto requests, queries.change_requests(filter, page, visible_to(call, Permission::read_draft)));
+           TRY(auto environments, queries.environments());
+           return Found(std::move(requests), std::move(environments));
+         }));
+  state::Page<ShownChangeRequest> shown{.items = {}, .next = std::move(found.first.next)};
+  for (ChangeRequest& request : found.first.items) {
+    mark_hidden(context, call, request);
+    const std::uint32_t needed = needed_in(found.second, request.environment);
+    shown.items.push_back({.request = std::move(request), .needed = needed, .configs = {}});
+  }
+  co_return shown;
+}
+
+Task<Result<ShownChangeRequest>> read_change_request(Context& context, const Call& call, std::uint64_t number,
+                                                     bool contents) {
+  const state::Visible shown_contents =
+      contents ? visible_to(call, Permission::read_draft) : state::Visible(no_content);
+  CO_TRY(ChangeRequest request, co_await find_request(context, call, number, shown_contents));
+  ShownChangeRequest shown;
+  std::vector<ReleasePtr> published;
+  std::vector<bool> masked;
+  for (const ProposedConfig& config : request.configs) {
+    published.push_back(with_sealed_values(context.view.find(config.key.to_string())));
+    masked.push_back(hides(context, call, config));
+    if (contents && !request.is_closed() && !masked.back() && is_secret_now(context, config) &&
+        config.author != call.caller->name)
+      record_reveal(context, call, config.key.to_string());
+  }
+  CO_TRYV(co_await query_state(
+      context, call, Work::parse, [&, keyring = context.keyring](const state::Queries& queries) -> Result<> {
+        TRY(const auto environments, queries.environments());
+        shown.needed = needed_in(environments, request.environment);
+        if (!contents) return {};
+        for (std::size_t i = 0; i < request.configs.size(); ++i) {
+          shown.configs.push_back(
+              show_config(call, keyring.get(), request.configs[i], published[i], masked[i], request.is_closed()));
+        }
+        return {};
+      }));
+  for (ProposedConfig& config : request.configs)
+    config.content.clear();
+  mark_hidden(context, call, request);
+  shown.request = std::move(request);
+  co_return shown;
+}
+
+}  // namespace cc::service

@@ -1,0 +1,282 @@
+#include "server/service/change_requests/change_requests.h"
+
+#include <gmock/gmock.h>
+
+#include "base/text/text.h"
+#include "server/service/configs/drafts.h"
+#include "server/service/test_node.h"
+
+namespace cc::service {
+namespace {
+
+using namespace std::chrono_literals;
+using testing::HasSubstr;
+
+const ConfigKey kReviewed = ConfigKey::parse("prod/shop/default/application.yaml").value();
+
+class ChangeRequestsTest : public testing::Test {
+ protected:
+  ChangeRequestsTest() {
+    node.user("li", {{.role = Role::publisher}});
+    node.user("zhang", {{.role = Role::publisher}});
+    publish("a: 1\n");
+    log::Command command;
+    command.mutable_put_environment()->set_name("prod");
+    command.mutable_put_environment()->set_approvals(1);
+    node.must(std::move(command));
+  }
+  Result<Change> publish(const std::string& content) {
+    return node.run(service::publish(node.context(), node.admin(),
+                                     {.key = kReviewed, .content = content, .format = {}, .comment = {}}));
+  }
+  Call as(const std::string& user) { return node.as(node.token(user)); }
+  Result<ChangeRequestDone> open(const std::string& user, WantedConfig wanted) {
+    return node.run(put_change_request(node.context(), as(user), {.title = "Raise a", .configs = {std::move(wanted)}}));
+  }
+  ChangeRequest read(std::uint64_t number) { return node.queries().change_request(number).value(); }
+  void approve(const std::string& user, std::uint64_t number) {
+    const auto done = node.run(
+        review_change_request(node.context(), as(user), number,
+                              {.verdict = "approve", .text = {}, .key = {}, .revision = read(number).revision}));
+    ASSERT_TRUE(done) << done.error().message;
+  }
+  std::string content() { return node.view().find(kReviewed.to_string())->content; }
+
+  TestNode node;
+};
+
+TEST_F(ChangeRequestsTest, RejectsChangedAndOutdatedDrafts) {
+  const auto draft = node.run(save_draft(
+      node.context(), as("li"), {.key = kReviewed, .content = "a: 2\n", .format = {}, .expected = {}, .base = {}}));
+  ASSERT_TRUE(draft);
+  EXPECT_EQ(open("zhang", {.key = kReviewed, .draft = draft->revision - 1}).error().code, Code::conflict);
+  ASSERT_TRUE(open("zhang", {.key = kReviewed, .draft = draft->revision}));
+  EXPECT_EQ(read(1).authors, (std::vector<std::string>{"li", "zhang"}));
+}
+
+TEST_F(ChangeRequestsTest, KeepsConfigsAsTheyAre) {
+  const ConfigKey other = ConfigKey::parse("prod/shop/default/other.yaml").value();
+  const auto put = [&](std::uint64_t number, std::vector<WantedConfig> configs) {
+    return node.run(put_change_request(node.context(), as("li"),
+                                       {.number = number, .title = "Both", .configs = std::move(configs)}));
+  };
+  ASSERT_TRUE(put(0, {{.key = kReviewed, .content = "a: 2\n"}, {.key = other, .content = "b: 2\n"}}));
+  approve("zhang", 1);
+  ASSERT_TRUE(put(1, {{.key = kReviewed, .keep = true}, {.key = other, .keep = true}}));
+  EXPECT_EQ(read(1).approvals.size(), 1u) << "nothing has changed";
+
+  Call emergency = node.admin();
+  emergency.emergency = "the shop is down";
+  ASSERT_TRUE(node.run(service::publish(node.context(), emergency, {.key = other, .content = "b: 9\n"})));
+  ASSERT_TRUE(put(1, {{.key = kReviewed, .content = "a: 3\n"}, {.key = other, .keep = true}}));
+  const ChangeRequest now = read(1);
+  ASSERT_EQ(now.configs.size(), 2u);
+  EXPECT_TRUE(now.approvals.empty());
+  EXPECT_EQ(now.configs[1].content, "b: 2\n");
+  EXPECT_EQ(now.configs[1].base_version, 0u) << "it must still be updated, because it does not contain b: 9";
+
+  EXPECT_EQ(put(1, {{.key = ConfigKey::parse("prod/shop/default/none.yaml").value(), .keep = true}}).error().code,
+            Code::not_found);
+  EXPECT_EQ(put(0, {{.key = other, .keep = true}}).error().code, Code::invalid_argument);
+}
+
+TEST_F(ChangeRequestsTest, OnlyChecksARequestInADryRun) {
+  Call call = as("li");
+  call.dry_run = true;
+  const auto check = [&](std::string title, std::string content) {
+    return node.run(put_change_request(
+        node.context(), call,
+        {.title = std::move(title), .configs = {{.key = kReviewed, .content = std::move(content)}}}));
+  };
+  EXPECT_TRUE(check("Raise a", "a: 2\n"));
+  EXPECT_EQ(check("Raise a", "a: [\n").error().code, Code::invalid_argument);
+  EXPECT_EQ(check(std::string(300, 'x'), "a: 2\n").error().code, Code::invalid_argument);
+  EXPECT_EQ(node.queries().change_request(1).error().code, Code::not_found);
+}
+
+TEST_F(ChangeRequestsTest, PublishesAScheduledRequestAsTheUserWhoScheduledIt) {
+  ASSERT_TRUE(open("li", {.key = kReviewed, .content = "a: 2\n"}));
+  approve("zhang", 1);
+  const Wall due = node.clock().wall() + 1h;
+  ASSERT_TRUE(node.run(schedule_change_request(node.context(), as("li"), 1, due, {})));
+  node.clock().advance(1h);
+  ASSERT_TRUE(node.run(publish_due_change_request(node.context(), {.number = 1, .due = due})));
+  EXPECT_EQ(content(), "a: 2\n");
+  EXPECT_EQ(node.view().find(kReviewed.to_string())->author, "li");
+  EXPECT_TRUE(node.run(publish_due_change_request(node.context(), {.number = 1, .due = due}))) << "it is done already";
+}
+
+TEST_F(ChangeRequestsTest, DoesNotPublishARequestWhoseScheduleWasCancelledAtThePreviousLeader) {
+  ASSERT_TRUE(open("li", {.key = kReviewed, .content = "a: 2\n"}));
+  approve("zhang", 1);
+  const Wall due = node.clock().wall() + 1h;
+  ASSERT_TRUE(node.run(schedule_change_request(node.context(), as("li"), 1, due, {})));
+  node.clock().advance(1h);
+  node.group().hold_barriers = true;
+  auto publishing = node.start(publish_due_change_request(node.context(), {.number = 1, .due = due}));
+  node.until([&] { return !node.group().barriers.empty(); });
+  ASSERT_TRUE(node.run(schedule_change_request(node.context(), as("li"), 1, {}, {})));
+  node.group().barriers.front()({});
+  ASSERT_TRUE(publishing->value());
+  EXPECT_EQ(content(), "a: 1\n");
+  EXPECT_EQ(read(1).status, "open");
+}
+
+TEST_F(ChangeRequestsTest, RecordsWhyAScheduledRequestCannotBePublished) {
+  ASSERT_TRUE(open("li", {.key = kReviewed, .content = "a: 2\n"}));
+  approve("zhang", 1);
+  const auto fails = [&](Wall due) {
+    EXPECT_TRUE(node.run(schedule_change_request(node.context(), as("li"), 1, due, {})));
+    node.clock().advance(3h);
+    EXPECT_TRUE(node.run(publish_due_change_request(node.context(), {.number = 1, .due = due})));
+    EXPECT_EQ(read(1).status, "open");
+    EXPECT_FALSE(read(1).due);
+    return read(1).events.back().text;
+  };
+  EXPECT_THAT(fails(node.clock().wall() + 1h), HasSubstr("no leader")) << "two hours late";
+  const Wall due = node.clock().wall() + 3h;
+  ASSERT_TRUE(node.run(schedule_change_request(node.context(), as("li"), 1, due, {})));
+  node.grant("li", {.role = Role::publisher}, true);
+  node.clock().advance(3h);
+  ASSERT_TRUE(node.run(publish_due_change_request(node.context(), {.number = 1, .due = due})));
+  EXPECT_THAT(read(1).events.back().text, HasSubstr("li may not publish"));
+  EXPECT_EQ(content(), "a: 1\n");
+}
+
+// Otherwise, a node that is behind the others would publish the old contents with the approvals of the new ones.
+TEST_F(ChangeRequestsTest, PublishesTheContentsThatTheUserHasSeenOnAnotherNode) {
+  ASSERT_TRUE(open("li", {.key = kReviewed, .content = "a: 2\n"}));
+  const Call call = as("li");
+  const Revision seen = node.view().revision() + 1;
+  node.group().hold_barriers = true;
+  auto publishing = node.start(publish_change_request(node.context(), call, {.number = 1, .revision = seen}));
+  node.until([&] { return !node.group().barriers.empty(); });
+  ASSERT_TRUE(node.run(put_change_request(node.context(), as("li"),
+                                          {.number = 1, .configs = {{.key = kReviewed, .content = "a: 3\n"}}})));
+  ASSERT_EQ(read(1).revision, seen);
+  approve("zhang", 1);
+  node.group().barriers.front()({});
+  const auto published = publishing->value();
+  ASSERT_TRUE(published) << published.error().message;
+  EXPECT_EQ(content(), "a: 3\n");
+}
+
+TEST_F(ChangeRequestsTest, DoesNotPublishContentsThatTheUserHasNotSeen) {
+  ASSERT_TRUE(open("li", {.key = kReviewed, .content = "a: 2\n"}));
+  approve("zhang", 1);
+  for (const Revision seen : {read(1).revision - 1, read(1).revision + 1}) {
+    const auto published = node.run(publish_change_request(node.context(), as("li"), {.number = 1, .revision = seen}));
+    ASSERT_FALSE(published);
+    EXPECT_EQ(published.error().code, Code::conflict);
+  }
+  EXPECT_EQ(content(), "a: 1\n");
+}
+
+TEST_F(ChangeRequestsTest, StartsAGrayReleaseThatCanBePromoted) {
+  ASSERT_TRUE(open("li", {.key = kReviewed, .content = "a: 2\n"}));
+  const auto start = [&] {
+    return node.run(start_gray_change_request(node.context(), as("li"), {.number = 1},
+                                              {.key = {}, .name = "canary", .share = 2000}));
+  };
+  EXPECT_EQ(start().error().code, Code::permission_denied);
+  approve("zhang", 1);
+  const auto started = start();
+  ASSERT_TRUE(started) << started.error().message;
+  EXPECT_EQ(content(), "a: 1\n");
+  EXPECT_EQ(node.view().find(kReviewed.to_string())->gray->find("canary")->content, "a: 2\n");
+  const auto promoted = node.run(promote_gray_release(node.context(), as("li"), kReviewed, "canary", "", {}));
+  ASSERT_TRUE(promoted) << promoted.error().message;
+  EXPECT_EQ(content(), "a: 2\n");
+  EXPECT_EQ(read(1).status, "published");
+}
+
+// Otherwise, its instances would keep the old content until each node is restarted.
+TEST_F(ChangeRequestsTest, EndsItsOtherGrayReleasesWhenOneIsPromoted) {
+  const auto start = [&](const std::string& name) {
+    approve("zhang", 1);
+    const auto started = node.run(
+        start_gray_change_request(node.context(), as("li"), {.number = 1}, {.key = {}, .name = name, .share = 2000}));
+    ASSERT_TRUE(started) << started.error().message;
+  };
+  ASSERT_TRUE(open("li", {.key = kReviewed, .content = "a: 2\n"}));
+  start("first");
+  ASSERT_TRUE(node.run(put_change_request(node.context(), as("li"),
+                                          {.number = 1, .configs = {{.key = kReviewed, .content = "a: 3\n"}}})));
+  start("second");
+  EXPECT_EQ(node.view().find(kReviewed.to_string())->gray->contents().size(), 2u);
+  const auto promoted = node.run(promote_gray_release(node.context(), as("li"), kReviewed, "second", "", {}));
+  ASSERT_TRUE(promoted) << promoted.error().message;
+  EXPECT_EQ(read(1).status, "published");
+  EXPECT_EQ(content(), "a: 3\n");
+  EXPECT_EQ(node.view().find(kReviewed.to_string())->gray->contents().size(), 0u);
+}
+
+TEST_F(ChangeRequestsTest, DoesNotPublishARequestScheduledByADeletedUser) {
+  ASSERT_TRUE(open("li", {.key = kReviewed, .content = "a: 2\n"}));
+  approve("zhang", 1);
+  const Wall due = node.clock().wall() + 1h;
+  ASSERT_TRUE(node.run(schedule_change_request(node.context(), as("li"), 1, due, {})));
+  log::Command command;
+  command.mutable_delete_user()->set_name("li");
+  node.must(std::move(command));
+  node.user("li", {{.role = Role::publisher}});
+  node.clock().advance(1h);
+  ASSERT_TRUE(node.run(publish_due_change_request(node.context(), {.number = 1, .due = due})));
+  EXPECT_EQ(content(), "a: 1\n");
+}
+
+TEST_F(ChangeRequestsTest, RequiresPermissionAndAReasonForAnEmergency) {
+  Call call = as("li");
+  call.emergency = "the shop is down";
+  const auto publish_so = [&] {
+    return node.run(
+        service::publish(node.context(), call, {.key = kReviewed, .content = "a: 3\n", .format = {}, .comment = {}}));
+  };
+  EXPECT_EQ(publish_so().error().code, Code::permission_denied);
+  node.grant("li", {.role = Role::emergency, .scope = {.environment = "prod"}});
+  call = as("li");
+  call.emergency = " ";
+  EXPECT_EQ(publish_so().error().code, Code::invalid_argument);
+  call.emergency = "the shop is down";
+  const auto done = publish_so();
+  ASSERT_TRUE(done) << done.error().message;
+  EXPECT_TRUE(done->emergency);
+}
+
+TEST_F(ChangeRequestsTest, RecognisesARepeatedEmergency) {
+  ASSERT_TRUE(open("li", {.key = kReviewed, .content = "a: 2\n"}));
+  Call call = node.admin();
+  call.emergency = "the shop is down";
+  for (const bool repeated : {false, true}) {
+    const auto published = node.run(publish_change_request(node.context(), call, {.number = 1}));
+    ASSERT_TRUE(published) << published.error().message;
+    EXPECT_EQ(published->repeated, repeated);
+  }
+}
+
+TEST_F(ChangeRequestsTest, RequiresPermissionForAnEmergencyInAllApplicationsOfAGrayRelease) {
+  const ConfigKey other = ConfigKey::parse("prod/store/default/application.yaml").value();
+  Call admin = node.admin();
+  admin.emergency = "the store is down";
+  ASSERT_TRUE(node.run(service::publish(node.context(), admin, {.key = other, .content = "b: 1\n"})));
+  ASSERT_TRUE(node.run(put_change_request(
+      node.context(), as("li"),
+      {.title = "Both", .configs = {{.key = kReviewed, .content = "a: 2\n"}, {.key = other, .content = "b: 2\n"}}})));
+  approve("zhang", 1);
+  ASSERT_TRUE(node.run(start_gray_change_request(node.context(), as("li"), {.number = 1},
+                                                 {.key = {}, .name = "canary", .share = 2000})));
+  const auto promote = [&] {
+    Call call = as("li");
+    call.emergency = "the shop is down";
+    return node.run(promote_gray_release(node.context(), call, kReviewed, "canary", "", {}));
+  };
+  node.grant("li", {.role = Role::emergency, .scope = {.environment = "prod", .application = "shop"}});
+  EXPECT_EQ(promote().error().code, Code::permission_denied);
+  node.grant("li", {.role = Role::emergency, .scope = {.environment = "prod", .application = "store"}});
+  const auto promoted = promote();
+  ASSERT_TRUE(promoted) << promoted.error().message;
+  EXPECT_EQ(promoted->published.size(), 2u);
+}
+
+}  // namespace
+}  // namespace cc::service

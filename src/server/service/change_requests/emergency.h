@@ -1,0 +1,14 @@
+// Emergency changes, which need no approvals and ignore freeze times. Call::emergency is the reason.
+#pragma once
+
+#include "base/result.h"
+#include "server/service/context.h"
+#include "store/proto/command.pb.h"
+
+namespace cc::service {
+
+// Marks the command as an emergency if it changes published configs. Requires the permission `emergency` for each of
+// them.
+Result<> put_emergency(Context& context, const Call& call, log::Command& command);
+
+}  // namespace cc::service

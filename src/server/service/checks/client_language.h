@@ -1,0 +1,18 @@
+// Guesses a client's programming language from its User-Agent, and the parsers that such programs usually read configs
+// with.
+#pragma once
+
+#include <span>
+#include <string_view>
+
+namespace cc::service {
+
+enum class ClientLanguage { unknown, java, go, python, node, rust };
+
+// `protocol` and `client` are those of Instance.
+ClientLanguage client_language(std::string_view protocol, std::string_view client) noexcept;
+
+// Names as in documents/lint/client_parser.h; none for an unknown runtime.
+std::span<const std::string_view> parsers_of(ClientLanguage runtime) noexcept;
+
+}  // namespace cc::service

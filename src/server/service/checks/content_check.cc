@@ -1,0 +1,94 @@
+#include "server/service/checks/content_check.h"
+
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "base/text/text.h"
+#include "documents/formats/format.h"
+#include "model/name_check.h"
+#include "server/service/on_worker.h"
+
+namespace cc::service {
+namespace {
+
+// Checking smaller content takes less time than a change of threads.
+constexpr std::size_t kLarge = 32 * 1024;
+
+}  // namespace
+
+Result<> check_size(const Limits& limits, std::string_view content, std::string_view name) {
+  if (content.size() <= limits.content) return {};
+  return fail(Code::exhausted,
+              fmt::format("{} has {}; the limit is {} (setting server.max_content)", name, format_size(content.size()),
+                          format_size(limits.content)),
+              fmt::format(R"({{"size_bytes":{},"limit_bytes":{}}})", content.size(), limits.content));
+}
+
+Result<> check_text(const Limits& limits, std::string_view text, std::string_view what) {
+  if (text.size() > limits.comment) {
+    return fail(Code::invalid_argument,
+                fmt::format("the {} has {} bytes; give at most {}", what, text.size(), limits.comment));
+  }
+  if (const auto at = find_invalid_utf8(text); at != std::string_view::npos) {
+    return fail(Code::invalid_argument, fmt::format("the {} is not UTF-8: see its byte {}", what, at));
+  }
+  return {};
+}
+
+Format format_of(const Context& context, const ConfigKey& key) {
+  const view::PackedRelease* const published = context.view.look_up(key.to_string());
+  if (published != nullptr && !published->deleted()) return published->format();
+  const Format named = format_of_name(key.name);
+  if (published == nullptr || named != Format::text) return named;
+  return content_policy(context, key, false).published_format.value_or(named);
+}
+
+Result<> check_new_key(const Context& context, const ConfigKey& key) {
+  const std::string text = key.to_string();
+  auto composed = check_nfc(text, "config key");
+  if (!composed && context.view.look_up(text) != nullptr) return {};  // it was created before this check existed
+  return composed;
+}
+
+Error emptied_content_error(std::string_view what) {
+  return {
+      .code = Code::invalid_argument,
+      .message = fmt::format(
+          "the content is empty and would replace {}; to publish it anyway, send empty=true (config-center: --empty)",
+          what)};
+}
+
+Result<> check_not_emptied(const Context& context, const ConfigKey& key, std::string_view content) {
+  if (!is_blank_text(content)) return {};
+  const ReleasePtr published = context.view.find(key.to_string());
+  if (!published || published->deleted || is_blank_text(published->content)) return {};
+  return fail(emptied_content_error(fmt::format("version {} of {}", published->version, published->key_text)));
+}
+
+bool is_large(std::string_view content) {
+  return content.size() >= kLarge;
+}
+
+bool is_slow(const ContentPolicy& policy, std::string_view content) {
+  return is_large(content) || !policy.schemas.empty();
+}
+
+Result<CheckedContent> check_content(const ContentPolicy& policy, Format format, std::string_view content,
+                                     std::string_view name, const Deadline& until) {
+  auto warnings = warnings_in(policy, format, content, until);
+  if (!warnings) return fail(std::move(warnings).error().with_context(name));
+  return CheckedContent{.md5 = md5_hex(content),
+                        .sha256 = sha256_hex(content),
+                        .warnings = *std::move(warnings),
+                        .schemas = policy.newest_schema()};
+}
+
+Task<Result<CheckedContent>> check_content_async(Context& context, const Call& call, const ContentPolicy& policy,
+                                                 Format format, std::string_view content, std::string_view name) {
+  if (!is_slow(policy, content)) co_return check_content(policy, format, content, name);
+  co_return co_await on_worker(context, call, Work::parse, [&](const Deadline& until) {
+    return check_content(policy, format, content, name, until);
+  });
+}
+
+}  // namespace cc::service

@@ -1,0 +1,52 @@
+// Checks of contents, comments and descriptions before they are proposed.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "model/types.h"
+#include "server/service/checks/lint_and_schema_policy.h"
+#include "server/service/context.h"
+
+namespace cc::service {
+
+// exhausted when the content is larger than the limit.
+Result<> check_size(const Limits& limits, std::string_view content, std::string_view name);
+// invalid_argument when a comment or a description is too long or not UTF-8; `what` names it.
+Result<> check_text(const Limits& limits, std::string_view text, std::string_view what);
+
+// The default format of a config: that of the published release, otherwise by its name. A deleted config whose name has
+// no format keeps its last one while a schema applies.
+Format format_of(const Context& context, const ConfigKey& key);
+
+// Names of new configs must be in Unicode form NFC.
+Result<> check_new_key(const Context& context, const ConfigKey& key);
+
+// Refuses blank content for a config that has content: usually it comes from a script that failed.
+Result<> check_not_emptied(const Context& context, const ConfigKey& key, std::string_view content);
+Error emptied_content_error(std::string_view what);
+
+struct CheckedContent {
+  std::string md5, sha256;
+  std::vector<lint::Problem> warnings{};
+  // The release whose encrypted values the content was compared with; 0: there was none. Absent: not compared, since
+  // nothing is encrypted yet.
+  std::optional<Revision> compared_with{};
+  Revision schemas = 0;  // the newest schema when the content was checked
+};
+
+// Whether checking the content is slow enough for a worker thread; with a schema any content may be.
+bool is_large(std::string_view content);
+bool is_slow(const ContentPolicy& policy, std::string_view content);
+// Checks `content` with the parsers of clients, and calculates checksums. Blocks.
+Result<CheckedContent> check_content(const ContentPolicy& policy, Format format, std::string_view content,
+                                     std::string_view name, const Deadline& until = {});
+// The same, on a worker thread when it is slow. The arguments must stay valid until it returns.
+Task<Result<CheckedContent>> check_content_async(Context& context, const Call& call, const ContentPolicy& policy,
+                                                 Format format, std::string_view content, std::string_view name);
+
+}  // namespace cc::service

@@ -1,0 +1,61 @@
+// The rules by which a content is checked before it is published: the parsers of clients (documents/lint/check.h),
+// whose warnings an environment may refuse, and the schemas for the config (documents/schema/schema.h).
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/async/deadline.h"
+#include "documents/lint/check.h"
+#include "model/types.h"
+#include "server/service/context.h"
+
+namespace cc::service {
+
+struct ContentPolicy {
+  ConfigKey key;
+  bool secret = false;               // messages do not quote the content, since they may appear in logs of pipelines
+  lint::ClientParsers readers;       // parsers set for the application; empty: the usual ones
+  lint::ClientParsers seen;          // parsers that its clients seem to use, when none are set; empty: unknown
+  std::vector<std::string> refused;  // codes of warnings that the environment refuses, or "all"
+  std::vector<const state::Schema*> schemas{};          // schemas that the config must satisfy
+  std::shared_ptr<const state::Schemas> all_schemas{};  // the owner of `schemas`; null: there are none
+  std::optional<Format> published_format{};             // absent: none yet, or no rules apply
+  Revision newest_schema() const { return all_schemas ? all_schemas->newest : 0; }
+};
+ContentPolicy content_policy(const Context& context, const ConfigKey& key, bool secret);
+
+// The parsers that are set for an application.
+lint::ClientParsers readers_of(const identity::ContentRules& rules, const std::string& application);
+
+// The following functions block. Where a schema or refused warnings apply, they also check the content in the format in
+// which applications read it: that of the config's name, otherwise that of the published release. Content that is
+// invalid in that format is refused. All schemas of a config share one schema::Budget, which ends at `until`.
+
+// Like lint::check(), with the warnings that the environment refuses and the violations of schemas as errors.
+std::vector<lint::Problem> problems_in(const ContentPolicy& policy, Format format, std::string_view content,
+                                       const Deadline& until = {});
+
+// Returns the same error as warnings_in() if the content violates a schema. For contents that were published before.
+// The message begins with `name`.
+Result<> check_schemas(const ContentPolicy& policy, Format format, std::string_view content, std::string_view name,
+                       const Deadline& until = {});
+
+// Returns the warnings. invalid_argument with the first errors; its details are {"line","column","reason"} of the
+// first, and with several errors also "problems", a list of them. timeout: see check_in_time().
+Result<std::vector<lint::Problem>> warnings_in(const ContentPolicy& policy, Format format, std::string_view content,
+                                               const Deadline& until = {});
+
+// timeout if the deadline has passed: the errors of a check are not reliable then.
+Result<> check_in_time(const Deadline& until);
+
+// The text for ReleaseInfo::warnings, without values of the config.
+std::string warnings_text(const std::vector<lint::Problem>& warnings);
+
+// invalid_argument unless they are codes of warnings, or only "all".
+Result<> check_refused_warnings(const std::vector<std::string>& codes);
+
+}  // namespace cc::service

@@ -1,0 +1,89 @@
+#include "server/service/checks/validate_only.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "server/service/authorization.h"
+#include "server/service/checks/content_check.h"
+#include "server/service/on_worker.h"
+
+namespace cc::service {
+namespace {
+
+Problem problem_of(Error error, bool is_error = true) {
+  Problem problem{.is_error = is_error, .message = std::move(error.message), .reason = {}};
+  boost::system::error_code none;
+  const boost::json::value details = boost::json::parse(error.details.empty() ? "{}" : error.details, none);
+  const boost::json::object* const object = none ? nullptr : details.if_object();
+  if (object != nullptr && object->contains("reason")) {
+    problem.line = object->at("line").to_number<std::size_t>();
+    problem.column = object->at("column").to_number<std::size_t>();
+    problem.reason = std::string(object->at("reason").as_string());
+  } else {
+    problem.reason = problem.message;
+  }
+  return problem;
+}
+
+std::vector<Problem> all_problems(const ContentPolicy& policy, Format format, std::string_view content,
+                                  const Deadline& until) {
+  std::vector<Problem> problems;
+  for (lint::Problem& found : problems_in(policy, format, content, until)) {
+    std::string reason = lint::sentence(found);
+    problems.push_back(
+        {.is_error = found.severity == lint::Severity::error,
+         .line = found.line,
+         .column = found.column,
+         .message = fmt::format("{}: line {}, column {}: {}", policy.key.name, found.line, found.column, reason),
+         .reason = std::move(reason),
+         .found = std::move(found)});
+  }
+  return problems;
+}
+
+// If the config exists, its environment exists, too.
+Task<Result<bool>> has_place(Context& context, const Call& call, const ConfigKey& key) {
+  if (context.view.look_up(key.to_string()) != nullptr) co_return true;
+  CO_TRY(const auto all, co_await query_state(context, call, Work::query,
+                                              [](const state::Queries& queries) { return queries.environments(); }));
+  co_return std::ranges::find(all, key.environment, &Environment::name) != all.end();
+}
+
+}  // namespace
+
+Task<Result<Checked>> check_config(Context& context, const Call& call, ContentToCheck wanted) {
+  const ConfigKey& key = wanted.key;
+  CO_TRYV(authorise(context, call, Permission::edit_draft, "config.check", key));
+  Checked checked{.format = wanted.format.value_or(format_of(context, key)), .problems = {}};
+  if (auto size = check_size(context.limits, wanted.content, key.name); !size) {
+    checked.problems.push_back(problem_of(std::move(size).error()));
+    co_return checked;
+  }
+  // the caller has written the content, so warnings may quote it
+  const ContentPolicy policy = content_policy(context, key, false);
+  const auto find = [&](const Deadline& until) -> Result<std::vector<Problem>> {
+    std::vector<Problem> problems = all_problems(policy, checked.format, wanted.content, until);
+    TRYV(check_in_time(until));
+    return problems;
+  };
+  if (is_slow(policy, wanted.content)) {
+    CO_TRY(checked.problems, co_await on_worker(context, call, Work::parse, find));
+  } else {
+    checked.problems = *find({});
+  }
+  CO_TRY(const bool has_environment, co_await has_place(context, call, key));
+  if (!has_environment) {
+    checked.problems.push_back(
+        problem_of({.code = Code::not_found, .message = fmt::format("there is no environment {}", key.environment)}));
+  }
+  if (auto name = check_new_key(context, key); !name) checked.problems.push_back(problem_of(std::move(name).error()));
+  // Only a warning, because empty=true allows publishing.
+  if (auto emptied = check_not_emptied(context, key, wanted.content); !emptied)
+    checked.problems.push_back(problem_of(std::move(emptied).error(), false));
+  co_return checked;
+}
+
+}  // namespace cc::service

@@ -1,0 +1,22 @@
+// Status, verification and rebuild of the archive in PostgreSQL.
+#pragma once
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "model/projection_status.h"
+#include "server/archive/archive.h"
+#include "server/service/commit_result.h"
+#include "server/service/context.h"
+
+namespace cc::service {
+
+// Requires a login. This and the functions below return not_found when the node has no archive.
+Task<Result<ProjectionStatus>> archive_status(Context& context, const Call& call);
+
+// Requires the permission `operate`. Verifies one part, beginning at a position.
+Task<Result<archive::Archive::Verified>> verify_archive(Context& context, const Call& call, state::FeedPosition after);
+
+// Requires the permission `operate`. Writes an audit record.
+Task<Result<CommitResult>> rebuild_archive(Context& context, const Call& call);
+
+}  // namespace cc::service

@@ -1,0 +1,56 @@
+#include "server/service/cluster/audit_queries.h"
+
+#include <boost/json.hpp>
+
+#include "server/service/authorization.h"
+#include "server/service/secrets/secret_visibility.h"
+
+namespace cc::service {
+namespace {
+
+void remove_sums(std::string& object) {
+  if (!object.contains("\"md5\"")) return;
+  boost::system::error_code broken;
+  boost::json::value value = boost::json::parse(object, broken);
+  if (broken || !value.is_object()) return;
+  for (const char* member : {"size", "md5", "sha256"})
+    value.as_object().erase(member);
+  object = boost::json::serialize(value);
+}
+
+// Size and checksum reveal short secrets, and the log has them from before a config was secret. For drafts they are
+// always removed, since a draft may be published as a secret.
+void hide_checksums(const Context& context, AuditRecord& record) {
+  const view::PackedRelease* const published = context.view.look_up(record.target);
+  if (!record.action.starts_with("draft.") && !(published != nullptr && published->secret())) return;
+  remove_sums(record.before);
+  remove_sums(record.after);
+}
+
+}  // namespace
+
+Task<Result<Answer<state::Page<AuditRecord>>>> audit_records(Context& context, const Call& call,
+                                                             state::AuditFilter filter, state::PageRequest page) {
+  // Without a slash, the target may be an environment, an application or a user.
+  const std::string begins = filter.target_begins();
+  const KeyParts place = filter.target.contains('/') ? parts_of(begins) : KeyParts{};
+  // A user with the permission to publish in an application can see its audit records, including refused attempts.
+  const bool publishes =
+      !place.application.empty() && call.caller->may(Permission::publish, place.environment, place.application);
+  if (!publishes) {
+    auto allowed = authorise(context, call, Permission::read_audit, "audit.read", filter.target, place.environment,
+                             place.application);
+    if (!allowed && place.application.empty() && call.caller->may_somewhere(Permission::publish)) {
+      allowed.error().message +=
+          "; you may read the records of applications in which you may publish: give target as environment/application";
+    }
+    CO_TRYV(allowed);
+  }
+  CO_TRY(auto found, co_await query_history(context, call, Work::scan,
+                                            [&](const HistorySource& source) { return source.audit(filter, page); }));
+  for (AuditRecord& record : found.value.items)
+    hide_checksums(context, record);
+  co_return found;
+}
+
+}  // namespace cc::service

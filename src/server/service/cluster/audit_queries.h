@@ -1,0 +1,19 @@
+// Queries for audit records.
+#pragma once
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "model/types.h"
+#include "server/service/configs/history_source.h"
+#include "server/service/context.h"
+#include "store/state/queries/queries.h"
+
+namespace cc::service {
+
+// Newest first. A caller whose permission is limited to an environment or application must name a target within it:
+// "prod/", "prod/shop". With the permission to publish in an application, the records of its configs and clusters are
+// visible.
+Task<Result<Answer<state::Page<AuditRecord>>>> audit_records(Context& context, const Call& call,
+                                                             state::AuditFilter filter, state::PageRequest page);
+
+}  // namespace cc::service

@@ -1,0 +1,224 @@
+#include "server/service/cluster/audit_writer.h"
+
+#include <algorithm>
+#include <future>
+#include <memory>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "base/log.h"
+#include "base/text/text.h"
+#include "server/identity/address.h"
+#include "server/service/context.h"
+#include "store/proto/command.pb.h"
+
+namespace cc::service {
+namespace {
+
+const Logger kLog{"service"};
+
+constexpr std::chrono::seconds kPatience{5};       // timeout for one response of the log
+constexpr std::chrono::seconds kFlushPatience{6};  // timeout of flush(); longer than kPatience
+constexpr std::chrono::milliseconds kRetry{500};
+constexpr std::size_t kMostRefusalsOfActor = 100;  // with their own target, in one batch
+constexpr std::size_t kLongestText = 1024;
+static_assert(kLongestText > Limits{}.key(), "a record must have space for a whole key");
+
+std::string clean(std::string_view text) {
+  return printable(text, kLongestText);
+}
+
+// Whether the log may accept the batch later. The batch is never too large, because number and size of its records are
+// limited.
+bool passes(Code code) {
+  return code == Code::unavailable || code == Code::timeout || code == Code::exhausted;
+}
+
+void put_record(const AuditRecord& record, log::RecordAudit& into) {
+  auto& one = *into.add_records();
+  one.set_time_ms(record.time.time_since_epoch().count());
+  one.set_actor(record.actor);
+  one.set_address(record.address);
+  one.set_request_id(record.request_id);
+  one.set_action(record.action);
+  one.set_target(record.target);
+  one.set_outcome(record.outcome);
+  one.set_message(record.message);
+  one.set_count(record.count);
+}
+
+bool is_strangers(const AuditRecord& record) {
+  return record.actor == "anonymous";
+}
+
+// Refusals with the same text are counted in one record. All attempts with wrong credentials from one address have one
+// text, since an attacker can vary the target.
+std::string refusal_of(const AuditRecord& record) {
+  if (is_strangers(record) && record.action == "authenticate")
+    return fmt::format("{}\n{}\n{}", record.actor, identity::network_of(record.address), record.action);
+  return fmt::format("{}\n{}\n{}\n{}\n{}", record.actor, record.address, record.action, record.outcome, record.target);
+}
+
+}  // namespace
+
+AuditWriter::AuditWriter(consensus::Log& log, const Clock& clock, std::chrono::milliseconds every, std::size_t at_most)
+    : log_(log),
+      clock_(clock),
+      every_(every),
+      at_most_(at_most),
+      most_of_anonymous_(std::max<std::size_t>(at_most / 20, 1)),
+      thread_([this] { run(); }) {}
+
+AuditWriter::~AuditWriter() {
+  {
+    const std::lock_guard lock(mutex_);
+    stopping_ = true;
+  }
+  changed_.notify_all();
+  thread_.join();
+}
+
+void AuditWriter::record(AuditRecord record) {
+  record.target = clean(record.target);
+  record.message = clean(record.message);
+  {
+    const std::lock_guard lock(mutex_);
+    if (record.action == "login") ++counts_.logins[record.outcome];
+    if (record.outcome == to_string(Code::permission_denied)) ++counts_.denials;
+    const bool refused = record.outcome != "done";  // records of successful operations are never dropped
+    if (refused) {
+      // One caller must not fill the batch.
+      if (!is_strangers(record) && batch_.of_actor[record.actor] >= kMostRefusalsOfActor &&
+          !batch_.refusals.contains(refusal_of(record))) {
+        record.target.clear();
+        record.address.clear();
+        record.message = "further refusals of this caller, with other targets";
+      }
+      const auto equal = batch_.refusals.find(refusal_of(record));
+      if (equal != batch_.refusals.end()) {
+        ++batch_.records[equal->second].count;
+        return;
+      }
+    }
+    if (is_strangers(record)) {
+      if (batch_.of_anonymous >= most_of_anonymous_) {
+        ++batch_.dropped_of_anonymous;
+        return;
+      }
+      ++batch_.of_anonymous;
+    } else if (refused && batch_.records.size() - batch_.of_anonymous >= at_most_) {
+      ++batch_.dropped;
+      return;
+    }
+    if (refused) batch_.refusals.emplace(refusal_of(record), batch_.records.size());
+    if (refused && !is_strangers(record)) ++batch_.of_actor[record.actor];
+    batch_.records.push_back(std::move(record));
+    if (batch_.records.size() > 1) return;  // the first record has already woken the thread
+  }
+  changed_.notify_all();
+}
+
+AuditWriter::Counts AuditWriter::counts() const {
+  const std::lock_guard lock(mutex_);
+  return counts_;
+}
+
+void AuditWriter::flush() {
+  std::unique_lock lock(mutex_);
+  const std::uint64_t mine = ++asked_;
+  changed_.notify_all();
+  changed_.wait_for(lock, kFlushPatience, [&] { return answered_ >= mine; });
+}
+
+void AuditWriter::run() {
+  std::unique_lock lock(mutex_);
+  const auto hurried = [this] { return stopping_ || asked_ > answered_; };
+  for (;;) {
+    changed_.wait(lock, [&] { return hurried() || !batch_.records.empty(); });
+    changed_.wait_for(lock, every_, hurried);
+    const std::uint64_t served = asked_;
+    const Batch batch = std::exchange(batch_, {});
+    if (!batch.records.empty()) {
+      const std::string request_id = random_id();
+      const std::string command = encode(request_id, batch);
+      for (bool first = true;; first = false) {
+        lock.unlock();
+        const Result<> taken = propose(command);
+        lock.lock();
+        if (taken) break;
+        if (!passes(taken.error().code)) {
+          kLog.error("audit records are lost: the log rejects them",
+                     {{"records", batch.size()}, {"reason", taken.error()}});
+          break;
+        }
+        if (first) kLog.warn("audit records are not written yet; retrying", {{"reason", taken.error()}});
+        if (stopping_) {
+          kLog.error("audit records are lost: the log did not accept them before the node stopped",
+                     {{"records", batch.size()}});
+          break;
+        }
+        // flush() does not wait any longer, since the log is not available.
+        answered_ = asked_;
+        changed_.notify_all();
+        changed_.wait_for(lock, kRetry, [this] { return stopping_; });
+      }
+    }
+    answered_ = std::max(answered_, served);
+    changed_.notify_all();
+    if (stopping_ && batch_.records.empty()) return;
+  }
+}
+
+std::string AuditWriter::encode(const std::string& request_id, const Batch& batch) const {
+  log::Command command;
+  command.set_request_id(request_id);
+  command.set_time_ms(clock_.wall().time_since_epoch().count());
+  command.set_actor("system");
+  log::RecordAudit& audit = *command.mutable_record_audit();
+  for (const AuditRecord& record : batch.records)
+    put_record(record, audit);
+  for (const auto& [actor, dropped] :
+       {std::pair("system", batch.dropped), std::pair("anonymous", batch.dropped_of_anonymous)}) {
+    if (dropped == 0) continue;
+    put_record({.time = clock_.wall(),
+                .actor = actor,
+                .request_id = request_id,
+                .action = "audit.overflow",
+                .outcome = "done",
+                .message = fmt::format("… and {} more", dropped)},
+               audit);
+  }
+  return command.SerializeAsString();
+}
+
+Result<> AuditWriter::propose(const std::string& command) {
+  const auto answer = std::make_shared<std::promise<Result<std::string>>>();
+  auto answered = answer->get_future();
+  log_.propose(command, kPatience, [answer](Result<std::string> result) { answer->set_value(std::move(result)); });
+  if (answered.wait_for(kPatience) != std::future_status::ready) {
+    return fail(Code::timeout, "the log does not respond");
+  }
+  TRY(const std::string bytes, answered.get());
+  log::Outcome outcome;
+  if (!outcome.ParseFromString(bytes) || outcome.code() != 0) {
+    // A retry would be refused again.
+    kLog.error("audit records were rejected and are lost", {{"reason", outcome.message()}});
+  }
+  return {};
+}
+
+void record_audit(const Context& context, const Call& call, std::string_view actor, std::string_view action,
+                  std::string_view target, const Error* refusal) {
+  context.audit.record({.time = context.clock.wall(),
+                        .actor = std::string(actor),
+                        .address = call.address,
+                        .request_id = call.request_id,
+                        .action = std::string(action),
+                        .target = std::string(target),
+                        .outcome = std::string(refusal != nullptr ? to_string(refusal->code) : "done"),
+                        .message = refusal != nullptr ? refusal->message : ""});
+}
+
+}  // namespace cc::service

@@ -1,0 +1,13 @@
+// Status of the edge copy in Redis.
+#pragma once
+
+#include "base/result.h"
+#include "model/projection_status.h"
+#include "server/service/context.h"
+
+namespace cc::service {
+
+// Requires a login or an access key. not_found when this node has no Redis.
+Result<ProjectionStatus> edge_status(Context& context, const Call& call);
+
+}  // namespace cc::service

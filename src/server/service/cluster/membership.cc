@@ -1,0 +1,108 @@
+#include "server/service/cluster/membership.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/system/host_port.h"
+#include "model/quote.h"
+#include "server/service/authorization.h"
+#include "server/service/cluster/audit_writer.h"
+
+namespace cc::service {
+namespace {
+
+using GroupChange = consensus::Change;
+using consensus::Membership;
+using Kind = GroupChange::Kind;
+
+std::string_view action_of(Kind kind) {
+  switch (kind) {
+    case Kind::add:
+    case Kind::add_observer:
+      return "node.add";
+    case Kind::promote:
+      return "node.promote";
+    case Kind::demote:
+      return "node.demote";
+    case Kind::remove:
+      return "node.remove";
+    case Kind::transfer:
+      return "node.transfer";
+    case Kind::readdress:
+    case Kind::step_down:
+      break;  // not requested by users
+  }
+  std::unreachable();
+}
+
+std::string target_of(const GroupChange& change) {
+  if (change.kind == Kind::transfer && change.node.empty()) return "any node";
+  return change.address.empty() ? fmt::format("node {}", change.node)
+                                : fmt::format("node {} at {}", change.node, change.address);
+}
+
+Result<> check(const GroupChange& change) {
+  if (change.node.empty() && change.kind != Kind::transfer) {
+    return fail(Code::invalid_argument, "give the node: its raft.node_id");
+  }
+  if (change.kind != Kind::add && change.kind != Kind::add_observer) return {};
+  if (const auto address = parse_host_and_port(change.address); address && address->port != 0) return {};
+  return fail(
+      Code::invalid_argument,
+      fmt::format("the address {} is not host:port: give the node's raft.address, at which the other nodes reach it",
+                  quote(change.address)));
+}
+
+// Whether the group is already in the requested state.
+bool is_so(const consensus::Status& status, const GroupChange& change) {
+  if (change.kind == Kind::transfer) return !change.node.empty() && status.leader_id == change.node;
+  const auto member = std::ranges::find(status.servers, change.node, &consensus::Status::Server::id);
+  if (member == status.servers.end()) return false;
+  switch (change.kind) {
+    case Kind::add:
+      return member->address == change.address && member->membership != Membership::observer;
+    case Kind::add_observer:
+      return member->address == change.address && member->membership == Membership::observer;
+    case Kind::promote:
+      return member->membership == Membership::voter;
+    case Kind::demote:
+      return member->membership == Membership::observer;
+    default:
+      return false;
+  }
+}
+
+Task<Result<>> ask_group(Context& context, const Call& call, const GroupChange& change) {
+  auto done = co_await await_log(context, call.deadline, [&](auto patience, consensus::Log::Answer answer) {
+    context.group->change(change, patience, [answer = std::move(answer)](Result<> how) mutable {
+      how ? answer(std::string()) : answer(fail(std::move(how).error()));
+    });
+  });
+  if (done) co_return Result<>{};
+  Error error = std::move(done).error();
+  if (error.code == Code::unavailable || error.code == Code::timeout) {
+    error.message +=
+        "; the change may still complete: check with GET /v1/cluster or config-center cluster status, and repeat it if "
+        "it did not";
+  } else if (is_so(context.group->status(), change)) {
+    co_return Result<>{};
+  }
+  co_return fail(std::move(error));
+}
+
+}  // namespace
+
+Task<Result<>> change_group(Context& context, const Call& call, consensus::Change change) {
+  const std::string_view action = action_of(change.kind);
+  const std::string target = target_of(change);
+  CO_TRYV(authorise(context, call, Permission::operate, action, target));
+  CO_TRYV(check(change));
+  auto done = co_await ask_group(context, call, change);
+  record_audit(context, call, call.caller->name, action, target, done ? nullptr : &done.error());
+  co_return done;
+}
+
+}  // namespace cc::service

@@ -1,0 +1,16 @@
+// Changes the members and the leader of the cluster. Requires the permission `operate`.
+#pragma once
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "server/service/context.h"
+#include "store/consensus/log.h"
+
+namespace cc::service {
+
+// Changes the group, and waits until the change is committed, or the new leader is elected. Writes an audit record.
+// Idempotent: no error if the group is already in the requested state. After unavailable and timeout the change may
+// still take effect.
+Task<Result<>> change_group(Context& context, const Call& call, consensus::Change change);
+
+}  // namespace cc::service

@@ -1,0 +1,37 @@
+#include "server/service/cluster/raft_group.h"
+
+#include <utility>
+
+namespace cc::service {
+namespace {
+
+class GroupOfLog final : public RaftGroup {
+ public:
+  explicit GroupOfLog(consensus::Log& log) : log_(log) {}
+
+  bool stale() const noexcept override { return log_.stale(); }
+  bool alone() const noexcept override { return log_.alone(); }
+  consensus::Status status() const override { return log_.status(); }
+  void read_barrier(consensus::Log::Timeout patience, consensus::Log::Then then) override {
+    log_.read_barrier(patience, std::move(then));
+  }
+  void change(consensus::Change change, consensus::Log::Timeout patience, consensus::Log::Then then) override {
+    log_.change(std::move(change), patience, std::move(then));
+  }
+
+ private:
+  consensus::Log& log_;
+};
+
+}  // namespace
+
+std::unique_ptr<RaftGroup> group_of(consensus::Log& log) {
+  return std::make_unique<GroupOfLog>(log);
+}
+
+bool takes_changes(const consensus::Status& status) {
+  return status.role != consensus::Role::unavailable && !status.leader_id.empty() && !status.stale &&
+         status.trouble.empty();
+}
+
+}  // namespace cc::service

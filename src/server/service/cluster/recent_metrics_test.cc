@@ -1,0 +1,37 @@
+#include "server/service/cluster/recent_metrics.h"
+
+#include <gmock/gmock.h>
+
+namespace cc::service {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+std::vector<float> first_series(const RecentMetrics::Recent& recent) {
+  std::vector<float> values;
+  for (const auto& sample : recent.samples)
+    values.push_back(sample.front());
+  return values;
+}
+
+TEST(RecentMetrics, KeepsTheLastHour) {
+  RecentMetrics metrics;
+  EXPECT_THAT(metrics.read(10).samples, IsEmpty());
+  const Wall begin(std::chrono::hours(1));
+  for (std::size_t i = 0; i < RecentMetrics::kMost + 5; ++i)
+    metrics.add(begin + i * RecentMetrics::kStep, {static_cast<float>(i)});
+  EXPECT_THAT(first_series(metrics.read(2)), ElementsAre(363, 364));
+  EXPECT_EQ(metrics.read(2).start, begin + 363 * RecentMetrics::kStep);
+  const auto all = metrics.read(1000);
+  EXPECT_EQ(all.samples.size(), RecentMetrics::kMost);
+  EXPECT_EQ(first_series(all).front(), 5);
+  EXPECT_EQ(all.start, begin + 5 * RecentMetrics::kStep);
+}
+
+TEST(RecentMetrics, UsesLittleMemory) {
+  EXPECT_LE(sizeof(RecentMetrics), 100'000u);
+}
+
+}  // namespace
+}  // namespace cc::service

@@ -1,0 +1,70 @@
+#include "server/service/cluster/status.h"
+
+#include <utility>
+
+#include "server/archive/archive.h"
+#include "server/redis/edge_copy.h"
+#include "server/service/access/login.h"
+#include "server/service/authorization.h"
+#include "server/service/on_worker.h"
+
+namespace cc::service {
+
+Task<Result<NodeStatus>> node_status(Context& context, const Call& call) {
+  CO_TRYV(require_login(context, call, "cluster.status"));
+  CO_TRY(const auto counts, co_await query_state(context, call, Work::query,
+                                                 [](const state::Queries& queries) { return queries.counts(); }));
+  co_return NodeStatus{.cluster_id = context.cluster_id,
+                       .version = context.node_version,
+                       .revision = context.view.revision(),
+                       .log = context.group->status(),
+                       .configs = context.view.configs(),
+                       .counts = counts};
+}
+
+Task<Result<state::Queries::Checksum>> state_checksum(Context& context, const Call& call) {
+  CO_TRYV(authorise(context, call, Permission::operate, "cluster.checksum", "state"));
+  co_return co_await query_state(context, call, Work::scan,
+                                 [](const state::Queries& queries) { return queries.checksum(); });
+}
+
+Health health(const Context& context) {
+  const consensus::Status log = context.group->status();
+  const bool stops = context.stopping || context.draining;
+  Health out{.serves_reads = !stops && !log.removed && !log.catching_up,
+             .takes_changes = !stops && takes_changes(log),
+             .revision = context.view.revision()};
+  const auto check = [&](std::string_view name, bool fine, std::string_view so, std::string_view otherwise) {
+    out.checks.push_back(
+        {.name = std::string(name), .status = fine ? "ok" : "failing", .message = std::string(fine ? so : otherwise)});
+    out.degraded = out.degraded || !fine;
+  };
+  check("reads", out.serves_reads, "published configs are served from memory",
+        stops         ? "the node is stopping"
+        : log.removed ? "this node was removed from the cluster and receives no more changes: stop it"
+                      : "this node does not have the latest changes of the cluster yet: use another one until then");
+  // The health check is public: details require a login.
+  const std::string why = !log.trouble.empty() ? "the log cannot be written (reason: \"trouble\" of GET /v1/cluster)"
+                          : log.catching_up    ? "this node does not have the latest changes yet"
+                                               : "there is no leader";
+  check("writes", takes_changes(log), "there is a leader, and changes are accepted",
+        why + "; reads are served, changes are rejected until this is resolved");
+  check("freshness", !context.group->stale(), "connected to the leader",
+        log.catching_up ? "other nodes have newer data: reads may be stale and are marked as such (X-Config-Stale)"
+                        : "no contact with a leader: reads may be stale and are marked as such (X-Config-Stale); "
+                          "changes wait for a leader");
+  if (context.archive != nullptr) {
+    const ProjectionStatus archive = context.archive->status(context.view.revision());
+    check("archive", archive.trouble.empty(), "the archive in PostgreSQL is reachable",
+          "the archive is not reachable or not written (reason: GET /v1/archive); reads, watches and changes continue, "
+          "and the archive catches up later");
+  }
+  if (context.edge != nullptr) {
+    check("edge", context.edge->status().trouble.empty(), "the edge copy in Redis is being updated",
+          "the edge copy in Redis is not being updated (reason: \"trouble\" of GET /v1/edge); its readers get outdated "
+          "configs, other clients are not affected");
+  }
+  return out;
+}
+
+}  // namespace cc::service

@@ -1,0 +1,250 @@
+#include "server/service/configs/compare.h"
+
+#include <algorithm>
+#include <limits>
+#include <map>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "documents/keys/changed_keys.h"
+#include "model/quote.h"
+#include "server/service/authorization.h"
+#include "server/service/configs/history_source.h"
+#include "server/service/configs/readable_configs.h"
+#include "server/service/response_work.h"
+#include "server/service/secrets/secret_visibility.h"
+
+namespace cc::service {
+namespace {
+
+constexpr std::size_t kPageOfHistory = 100;
+
+// A config at one of the two places: its published release, or its tombstone.
+struct Standing {
+  ReleasePtr release;
+  bool is_secret = false, is_hidden = false;
+  bool may_see = false;  // whether the caller may see its secret contents
+};
+using Configs = std::map<std::string, Standing>;  // by name relative to the place
+
+bool is_config(std::string_view place) {
+  return std::ranges::count(place, '/') >= 3;
+}
+
+bool was_there(const Moment& at, Revision revision, Wall time) {
+  if (const auto* const until = std::get_if<Revision>(&at)) return revision <= *until;
+  if (const auto* const until = std::get_if<Wall>(&at)) return time <= *until;
+  return true;
+}
+
+// With tombstones.
+std::vector<view::PackedPtr> releases_to_compare(const Context& context, const Call& call, const std::string& place) {
+  if (!is_config(place)) return list_readable(context.view, *call.caller, place + '/', view::Tombstones::include);
+  std::vector<view::PackedPtr> found = context.view.list(place, "", 1, view::Tombstones::include);
+  if (!found.empty() && (found.front()->key() != place || !may_read_all_below(*call.caller, place))) found.clear();
+  return found;
+}
+
+// `in_clear`: encrypted values are decrypted, if the caller may see them. The same value has different ciphertexts in
+// different configs, but one ciphertext in all releases of a config.
+Configs configs_in(const std::vector<view::PackedPtr>& releases, const Call& call, const std::string& place,
+                   bool in_clear) {
+  Configs configs;
+  for (const view::PackedPtr& packed : releases) {
+    ReleasePtr release = packed->unpack();
+    if (release->secret && call.caller->kind == identity::Caller::Kind::anonymous) continue;
+    const std::string name = is_config(place) ? "" : release->key_text.substr(place.size() + 1);
+    const bool may_see = may_reveal(*call.caller, release->key);
+    const bool secret = release->secret, has_values = release->with_values != nullptr;
+    release = in_clear ? with_values_for(*call.caller, std::move(release)) : std::move(release);
+    configs.emplace(name, Standing{.release = std::move(release),
+                                   .is_secret = secret || has_values,
+                                   .is_hidden = secret && !may_see,
+                                   .may_see = may_see});
+  }
+  return configs;
+}
+
+// The release at that time; null when there was none.
+Result<ReleasePtr> at_moment(const HistorySource& source, const ReleasePtr& now, const Moment& at) {
+  if (was_there(at, now->revision, now->time)) return now->deleted ? nullptr : now;
+  state::PageRequest page{.limit = kPageOfHistory};
+  for (;;) {
+    TRY(const auto found, source.history(now->key, page));
+    for (const ReleaseInfo& info : found.value.items) {
+      if (!was_there(at, info.revision, info.time)) continue;
+      if (info.deleted) return nullptr;
+      TRY(auto release, source.release(now->key, info.version));
+      return std::move(release.value);
+    }
+    if (found.value.next.empty()) return nullptr;
+    page.cursor = found.value.next;
+  }
+}
+
+// The config as it was at that time. A release from when it was secret stays secret.
+Result<Standing> standing_at(const HistorySource& source, const Standing& now, const Moment& at) {
+  Standing then = now;
+  TRY(then.release, at_moment(source, now.release, at));
+  if (then.release && then.release->secret) {
+    then.is_secret = true;
+    then.is_hidden = !now.may_see;
+  }
+  return then;
+}
+
+// nullopt if both are equal, or neither exists.
+std::optional<ComparedConfig> compare_configs(const ReleasePtr& left, const ReleasePtr& right, bool is_secret,
+                                              bool is_hidden) {
+  if (!left && !right) return std::nullopt;
+  ComparedConfig compared{.name = {}};
+  if (left) compared.left = left->version;
+  if (right) compared.right = right->version;
+  if (!left || !right) {
+    compared.difference = left ? Difference::left_only : Difference::right_only;
+  } else if (is_hidden) {
+    compared.difference = Difference::hidden;
+  } else if (left->content == right->content && left->format == right->format) {
+    return std::nullopt;
+  } else if (auto keys = compare_keys(left->format, left->content, right->format, right->content, is_secret)) {
+    compared.difference = keys->empty() ? Difference::text : Difference::keys;
+    compared.keys = *std::move(keys);
+  }
+  return compared;
+}
+
+Result<Comparison> compare_all(const HistorySource& source, const Configs& left, const Moment& left_at,
+                               const Configs& right, const Moment& right_at) {
+  std::map<std::string, std::pair<const Standing*, const Standing*>> names;
+  for (const auto& [name, standing] : left)
+    names[name].first = &standing;
+  for (const auto& [name, standing] : right)
+    names[name].second = &standing;
+  Comparison comparison;
+  for (const auto& [name, sides] : names) {
+    if (source.until().passed())
+      return fail(Code::timeout,
+                  "too much data to compare within the time limit of a request: compare one application at a time");
+    const auto& [left_now, right_now] = sides;
+    Standing before, after;
+    if (left_now != nullptr) {
+      TRY(before, standing_at(source, *left_now, left_at));
+    }
+    if (right_now != nullptr) {
+      TRY(after, standing_at(source, *right_now, right_at));
+    }
+    auto compared = compare_configs(before.release, after.release, before.is_secret || after.is_secret,
+                                    before.is_hidden || after.is_hidden);
+    if (!compared) {
+      comparison.equal += before.release ? 1 : 0;
+      continue;
+    }
+    compared->name = name;
+    comparison.configs.push_back(*std::move(compared));
+  }
+  return comparison;
+}
+
+Result<> check_place(const ComparedPlace& place, const Limits& limits) {
+  if (is_config(place.place)) {
+    TRYV(ConfigKey::parse(place.place));
+    return {};
+  }
+  std::string_view rest = place.place;
+  for (const std::string_view what : {"environment", "application", "cluster"}) {
+    const std::size_t slash = rest.find('/');
+    TRYV(check_name(rest.substr(0, slash), what, limits.name));
+    if (slash == std::string_view::npos) return {};
+    rest.remove_prefix(slash + 1);
+  }
+  return {};
+}
+
+// not_found for a mistyped name, because a place without configs would have no differences. A cluster or a config can
+// be missing in one of the places, which the comparison shows.
+Result<> check_place_exists(const state::Queries& queries, const std::string& place, bool has_configs,
+                            bool other_has_configs) {
+  const ConfigKey parts = ConfigKey::of(parts_of(is_config(place) ? place : place + '/'));
+  TRY(const auto environments, queries.environments());
+  if (std::ranges::find(environments, parts.environment, &Environment::name) == environments.end())
+    return fail(Code::not_found, fmt::format("there is no environment {}", quote(parts.environment)));
+  if (has_configs || parts.application.empty()) return {};
+  TRYV(queries.application(parts.application));
+  if (other_has_configs || parts.cluster.empty()) return {};
+  TRY(const auto clusters, queries.clusters(parts.environment, parts.application));
+  if (std::ranges::find(clusters, parts.cluster, &Cluster::name) == clusters.end()) {
+    return fail(Code::not_found,
+                fmt::format("there is no cluster {}/{}/{}", parts.environment, parts.application, parts.cluster));
+  }
+  if (parts.name.empty()) return {};
+  return fail(Code::not_found, fmt::format("there is no config {}", place));
+}
+
+}  // namespace
+
+std::optional<std::vector<ComparedKey>> compare_keys(Format left_format, std::string_view left, Format right_format,
+                                                     std::string_view right, bool is_secret) {
+  const auto changed = changed_keys(left_format, left, right_format, right);
+  if (!changed) return std::nullopt;
+  const auto value = [&](const std::optional<std::string>& text) {
+    return text && is_secret ? std::optional(std::string(kMask)) : text;
+  };
+  std::vector<ComparedKey> compared;
+  for (const ChangedKey& each : *changed)
+    compared.push_back({.key = each.key, .left = value(each.before), .right = value(each.after)});
+  return compared;
+}
+
+std::string_view to_string(Difference difference) noexcept {
+  switch (difference) {
+    case Difference::left_only:
+      return "left_only";
+    case Difference::right_only:
+      return "right_only";
+    case Difference::keys:
+      return "keys";
+    case Difference::text:
+      return "text";
+    case Difference::hidden:
+      return "hidden";
+    case Difference::other:
+      break;
+  }
+  return "other";
+}
+
+Task<Result<Comparison>> compare(Context& context, const Call& call, ComparedPlace left, ComparedPlace right) {
+  for (const ComparedPlace* place : {&left, &right}) {
+    CO_TRYV(check_place(*place, context.limits));
+    const std::string text = place->place + (is_config(place->place) ? "" : "/");
+    const KeyParts parts = parts_of(text);
+    if (!call.caller->may_somewhere(Permission::read, parts.environment, parts.application))
+      CO_TRYV(authorise(context, call, Permission::read, "config.compare", place->place, parts.environment,
+                        parts.application));
+  }
+  const auto depth = [](const ComparedPlace& place) { return std::min<long>(std::ranges::count(place.place, '/'), 3); };
+  if (depth(left) != depth(right)) {
+    co_return fail(Code::invalid_argument,
+                   fmt::format("{} and {} are of different kinds: compare two environments, two "
+                               "applications, two clusters or two configs",
+                               quote(left.place), quote(right.place)));
+  }
+  const bool in_clear = left.at.index() == 0 && right.at.index() == 0;
+  const auto on_left = releases_to_compare(context, call, left.place);
+  const auto on_right = releases_to_compare(context, call, right.place);
+  Configs before, after;
+  CO_TRYV(co_await run_response_work(context, call, (on_left.size() + on_right.size()) * kResponseBytesPerItem, [&] {
+    before = configs_in(on_left, call, left.place, in_clear);
+    after = configs_in(on_right, call, right.place, in_clear);
+  }));
+  CO_TRYV(co_await query_state(context, call, Work::query, [&](const state::Queries& queries) -> Result<> {
+    TRYV(check_place_exists(queries, left.place, !before.empty(), !after.empty()));
+    return check_place_exists(queries, right.place, !after.empty(), !before.empty());
+  }));
+  co_return co_await query_history(context, call, Work::scan, [&](const HistorySource& source) {
+    return compare_all(source, before, left.at, after, right.at);
+  });
+}
+
+}  // namespace cc::service

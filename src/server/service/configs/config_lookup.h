@@ -1,0 +1,30 @@
+// Finds the config that an application gets: that of its cluster, otherwise that of the cluster `default`.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "model/gray.h"
+#include "model/types.h"
+#include "store/view/config_view.h"
+
+namespace cc::service {
+
+inline constexpr std::string_view kDefaultCluster = "default";
+
+// The clusters to search, in order: those in `named`, without duplicates, then `default`.
+std::vector<std::string> clusters_to_search(std::span<const std::string_view> named);
+
+// The release that `who` gets; null if there is no such config, or if it was deleted. A name from a client may contain
+// '/': configs of another application found that way are not returned.
+ReleasePtr find_config(const view::View& view, std::string_view environment, std::string_view application,
+                       std::string_view cluster, std::string_view name, const InstanceIdentity& who);
+
+// The first published config among `names`, in the first cluster that has one of them. Null when there is none.
+ReleasePtr find_config(const view::View& view, std::string_view environment, std::string_view application,
+                       std::span<const std::string> clusters, std::span<const std::string> names,
+                       const InstanceIdentity& who);
+
+}  // namespace cc::service

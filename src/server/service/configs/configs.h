@@ -1,0 +1,92 @@
+// Configs: read, publish, delete, list.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "documents/lint/problem.h"
+#include "model/types.h"
+#include "server/service/configs/expected_revision.h"
+#include "server/service/configs/history_source.h"
+#include "server/service/context.h"
+#include "store/state/queries/queries.h"
+
+namespace cc::service {
+
+// The result of a commit for one config. Checksums of a secret config only for callers with the permission `reveal`.
+struct Published {
+  std::string key;
+  Version version = 0;
+  Revision revision = 0;
+  std::string md5, sha256;
+  bool unchanged = false;  // not changed, because the same content was already published
+  std::string format;
+  bool deleted = false;
+  bool first = false;  // the config has never existed before; after a restore, its version can be higher than 1
+  std::vector<lint::Problem> warnings{};     // about the given content, even if it was already published
+  std::vector<std::string> gray_releases{};  // names of the gray releases whose instances do not get this release
+};
+
+struct Change {
+  std::vector<Published> published;
+  Revision revision = 0;
+  bool created = false;    // it is the first release of a config
+  bool repeated = false;   // the result of an earlier request with the same idempotency key
+  bool emergency = false;  // published despite missing approvals or a freeze time
+  bool dry_run = false;    // the change would be accepted; nothing was changed, and `published` is empty
+  std::vector<std::string> together_with{};  // for a gray release: the other configs for which the same was done
+  std::vector<Published> would_be_hidden{};  // for a dry run: key and gray_releases of configs with gray releases
+};
+
+struct NewRelease {
+  ConfigKey key;
+  std::string content;
+  std::optional<Format> format;  // absent: the format of the published config, otherwise by its name
+  std::optional<bool> secret;    // absent: unchanged, even if the config was deleted before
+  std::string comment;
+  std::optional<Expected> expected;
+  bool force = false;         // makes a new release of the same content, so that watchers are notified again
+  bool may_be_empty = false;  // accepts blank content for a config that has content
+};
+
+struct DraftToPublish {
+  ConfigKey key;
+  std::optional<bool> secret;  // as above
+  std::string comment;
+  std::optional<Expected> expected;  // of the config
+  std::optional<Expected> expected_draft;
+  bool force = false;  // also publishes if the config has changed since the draft was created, or has the same content
+};
+
+// How encrypted values are returned.
+enum class Values {
+  shown,   // decrypted, if the caller may see them
+  sealed,  // encrypted, for clients that edit the config and publish it again
+};
+// The release that the caller's instance gets, or the tombstone, from this thread's memory; null if the config has
+// never existed. Secret configs are masked by show() in server/service/secrets/secret_visibility.h.
+Result<ReleasePtr> read_config(Context& context, const Call& call, const ConfigKey& key, Values values = Values::shown);
+// not_found if there is no such release.
+Task<Result<Answer<ReleasePtr>>> read_release(Context& context, const Call& call, const ConfigKey& key,
+                                              Version version);
+
+Task<Result<Change>> publish(Context& context, const Call& call, NewRelease release);
+// Checks the draft's content, publishes it, and removes the draft. conflict if the draft is not the expected one or was
+// saved in the meantime, or if the config has changed since the draft was created (unless `expected` is the new
+// revision).
+Task<Result<Change>> publish_draft(Context& context, const Call& call, DraftToPublish draft);
+Task<Result<Change>> delete_config(Context& context, const Call& call, const ConfigKey& key, std::string comment,
+                                   std::optional<Expected> expected);
+
+// Lists only configs that the caller may read.
+Task<Result<state::Page<state::FoundConfig>>> list_configs(Context& context, const Call& call,
+                                                           state::ConfigFilter filter, state::PageRequest page);
+
+// A filter for Queries that selects the configs that the caller may see. Any thread may call it.
+state::Visible visible_to(const Call& call, Permission permission);
+
+}  // namespace cc::service

@@ -1,0 +1,340 @@
+#include "server/service/configs/environments.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/text/text.h"
+#include "model/environment_colors.h"
+#include "model/name_check.h"
+#include "model/quote.h"
+#include "server/service/admin_helpers.h"
+#include "server/service/authorization.h"
+#include "server/service/checks/content_check.h"
+#include "server/service/checks/lint_and_schema_policy.h"
+#include "server/service/configs/history_source.h"
+#include "server/service/on_worker.h"
+#include "server/service/propose.h"
+#include "store/proto/command.pb.h"
+#include "store/state/apply/freezes.h"
+
+namespace cc::service {
+namespace {
+
+std::string path_of(const Cluster& cluster) {
+  return fmt::format("{}/{}/{}", cluster.environment, cluster.application, cluster.name);
+}
+std::string path_of(const ClusterName& cluster) {
+  return fmt::format("{}/{}/{}", cluster.environment, cluster.application, cluster.name);
+}
+
+constexpr std::uint32_t kLastOrder = 1'000'000;
+
+// The sort key of an environment in lists.
+std::string place_in_list(const Environment& environment) {
+  return fmt::format("{:07} {}", environment.order == 0 ? kLastOrder + 1 : environment.order, environment.name);
+}
+
+Result<> check_look(const EnvironmentChange& change) {
+  if (change.order && *change.order > kLastOrder)
+    return fail(Code::invalid_argument,
+                fmt::format("the order is {}: give 1 to {}, or 0 for none", *change.order, kLastOrder));
+  if (change.color && !change.color->empty() && !is_environment_color(*change.color)) {
+    return fail(Code::invalid_argument, fmt::format("the color is {}: give one of {}, or \"\" for none",
+                                                    quote(*change.color), fmt::join(kEnvironmentColors, ", ")));
+  }
+  return {};
+}
+
+Result<> put_freeze(Context& context, Freeze freeze, log::Freeze& into) {
+  const Wall now = context.clock.wall();
+  TRYV(check_text(context.limits, freeze.reason, "reason of a freeze time"));
+  TRYV(check_label(freeze.reason, "reason of a freeze time"));
+  if (freeze.weekly) {
+    TRY(freeze.weekly->offsets, utc_offsets(freeze.weekly->zone, now));
+  } else if (freeze.until <= freeze.from) {
+    return fail(Code::invalid_argument, fmt::format("a freeze time from {} until {} has no length",
+                                                    format_time(freeze.from), format_time(freeze.until)));
+  } else if (freeze.until <= now) {
+    return fail(Code::invalid_argument,
+                fmt::format("a freeze time until {} is in the past", format_time(freeze.until)));
+  }
+  state::put(freeze, into);
+  return {};
+}
+
+// Adds approvals and freeze times to the command.
+Result<> put_rules(Context& context, const EnvironmentChange& change, log::PutEnvironment& into) {
+  constexpr std::uint64_t kMostApprovals = 10;
+  if (!change.approvals && !change.freezes && change.more_freezes.empty()) return {};
+  if (change.approvals) {
+    if (*change.approvals > kMostApprovals)
+      return fail(Code::invalid_argument,
+                  fmt::format("approvals is {}: give 0 to {}", *change.approvals, kMostApprovals));
+    into.set_approvals(static_cast<std::uint32_t>(*change.approvals));
+  }
+  if (change.freezes) {
+    log::Freezes& freezes = *into.mutable_freezes();
+    for (const Freeze& freeze : *change.freezes)
+      TRYV(put_freeze(context, freeze, *freezes.add_all()));
+  }
+  for (const Freeze& freeze : change.more_freezes)
+    TRYV(put_freeze(context, freeze, *into.add_add_freezes()));
+  return {};
+}
+
+Task<Result<std::vector<Environment>>> environments_of(Context& context, const Call& call) {
+  return query_state(context, call, Work::query, [](const state::Queries& queries) { return queries.environments(); });
+}
+
+Task<Result<std::optional<Environment>>> find_environment(Context& context, const Call& call, const std::string& name) {
+  CO_TRY(const auto all, co_await environments_of(context, call));
+  const auto at = std::ranges::find(all, name, &Environment::name);
+  co_return at == all.end() ? std::nullopt : std::optional(*at);
+}
+
+Task<Result<std::optional<Application>>> find_application(Context& context, const Call& call, const std::string& name) {
+  auto found = co_await query_state(context, call, Work::query,
+                                    [&](const state::Queries& queries) { return queries.application(name); });
+  if (found) co_return *std::move(found);
+  if (found.error().code == Code::not_found) co_return std::nullopt;
+  co_return fail(std::move(found).error());
+}
+
+Task<Result<std::optional<Cluster>>> find_cluster(Context& context, const Call& call, const ClusterName& cluster) {
+  CO_TRY(const auto all, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
+           return queries.clusters(cluster.environment, cluster.application);
+         }));
+  const auto at = std::ranges::find(all, cluster.name, &Cluster::name);
+  co_return at == all.end() ? std::nullopt : std::optional(*at);
+}
+
+Result<> check_cluster(const ClusterName& cluster, const Limits& limits) {
+  TRYV(check_name(cluster.environment, "environment", limits.name));
+  TRYV(check_name(cluster.application, "application", limits.name));
+  return check_name(cluster.name, "cluster", limits.name);
+}
+
+// Whether releases or audit records of a deleted application with this name can still be read. Its deletion has the
+// newest of its audit records.
+Task<Result<bool>> has_history(Context& context, const Call& call, const std::string& name) {
+  CO_TRY(const bool published, co_await query_state(context, call, Work::scan, [&](const state::Queries& queries) {
+           return queries.has_releases(name);
+         }));
+  if (published) co_return true;
+  const state::AuditFilter deletion{.action = "application.delete", .target = name, .outcome = "done"};
+  CO_TRY(const auto found, co_await query_history(context, call, Work::scan, [&](const HistorySource& source) {
+           return source.audit(deletion, {.limit = 1});
+         }));
+  co_return !found.value.items.empty();
+}
+
+// For a caller without permission for the application. With the permission for its new department, the caller may
+// create it, but not change an existing one, and not get access to the history of a deleted one.
+Task<Result<>> authorise_new_application(Context& context, const Call& call, const log::PutApplication& what) {
+  bool was_deleted = false;
+  if (call.caller->may_throughout(Permission::manage_applications,
+                                  {.environment = {}, .application = what.name(), .department = what.department()})) {
+    CO_TRYV(check_new_name(what.name(), "application", context.limits.name));
+    CO_TRY(const auto there, co_await find_application(context, call, what.name()));
+    if (!there) {
+      CO_TRY(was_deleted, co_await has_history(context, call, what.name()));
+      if (!was_deleted) co_return Result<>();
+    }
+  }
+  auto refused =
+      authorise(context, call, Permission::manage_applications, "application.put", what.name(), "", what.name());
+  if (!was_deleted) co_return refused;
+  co_return fail(Code::permission_denied,
+                 fmt::format("there was another application {}, and its history would become readable: choose another "
+                             "name, or ask an administrator of all applications to create it",
+                             quote(what.name())));
+}
+
+// All applications read the shared one, and the administrators of its department may publish there. So creating it in a
+// department, or changing its department, requires the permission for all applications.
+Result<> authorise_shared_application(Context& context, const Call& call, const ApplicationChange& change) {
+  if (change.name != context.directory->policy().shared_application) return {};
+  const identity::Departments& departments = *context.directory->departments();
+  const auto at = departments.find(change.name);
+  const std::string department = at == departments.end() ? std::string() : at->second;
+  if (change.department.value_or(department) == department) return {};
+  return authorise(context, call, Permission::manage_applications, "application.put", change.name);
+}
+
+// Every logged-in user may list them: the result contains only items that the caller may read. Anonymous callers need
+// the permission to read.
+Result<> authorise_list(Context& context, const Call& call, std::string_view action) {
+  if (call.caller->kind != identity::Caller::Kind::anonymous || call.caller->may(Permission::read)) return {};
+  return authorise(context, call, Permission::read, action, "");
+}
+
+}  // namespace
+
+Task<Result<state::Page<Environment>>> list_environments(Context& context, const Call& call, state::PageRequest page) {
+  CO_TRYV(authorise_list(context, call, "environment.list"));
+  CO_TRY(auto all, co_await environments_of(context, call));
+  std::ranges::sort(all, {}, place_in_list);
+  co_return page_by_name(all, page, place_in_list, [&](const Environment& one) {
+    return call.caller->may_somewhere(Permission::read, one.name);
+  });
+}
+
+Task<Result<Environment>> read_environment(Context& context, const Call& call, std::string name) {
+  if (!call.caller->may_somewhere(Permission::read, name))
+    CO_TRYV(authorise(context, call, Permission::read, "environment.read", name, name));
+  CO_TRY(const auto found, co_await find_environment(context, call, name));
+  if (!found) co_return fail(Code::not_found, fmt::format("there is no environment {}", quote(name)));
+  co_return *found;
+}
+
+// The three functions below return the item after the change. If it was deleted in the meantime, or if the query fails,
+// they return the given values, because the change was successful.
+
+Task<Result<PutResult<Environment>>> put_environment(Context& context, const Call& call, EnvironmentChange change) {
+  CO_TRYV(authorise(context, call, Permission::manage_environments, "environment.put", change.name, change.name));
+  CO_TRYV(check_new_name(change.name, "environment", context.limits.name));
+  if (change.description) CO_TRYV(check_text(context.limits, *change.description, "description"));
+  CO_TRYV(check_look(change));
+  if (change.refuse_warnings) CO_TRYV(check_refused_warnings(*change.refuse_warnings));
+  log::Command command;
+  auto& what = *command.mutable_put_environment();
+  what.set_name(change.name);
+  if (change.description) what.set_description(*change.description);
+  if (change.order) what.set_order(static_cast<std::uint32_t>(*change.order));
+  if (change.color) what.set_color(*change.color);
+  if (change.production) what.set_production(*change.production);
+  if (change.refuse_warnings) what.set_refuse_warnings(fmt::format("{}", fmt::join(*change.refuse_warnings, ",")));
+  CO_TRYV(put_rules(context, change, what));
+  const Environment given{.name = change.name,
+                          .description = what.description(),
+                          .created = context.clock.wall(),
+                          .order = what.order(),
+                          .color = what.color(),
+                          .production = what.production(),
+                          .refuse_warnings = change.refuse_warnings.value_or(std::vector<std::string>()),
+                          .approvals = what.approvals(),
+                          .freezes = change.freezes.value_or(change.more_freezes)};
+  CO_TRY(const CommitResult done, co_await propose_done(context, call, std::move(command)));
+  const auto now = co_await find_environment(context, call, change.name);
+  co_return PutResult<Environment>{
+      .item = now ? now->value_or(given) : given, .created = done.created, .repeated = done.repeated};
+}
+
+Task<Result<CommitResult>> delete_environment(Context& context, const Call& call, std::string name) {
+  CO_TRYV(authorise(context, call, Permission::manage_environments, "environment.delete", name, name));
+  CO_TRYV(check_name(name, "environment", context.limits.name));
+  log::Command command;
+  command.mutable_delete_environment()->set_name(name);
+  co_return co_await propose_done(context, call, std::move(command));
+}
+
+Task<Result<state::Page<Application>>> list_applications(Context& context, const Call& call, state::PageRequest page) {
+  CO_TRYV(authorise_list(context, call, "application.list"));
+  // Filtered before the page is cut: its cursor contains the last name.
+  const auto visible = [&](const std::string& name) { return call.caller->may_somewhere(Permission::read, "", name); };
+  co_return co_await query_state(context, call, Work::scan,
+                                 [&](const state::Queries& queries) { return queries.applications(page, visible); });
+}
+
+Task<Result<Application>> read_application(Context& context, const Call& call, std::string name) {
+  if (!call.caller->may_somewhere(Permission::read, "", name))
+    CO_TRYV(authorise(context, call, Permission::read, "application.read", name, "", name));
+  CO_TRY(const auto found, co_await find_application(context, call, name));
+  if (!found) co_return fail(Code::not_found, fmt::format("there is no application {}", quote(name)));
+  co_return *found;
+}
+
+Task<Result<PutResult<Application>>> put_application(Context& context, const Call& call, ApplicationChange change) {
+  log::Command command;
+  auto& what = *command.mutable_put_application();
+  what.set_name(change.name);
+  if (change.department) what.set_department(*change.department);
+  if (change.owner) what.set_owner(*change.owner);
+  if (change.description) what.set_description(*change.description);
+  CO_TRYV(authorise_shared_application(context, call, change));
+  if (!call.caller->may(Permission::manage_applications, "", change.name)) {
+    CO_TRYV(co_await authorise_new_application(context, call, what));
+    what.set_create_only(true);  // another user may create it before this is committed
+  }
+  CO_TRYV(check_new_name(change.name, "application", context.limits.name));
+  if (!what.department().empty()) CO_TRYV(check_new_name(what.department(), "department", context.limits.name));
+  CO_TRYV(check_text(context.limits, what.owner(), "owner"));
+  if (change.owner) CO_TRYV(check_label(*change.owner, "owner"));
+  CO_TRYV(check_text(context.limits, what.description(), "description"));
+  if (change.readers) {
+    for (const std::string& reader : *change.readers)
+      CO_TRYV(lint::client_parser(reader));
+    what.set_readers(fmt::format("{}", fmt::join(*change.readers, ",")));
+  }
+  const Application given{.name = change.name,
+                          .department = what.department(),
+                          .owner = what.owner(),
+                          .description = what.description(),
+                          .created = context.clock.wall(),
+                          .readers = change.readers.value_or(std::vector<std::string>())};
+  CO_TRY(const CommitResult done, co_await propose_done(context, call, std::move(command)));
+  const auto now = co_await find_application(context, call, change.name);
+  co_return PutResult<Application>{
+      .item = now ? now->value_or(given) : given, .created = done.created, .repeated = done.repeated};
+}
+
+Task<Result<CommitResult>> delete_application(Context& context, const Call& call, std::string name) {
+  CO_TRYV(authorise(context, call, Permission::manage_applications, "application.delete", name, "", name));
+  CO_TRYV(check_name(name, "application", context.limits.name));
+  log::Command command;
+  command.mutable_delete_application()->set_name(name);
+  co_return co_await propose_done(context, call, std::move(command));
+}
+
+Task<Result<state::Page<Cluster>>> list_clusters(Context& context, const Call& call, std::string environment,
+                                                 std::string application, state::PageRequest page) {
+  CO_TRYV(authorise_list(context, call, "cluster.list"));
+  CO_TRY(auto all, co_await query_state(context, call, Work::scan, [&](const state::Queries& queries) {
+           return queries.clusters(environment, application);
+         }));
+  const auto name_of = [](const Cluster& one) { return path_of(one); };
+  std::ranges::sort(all, {}, name_of);
+  co_return page_by_name(all, page, name_of, [&](const Cluster& one) {
+    return call.caller->may_somewhere(Permission::read, one.environment, one.application);
+  });
+}
+
+Task<Result<PutResult<Cluster>>> put_cluster(Context& context, const Call& call, ClusterName cluster,
+                                             std::optional<std::string> description) {
+  CO_TRYV(authorise(context, call, Permission::manage_applications, "cluster.put", path_of(cluster),
+                    cluster.environment, cluster.application));
+  CO_TRYV(check_cluster(cluster, context.limits));
+  CO_TRYV(check_nfc(path_of(cluster), "cluster"));
+  if (description) CO_TRYV(check_text(context.limits, *description, "description"));
+  log::Command command;
+  auto& what = *command.mutable_put_cluster();
+  what.set_environment(cluster.environment);
+  what.set_application(cluster.application);
+  what.set_name(cluster.name);
+  if (description) what.set_description(*description);
+  const Cluster given{.environment = cluster.environment,
+                      .application = cluster.application,
+                      .name = cluster.name,
+                      .description = what.description(),
+                      .created = context.clock.wall()};
+  CO_TRY(const CommitResult done, co_await propose_done(context, call, std::move(command)));
+  const auto now = co_await find_cluster(context, call, cluster);
+  co_return PutResult<Cluster>{
+      .item = now ? now->value_or(given) : given, .created = done.created, .repeated = done.repeated};
+}
+
+Task<Result<CommitResult>> delete_cluster(Context& context, const Call& call, ClusterName cluster) {
+  CO_TRYV(authorise(context, call, Permission::manage_applications, "cluster.delete", path_of(cluster),
+                    cluster.environment, cluster.application));
+  CO_TRYV(check_cluster(cluster, context.limits));
+  log::Command command;
+  auto& what = *command.mutable_delete_cluster();
+  what.set_environment(cluster.environment);
+  what.set_application(cluster.application);
+  what.set_name(cluster.name);
+  co_return co_await propose_done(context, call, std::move(command));
+}
+
+}  // namespace cc::service

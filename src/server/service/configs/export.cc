@@ -1,0 +1,112 @@
+#include "server/service/configs/export.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "base/text/text.h"
+#include "server/service/authorization.h"
+#include "server/service/configs/readable_configs.h"
+#include "server/service/configs/transfer_scope.h"
+#include "server/service/on_worker.h"
+#include "server/service/secrets/secret_visibility.h"
+
+namespace cc::service {
+namespace {
+
+// Masks contents that the caller may not see.
+void show_all(Context& context, const Call& call, std::vector<view::PackedPtr>& releases) {
+  if (call.caller->kind == identity::Caller::Kind::anonymous)
+    std::erase_if(releases, [](const view::PackedPtr& release) { return release->secret(); });
+  for (view::PackedPtr& release : releases) {
+    if (!release->secret()) continue;
+    const ReleasePtr shown = masked_for(*call.caller, release->unpack());
+    if (is_masked(*shown)) {
+      release = view::PackedRelease::pack(shown);
+    } else {
+      record_reveal(context, call, shown->key_text);
+    }
+  }
+}
+
+// An import has the same limit, and holds everything in memory.
+Result<> check_total(const Limits& limits, const std::vector<view::PackedPtr>& releases) {
+  std::uint64_t total = 0;
+  for (const view::PackedPtr& release : releases)
+    total += release->content_size();
+  if (total <= limits.transfer) return {};
+  return fail(Code::exhausted,
+              fmt::format("the configs have {} in all; an export holds at most {}, eight times the setting "
+                          "server.max_body: export one application at a time",
+                          format_size(total), format_size(limits.transfer)),
+              fmt::format(R"({{"size_bytes":{},"limit_bytes":{}}})", total, limits.transfer));
+}
+
+}  // namespace
+
+Export::Export(std::vector<view::PackedPtr> releases, std::string place, const std::string& cluster_id)
+    : releases_(std::move(releases)),
+      place_(std::move(place)),
+      listing_{.origin = {.cluster_id = cluster_id, .place = place_.substr(0, place_.size() - 1)}, .configs = {}} {}
+
+std::uint64_t Export::largest() const {
+  std::uint64_t most = 0;
+  for (const view::PackedPtr& release : releases_)
+    most = std::max(most, release->content_size());
+  return most;
+}
+
+Result<> Export::add(const Release& release) {
+  const std::string name = release.key_text.substr(place_.size());
+  TRYV(zip_.add(name, release.content));
+  listing_.configs.emplace(name, ManifestEntry{.format = release.format,
+                                               .secret = release.secret,
+                                               .revision = release.revision,
+                                               .md5 = is_masked(release) ? md5_hex(kMask) : release.md5});
+  return {};
+}
+
+Result<std::string> Export::next(std::size_t enough) {
+  std::string bytes;
+  while (next_ < releases_.size()) {
+    TRYV(add(*std::exchange(releases_[next_], nullptr)->unpack()));
+    ++next_;
+    bytes += zip_.take();
+    if (bytes.size() >= enough) return bytes;
+  }
+  if (!releases_.empty()) TRYV(zip_.add(std::string(kManifestFile), write_manifest(listing_)));
+  TRY(const std::string rest, zip_.finish());
+  finished_ = true;
+  return bytes + rest;
+}
+
+Task<Result<ExportPtr>> export_configs(Context& context, const Call& call, const std::string& environment,
+                                       const std::string& application) {
+  const std::string prefix = prefix_of(environment, application);
+  CO_TRYV(check_name(environment, "environment"));
+  if (!application.empty()) CO_TRYV(check_name(application, "application"));
+  std::vector<view::PackedPtr> releases = list_readable(context.view, *call.caller, prefix);
+  show_all(context, call, releases);
+  if (releases.empty()) {
+    CO_TRYV(authorise(context, call, Permission::read, "config.export", prefix, environment, application));
+    CO_TRYV(co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
+      return must_exist(queries, environment, application);
+    }));
+  }
+  CO_TRYV(check_total(context.limits, releases));
+  co_return std::make_shared<Export>(std::move(releases), prefix, context.cluster_id);
+}
+
+Task<Result<std::string>> next_piece(Context& context, Export& from, std::size_t enough) {
+  co_return co_await offload(context.workers.of(Work::scan), [&]() -> Result<std::string> {
+    try {
+      return from.next(enough);
+    } catch (const std::bad_alloc&) {
+      return fail(out_of_memory());
+    }
+  });
+}
+
+}  // namespace cc::service

@@ -1,0 +1,55 @@
+// Cache of configs as flat keys, for protocols that serve keys. A release is parsed at its first request. One cache for
+// each I/O thread.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <memory>
+#include <string_view>
+
+#include <boost/asio/steady_timer.hpp>
+
+#include "base/async/task.h"
+#include "base/lru_cache.h"
+#include "base/result.h"
+#include "documents/keys/flat_keys.h"
+#include "model/types.h"
+
+namespace cc::service {
+
+struct Call;
+struct Context;
+
+struct FlatConfig {
+  ReleasePtr release;
+  FlatDocuments documents;
+  std::size_t bytes = 0;  // in memory
+};
+using FlatConfigPtr = std::shared_ptr<const FlatConfig>;
+
+class FlatConfigCache {
+ public:
+  static constexpr std::size_t kMostBytes = 32u << 20;
+
+  explicit FlatConfigCache(std::size_t most_bytes = kMostBytes) : configs_(most_bytes) {}
+
+  // Parses a large config on a worker thread, once for all concurrent requests. exhausted when its keys are too large:
+  // see flatten(). requires: the release is published, and the caller may read it.
+  Task<Result<FlatConfigPtr>> get(Context& context, const Call& call, ReleasePtr release);
+
+  std::size_t bytes() const { return configs_.bytes(); }
+
+ private:
+  using Flattened = std::shared_ptr<const Result<FlatConfigPtr>>;
+  struct Kept {
+    ReleasePtr release;
+    Flattened config;
+  };
+  Flattened find(std::string_view key, const ReleasePtr& release);
+  Task<Result<Flattened>> compute(Context& context, const Call& call, const ReleasePtr& release);
+
+  LruCache<Kept> configs_;  // by key; the newest requested release of each config, and each gray release
+  std::map<ReleasePtr, std::shared_ptr<asio::steady_timer>> computing_;  // cancelled when parsing is done
+};
+
+}  // namespace cc::service

@@ -1,0 +1,43 @@
+// Releases: history, comparison and rollback.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "model/types.h"
+#include "server/service/configs/configs.h"
+#include "server/service/configs/expected_revision.h"
+#include "server/service/context.h"
+#include "store/state/queries/queries.h"
+
+namespace cc::service {
+
+Task<Result<Answer<state::Page<ReleaseInfo>>>> history(Context& context, const Call& call, const ConfigKey& key,
+                                                       state::PageRequest page);
+
+// One side of a comparison.
+struct Side {
+  enum class Kind { draft, published, version } kind = Kind::published;
+  Version version = 0;
+
+  bool operator==(const Side&) const = default;
+  static Result<Side> parse(std::string_view text);  // "draft", "published", "12"
+  std::string to_string() const;
+};
+
+struct Sides {
+  std::string before, after;
+};
+
+// The contents of both sides, as the caller may see them. `published` is empty when the config is not published, so
+// that a first draft can be compared.
+Task<Result<Sides>> contents(Context& context, const Call& call, const ConfigKey& key, Side before, Side after);
+
+// Makes a new release with the content of an earlier one.
+Task<Result<Change>> roll_back(Context& context, const Call& call, const ConfigKey& key, Version to,
+                               std::string comment, std::optional<Expected> expected);
+
+}  // namespace cc::service

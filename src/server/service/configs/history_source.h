@@ -1,0 +1,53 @@
+// Source of the history: old releases and audit records. Combines the archive, if there is one, with the node's own
+// state.
+//
+//   CO_TRY(auto page, co_await query_history(context, call, Work::query,
+//                                       [&](const HistorySource& source) { return source.history(key, page); }));
+#pragma once
+
+#include <utility>
+
+#include "server/archive/archive.h"
+#include "server/service/on_worker.h"
+
+namespace cc::service {
+
+using archive::Answer;
+
+class HistorySource {
+ public:
+  // The arguments must outlive it. `archive` and `keyring` may be null.
+  HistorySource(const state::Queries& here, archive::Archive* archive, const sealing::Keyring* keyring,
+                const Deadline& until)
+      : here_(here), archive_(archive), keyring_(keyring), until_(until) {}
+
+  // Like state::Queries, with contents decrypted.
+  Result<Answer<state::Page<ReleaseInfo>>> history(const ConfigKey& key, const state::PageRequest& page) const;
+  Result<Answer<ReleasePtr>> release(const ConfigKey& key, Version version) const;
+  Result<Answer<state::Page<AuditRecord>>> audit(const state::AuditFilter& filter,
+                                                 const state::PageRequest& page) const;
+
+  Result<Draft> draft(const ConfigKey& key) const;
+
+  const Deadline& until() const { return until_; }
+
+ private:
+  const state::Queries& here_;
+  archive::Archive* archive_;
+  const sealing::Keyring* keyring_;
+  const Deadline& until_;
+};
+
+// `kind`: type of work when there is no archive. With one, the query uses separate threads, so that a slow database
+// does not block queries of the node's own state.
+template <class Question>
+Task<std::invoke_result_t<Question&, const HistorySource&>> query_history(Context& context, const Call& call, Work kind,
+                                                                          Question question) {
+  const Work work = context.archive != nullptr ? Work::archive_query : kind;
+  co_return co_await on_worker(context, call, work, [&, keyring = context.keyring](const Deadline& until) {
+    const state::Queries here = context.queries.until(until);
+    return question(HistorySource(here, context.archive, keyring.get(), until));
+  });
+}
+
+}  // namespace cc::service

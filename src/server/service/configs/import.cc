@@ -1,0 +1,498 @@
+#include "server/service/configs/import.h"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "base/system/zip.h"
+#include "base/text/text.h"
+#include "documents/formats/format.h"
+#include "documents/import/export_manifest.h"
+#include "documents/import/third_party_export.h"
+#include "server/service/authorization.h"
+#include "server/service/checks/content_check.h"
+#include "server/service/cluster/read_consistency.h"
+#include "server/service/configs/command_conversion.h"
+#include "server/service/configs/transfer_scope.h"
+#include "server/service/on_worker.h"
+#include "server/service/propose.h"
+#include "server/service/secrets/content_encryption.h"
+#include "server/service/secrets/secret_visibility.h"
+
+namespace cc::service {
+namespace {
+
+namespace json = boost::json;
+
+constexpr std::size_t kMostFaultsTold = 100;
+constexpr std::size_t kQuotedOfComment = 80;  // bytes
+// For one I/O thread. Each import may hold Limits::transfer in memory until it is committed.
+constexpr unsigned kImportsAtOnce = 2;
+
+// One file of an import.
+struct File {
+  ConfigKey key;
+  std::string name;  // in the zip
+  std::string content{};
+  Format format = Format::text;
+  bool secret = false;     // marked as secret in the listing; otherwise the same as the published config
+  ReleasePtr published{};  // the published release or tombstone; null: the config has never existed
+  // 0: it did not exist at the time of the export; absent: unknown, or exported from another place. In a migration:
+  // the revision that was compared.
+  std::optional<Revision> exported_at{};
+  ContentPolicy policy{};
+  CheckedContent sums{};
+  bool removed = false;  // not in the zip: the config will be deleted
+
+  bool exists() const { return published && !published->deleted; }
+  bool is_secret() const { return secret || (published && published->secret); }
+  Revision revision() const { return exists() ? published->revision : 0; }
+  bool unchanged() const {
+    if (removed) return !exists();
+    return exists() && published->format == format && published->sha256 == sums.sha256 &&
+           (published->secret || !secret);
+  }
+};
+
+// Collects the errors of an import, file by file. File names are untrusted.
+class Faults {
+ public:
+  void add(std::string_view file, const Error& error) {
+    if (++count_ > kMostFaultsTold) return;
+    json::object fault{{"name", printable(file)}, {"message", error.message}};
+    boost::system::error_code none;
+    if (const json::value details = json::parse(error.details, none); !none && details.is_object()) {
+      for (const auto& member : details.get_object())
+        fault[member.key()] = member.value();
+    }
+    if (faults_.empty()) first_ = fmt::format("{}: {}", printable(file), error.message);
+    faults_.push_back(std::move(fault));
+  }
+
+  // Fails when there are errors. `what` describes them: "are invalid".
+  Result<> verdict(std::size_t files, Code code, std::string_view what, std::string_view advice = "") const {
+    if (faults_.empty()) return {};
+    return fail(
+        code, fmt::format("nothing was imported: {} of {} files {}{}. First: {}", count_, files, what, advice, first_),
+        json::serialize(json::object{{"count", count_}, {"errors", faults_}}));
+  }
+
+ private:
+  std::size_t count_ = 0;
+  json::array faults_;  // the first errors
+  std::string first_;
+};
+
+// Converts file names to config keys. Invalid names are errors.
+std::vector<File> files_of(std::vector<ZipEntry> entries, const std::string& prefix, Faults& faults) {
+  std::vector<File> files;
+  std::set<ConfigKey> seen;
+  for (ZipEntry& entry : entries) {
+    if (entry.name.ends_with('/')) continue;  // a folder
+    auto key = ConfigKey::parse(prefix + entry.name);
+    if (!key) {
+      faults.add(entry.name, key.error());
+    } else if (!seen.insert(*key).second) {
+      faults.add(entry.name, {.code = Code::invalid_argument, .message = "is there twice"});
+    }
+    files.push_back({.key = key ? *std::move(key) : ConfigKey{},
+                     .name = std::move(entry.name),
+                     .content = std::move(entry.content)});
+  }
+  return files;
+}
+
+// Adds the configs that the listing marks as removed. Those that are deleted already stay so: they are only added
+// because a repeated request must be equal to the first one.
+void add_removed(const Context& context, const std::string& prefix, const ExportManifest& listing,
+                 std::vector<File>& files) {
+  for (const auto& [name, config] : listing.configs) {
+    if (!config.removed || std::ranges::find(files, name, &File::name) != files.end()) continue;
+    const ReleasePtr published = context.view.find(prefix + name);
+    if (!published) continue;
+    files.push_back({.key = published->key, .name = name, .format = published->format, .removed = true});
+  }
+}
+
+// Removes masked files from the import: their secret configs stay unchanged.
+std::vector<Published> take_masked(std::vector<File>& files) {
+  std::vector<Published> kept;
+  std::erase_if(files, [&](const File& file) {
+    if (file.removed || !file.exists() || !file.published->secret || trim(file.content) != kMask) return false;
+    kept.push_back({.key = file.key.to_string(),
+                    .version = file.published->version,
+                    .revision = file.published->revision,
+                    .md5 = {},
+                    .sha256 = {},
+                    .unchanged = true,
+                    .format = std::string(to_string(file.published->format))});
+    return true;
+  });
+  return kept;
+}
+
+Revision newest_in(const ExportManifest& listing) {
+  Revision newest = 0;
+  for (const auto& [name, config] : listing.configs)
+    newest = std::max(newest, config.revision);
+  return newest;
+}
+
+// Describes the newest change of a config since the export: "alice published version 3 at 2026-12-21T08:00:00.000Z
+// (hotfix)".
+Error newer_change(const File& file) {
+  if (!file.published) return {.code = Code::conflict, .message = "it no longer exists"};
+  const Release& newest = *file.published;
+  const std::string comment =
+      newest.comment.empty() ? "" : fmt::format(" ({})", printable(newest.comment, kQuotedOfComment));
+  const std::string did = newest.deleted ? "deleted it" : fmt::format("published version {}", newest.version);
+  return {.code = Code::conflict,
+          .message = fmt::format("{} {} at {}{}", newest.author, did, format_time(newest.time), comment),
+          .details = json::serialize(json::object{{"key", newest.key_text},
+                                                  {"revision", newest.revision},
+                                                  {"version", newest.version},
+                                                  {"deleted", newest.deleted},
+                                                  {"author", newest.author},
+                                                  {"comment", newest.comment},
+                                                  {"time", format_time(newest.time)}})};
+}
+
+bool is_hidden_from(const identity::Caller& caller, const File& file) {
+  return file.is_secret() && !may_reveal(caller, file.key);
+}
+
+// Whether the config already is as in the import. Always false for hidden content, because the caller could verify a
+// guess of the secret.
+bool leaves_unchanged(const identity::Caller& caller, const File& file) {
+  return file.unchanged() && (file.removed || !is_hidden_from(caller, file));
+}
+
+// --- migrations ---
+
+enum class ChangedSide { source_or_none, here, both, unknown };
+
+// `last`: null if the config was never migrated. A caller who may not see the content learns nothing about it.
+ChangedSide changed_side(const sealing::Keyring* keyring, const identity::Caller& caller, const File& file,
+                         const state::ImportedRelease* last) {
+  if (!file.published || (last == nullptr && !file.exists())) return ChangedSide::source_or_none;
+  if (last != nullptr && last->revision == file.revision()) return ChangedSide::source_or_none;
+  if (is_hidden_from(caller, file)) return ChangedSide::unknown;
+  const std::string sha256 = sha256_hex(file.content);
+  const bool has_same_format = file.published->format == file.format;
+  if (file.exists() && file.published->sha256 == sha256)
+    return last == nullptr || has_same_format ? ChangedSide::source_or_none : ChangedSide::here;
+  if (last == nullptr) return ChangedSide::unknown;
+  const auto was_imported = [&](const std::string& content) {
+    return sha256_hex(content) == last->sha256 ||
+           (keyring != nullptr && sha256_hex(keyring->seal(last->key, content)) == last->sha256);
+  };
+  if (file.exists() && has_same_format && was_imported(std::string(file.published->content)))
+    return ChangedSide::source_or_none;
+  return was_imported(file.content) ? ChangedSide::here : ChangedSide::both;
+}
+
+// Removes the files whose configs have changed only here, and adds their keys to `kept`. Returns conflict if another
+// file would overwrite a change.
+Result<> keep_changes_made_here(const sealing::Keyring* keyring, const identity::Caller& caller,
+                                const std::vector<state::ImportedRelease>& earlier, std::vector<File>& files,
+                                std::vector<std::string>& kept) {
+  const std::size_t count = files.size();
+  Faults conflicts;
+  std::erase_if(files, [&](const File& file) {
+    if (file.removed) return false;
+    const std::string key = file.key.to_string();
+    const auto last = std::ranges::lower_bound(earlier, key, {}, &state::ImportedRelease::key);
+    const ChangedSide side =
+        changed_side(keyring, caller, file, last != earlier.end() && last->key == key ? &*last : nullptr);
+    if (side == ChangedSide::both || side == ChangedSide::unknown) conflicts.add(key, newer_change(file));
+    if (side == ChangedSide::here) kept.push_back(key);
+    return side == ChangedSide::here;
+  });
+  return conflicts.verdict(count, Code::conflict, "would overwrite changes that were made here",
+                           " (merge them in the source, leave them out with --exclude, or overwrite them with "
+                           "force=true, --force)");
+}
+
+// --- the checks and the command ---
+
+// Refuses an import that would overwrite changes made since the export, or replace content with a blank file.
+Result<> check_losses(const identity::Caller& caller, const std::vector<File>& files) {
+  Faults newer, blank;
+  for (const File& file : files) {
+    if (leaves_unchanged(caller, file)) continue;
+    if (file.exported_at && *file.exported_at != file.revision()) newer.add(file.name, newer_change(file));
+    if (!file.removed && file.exists() && is_blank_text(file.content) && !is_blank_text(file.published->content)) {
+      blank.add(file.name,
+                {.code = Code::invalid_argument,
+                 .message = fmt::format("version {} has {}", file.published->version,
+                                        is_hidden_from(caller, file) ? std::string("content")
+                                                                     : format_size(file.published->content.size()))});
+    }
+  }
+  TRYV(newer.verdict(files.size(), Code::conflict, "were changed since they were exported",
+                     " (export again, or overwrite them with force=true, --force)"));
+  return blank.verdict(files.size(), Code::invalid_argument, "are blank and would replace content",
+                       " (to import them anyway: force=true, --force)");
+}
+
+// .NET and TypeScript use JSON with comments, which is not valid JSON. New configs of this type become text; existing
+// JSON configs do not change their format.
+void take_comments_as_text(std::vector<File>& files, const ExportManifest& listing, std::vector<std::string>& keys) {
+  for (File& file : files) {
+    if (file.removed || file.format != Format::json || file.exists() || listing.find(file.name) != nullptr ||
+        !is_json_with_comments(file.content)) {
+      continue;
+    }
+    file.format = Format::text;
+    keys.push_back(file.key.to_string());
+  }
+}
+
+// Content that is already published is not checked against schemas that were saved later, so that they do not prevent
+// the import of a whole folder. If the config changes before the commit, the log refuses the unchecked content.
+ContentPolicy policy_of(const File& file, const identity::Caller& caller) {
+  ContentPolicy policy = file.policy;
+  if (!policy.schemas.empty() && !is_hidden_from(caller, file) && file.exists() &&
+      file.published->format == file.format && file.published->sha256 == sha256_hex(file.content)) {
+    policy.schemas.clear();
+    policy.all_schemas = nullptr;
+  }
+  return policy;
+}
+
+Result<> check_all(const Limits& limits, const sealing::Keyring* keyring, const identity::Caller& caller, bool force,
+                   std::vector<File>& files, Faults& faults, const Deadline& until) {
+  for (File& file : files) {
+    if (until.passed()) {
+      return fail(Code::timeout,
+                  "the files could not all be checked within the time limit of the request (setting server.timeout); "
+                  "nothing was imported: import one application at a time");
+    }
+    if (file.removed || file.key.name.empty()) continue;  // already reported as an error
+    if (auto fits = check_size(limits, file.content, file.key.name); !fits) {
+      faults.add(file.name, fits.error());
+    } else if (auto whole = check_not_masked(file.content, file.key.name); file.is_secret() && !whole) {
+      faults.add(file.name, whole.error());
+    } else if (auto sums = check_content(policy_of(file, caller), file.format, file.content, file.key.name, until);
+               !sums) {
+      TRYV(check_in_time(until));
+      faults.add(file.name, sums.error());
+    } else if (auto sealed = keep_values_sealed(keyring, caller, file.published, file.key, file.format, file.content,
+                                                in_clear(force));
+               !sealed) {
+      faults.add(file.name, sealed.error());
+    } else {
+      file.sums = {.md5 = md5_hex(*sealed),
+                   .sha256 = sha256_hex(*sealed),
+                   .warnings = std::move(sums->warnings),
+                   .schemas = sums->schemas};
+      if (keyring != nullptr) file.sums.compared_with = file.revision();
+      file.content = *std::move(sealed);
+    }
+  }
+  return {};
+}
+
+Result<std::vector<ZipEntry>> unpack(const Limits& limits, std::string_view zip) {
+  auto entries = read_zip(zip, limits.transfer);
+  if (entries) return entries;
+  Error error = std::move(entries).error();
+  error.message = printable(error.message);  // the message may contain a file name
+  if (error.code == Code::exhausted) {
+    error.message += ", eight times the setting server.max_body: import one application at a time";
+    error.details = fmt::format(R"({{"limit_bytes":{}}})", limits.transfer);
+  }
+  return fail(std::move(error));
+}
+
+// A dry run only needs the permission to edit drafts, because its result can become a change request.
+Permission needed_for(const Call& call, Permission change) {
+  return call.dry_run ? Permission::edit_draft : change;
+}
+
+Result<> authorise_import(Context& context, const Call& call, const Import& import, const std::vector<File>& files) {
+  std::set<std::string> applications;
+  for (const File& file : files) {
+    if (!file.key.application.empty()) applications.insert(file.key.application);
+    if (file.removed) TRYV(authorise(context, call, needed_for(call, Permission::remove), "config.import", file.key));
+  }
+  for (const std::string& application : applications) {
+    TRYV(authorise(context, call, needed_for(call, Permission::publish), "config.import",
+                   prefix_of(import.environment, application), import.environment, application));
+  }
+  return {};
+}
+
+Change forecast(const Context& context, const identity::Caller& caller, const std::vector<File>& files) {
+  Change change{.published = {}, .revision = context.view.revision()};
+  for (const File& file : files) {
+    if (file.removed) continue;
+    const bool unchanged = leaves_unchanged(caller, file);
+    const Version version = file.published ? file.published->version : 0;
+    change.created = change.created || !file.published;
+    change.published.push_back({.key = file.key.to_string(),
+                                .version = unchanged ? version : version + 1,
+                                .revision = unchanged ? file.published->revision : 0,
+                                .md5 = file.sums.md5,
+                                .sha256 = file.sums.sha256,
+                                .unchanged = unchanged,
+                                .format = std::string(to_string(file.format)),
+                                .warnings = file.sums.warnings});
+    change.published.back().gray_releases = gray_release_names(context, change.published.back().key);
+  }
+  return change;
+}
+
+// Makes the commit fail with conflict if the config has changed since this check, or since the export.
+void guard(const identity::Caller& caller, const File& file, log::PublishConfigs::One& one) {
+  if (!file.exported_at) return;
+  put(Expected(leaves_unchanged(caller, file) ? file.revision() : *file.exported_at), *one.mutable_expected());
+}
+
+log::Command command_of(const Context& context, const Call& call, Import& import, std::vector<File>& files) {
+  log::Command command;
+  log::PublishConfigs& publishing = *command.mutable_publish_configs();
+  publishing.set_comment(std::move(import.comment));
+  publishing.set_action("config.import");
+  publishing.set_migration(import.migration);
+  for (File& file : files) {
+    auto& one = *publishing.add_configs();
+    put(file.key, *one.mutable_key());
+    if (!import.force) guard(*call.caller, file, one);
+    if (file.removed) {
+      one.set_remove(true);
+      continue;
+    }
+    one.set_format(std::string(to_string(file.format)));
+    mark_same_as_published(file.published, file.sums, one);
+    put_warnings(file.is_secret(), file.sums.warnings, one);
+    put_content(context.keyring.get(), file.key, file.is_secret(), std::move(file.content), std::move(file.sums), one);
+    if (file.secret) one.set_secret(true);
+  }
+  skip_unchanged(context, call, publishing);
+  return command;
+}
+
+// Whether this import, which would overwrite changes, is a repeated request that has made them itself: then the log has
+// its result. The log refuses any other request, because its expected revisions are outdated.
+Task<bool> is_repeated(Context& context, const Call& call, const log::Command& command) {
+  if (call.idempotency_key.empty()) co_return false;
+  Call dry = call;
+  dry.dry_run = true;
+  co_return (co_await propose(context, dry, command)).has_value();
+}
+
+// requires: call.dry_run
+Task<std::optional<Error>> import_refusal(Context& context, const Call& call, Import& import,
+                                          std::vector<File>& files) {
+  for (const File& file : files) {
+    const auto allowed = call.caller->require(file.removed ? Permission::remove : Permission::publish,
+                                              file.key.environment, file.key.application);
+    if (!allowed) co_return allowed.error();
+  }
+  const auto outcome = co_await propose(context, call, command_of(context, call, import, files));
+  co_return outcome ? std::nullopt : std::optional(outcome.error());
+}
+
+}  // namespace
+
+Task<Result<Imported>> import_configs(Context& context, const Call& call, Import import) {
+  const std::string prefix = prefix_of(import.environment, import.application);
+  CO_TRYV(check_name(import.environment, "environment"));
+  if (!import.application.empty()) CO_TRYV(check_name(import.application, "application"));
+  // Checked before unpacking: without the permission, nothing in the zip is read.
+  const Permission needed = needed_for(call, Permission::publish);
+  if (!import.application.empty() || !call.caller->may_somewhere(needed, import.environment))
+    CO_TRYV(authorise(context, call, needed, "config.import", prefix, import.environment, import.application));
+  CO_TRYV(check_text(context.limits, import.comment, "comment"));
+
+  CO_TRY(const WorkerSlot place, WorkerSlot::take(context.imports, kImportsAtOnce));
+  const ImportTarget target{.environment = import.environment,
+                            .application = import.application,
+                            .cluster = {},
+                            .shared_application = context.directory->policy().shared_application,
+                            .mappings = [mappings = context.mappings] { return *mappings; }};
+  Faults faults;
+  ExportManifest listing;
+  Imported imported;
+  CO_TRY(std::vector<File> files,
+         co_await on_worker(context, call, Work::parse, [&](const Deadline&) -> Result<std::vector<File>> {
+           TRY(auto entries, unpack(context.limits, import.zip));
+           TRY(listing, extract_manifest(entries));
+           imported.left_out = remove_system_files(entries, listing);
+           TRYV(convert_third_party_export(entries, listing, target));
+           return files_of(std::move(entries), prefix, faults);
+         }));
+  import.zip = {};
+  add_removed(context, prefix, listing, files);
+  if (files.empty()) co_return fail(Code::invalid_argument, "the zip contains no files");
+  CO_TRYV(authorise_import(context, call, import, files));
+  const Origin here{.cluster_id = context.cluster_id, .place = prefix.substr(0, prefix.size() - 1)};
+  imported.compared = !here.cluster_id.empty() && listing.origin == here;
+  if (imported.compared && newest_in(listing) > context.view.revision()) {  // the export came from another node
+    CO_TRYV(co_await await_consistency(context, call.session, call.deadline, {.min_revision = newest_in(listing)}));
+  }
+  for (File& file : files) {
+    file.published = context.view.find(file.key.to_string());
+    const ManifestEntry* const listed = listing.find(file.name);
+    file.secret = listed != nullptr && listed->secret;
+    file.format = listed != nullptr ? listed->format
+                  : file.exists()   ? file.published->format
+                                    : format_of_name(file.key.name);
+    file.policy = content_policy(context, file.key, file.is_secret());
+    if (file.removed) imported.deleted.push_back(file.key.to_string());
+    if (import.migration) file.exported_at = file.revision();
+    if (imported.compared) file.exported_at = listed != nullptr ? listed->revision : 0;
+  }
+  const std::vector<Published> masked = take_masked(files);
+  const auto add_masked = [&] { imported.published.insert(imported.published.end(), masked.begin(), masked.end()); };
+  std::vector<state::ImportedRelease> earlier;
+  if (import.migration && !import.force) {
+    CO_TRY(earlier, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
+             return queries.imported_releases(prefix);
+           }));
+  }
+  Result<> losses, overwrites;
+  CO_TRYV(
+      co_await on_worker(context, call, Work::parse, [&, keyring = context.keyring](const Deadline& until) -> Result<> {
+        if (import.migration && !import.force)
+          overwrites = keep_changes_made_here(keyring.get(), *call.caller, earlier, files, imported.kept);
+        if (!overwrites && !call.dry_run) return overwrites;
+        take_comments_as_text(files, listing, imported.as_text);
+        TRYV(check_all(context.limits, keyring.get(), *call.caller, import.force, files, faults, until));
+        TRYV(faults.verdict(files.size(), Code::invalid_argument, "are invalid"));
+        if (!import.force) losses = check_losses(*call.caller, files);
+        return {};
+      }));
+  if (!losses && (call.dry_run || losses.error().code != Code::conflict)) co_return fail(std::move(losses).error());
+  if (call.dry_run) {
+    CO_TRYV(co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
+      return must_exist(queries, import.environment, "");
+    }));
+    static_cast<Change&>(imported) = forecast(context, *call.caller, files);
+    add_masked();
+    imported.refusal = co_await import_refusal(context, call, import, files);
+    if (!overwrites) imported.refusal = std::move(overwrites).error();
+    co_return imported;
+  }
+  Warnings warnings;
+  for (const File& file : files) {
+    if (!file.sums.warnings.empty()) warnings.emplace(file.key.to_string(), file.sums.warnings);
+  }
+  log::Command command = command_of(context, call, import, files);
+  if (!losses && !co_await is_repeated(context, call, command)) co_return fail(std::move(losses).error());
+  CO_TRY(log::Outcome outcome, co_await propose(context, call, std::move(command)));
+  static_cast<Change&>(imported) = change_of(context, call, std::move(outcome), std::move(warnings));
+  std::erase_if(imported.published, [&](const Published& one) {
+    return std::ranges::find(imported.deleted, one.key) != imported.deleted.end();
+  });
+  add_masked();
+  co_return imported;
+}
+
+}  // namespace cc::service

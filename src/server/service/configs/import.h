@@ -1,0 +1,48 @@
+// Imports a whole environment or application from a zip.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "server/service/configs/configs.h"
+#include "server/service/context.h"
+
+namespace cc::service {
+
+struct Import {
+  std::string environment, application;  // application "": the top-level folders of the zip are applications
+  std::string zip;
+  std::string comment;
+  bool force = false;      // also replaces configs that have changed since the export, and accepts blank files
+  bool migration = false;  // the zip has the configs of another product, which may have been imported before
+};
+
+struct Imported : Change {
+  std::vector<std::string> deleted;   // keys of configs that the listing marks as removed
+  std::vector<std::string> left_out;  // ignored files of operating systems, such as .DS_Store
+  std::vector<std::string> as_text;   // keys of JSON files with comments, which are published as text
+  std::vector<std::string> kept;      // keys of configs that a migration has skipped, because they changed only here
+  bool compared = false;              // whether the revisions of the export were compared
+  // For a dry run: the reason why the import would be refused, by the caller's permissions or by the rules of the
+  // environment. A user who may only edit drafts, or needs approvals, can open a change request with the result.
+  std::optional<Error> refusal{};
+};
+
+// Imports everything in one commit or nothing, including the removals in kManifestFile. With Call::dry_run it only
+// reports what would change. Format: from kManifestFile, otherwise that of the published config, otherwise by the name.
+// A config is secret if the listing or the published config marks it as secret. Unchanged configs, and secret configs
+// whose file contains kMask, are not changed.
+//
+// If the zip was exported from the same place, it is compared with the current state: conflict if a config that the
+// import would change has changed since the export. Zips without revisions, or from another place or cluster, are not
+// compared. The error message contains the name of the first invalid file; details
+// {"count","errors":[{"name","message",…}]} contain the number of errors and the first hundred.
+//
+// A migration is compared with the last migration of each config, whoever has made it. It skips configs that have
+// changed only here. It returns conflict if one has changed on both sides, or differs and was never migrated.
+Task<Result<Imported>> import_configs(Context& context, const Call& call, Import import);
+
+}  // namespace cc::service

@@ -1,0 +1,255 @@
+#include "server/service/configs/promote.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "base/text/text.h"
+#include "model/quote.h"
+#include "server/service/authorization.h"
+#include "server/service/configs/command_conversion.h"
+#include "server/service/configs/environment_keys.h"
+#include "server/service/configs/promotion_planner.h"
+#include "server/service/configs/promotion_selection.h"
+#include "server/service/on_worker.h"
+#include "server/service/propose.h"
+#include "server/service/secrets/content_encryption.h"
+#include "server/service/secrets/secret_visibility.h"
+#include "store/proto/command.pb.h"
+
+namespace cc::service {
+namespace {
+
+Result<> check_promotion(const PlaceToPromote& from, const PromotionRequest& request) {
+  if (from.parts.environment == request.to) {
+    return fail(Code::invalid_argument,
+                fmt::format("{} is the environment of the source: give another one", quote(request.to)));
+  }
+  TRYV(check_key_patterns(request.keys));
+  for (const auto& [key, value] : request.values) {
+    if (value && find_invalid_utf8(*value) != std::string_view::npos)
+      return fail(Code::invalid_argument, fmt::format("the value of {} is not UTF-8", quote(key)));
+  }
+  return {};
+}
+
+std::string text_of_request(const PromotionRequest& request) {
+  boost::json::object values;
+  for (const auto& [key, value] : request.values)
+    values[key] = value ? boost::json::value(*value) : boost::json::value();
+  return boost::json::serialize(boost::json::object{{"from", request.from},
+                                                    {"to", request.to},
+                                                    {"configs", boost::json::value_from(request.configs)},
+                                                    {"keys", boost::json::value_from(request.keys)},
+                                                    {"values", std::move(values)},
+                                                    {"force", request.force}});
+}
+
+log::Command command_for(const Context& context, const PromotionRequest& request,
+                         const std::vector<PlannedContent>& contents) {
+  log::Command command;
+  log::PromoteConfigs& promoting = *command.mutable_promote_configs();
+  // The request is stored as an HMAC, because it may contain secrets.
+  promoting.set_request(to_hex(hmac_sha256(context.jwt_secret, text_of_request(request))));
+  for (const PlannedContent& each : contents) {
+    log::PromoteConfigs::One& one = *promoting.add_configs();
+    log::SaveDraft& saving = *one.mutable_draft();
+    put(each.key, *saving.mutable_key());
+    saving.set_format(std::string(to_string(each.format)));
+    put_content(context.keyring.get(), each.key, each.content, md5_hex(each.content), saving);
+    saving.set_base_version(each.base);
+    if (!request.force) put(Expected(each.draft), *saving.mutable_expected());
+    one.set_from(each.from.to_string());
+    one.set_from_version(each.from_version);
+    one.set_secret(each.secret);
+  }
+  return command;
+}
+
+Result<> check_complete(const Promotion& promotion, const PromotionRequest& request) {
+  boost::json::array missing;
+  std::string first;
+  for (const PromotedConfig& config : promotion.configs) {
+    for (const std::string& key : config.missing) {
+      if (first.empty()) first = fmt::format("{} of {}", quote(key), config.key.to_string());
+      missing.push_back({{"config", config.key.to_string()}, {"key", key}});
+    }
+  }
+  if (missing.empty()) return {};
+  const std::size_t count = missing.size();
+  return fail(Code::invalid_argument,
+              fmt::format("{} need{} a value in {}, because {} belong{} to the environment; first: {}. Nothing was "
+                          "changed: send values, or null to omit the key (config-center: --set KEY=VALUE, --unset KEY)",
+                          count == 1 ? "1 key" : fmt::format("{} keys", count), count == 1 ? "s" : "", request.to,
+                          count == 1 ? "it" : "they", count == 1 ? "s" : "", first),
+              boost::json::serialize(boost::json::object{{"missing", std::move(missing)}}));
+}
+
+Result<> check_drafts_of_others(const Call& call, const Promotion& promotion) {
+  for (const PromotedConfig& config : promotion.configs) {
+    if (!config.draft || config.draft->author == call.caller->name || config.result == Promoted::unchanged ||
+        config.result == Promoted::hidden || config.result == Promoted::target_only)
+      continue;
+    const std::string time = format_time(config.draft->time);
+    return fail(Code::conflict,
+                fmt::format("{} saved a draft of {} at {}; nothing was changed: look at it, then replace it with force "
+                            "(config-center: --force)",
+                            config.draft->author, config.key.to_string(), time),
+                boost::json::serialize(boost::json::object{{"key", config.key.to_string()},
+                                                           {"revision", config.draft->revision},
+                                                           {"author", config.draft->author},
+                                                           {"time", time}}));
+  }
+  return {};
+}
+
+// Errors that the caller can correct. A dry run returns them together with the promotion.
+Result<> check_ready(const Call& call, const Promotion& promotion, const PromotionRequest& request) {
+  TRYV(check_complete(promotion, request));
+  return request.force ? Result<>() : check_drafts_of_others(call, promotion);
+}
+
+Task<Result<>> save_drafts(Context& context, const Call& call, const PromotionRequest& request, Promotion& promotion) {
+  if (promotion.contents.empty()) co_return Result<>{};
+  Result<log::Outcome> outcome;
+  ProposalRetry retry;
+  do {
+    outcome = co_await propose(context, call, command_for(context, request, promotion.contents));
+  } while (co_await retry.must_retry(context, call, outcome));
+  CO_TRYV(outcome);
+  if (call.dry_run) co_return Result<>{};
+  promotion.saved = true;
+  promotion.repeated = outcome->repeated_request();
+  promotion.revision = outcome->revision();
+  // A user who has saved a draft may read it, so this counts as access to the secrets in it.
+  for (const PlannedContent& each : promotion.contents) {
+    if (!each.secret) continue;
+    if (is_secret(context, each.from)) record_reveal(context, call, each.from.to_string());
+    if (is_secret(context, each.key)) record_reveal(context, call, each.key.to_string());
+  }
+  co_return Result<>{};
+}
+
+// --- change requests ---
+
+// The change request with the promoted configs: with their drafts, or before these are saved with their contents. It is
+// sorted, so that the next promotion of the same contents does not change it.
+ChangeRequestChange with_promoted(ChangeRequestChange change, const Promotion& promotion) {
+  for (const PlannedContent& each : promotion.contents) {
+    WantedConfig wanted{.key = each.key};
+    if (promotion.saved) {
+      wanted.draft = promotion.revision;
+    } else {
+      wanted.content = each.content;
+      wanted.format = each.format;
+      wanted.may_be_empty = true;
+      if (each.secret) wanted.secret = true;
+    }
+    change.configs.push_back(std::move(wanted));
+  }
+  std::ranges::sort(change.configs, {}, &WantedConfig::key);
+  return change;
+}
+
+// Returns the error that the change request would cause.
+Task<Result<>> check_change_request(Context& context, Call call, const ChangeRequestChange& wanted,
+                                    const Promotion& promotion) {
+  ChangeRequestChange change = with_promoted(wanted, promotion);
+  if (change.configs.empty()) co_return Result<>{};
+  call.dry_run = true;
+  call.idempotency_key.clear();
+  change.expected.reset();  // a repeated request has changed the contents already
+  CO_TRYV(co_await put_change_request(context, call, std::move(change)));
+  co_return Result<>{};
+}
+
+Task<Result<>> open_change_request(Context& context, Call call, const ChangeRequestChange& wanted,
+                                   Promotion& promotion) {
+  ChangeRequestChange change = with_promoted(wanted, promotion);
+  if (change.configs.empty()) co_return Result<>{};
+  // The drafts were the first command of this request.
+  if (!call.idempotency_key.empty()) call.idempotency_key += "-change-request";
+  const auto done = co_await put_change_request(context, call, std::move(change));
+  if (!done) {
+    Error error = done.error();
+    if (promotion.saved) error.message += "; the drafts were saved";
+    co_return fail(std::move(error));
+  }
+  promotion.change_request = done->number;
+  if (!promotion.saved) promotion.repeated = done->repeated;
+  co_return Result<>{};
+}
+
+}  // namespace
+
+std::string_view to_string(Promoted promoted) noexcept {
+  switch (promoted) {
+    case Promoted::created:
+      return "new";
+    case Promoted::keys:
+      return "keys";
+    case Promoted::text:
+      return "text";
+    case Promoted::unchanged:
+      return "unchanged";
+    case Promoted::hidden:
+      return "hidden";
+    case Promoted::target_only:
+      break;
+  }
+  return "target_only";
+}
+
+Task<Result<Promotion>> plan_promotion(Context& context, const Call& call, const PromotionRequest& request) {
+  CO_TRY(const PlaceToPromote from, parse_promoted(request.from, context.limits));
+  CO_TRYV(check_name(request.to, "environment", context.limits.name));
+  const std::string target = key_in_environment(request.to, from.prefix);
+  const std::string& application = from.parts.application;
+  CO_TRYV(
+      authorise(context, call, Permission::read, "config.promote", from.prefix, from.parts.environment, application));
+  CO_TRYV(authorise(context, call, Permission::read, "config.promote", target, request.to, application));
+  CO_TRYV(authorise(context, call, Permission::edit_draft, "config.promote", target, request.to, application));
+  CO_TRYV(check_promotion(from, request));
+  CO_TRY(KnownOfTarget known, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
+           return look_up_target(queries, from, request.to);
+         }));
+  CO_TRY(auto jobs, jobs_for(context, call, from, request));
+  const std::vector<std::string> patterns = patterns_for(known.keys, application);
+  Promotion promotion;
+  promotion.revision = context.view.revision();
+  CO_TRYV(
+      co_await on_worker(context, call, Work::parse, [&, keyring = context.keyring](const Deadline& until) -> Result<> {
+        const state::Queries queries = context.queries.until(until);
+        PromotionPlanner planner(request, patterns, keyring.get(), context.limits, until);
+        for (auto& [key, job] : jobs) {
+          if (const auto draft = known.drafts.find(key); draft != known.drafts.end()) {
+            job.draft = draft->second;
+            job.is_own_draft = draft->second.author == call.caller->name;
+          }
+          if (job.is_own_draft && job.source) TRYV(read_own_draft(queries, keyring.get(), job));
+          TRYV(planner.plan(job, promotion));
+        }
+        return planner.check_all_found();
+      }));
+  co_return promotion;
+}
+
+Task<Result<Promotion>> promote(Context& context, const Call& call, PromotionRequest request) {
+  CO_TRY(Promotion promotion, co_await plan_promotion(context, call, request));
+  const auto ready = check_ready(call, promotion, request);
+  if (!ready && call.dry_run) {
+    promotion.refusal = ready.error();
+    co_return promotion;
+  }
+  CO_TRYV(ready);
+  if (request.change_request) CO_TRYV(co_await check_change_request(context, call, *request.change_request, promotion));
+  CO_TRYV(co_await save_drafts(context, call, request, promotion));
+  if (request.change_request && !call.dry_run)
+    CO_TRYV(co_await open_change_request(context, call, *request.change_request, promotion));
+  co_return promotion;
+}
+
+}  // namespace cc::service

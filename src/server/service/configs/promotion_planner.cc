@@ -1,0 +1,243 @@
+#include "server/service/configs/promotion_planner.h"
+
+#include <algorithm>
+#include <span>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "documents/diff/diff.h"
+#include "documents/formats/format.h"
+#include "documents/keys/flat_keys.h"
+#include "model/quote.h"
+#include "server/service/checks/content_check.h"
+#include "server/service/secrets/secret_visibility.h"
+#include "store/sealing/sealed_values_in_text.h"
+
+namespace cc::service {
+namespace {
+
+// Also true for the items of a missing list, because their place contains the value of the source.
+bool is_missing(const PromotedConfig& config, std::string_view key) {
+  return std::ranges::any_of(config.missing, [&](const std::string& one) {
+    return key == one || (key.starts_with(one) && key.substr(one.size()).starts_with('['));
+  });
+}
+
+}  // namespace
+
+Result<> read_own_draft(const state::Queries& queries, const sealing::Keyring* keyring, PromotionJob& job) {
+  auto own = queries.draft(job.key);
+  if (!own && own.error().code == Code::not_found) {  // the draft was discarded in the meantime
+    job.draft.reset();
+    job.is_own_draft = false;
+    return {};
+  }
+  TRYV(own);
+  TRY(job.draft, sealing::open_draft(keyring, *std::move(own)));
+  return {};
+}
+
+Result<> PromotionPlanner::plan(const PromotionJob& job, Promotion& promotion) {
+  if (until_.passed()) {
+    return fail(Code::timeout,
+                "too much data to promote within the time limit of a request; nothing was changed: promote one cluster "
+                "at a time");
+  }
+  PromotedConfig config{.from = job.from, .key = job.key, .secret = job.is_secret_in_target()};
+  if (job.draft) {
+    config.draft = *job.draft;
+    config.draft->content.clear();
+  }
+  const ReleasePtr target = job.target ? job.target->unpack() : nullptr;
+  if (target) config.version = target->version;
+  if (!job.source) {
+    config.result = Promoted::target_only;
+    promotion.configs.push_back(std::move(config));
+    return {};
+  }
+  const ReleasePtr source = job.source->unpack();
+  config.from_version = source->version;
+  config.secret = config.secret || source->secret;
+  if (!chosen_.empty() && !has_flat_keys(source->format)) return {};
+  // With access to the values of the source only, the caller could compare guesses with the values of the target.
+  const bool hides_values =
+      keyring_ != nullptr && !(job.reveals_source && job.reveals_target) && sealing::has_sealed_values(source->content);
+  if ((source->secret && !job.reveals_source) || (job.is_secret_in_target() && !job.reveals_target) ||
+      (hides_values && !has_flat_keys(source->format))) {
+    config.result = Promoted::hidden;
+    promotion.configs.push_back(std::move(config));
+    has_hidden_ = true;
+    return {};
+  }
+  // Only now: whether a hidden config has a selected key must not change the response.
+  if (!chosen_.empty() && !has_chosen(*source, target)) return {};
+  auto planned = plan_text(job, *source, target, hides_values, config);
+  if (!planned) return fail(std::move(planned).error().with_context(job.key.to_string()));
+  compare_with_target(target, *planned, config);
+  if (config.result != Promoted::unchanged && config.missing.empty()) promotion.contents.push_back(*std::move(planned));
+  promotion.configs.push_back(std::move(config));
+  return {};
+}
+
+Result<> PromotionPlanner::check_all_found() const {
+  for (std::size_t i = 0; i < request_.keys.size(); ++i) {
+    if (found_.contains(i) || request_.keys[i].starts_with('!')) continue;
+    const std::string& key = request_.keys[i];
+    if (has_hidden_) {
+      return fail(Code::not_found,
+                  fmt::format("no config that you may see has a key {}; secret configs require the permission reveal",
+                              quote(key)));
+    }
+    if (key.contains('*')) return fail(Code::not_found, fmt::format("no config has a key {}", quote(key)));
+    return fail(Code::not_found,
+                fmt::format("no config has the key {}; for all keys below it, use {}", quote(key), quote(key + ".*")));
+  }
+  for (const auto& [key, unused] : request_.values) {
+    if (!given_.contains(key))
+      return fail(Code::not_found,
+                  fmt::format("there is a value for {}, but no promoted config has this key", quote(key)));
+  }
+  return {};
+}
+
+bool PromotionPlanner::has_chosen(const Release& source, const ReleasePtr& target) {
+  bool any = false;
+  for (const Release* release : {&source, target.get()}) {
+    if (release == nullptr || !has_flat_keys(release->format)) continue;
+    const auto documents = flatten(release->format, release->content);
+    if (!documents) continue;
+    for (const FlatDocument& document : *documents) {
+      for (const FlatKey& one : document.keys) {
+        if (!chosen_.select(one.key)) continue;
+        any = true;
+        for (std::size_t i = 0; i < request_.keys.size(); ++i)
+          if (!found_.contains(i) && PropertyPatterns(std::span(&request_.keys[i], 1)).select(one.key))
+            found_.insert(i);
+      }
+    }
+  }
+  return any;
+}
+
+Result<PromotionPlanner::TargetText> PromotionPlanner::text_of_target(const PromotionJob& job,
+                                                                      const ReleasePtr& target) const {
+  TargetText text;
+  if (target) text = {.content = target->content, .format = target->format, .base = target->version};
+  if (!job.draft || !job.is_own_draft) return text;
+  if (auto valid = check_format(job.draft->format, job.draft->content); !valid) {
+    if (request_.force) return text;
+    return fail(
+        Code::conflict,
+        fmt::format(
+            "your draft of {} is invalid, and would be replaced: correct or discard it, or replace it with force",
+            job.key.to_string()));
+  }
+  // Selected keys are added to those that the draft already contains. A whole config replaces the draft, so values that
+  // belong to the environment come from the published release. Only a new config has none but those of the draft.
+  if (chosen_.empty() && target) return text;
+  // If the draft is older than the published release, it lacks a change of another user. With selected keys, the user
+  // compares the two before publishing.
+  const bool is_outdated = job.draft->base_version != text.base;
+  if (is_outdated && (chosen_.empty() || request_.force)) return text;
+  return TargetText{.content = job.draft->content, .format = job.draft->format, .base = job.draft->base_version};
+}
+
+Result<PlannedContent> PromotionPlanner::plan_text(const PromotionJob& job, const Release& source,
+                                                   const ReleasePtr& target, bool hides_values,
+                                                   PromotedConfig& config) {
+  TRY(TargetText there, text_of_target(job, target));
+  std::string content = source.content;
+  if (keyring_ != nullptr && !hides_values && sealing::has_sealed_values(content))
+    content = sealing::move_values(*keyring_, job.from, content, job.key, there.content.value_or(""));
+  PromotionRules rules{.stays =
+                           [&](std::string_view key, std::string_view value) {
+                             return stays_.select(key) || (hides_values && sealing::has_sealed_values(value));
+                           },
+                       .chosen = chosen_,
+                       .values = request_.values,
+                       .write_value =
+                           [&](std::string_view old, std::string value) {
+                             return keyring_ != nullptr && sealing::has_sealed_values(old)
+                                        ? sealing::seal_value(*keyring_, job.key, value)
+                                        : value;
+                           }};
+  if (there.content && there.format != source.format) TRYV(check_other_format(source, there, rules));
+  const bool same_format = there.content && there.format == source.format;
+  TRY(PromotedText promoted,
+      promote_text(source.format, job.key.name, content,
+                   same_format ? std::optional<std::string_view>(*there.content) : std::nullopt, rules, until_));
+  given_.merge(promoted.given);
+  config.kept = std::move(promoted.kept);
+  config.missing = std::move(promoted.missing);
+  TRYV(check_size(limits_, promoted.content, job.key.name));
+  if (config.missing.empty()) {
+    if (keyring_ != nullptr && sealing::has_sealed_values(promoted.content))
+      TRYV(sealing::check_values(*keyring_, job.key, source.format, promoted.content));
+    ContentPolicy policy = job.policy;
+    policy.secret = config.secret;
+    auto warnings = warnings_in(policy, source.format, promoted.content, until_);
+    if (warnings) {
+      config.warnings = *std::move(warnings);
+    } else {
+      TRYV(check_in_time(until_));
+      config.problem = std::move(warnings).error();
+    }
+  }
+  return PlannedContent{.key = job.key,
+                        .from = job.from,
+                        .from_version = source.version,
+                        .format = source.format,
+                        .content = std::move(promoted.content),
+                        .base = there.base,
+                        .secret = config.secret,
+                        .draft = job.draft ? job.draft->revision : 0};
+}
+
+Result<> PromotionPlanner::check_other_format(const Release& source, const TargetText& there,
+                                              const PromotionRules& rules) const {
+  std::string stays;
+  const std::pair<Format, std::string_view> texts[] = {{source.format, source.content}, {there.format, *there.content}};
+  for (const auto& [format, content] : texts) {
+    const auto documents = has_flat_keys(format) ? flatten(format, content) : Result<FlatDocuments>();
+    if (!documents) continue;
+    for (const FlatDocument& document : *documents) {
+      for (const auto& [key, value, type] : document.keys)
+        if (stays.empty() && rules.stays(key, value)) stays = key;
+    }
+  }
+  if (stays.empty() && chosen_.empty()) return {};
+  return fail(
+      Code::invalid_argument,
+      fmt::format("its format is {} in the target and {} in the source, so single keys cannot be promoted{}: use the "
+                  "same format",
+                  to_string(there.format), to_string(source.format),
+                  stays.empty() ? "" : fmt::format(", and {} is specific to its environment", quote(stays))));
+}
+
+void PromotionPlanner::compare_with_target(const ReleasePtr& target, const PlannedContent& planned,
+                                           PromotedConfig& config) const {
+  if (!target) {
+    config.result = Promoted::created;
+  } else if (target->content == planned.content && target->format == planned.format &&
+             target->secret == planned.secret) {
+    config.result = Promoted::unchanged;
+    return;
+  } else {
+    auto keys = compare_keys(target->format, target->content, planned.format, planned.content, planned.secret);
+    config.result = keys && !keys->empty() ? Promoted::keys : Promoted::text;
+    if (keys) config.keys = *std::move(keys);
+    std::erase_if(config.keys, [&](const ComparedKey& one) { return is_missing(config, one.key); });
+    for (ComparedKey& one : config.keys) {
+      for (std::optional<std::string>* value : {&one.left, &one.right})
+        if (*value && sealing::has_sealed_values(**value)) *value = kMask;
+    }
+  }
+  if (!request_.with_diff || planned.secret || !config.missing.empty()) return;
+  config.diff = unified_diff(
+      target ? std::string_view(target->content) : "", planned.content,
+      target ? fmt::format("{} (version {})", target->key_text, target->version) : std::string("(nothing published)"),
+      planned.key.to_string());
+}
+
+}  // namespace cc::service

@@ -1,0 +1,65 @@
+// Calculates the new content of each config in the target environment, the differences, and the reasons why a config
+// cannot be promoted.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/async/deadline.h"
+#include "base/result.h"
+#include "documents/keys/promote_text.h"
+#include "documents/keys/property_pattern.h"
+#include "server/service/configs/promote.h"
+#include "server/service/configs/promotion_selection.h"
+#include "store/sealing/keyring.h"
+#include "store/state/queries/queries.h"
+
+namespace cc::service {
+
+// Reads the content of the draft, which belongs to the caller. It may have been discarded since it was listed.
+Result<> read_own_draft(const state::Queries& queries, const sealing::Keyring* keyring, PromotionJob& job);
+
+// Blocks; any thread. The arguments must outlive it.
+class PromotionPlanner {
+ public:
+  // `patterns`: of environment-specific keys.
+  PromotionPlanner(const PromotionRequest& request, const std::vector<std::string>& patterns,
+                   const sealing::Keyring* keyring, const Limits& limits, const Deadline& until)
+      : request_(request), stays_(patterns), chosen_(request.keys), keyring_(keyring), limits_(limits), until_(until) {}
+
+  // Adds the config to the promotion. Returns timeout after the deadline.
+  Result<> plan(const PromotionJob& job, Promotion& promotion);
+  // Must be called after all jobs. Returns not_found if no config has a key or a value of the request.
+  Result<> check_all_found() const;
+
+ private:
+  // The content of the target that receives the keys.
+  struct TargetText {
+    std::optional<std::string> content;
+    Format format = Format::text;
+    Version base = 0;
+  };
+
+  // Whether the config has one of the selected keys, in the source or in the target.
+  bool has_chosen(const Release& source, const ReleasePtr& target);
+  Result<TargetText> text_of_target(const PromotionJob& job, const ReleasePtr& target) const;
+  Result<PlannedContent> plan_text(const PromotionJob& job, const Release& source, const ReleasePtr& target,
+                                   bool hides_values, PromotedConfig& config);
+  // With different formats, no content of the target can be kept.
+  Result<> check_other_format(const Release& source, const TargetText& there, const PromotionRules& rules) const;
+  void compare_with_target(const ReleasePtr& target, const PlannedContent& planned, PromotedConfig& config) const;
+
+  const PromotionRequest& request_;
+  PropertyPatterns stays_, chosen_;
+  const sealing::Keyring* keyring_;
+  const Limits& limits_;
+  const Deadline& until_;
+  std::set<std::size_t> found_;  // indexes of the request's keys that were found
+  std::set<std::string> given_;  // names of its values that were used
+  bool has_hidden_ = false;      // a config was left out, because the caller may not see it
+};
+
+}  // namespace cc::service

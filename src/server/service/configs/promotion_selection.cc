@@ -1,0 +1,130 @@
+#include "server/service/configs/promotion_selection.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/text/text.h"
+#include "model/quote.h"
+#include "server/service/secrets/secret_visibility.h"
+
+namespace cc::service {
+namespace {
+
+constexpr std::size_t kPageOfPromotion = 1000;
+
+std::vector<view::PackedPtr> published_below(const Context& context, const PlaceToPromote& place,
+                                             const std::string& prefix, const std::vector<std::string>& names) {
+  std::vector<view::PackedPtr> found;
+  std::string after;
+  for (;;) {
+    const auto page = context.view.list(prefix, after, kPageOfPromotion);
+    if (page.empty()) return found;
+    after = page.back()->key();
+    for (const view::PackedPtr& each : page) {
+      if (!place.parts.name.empty() && each->key() != prefix) continue;
+      if (!names.empty() && std::ranges::find(names, parts_of(each->key()).name) == names.end()) continue;
+      found.push_back(each);
+    }
+  }
+}
+
+}  // namespace
+
+Result<PlaceToPromote> parse_promoted(const std::string& place, const Limits& limits) {
+  PlaceToPromote parsed;
+  const std::vector<std::string_view> parts = split(place, '/');
+  if (parts.size() >= 4) {
+    TRY(parsed.parts, ConfigKey::parse(place));
+    parsed.prefix = place;
+    return parsed;
+  }
+  if (parts.size() < 2) {
+    return fail(Code::invalid_argument,
+                fmt::format("{} is not an application: give environment/application[/cluster[/name]]", quote(place)));
+  }
+  parsed.parts.environment = parts[0];
+  parsed.parts.application = parts[1];
+  TRYV(check_name(parts[0], "environment", limits.name));
+  TRYV(check_name(parts[1], "application", limits.name));
+  if (parts.size() == 3) {
+    parsed.parts.cluster = parts[2];
+    TRYV(check_name(parts[2], "cluster", limits.name));
+  }
+  parsed.prefix = place + "/";
+  return parsed;
+}
+
+std::string key_in_environment(const std::string& environment, std::string_view key) {
+  return environment + std::string(key.substr(key.find('/')));
+}
+
+Result<KnownOfTarget> look_up_target(const state::Queries& queries, const PlaceToPromote& from, const std::string& to) {
+  TRY(const auto environments, queries.environments());
+  for (const std::string& name : {from.parts.environment, to}) {
+    if (std::ranges::find(environments, name, &Environment::name) == environments.end())
+      return fail(Code::not_found, fmt::format("there is no environment {}", quote(name)));
+  }
+  TRYV(queries.application(from.parts.application));
+  KnownOfTarget known;
+  TRY(known.keys, queries.environment_keys());
+  const state::ConfigFilter filter{.environment = to,
+                                   .application = from.parts.application,
+                                   .cluster = from.parts.cluster,
+                                   .prefix = {},
+                                   .text = {}};
+  state::PageRequest page{.limit = kPageOfPromotion, .cursor = {}};
+  do {
+    TRY(auto found, queries.drafts(filter, page, {}));
+    for (Draft& draft : found.items)
+      known.drafts.emplace(draft.key, std::move(draft));
+    page.cursor = std::move(found.next);
+  } while (!page.cursor.empty());
+  return known;
+}
+
+Result<std::map<std::string, PromotionJob>> jobs_for(const Context& context, const Call& call,
+                                                     const PlaceToPromote& from, const PromotionRequest& request) {
+  std::map<std::string, PromotionJob> jobs;
+  std::uint64_t size = 0;
+  const auto job_of = [&](const view::PackedPtr& release) -> PromotionJob& {
+    size += release->content_size();
+    const std::string key = key_in_environment(request.to, release->key());
+    PromotionJob& job = jobs[key];
+    job.key = ConfigKey::of(parts_of(key));
+    job.from = job.key;
+    job.from.environment = from.parts.environment;
+    return job;
+  };
+  for (const view::PackedPtr& each : published_below(context, from, from.prefix, request.configs))
+    job_of(each).source = each;
+  const bool has_sources = !jobs.empty();
+  for (const view::PackedPtr& each :
+       published_below(context, from, key_in_environment(request.to, from.prefix), request.configs)) {
+    PromotionJob& job = job_of(each);
+    job.target = each;
+  }
+  if (!has_sources) {
+    return fail(
+        Code::not_found,
+        fmt::format("there is no config in {}{}", from.prefix,
+                    request.configs.empty() ? "" : fmt::format(" called {}", fmt::join(request.configs, " or "))));
+  }
+  if (size > context.limits.transfer) {
+    return fail(
+        Code::exhausted,
+        fmt::format("the configs have {} in total; at most {} can be promoted at once: promote one cluster at a time",
+                    format_size(size), format_size(context.limits.transfer)),
+        fmt::format(R"({{"size_bytes":{},"limit_bytes":{}}})", size, context.limits.transfer));
+  }
+  for (auto& [key, job] : jobs) {
+    job.reveals_source = may_reveal(*call.caller, job.from);
+    job.reveals_target = may_reveal(*call.caller, job.key);
+    job.policy = content_policy(context, job.key, is_secret(context, job.key));
+  }
+  return jobs;
+}
+
+}  // namespace cc::service

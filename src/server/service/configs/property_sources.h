@@ -1,0 +1,67 @@
+// The configs of an application in Spring Boot's order of precedence (documents/keys/source_selection.h), as the caller
+// may read them: from the application's cluster or otherwise from `default`.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "documents/keys/flat_keys.h"
+#include "documents/keys/source_selection.h"
+#include "server/service/context.h"
+
+namespace cc::service {
+
+// Spring Boot's profile when the application sets none.
+inline const std::vector<std::string> kNoProfile{"default"};
+
+struct SourcesRequest {
+  std::string environment;
+  // the last one wins; the shared application is added with the lowest precedence
+  std::vector<std::string> applications;
+  std::string cluster;                              // "": `default`
+  std::vector<std::string> profiles = kNoProfile;   // the last one wins
+  std::vector<std::string> configs{"application"};  // without profile and extension; the last one wins
+};
+
+// The names in "dev, eu". A repeated name counts once, at its first place.
+std::vector<std::string> source_names_in(std::string_view list);
+
+// One document of a config.
+struct PropertySource {
+  FlatConfigPtr config;
+  const FlatDocument* document = nullptr;
+  // "prod/shop/default/application-dev.yml", with " (document #1)" when there are several. Unique within a list.
+  std::string name;
+};
+using PropertySources = std::vector<PropertySource>;  // the first wins
+
+// Requires the permission to read all of the applications; a refusal is audited. Also refuses invalid names, and more
+// names than allowed in one request.
+Result<> authorise_sources(Context& context, const Call& call, const SourcesRequest& request);
+// Fails if the caller may not see a secret config among them, because an application must not start without it.
+// requires: authorise_sources()
+Task<Result<PropertySources>> find_sources(Context& context, const Call& call, const SourcesRequest& request);
+
+struct SourcesAndConfigs {
+  PropertySources sources;
+  // All configs that the request can refer to, in order of precedence: also those without a source, because they were
+  // deleted, have no keys, are for other profiles, or are replaced by a config of the cluster.
+  std::vector<ConfigPlace> configs;
+};
+// Like find_sources().
+Task<Result<SourcesAndConfigs>> find_sources_and_configs(Context& context, const Call& call,
+                                                         const SourcesRequest& request);
+
+// The work of merging the sources, for run_response_work(). `resolves`: placeholders will be replaced.
+std::uint64_t bytes_to_merge(const PropertySources& sources, bool resolves);
+// See merge_documents().
+FlatKeys merged_keys(std::span<const PropertySource> sources);
+// The newest revision among them; 0 when there is none.
+Revision revision_of(const PropertySources& sources);
+
+}  // namespace cc::service

@@ -1,0 +1,84 @@
+#include "server/service/configs/readable_configs.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <iterator>
+#include <limits>
+#include <set>
+#include <string>
+
+namespace cc::service {
+namespace {
+
+// The applications that grants name, directly or by their department, each followed by '/'. In order of key.
+std::set<std::string> granted_application_folders(const identity::Caller& caller) {
+  std::set<std::string> folders;
+  for (const Grant& grant : caller.grants) {
+    if (!grant.scope.application.empty()) folders.insert(grant.scope.application + '/');
+    if (grant.scope.department.empty() || !caller.departments) continue;
+    for (const auto& [application, department] : *caller.departments) {
+      if (department == grant.scope.department) folders.insert(application + '/');
+    }
+  }
+  return folders;
+}
+
+// Prefixes of exactly those keys below `prefix` that the caller may read. In order of key; they do not overlap.
+std::vector<std::string> readable_prefixes(const view::View& view, const identity::Caller& caller,
+                                           std::string_view prefix) {
+  std::vector<std::string> prefixes;
+  if (may_read_all_below(caller, prefix)) {
+    prefixes.emplace_back(prefix);
+    return prefixes;
+  }
+  const std::set<std::string> applications = granted_application_folders(caller);
+  std::string after;
+  for (;;) {
+    const auto first = view.list(prefix, after, 1, view::Tombstones::include);
+    if (first.empty()) return prefixes;
+    const std::string environment = std::string(parts_of(first.front()->key()).environment) + '/';
+    after = environment + '\xff';  // follows all keys of the environment: UTF-8 does not have this byte
+    if (may_read_all_below(caller, environment)) {
+      prefixes.push_back(environment);  // `prefix` is shorter, or the first check would have been true
+      continue;
+    }
+    for (const std::string& application : applications) {
+      const std::string folder = environment + application;
+      if (folder.starts_with(prefix) && may_read_all_below(caller, folder)) prefixes.push_back(folder);
+    }
+  }
+}
+
+}  // namespace
+
+bool may_read_all_below(const identity::Caller& caller, std::string_view prefix) {
+  const KeyParts place = parts_of(prefix);
+  return caller.may(Permission::read, place.environment, place.application);
+}
+
+std::vector<view::PackedPtr> list_readable(const view::View& view, const identity::Caller& caller,
+                                           std::string_view prefix, view::Tombstones tombstones) {
+  std::vector<view::PackedPtr> found;
+  for (const std::string& readable : readable_prefixes(view, caller, prefix)) {
+    auto more = view.list(readable, "", std::numeric_limits<std::size_t>::max(), tombstones);
+    std::ranges::move(more, std::back_inserter(found));
+  }
+  return found;
+}
+
+bool is_slow_to_list(const view::View& view, const identity::Caller& caller, std::string_view prefix) {
+  constexpr std::size_t kMany = 128;
+  std::size_t found = 0;
+  return std::ranges::any_of(readable_prefixes(view, caller, prefix), [&](const std::string& readable) {
+    found += view.list(readable, "", kMany, view::Tombstones::include).size();
+    return found >= kMany;
+  });
+}
+
+bool is_slow_to_encode(const view::View& view, const identity::Caller& caller, std::string_view key) {
+  if (!may_read_all_below(caller, key)) return false;
+  const view::PackedRelease* const release = view.look_up(key);
+  return release != nullptr && release->content_size() > kLargestQuickToEncode;
+}
+
+}  // namespace cc::service

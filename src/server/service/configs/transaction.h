@@ -1,0 +1,41 @@
+// Makes several changes in one commit, or none.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "model/types.h"
+#include "server/service/configs/configs.h"
+#include "server/service/configs/expected_revision.h"
+#include "server/service/context.h"
+#include "store/view/config_view.h"
+
+namespace cc::service {
+
+struct Write {
+  ConfigKey key;
+  bool remove = false;  // delete it; no effect if it does not exist
+  std::string content;
+  std::optional<Format> format;        // absent: the format of the published config, otherwise by its name
+  std::optional<std::uint64_t> flags;  // absent: unchanged
+  std::optional<Expected> expected;
+  std::optional<Revision> draft{};  // revision of a draft, which is published instead of `content`
+  bool may_be_empty = true;         // accepts blank content for a config that has content
+};
+
+struct Transaction {
+  std::vector<Write> writes;  // each config at most once
+  std::string comment;
+  std::vector<view::Interest> reads;  // the configs that the client has read, and on which the writes depend
+};
+
+// Requires the permission for each write. Unchanged configs get no new version. conflict if a config is not in the
+// expected state, if a draft was saved again, if a config has changed since its draft was created (unless `expected` is
+// the new revision), or if a config in `reads` has changed since its revision.
+Task<Result<Change>> write_configs(Context& context, const Call& call, Transaction transaction);
+
+}  // namespace cc::service

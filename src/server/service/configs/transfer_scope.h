@@ -1,0 +1,30 @@
+// The scope of an import or export: a whole environment, or one application of it ("": all).
+#pragma once
+
+#include <algorithm>
+#include <string>
+
+#include <fmt/format.h>
+
+#include "base/result.h"
+#include "store/state/queries/queries.h"
+
+namespace cc::service {
+
+// The prefix of the keys: "dev/", "dev/shop/".
+inline std::string prefix_of(const std::string& environment, const std::string& application) {
+  return application.empty() ? environment + '/' : environment + '/' + application + '/';
+}
+
+// not_found when the environment or application does not exist.
+inline Result<> must_exist(const state::Queries& queries, const std::string& environment,
+                           const std::string& application) {
+  TRY(const auto environments, queries.environments());
+  if (std::ranges::none_of(environments, [&](const Environment& one) { return one.name == environment; })) {
+    return fail(Code::not_found, fmt::format("there is no environment \"{}\"", environment));
+  }
+  if (!application.empty()) TRYV(queries.application(application));
+  return {};
+}
+
+}  // namespace cc::service

@@ -1,0 +1,127 @@
+// Everything that the services of one I/O thread need. `view` and `directory` belong to that thread; the rest is shared
+// and thread-safe.
+#pragma once
+
+#include <array>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include <boost/asio/io_context.hpp>
+
+#include "base/async/inbox.h"
+#include "base/clock.h"
+#include "base/counter_map.h"
+#include "base/result.h"
+#include "model/gray.h"
+#include "model/name_mappings.h"
+#include "model/types.h"
+#include "server/identity/lockout.h"
+#include "server/identity/user_directory.h"
+#include "server/service/access/sessions.h"
+#include "server/service/await_log.h"
+#include "server/service/cluster/instances.h"
+#include "server/service/cluster/probes.h"
+#include "server/service/cluster/raft_group.h"
+#include "server/service/configs/flat_config_cache.h"
+#include "server/service/gray/gray_reads.h"
+#include "server/service/response_work.h"
+#include "server/service/watch_memory.h"
+#include "server/service/workers.h"
+#include "store/consensus/log.h"
+#include "store/sealing/keyring.h"
+#include "store/state/command_version.h"
+#include "store/state/queries/queries.h"
+#include "store/state/schemas/schema_rows.h"
+#include "store/view/config_view.h"
+
+namespace cc::log {
+class Command;
+class Outcome;
+}  // namespace cc::log
+
+namespace cc::archive {
+class Archive;
+}
+namespace cc::redis {
+class EdgeCopy;
+}  // namespace cc::redis
+namespace cc::notifications {
+struct Options;
+}  // namespace cc::notifications
+
+namespace cc::service {
+
+class AuditWriter;
+class BackupList;
+class RecentMetrics;
+
+// One request: caller, address, id, deadline.
+struct Call {
+  identity::CallerPtr caller;
+  std::string address;
+  std::string request_id;  // identifies the request in logs and audit records
+  Mono deadline{};
+  SessionPtr session;           // the session of `caller`; set for requests that may wait
+  std::string idempotency_key;  // a change with the same key and actor is made only once; empty: no key
+  std::string emergency{};      // the reason to publish despite missing approvals or a freeze time; empty: no emergency
+  InstanceIdentity instance{};  // by which gray releases select the release for a read
+  bool dry_run = false;         // changes are only checked: see server/service/propose.h
+};
+
+struct Context {
+  asio::io_context& io;
+  const Clock& clock;
+  view::View& view;                      // of this I/O thread
+  identity::UserDirectoryPtr directory;  // of this I/O thread; replaced when the state changes
+  consensus::Log& log;
+  const state::Queries& queries;
+  Workers& workers;
+  identity::Lockout& lockout;
+  AuditWriter& audit;
+  archive::Archive* archive = nullptr;  // null: this node has no archive
+  sealing::KeyringPtr keyring{};        // like `directory`; null: contents are not encrypted
+  std::shared_ptr<const state::Schemas> schemas = std::make_shared<const state::Schemas>();  // like `directory`
+  std::shared_ptr<const NameMappings> mappings = std::make_shared<const NameMappings>();     // like `directory`
+  Limits limits;
+  std::string jwt_secret;
+  std::string encryption_key{};               // the setting security.encryption_key, which decrypts the keyring
+  std::chrono::milliseconds timeout{30'000};  // for one request, except long polls
+  std::chrono::milliseconds jwt_expiration{std::chrono::hours(24)};
+  std::string node_version, cluster_id;
+  std::uint32_t version =
+      state::kNewestVersion;  // newest version of commands that may be proposed (store/state/command_version.h)
+  std::string sso_name;       // display name of the single sign-on provider; empty: none
+  bool draining = false;  // the node will stop soon, but still serves requests: load balancers should use another node
+  bool stopping = false;  // set by stop_waiting()
+  Sessions sessions{};
+  // Reads of existing configs by environment; notifications of watchers are not counted.
+  std::unique_ptr<CounterMap> reads = std::make_unique<CounterMap>();
+  std::array<unsigned, kKindsOfWork> working{};  // tasks on the worker threads, by type
+  unsigned imports = 0;                          // imports that are unpacked but not committed
+  std::unique_ptr<Inbox<LogAnswer>> answers = std::make_unique<Inbox<LogAnswer>>(io, take);
+  std::unique_ptr<RaftGroup> group = group_of(log);
+  const redis::EdgeCopy* edge = nullptr;                  // null: this node has no Redis
+  Instances* instances = nullptr;                         // null: clients are not recorded
+  const RecentMetrics* recent_metrics = nullptr;          // null: no metrics are kept
+  BackupList* backups = nullptr;                          // null: this node has no backups
+  const notifications::Options* notifications = nullptr;  // null: this node sends no notifications
+  RecentReads recent_reads{};
+  FlatConfigCache flat{};
+  GrayReads gray_reads{};
+  RecentProbes probes{};
+  ResponseQueues response_queues{};
+  WatchMemory watch_memory{};
+};
+
+// Replaces the directory. Wakes waiting requests whose session has ended or whose permissions have changed.
+void replace_directory(Context& context, identity::UserDirectoryPtr directory);
+// Replaces the mappings. If they differ, wakes all waiting requests, which may now be for other configs, and returns
+// true.
+bool replace_mappings(Context& context, std::shared_ptr<const NameMappings> mappings);
+// Ends the sessions of tokens that were revoked after the directory was created.
+void revoke_tokens(Context& context, const identity::RevokedTokens& tokens);
+// Ends all waiting requests, because the node stops. New ones do not wait.
+void stop_waiting(Context& context);
+
+}  // namespace cc::service

@@ -1,0 +1,78 @@
+// Gray releases: content that some instances of a config get first (model/gray.h).
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "documents/lint/problem.h"
+#include "model/gray.h"
+#include "server/service/configs/configs.h"
+#include "server/service/configs/expected_revision.h"
+#include "server/service/context.h"
+#include "store/proto/command.pb.h"
+
+namespace cc::service {
+
+// Absent fields keep their current value.
+struct GrayChange {
+  ConfigKey key;
+  std::string name;
+  std::optional<std::string> content{};  // required at the start
+  std::optional<Format> format{};        // absent: the format of the config
+  std::optional<GrayRule> rule{};        // the rule without slots
+  std::optional<std::uint32_t> share{};  // number of slots; absent at the start: all
+  std::optional<std::string> comment{};
+  std::optional<GraySteps> steps{};    // empty: no automatic steps
+  std::string guard_token{};           // with `steps`: for the requests to their guard
+  std::optional<bool> held{};          // true: pause the steps; false: continue them
+  std::optional<Expected> expected{};  // expected state of the gray release; 0: start it
+  bool force = false;                  // see NewRelease
+  bool may_be_empty = false;
+};
+// Checks the steps of the change, if it has any, and encrypts the address of their guard. `before`: the current steps
+// of the gray release.
+Result<> prepare_steps(const Context& context, const GraySteps& before, GrayChange& change);
+// Sets all fields except key, content and expected revision.
+void put(const GrayChange& change, log::PutGrayRelease& into);
+
+struct ChangedGray {
+  GrayRelease release{};
+  bool created = false, repeated = false;
+  std::vector<lint::Problem> warnings{};  // about the given content
+};
+
+// The gray releases of one change request with the same name change together, except for their contents. All functions
+// for changes require the permission to publish all these configs. Content is checked with the rules for publishing.
+// With Call::dry_run the release is empty.
+Task<Result<ChangedGray>> put_gray_release(Context& context, const Call& call, GrayChange change);
+// Publishes its content as the next release of the config and ends the gray release, in one commit.
+Task<Result<Change>> promote_gray_release(Context& context, const Call& call, const ConfigKey& key, std::string name,
+                                          std::string comment, std::optional<Expected> expected);
+// Ends the gray release: its instances get the published release again. The result contains the revision of that
+// release.
+Task<Result<Change>> abandon_gray_release(Context& context, const Call& call, const ConfigKey& key, std::string name,
+                                          std::string comment, std::optional<Expected> expected);
+
+// For the leader, before an automatic step or promotion: checks what the node checks when a user does the same, with
+// the current permissions of GrayRelease::steps_by. Returns the value for `schemas` of the command. permission_denied
+// only if these permissions are gone.
+Task<Result<Revision>> check_gray_step(Context& context, std::string key, std::string name);
+
+// The gray releases of one config, or with `prefix` of all configs below `key` that the caller may read. For secret
+// configs, checksums require the permission `reveal`; the addresses of health checks require the permission to publish.
+Task<Result<std::vector<GrayRelease>>> list_gray_releases(Context& context, const Call& call, std::string key,
+                                                          bool prefix);
+
+// A gray release for the console. Requires the permission to read drafts. "main": the published release, which requires
+// the permission to read.
+Result<ReleasePtr> read_gray_release(Context& context, const Call& call, const ConfigKey& key, std::string_view name,
+                                     Values values);
+
+// Whether this node knows instances of these configs, and the gray release with this name selects none of them.
+bool selects_no_instance(const Context& context, const std::vector<std::string>& keys, std::string_view name);
+
+}  // namespace cc::service

@@ -1,0 +1,67 @@
+// Runs blocking work of a request on a worker thread, with limits.
+//
+//   CO_TRY(const Draft draft, co_await query_state(context, call, Work::query,
+//                                          [&](const state::Queries& queries) { return queries.draft(key); }));
+//   CO_TRY(auto sums, co_await on_worker(context, call, Work::parse,
+//                                        [&](const Deadline& until) { return check(files, until); }));
+//
+// The queues are limited: when one is full, the request fails immediately with `exhausted`. Work that has not started
+// at the request's deadline is not started: `timeout`, and nothing was done. Running work gets the deadline, at which
+// SQL queries are interrupted. When the client disconnects or the node stops, the request is cancelled, which ends the
+// deadline early. One caller can take neither all threads nor all places of a queue.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <type_traits>
+#include <utility>
+
+#include "base/async/deadline.h"
+#include "base/async/task.h"
+#include "base/result.h"
+#include "server/service/context.h"
+#include "server/service/workers.h"
+
+namespace cc::service {
+
+// One task in the queues of an I/O thread. Its destructor releases the place.
+class WorkerSlot {
+ public:
+  // exhausted when `most` places are taken.
+  static Result<WorkerSlot> take(unsigned& taken, unsigned most);
+  // For a task of this type. A queue that one caller has filled still has room for the others.
+  static Result<WorkerSlot> take(Context& context, Work kind, const std::string& caller);
+  WorkerSlot(WorkerSlot&& other) noexcept : taken_(std::exchange(other.taken_, nullptr)) {}
+  WorkerSlot& operator=(WorkerSlot&&) = delete;
+  ~WorkerSlot() {
+    if (taken_ != nullptr) --*taken_;
+  }
+
+ private:
+  explicit WorkerSlot(unsigned& taken) : taken_(&taken) { ++taken; }
+  unsigned* taken_;
+};
+
+Error out_of_memory();
+
+// on_worker() without a result: fails unless `job` has returned. It is no template, so that it is compiled once.
+Task<Result<>> run_on_worker(Context& context, const Call& call, Work kind, std::function<void(const Deadline&)> job);
+
+// `job(deadline)` returns a Result. It may refer to variables of the caller, which waits until it is done.
+template <class Job>
+Task<std::invoke_result_t<Job&, const Deadline&>> on_worker(Context& context, const Call& call, Work kind, Job job) {
+  std::optional<std::invoke_result_t<Job&, const Deadline&>> answer;
+  CO_TRYV(co_await run_on_worker(context, call, kind, [&](const Deadline& until) { answer.emplace(job(until)); }));
+  co_return std::move(*answer);
+}
+
+template <class Question>
+Task<std::invoke_result_t<Question&, const state::Queries&>> query_state(Context& context, const Call& call, Work kind,
+                                                                         Question question) {
+  return on_worker(context, call, kind, [&context, question = std::move(question)](const Deadline& until) mutable {
+    return question(context.queries.until(until));
+  });
+}
+
+}  // namespace cc::service

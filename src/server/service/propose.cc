@@ -1,0 +1,120 @@
+#include "server/service/propose.h"
+
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "server/service/await_log.h"
+#include "server/service/change_requests/emergency.h"
+#include "server/service/cluster/read_consistency.h"
+#include "server/service/on_worker.h"
+#include "store/proto/command.pb.h"
+
+namespace cc::service {
+namespace {
+
+// Adds whether the change may have been made.
+Error not_answered(Error error, std::string_view idempotency_key) {
+  if (consensus::nothing_was_done(error)) {
+    error.message += "; nothing was changed";
+  } else {
+    error.message += fmt::format(
+        "; the change may have been made: repeat the request with \"Idempotency-Key: {}\", so that it is made only "
+        "once",
+        idempotency_key);
+  }
+  return error;
+}
+
+Result<log::Outcome> outcome_of(Result<std::string> answer, std::string_view idempotency_key) {
+  if (!answer) {
+    Error error = std::move(answer).error();
+    const bool refused = error.code != Code::unavailable && error.code != Code::timeout;
+    return fail(refused ? std::move(error) : not_answered(std::move(error), idempotency_key));
+  }
+  log::Outcome outcome;
+  if (!outcome.ParseFromString(*answer)) {
+    return fail(Code::corruption, "unexpected response from the log: check that all nodes have the same version");
+  }
+  if (outcome.code() != 0) {
+    return fail({.code = static_cast<Code>(outcome.code() - 1),
+                 .message = outcome.message(),
+                 .details = outcome.details(),
+                 .repeated = outcome.repeated_request()});
+  }
+  return outcome;
+}
+
+// The outcome of a dry run that was accepted.
+log::Outcome outcome_of_dry_run(const Context& context, const log::Command& command, const log::Outcome& checked) {
+  log::Outcome outcome;
+  *outcome.mutable_dependents() = checked.dependents();
+  outcome.set_revision(context.view.revision());
+  const auto add = [&](const log::Key& key) {
+    outcome.add_would_publish(
+        fmt::format("{}/{}/{}/{}", key.environment(), key.application(), key.cluster(), key.name()));
+  };
+  for (const log::PublishConfigs::One& one : command.publish_configs().configs()) {
+    if (!one.remove()) add(one.key());
+  }
+  if (command.has_roll_back_config()) add(command.roll_back_config().key());
+  if (command.end_gray_release().promote()) {
+    add(command.end_gray_release().key());
+    for (const log::Key& other : command.end_gray_release().others())
+      add(other);
+  }
+  return outcome;
+}
+
+}  // namespace
+
+Task<Result<log::Outcome>> propose(Context& context, const Call& call, log::Command command) {
+  const Mono now = context.clock.now();
+  if (now >= call.deadline) {
+    co_return fail(Code::timeout,
+                   "the time limit of the request expired before it was processed; nothing was changed: try again");
+  }
+  if (!call.emergency.empty()) CO_TRYV(put_emergency(context, call, command));
+  command.set_request_id(call.request_id);
+  // If the client sent no key, a random one is used, because the log proposes a command again when the leader changes.
+  // A dry run is not proposed.
+  const std::string key = call.idempotency_key.empty() && !call.dry_run ? random_id() : call.idempotency_key;
+  command.set_idempotency_key(key);
+  command.set_actor(call.caller->name);
+  command.set_address(call.address);
+  command.set_time_ms(context.clock.wall().time_since_epoch().count());
+
+  std::string bytes = command.SerializeAsString();
+  if (call.dry_run) {
+    CO_TRY(const std::string checked,
+           co_await query_state(context, call, Work::query,
+                                [&](const state::Queries& queries) { return queries.check_command(bytes); }));
+    CO_TRY(const log::Outcome partial, outcome_of(checked, key));
+    co_return outcome_of_dry_run(context, command, partial);
+  }
+  command.Clear();
+  co_return outcome_of(co_await await_log(context, call.deadline,
+                                          [&](auto patience, consensus::Log::Answer answer) {
+                                            context.log.propose(std::move(bytes), patience, std::move(answer));
+                                          }),
+                       key);
+}
+
+Task<bool> ProposalRetry::must_retry(Context& context, const Call& call, const Result<log::Outcome>& outcome) {
+  constexpr int kMostAttempts = 5;
+  if (outcome || outcome.error().code != Code::conflict || outcome.error().details != R"({"outdated":true})" ||
+      ++attempts_ == kMostAttempts)
+    co_return false;
+  co_return (co_await await_consistency(context, call.session, call.deadline, {.strong = true})).has_value();
+}
+
+Result<> needs_version(const Context& context, std::uint32_t version, std::string_view what) {
+  if (context.version >= version) return {};
+  return fail(Code::unavailable,
+              fmt::format("some nodes of the cluster still run an older release, which does not know {}: upgrade them, "
+                          "then try again",
+                          what));
+}
+
+}  // namespace cc::service

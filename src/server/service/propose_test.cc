@@ -1,0 +1,146 @@
+#include "server/service/propose.h"
+
+#include <gmock/gmock.h>
+
+#include "server/service/configs/configs.h"
+#include "server/service/test_node.h"
+
+namespace cc::service {
+namespace {
+
+using testing::HasSubstr;
+
+log::Command put_environment(const std::string& name) {
+  log::Command command;
+  command.mutable_put_environment()->set_name(name);
+  command.mutable_put_environment()->set_create_only(true);
+  return command;
+}
+
+TEST(Propose, ReturnsWhenTheIoThreadServesTheResult) {
+  TestNode node;
+  const auto outcome = node.run(propose(node.context(), node.admin(), put_environment("test")));
+  ASSERT_TRUE(outcome);
+  EXPECT_TRUE(outcome->created());
+  EXPECT_EQ(node.view().revision(), outcome->revision());
+}
+
+TEST(Propose, RecordsUserAddressTimeAndRequestId) {
+  TestNode node;
+  Call call = node.admin();
+  call.request_id = "my-id";
+  node.clock().advance(std::chrono::hours(1));
+  call.deadline = node.clock().now() + std::chrono::seconds(1);
+  ASSERT_TRUE(node.run(propose(node.context(), call, put_environment("test"))));
+  const auto records = node.audited({.action = "environment.create"});
+  ASSERT_EQ(records.size(), 1u);
+  EXPECT_EQ(records[0].actor, "admin");
+  EXPECT_EQ(records[0].address, "10.0.0.1");
+  EXPECT_EQ(records[0].request_id, "my-id");
+  EXPECT_EQ(records[0].time, node.clock().wall());
+}
+
+TEST(Propose, ReturnsARejectionAsAnError) {
+  TestNode node;
+  const auto outcome = node.run(propose(node.context(), node.admin(), put_environment("dev")));
+  ASSERT_FALSE(outcome);
+  EXPECT_EQ(outcome.error().code, Code::already_exists);
+  EXPECT_THAT(outcome.error().message, HasSubstr("dev"));
+}
+
+TEST(NeedsVersion, RefusesAFeatureOfTheNextReleaseUntilTheGroupHasRaisedItsVersion) {
+  TestNode node;
+  EXPECT_TRUE(needs_version(node.context(), state::kNewestVersion, "drafts"));
+  const auto refused = needs_version(node.context(), state::kTestVersion, "time travel");
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, Code::unavailable);
+  EXPECT_THAT(refused.error().message, HasSubstr("older release, which does not know time travel"));
+
+  log::Command raise;
+  raise.mutable_raise_version()->set_version(state::kTestVersion);
+  ASSERT_TRUE(node.run(propose(node.context(), node.admin(), raise)));
+  EXPECT_TRUE(needs_version(node.context(), state::kTestVersion, "time travel"));
+}
+
+TEST(Propose, TreatsARequestIdNotAsAnIdempotencyKey) {
+  TestNode node;
+  Call first = node.admin(), second = node.admin();
+  second.request_id = first.request_id;
+  ASSERT_TRUE(node.run(propose(node.context(), first, put_environment("test"))));
+  const auto outcome = node.run(propose(node.context(), second, put_environment("other")));
+  ASSERT_TRUE(outcome);
+  EXPECT_FALSE(outcome->repeated_request());
+  EXPECT_TRUE(outcome->created());
+}
+
+TEST(Propose, ReturnsTheFirstResultForARepeatedRequest) {
+  TestNode node;
+  const Call call = node.admin();
+  const auto first = node.run(propose(node.context(), call, put_environment("test")));
+  const auto again = node.run(propose(node.context(), call, put_environment("test")));
+  ASSERT_TRUE(first && again);
+  EXPECT_FALSE(first->repeated_request());
+  EXPECT_TRUE(again->repeated_request());
+  EXPECT_EQ(again->revision(), first->revision());
+  EXPECT_TRUE(again->created());
+}
+
+TEST(Propose, DoesNothingAfterItsDeadline) {
+  TestNode node;
+  const Call call = node.admin();
+  node.clock().advance(std::chrono::minutes(1));
+  const auto before = node.view().revision();
+  const auto outcome = node.run(propose(node.context(), call, put_environment("test")));
+  ASSERT_FALSE(outcome);
+  EXPECT_EQ(outcome.error().code, Code::timeout);
+  EXPECT_THAT(outcome.error().message, HasSubstr("nothing was changed"));
+  node.must(put_environment("test"));  // the environment does not exist yet
+  EXPECT_EQ(node.view().revision(), before + 1);
+}
+
+TEST(Propose, ReturnsTheIdempotencyKeyForARetryAfterATimeout) {
+  TestNode node;
+  Call call = node.admin();
+  call.deadline = node.clock().now() + std::chrono::milliseconds(20);
+  node.machine().hold();
+  const auto late = node.run(propose(node.context(), call, put_environment("test")));
+  ASSERT_FALSE(late);
+  EXPECT_EQ(late.error().code, Code::timeout);
+  EXPECT_THAT(late.error().message, HasSubstr("Idempotency-Key: " + call.idempotency_key));
+
+  node.machine().release();
+  call.deadline = node.clock().now() + std::chrono::seconds(30);
+  const auto again = node.run(propose(node.context(), call, put_environment("test")));
+  ASSERT_TRUE(again);
+  EXPECT_TRUE(again->repeated_request());
+}
+
+TEST(Propose, ReportsUnavailableAfterATimeoutWithoutALeader) {
+  TestNode node;
+  Call call = node.admin();
+  call.deadline = node.clock().now() + std::chrono::milliseconds(20);
+  node.machine().hold();
+  node.group().without_leader = true;
+  const auto late = node.run(propose(node.context(), call, put_environment("test")));
+  ASSERT_FALSE(late);
+  EXPECT_EQ(late.error().code, Code::unavailable);
+  EXPECT_THAT(late.error().message, HasSubstr("Idempotency-Key: " + call.idempotency_key));
+}
+
+TEST(Propose, DropsTheResultForADisconnectedClient) {
+  TestNode node;
+  node.machine().hold();
+  {
+    auto call = std::make_unique<Call>(node.admin());
+    auto leaving = node.start(propose(node.context(), *call, put_environment("test")));
+    EXPECT_FALSE(leaving->done());
+    leaving->cancel();
+    node.until([&] { return leaving->done(); });
+  }
+  node.machine().release();
+  node.until([&] { return node.run(propose(node.context(), node.admin(), put_environment("more"))).has_value(); });
+  EXPECT_EQ(node.queries().environments().value().size(), 4u);
+}
+
+}  // namespace
+}  // namespace cc::service

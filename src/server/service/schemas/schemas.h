@@ -1,0 +1,70 @@
+// JSON Schemas that published configs must satisfy (documents/schema/schema.h). Each one applies to a pattern of config
+// keys, such as */shop/*/application.yaml. A config must satisfy all schemas whose patterns match its key.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "documents/lint/problem.h"
+#include "model/types.h"
+#include "server/service/commit_result.h"
+#include "server/service/configs/expected_revision.h"
+#include "server/service/context.h"
+#include "store/state/queries/queries.h"
+
+namespace cc::service {
+
+struct NewSchema {
+  ConfigKey pattern;
+  std::string content;
+  std::optional<Expected> expected;
+};
+
+// A published config that violates a schema. It stays published.
+struct Unsatisfied {
+  std::string key;
+  Version version = 0;
+  std::vector<lint::Problem> problems;  // the first problems
+};
+
+struct SavedSchema {
+  std::string pattern;
+  Revision revision = 0;
+  bool created = false, repeated = false;
+  std::size_t checked = 0;                // published configs that match the pattern
+  std::size_t unsatisfied = 0;            // number of them that violate the schema
+  std::vector<Unsatisfied> configs;       // the first of these configs
+  std::vector<lint::Problem> warnings{};  // keywords of the schema that have no effect
+};
+
+// Returns invalid_argument if the content is not a valid schema. Requires `manage_applications` for everything that the
+// pattern covers. With Call::dry_run it checks the published configs without saving the schema.
+Task<Result<SavedSchema>> put_schema(Context& context, const Call& call, NewSchema schema);
+Task<Result<CommitResult>> delete_schema(Context& context, const Call& call, const ConfigKey& pattern,
+                                         std::optional<Expected> expected);
+
+struct SchemaInfo {
+  std::string pattern, author;
+  Revision revision = 0;
+  Wall time{};
+  std::uint64_t size = 0;
+};
+// Lists the schemas of scopes in which the caller may read configs.
+Result<state::Page<SchemaInfo>> list_schemas(Context& context, const Call& call, const state::PageRequest& page);
+Result<state::Schema> read_schema(Context& context, const Call& call, const ConfigKey& pattern);
+
+// One schema that combines all schemas of a config; {} if there are none.
+struct EffectiveSchema {
+  std::string content;
+  std::string tag;  // changes when the schema changes
+};
+Result<EffectiveSchema> read_effective_schema(Context& context, const Call& call, const ConfigKey& key);
+
+// Generates a schema that all published configs with matching keys satisfy. Returns not_found if a pattern matches no
+// config that the caller may read.
+Task<Result<std::string>> generate_schema(Context& context, const Call& call, std::vector<std::string> patterns);
+
+}  // namespace cc::service

@@ -1,0 +1,205 @@
+#include "server/service/schemas/schemas.h"
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "server/service/checks/validate_only.h"
+#include "server/service/configs/configs.h"
+#include "server/service/configs/drafts.h"
+#include "server/service/configs/history.h"
+#include "server/service/configs/transaction.h"
+#include "server/service/propose.h"
+#include "server/service/test_node.h"
+
+namespace cc::service {
+namespace {
+
+using testing::HasSubstr;
+
+constexpr std::string_view kPortIsANumber = R"({"properties": {"port": {"type": "integer"}}, "required": ["port"]})";
+
+class Schemas : public testing::Test {
+ protected:
+  static ConfigKey key(std::string_view text) { return ConfigKey::parse(text).value(); }
+
+  Result<SavedSchema> put(std::string_view pattern, std::string_view schema, bool dry_run = false) {
+    return put(node.admin(), pattern, schema, dry_run);
+  }
+  Result<SavedSchema> put(Call call, std::string_view pattern, std::string_view schema, bool dry_run = false) {
+    call.dry_run = dry_run;
+    return node.run(
+        put_schema(node.context(), call, {.pattern = key(pattern), .content = std::string(schema), .expected = {}}));
+  }
+  Result<Change> publish(std::string content, std::optional<bool> secret = {}) {
+    return node.run(service::publish(node.context(), node.admin(),
+                                     {.key = kKey, .content = std::move(content), .format = {}, .secret = secret}));
+  }
+
+  TestNode node;
+  const ConfigKey kKey = key("dev/shop/default/application.yaml");
+};
+
+TEST_F(Schemas, RejectContentThatDoesNotMatch) {
+  ASSERT_TRUE(put("*/shop/*/application.yaml", kPortIsANumber));
+  const auto refused = publish("port: eighty\n");
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, Code::invalid_argument);
+  EXPECT_EQ(refused.error().message, "application.yaml: line 1, column 7: port must be an integer, not \"eighty\"");
+  EXPECT_TRUE(publish("port: 80\n"));
+}
+
+TEST_F(Schemas, ApplyAllMatchingSchemas) {
+  ASSERT_TRUE(put("*/shop/*/application.yaml", kPortIsANumber));
+  ASSERT_TRUE(put("dev/*/*/*.yaml", R"({"required": ["host"]})"));
+  ASSERT_TRUE(put("prod/*/*/*.yaml", R"({"required": ["replicas"]})"));
+  const auto refused = publish("port: x\n");
+  EXPECT_THAT(refused.error().message, HasSubstr("host is missing"));
+  EXPECT_THAT(refused.error().message, HasSubstr("port must be an integer"));
+  EXPECT_TRUE(publish("port: 80\nhost: a\n"));
+}
+
+TEST_F(Schemas, ApplyAlsoWithTheFormatText) {
+  ASSERT_TRUE(put("*/*/*/*", kPortIsANumber));
+  const auto refused = node.run(service::publish(node.context(), node.admin(),
+                                                 {.key = kKey, .content = "port: eighty\n", .format = Format::text}));
+  EXPECT_THAT(refused.error().message, HasSubstr("port must be an integer"));
+}
+
+TEST_F(Schemas, ApplyInTheFormatOfTheName) {
+  const auto publish_as = [&](std::string_view name, Format format, const std::string& content) {
+    return node.run(
+        service::publish(node.context(), node.admin(), {.key = key(name), .content = content, .format = format}));
+  };
+  const std::string nested = "server:\n  port: eighty\n";
+  ASSERT_TRUE(publish_as("dev/shop/default/a.yaml", Format::text, nested));
+  ASSERT_TRUE(publish_as("dev/shop/default/a.yaml", Format::text, "a: [\n")) << "no rule applies yet";
+  ASSERT_TRUE(publish_as("dev/shop/default/plain", Format::yaml, "server:\n  port: 80\n"));
+  const auto saved = put("*/*/*/*", R"({"properties": {"server": {"properties": {"port": {"type": "integer"}}}}})");
+  EXPECT_EQ(saved.value().unsatisfied, 1u);
+
+  EXPECT_FALSE(publish_as("dev/shop/default/b.yaml", Format::properties, nested));
+  EXPECT_FALSE(publish_as("dev/shop/default/plain", Format::text, nested)) << "applications read it as YAML";
+  EXPECT_FALSE(publish_as("dev/shop/default/plain", Format::text, "server:\n  port: 81\n"))
+      << "the next version would not be checked";
+  const ConfigKey plain = key("dev/shop/default/plain");
+  ASSERT_TRUE(node.run(delete_config(node.context(), node.admin(), plain, "", std::nullopt)));
+  EXPECT_FALSE(publish_as("dev/shop/default/plain", Format::text, nested)) << "a deletion does not end the schema";
+  const auto again =
+      node.run(service::publish(node.context(), node.admin(), {.key = plain, .content = "server:\n  port: 80\n"}));
+  EXPECT_EQ(again.value().published.at(0).format, "yaml") << "some protocols cannot give a format";
+  const auto unreadable = publish_as("dev/shop/default/b.yaml", Format::text, nested + "a: 1\na: 2\n");
+  ASSERT_FALSE(unreadable);
+  EXPECT_THAT(unreadable.error().message, HasSubstr("must be valid yaml"));
+  EXPECT_FALSE(publish_as("dev/shop/default/b.json", Format::text, "// a comment\n{}"));
+  EXPECT_TRUE(publish_as("dev/shop/default/b.yaml", Format::text, "server:\n  port: 80\n"));
+  EXPECT_TRUE(publish_as("dev/shop/default/notes.txt", Format::text, nested));
+}
+
+TEST_F(Schemas, ReportErrorsDespiteManyWarnings) {
+  ASSERT_TRUE(put("*/*/*/*", kPortIsANumber));
+  std::string content;
+  for (int i = 0; i < 300; ++i)
+    content += fmt::format("country{}: NO\n", i);
+  EXPECT_FALSE(publish(content + "port: eighty\n"));
+  EXPECT_TRUE(publish(content + "port: 80\n"));
+}
+
+TEST_F(Schemas, ReturnAllProblemsToAnEditor) {
+  ASSERT_TRUE(put("*/*/*/*", R"({"properties": {"a": {"type": "integer"}, "b": {"type": "integer"}}})"));
+  const auto checked =
+      node.run(check_config(node.context(), node.admin(), {.key = kKey, .content = "a: x\nb: y\n", .format = {}}));
+  ASSERT_EQ(checked->problems.size(), 2);
+  EXPECT_EQ(checked->problems[0].reason, "a must be an integer, not \"x\"");
+  EXPECT_EQ(checked->problems[1].line, 2);
+}
+
+TEST_F(Schemas, CheckADraftWhenItIsPublished) {
+  ASSERT_TRUE(put("*/*/*/*", kPortIsANumber));
+  const auto saved = node.run(save_draft(node.context(), node.admin(), {.key = kKey, .content = "port: eighty\n"}));
+  ASSERT_TRUE(saved) << saved.error().message;
+  EXPECT_THAT(saved->problem->message, HasSubstr("port must be an integer"));
+  const auto published = node.run(publish_draft(node.context(), node.admin(), {.key = kKey, .comment = {}}));
+  EXPECT_THAT(published.error().message, HasSubstr("port must be an integer"));
+}
+
+TEST_F(Schemas, KeepPublishedConfigsButCheckRollbacks) {
+  ASSERT_TRUE(publish("port: eighty\n"));
+  ASSERT_TRUE(publish("port: ninety\n"));
+  const auto saved = put("*/shop/*/application.yaml", kPortIsANumber);
+  ASSERT_TRUE(saved) << saved.error().message;
+  EXPECT_EQ(saved->checked, 1);
+  EXPECT_EQ(saved->unsatisfied, 1);
+  ASSERT_EQ(saved->configs.size(), 1);
+  EXPECT_EQ(saved->configs[0].problems[0].message, "port must be an integer, not \"ninety\"");
+  EXPECT_EQ(node.view().find(kKey.to_string())->content, "port: ninety\n");
+  const auto back = node.run(roll_back(node.context(), node.admin(), kKey, 1, "", {}));
+  EXPECT_THAT(back.error().message,
+              HasSubstr("version 1 of application.yaml: line 1, column 7: port must be an integer"));
+}
+
+TEST_F(Schemas, SaveNothingInADryRun) {
+  ASSERT_TRUE(publish("port: eighty\n"));
+  const auto would = put("*/*/*/*", kPortIsANumber, true);
+  EXPECT_EQ(would->unsatisfied, 1);
+  EXPECT_EQ(would->revision, 0);
+  EXPECT_EQ(put("nowhere/*/*/*", kPortIsANumber, true).error().code, Code::not_found) << "as without a dry run";
+  EXPECT_TRUE(publish("port: ninety\n"));
+}
+
+TEST_F(Schemas, KeepValuesOfSecretConfigsOutOfErrors) {
+  ASSERT_TRUE(put("*/*/*/*", kPortIsANumber));
+  const auto refused = publish("port: hunter2\n", true);
+  EXPECT_EQ(refused.error().message, "application.yaml: line 1, column 7: port must be an integer");
+}
+
+TEST_F(Schemas, RequirePermissionForTheWholePattern) {
+  node.user("shopkeeper", {{.role = Role::admin, .scope = {.application = "shop"}}});
+  node.user("publisher", {{.role = Role::publisher, .scope = {}}});
+  const Call shopkeeper = node.as(node.token("shopkeeper"));
+  EXPECT_TRUE(put(shopkeeper, "*/shop/*/application.yaml", "{}"));
+  EXPECT_EQ(put(shopkeeper, "*/*/*/application.yaml", "{}").error().code, Code::permission_denied);
+  EXPECT_EQ(put(shopkeeper, "*/shop*/*/application.yaml", "{}").error().code, Code::permission_denied);
+  EXPECT_EQ(put(node.as(node.token("publisher")), "*/shop/*/a.yaml", "{}").error().code, Code::permission_denied);
+}
+
+// Applying refuses content that was checked before the schema was saved. The service then checks it again and returns
+// the problem.
+TEST_F(Schemas, ApplyAlsoIfSavedBetweenCheckAndCommit) {
+  const auto before = node.context().schemas;
+  ASSERT_TRUE(put("*/*/*/*", kPortIsANumber));
+  const auto after = std::exchange(node.context().schemas, before);  // this thread does not have the schema yet
+  log::Command command;
+  auto& one = *command.mutable_publish_configs()->add_configs();
+  one.mutable_key()->set_environment("dev");
+  one.mutable_key()->set_application("shop");
+  one.mutable_key()->set_cluster("default");
+  one.mutable_key()->set_name("application.yaml");
+  one.set_format("yaml");
+  one.set_content("port: eighty\n");
+  const auto outcome = node.run(propose(node.context(), node.system(), std::move(command)));
+  EXPECT_EQ(outcome.error().code, Code::conflict);
+  node.context().schemas = after;
+  EXPECT_THAT(publish("port: eighty\n").error().message, HasSubstr("port must be an integer"));
+}
+
+TEST_F(Schemas, ReturnTheCombinedSchemaOfAConfigToAnEditor) {
+  const auto effective = [&] { return read_effective_schema(node.context(), node.admin(), kKey).value(); };
+  EXPECT_EQ(effective().content, "{}");
+  ASSERT_TRUE(put("*/shop/*/application.yaml", kPortIsANumber));
+  const EffectiveSchema one = effective();
+  EXPECT_EQ(one.content, kPortIsANumber);
+  ASSERT_TRUE(put("*/*/*/*", R"({"required": ["host"]})"));
+  EXPECT_NE(effective().tag, one.tag);
+  EXPECT_THAT(effective().content, HasSubstr("allOf"));
+}
+
+TEST_F(Schemas, CanBeProposedFromPublishedConfigs) {
+  ASSERT_TRUE(publish("port: 80\nhost: a\n"));
+  const auto proposed = node.run(generate_schema(node.context(), node.admin(), {"*/shop/*/application.yaml"}));
+  EXPECT_THAT(proposed.value(), HasSubstr(R"("required":["port","host"])"));
+  EXPECT_EQ(node.run(generate_schema(node.context(), node.admin(), {"*/none/*/*"})).error().code, Code::not_found);
+}
+
+}  // namespace
+}  // namespace cc::service

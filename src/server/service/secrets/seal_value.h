@@ -1,0 +1,17 @@
+// Encrypting single values, which users write into configs.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+#include "server/service/context.h"
+
+namespace cc::service {
+
+// Encrypts a value for use in configs of one application and environment (store/sealing/sealed_values_in_text.h).
+// Requires the permission to edit drafts there.
+Result<std::string> seal_value(Context& context, const Call& call, const std::string& environment,
+                               const std::string& application, std::string_view value);
+
+}  // namespace cc::service

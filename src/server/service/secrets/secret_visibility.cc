@@ -1,0 +1,134 @@
+#include "server/service/secrets/secret_visibility.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "server/service/authorization.h"
+#include "server/service/cluster/audit_writer.h"
+
+namespace cc::service {
+
+bool may_reveal(const identity::Caller& caller, const ConfigKey& key) {
+  return caller.may(Permission::reveal, key.environment, key.application);
+}
+
+ReleasePtr masked_for(const identity::Caller& caller, ReleasePtr release) {
+  if (!release || !release->secret || release->deleted || may_reveal(caller, release->key)) return release;
+  auto masked = std::make_shared<Release>(Release{.key = release->key,
+                                                  .key_text = release->key_text,
+                                                  .revision = release->revision,
+                                                  .version = release->version,
+                                                  .format = release->format,
+                                                  .secret = true,
+                                                  .content = std::string(kMask),
+                                                  .md5 = {},
+                                                  .sha256 = {},
+                                                  .etag = fmt::format("\"{}{}\"", release->revision, kMaskedTag),
+                                                  .author = release->author,
+                                                  .comment = release->comment,
+                                                  .time = release->time,
+                                                  .rolled_back_from = release->rolled_back_from,
+                                                  .created = release->created,
+                                                  .flags = release->flags,
+                                                  .gray_name = release->gray_name});
+  return masked;
+}
+
+bool is_masked(const Release& release) {
+  return release.secret && !release.deleted && release.sha256.empty();
+}
+
+ReleasePtr with_values_for(const identity::Caller& caller, ReleasePtr release) {
+  return release && release->with_values && may_reveal(caller, release->key) ? release->with_values : release;
+}
+
+ReleasePtr with_sealed_values(ReleasePtr release) {
+  if (!release || !release->with_values) return release;
+  auto sealed = std::make_shared<Release>(*release);
+  sealed->with_values = nullptr;
+  return sealed;
+}
+
+ReleasePtr as_secret_as_now(const Context& context, ReleasePtr release) {
+  if (!release || release->deleted || release->secret || !is_secret(context, release->key)) return release;
+  auto secret = std::make_shared<Release>(*release);
+  secret->secret = true;
+  return secret;
+}
+
+Result<ReleasePtr> show(Context& context, const Call& call, ReleasePtr release) {
+  release = as_secret_as_now(context, std::move(release));
+  if (!release || !(release->secret || release->with_values) || release->deleted) return release;
+  if (release->secret && call.caller->kind == identity::Caller::Kind::anonymous)
+    return reveal(context, call, std::move(release));
+  const bool shows = may_reveal(*call.caller, release->key);
+  if (shows) record_reveal(context, call, release->key_text);
+  return shows ? with_values_for(*call.caller, std::move(release)) : masked_for(*call.caller, std::move(release));
+}
+
+Result<ReleasePtr> reveal(Context& context, const Call& call, ReleasePtr release) {
+  if (!release || !(release->secret || release->with_values) || release->deleted) return release;
+  if (release->secret) TRYV(authorise(context, call, Permission::reveal, "config.reveal", release->key));
+  if (may_reveal(*call.caller, release->key)) record_reveal(context, call, release->key_text);
+  return with_values_for(*call.caller, std::move(release));
+}
+
+void record_reveal(const Context& context, const Call& call, const std::string& key) {
+  if (call.caller->kind != identity::Caller::Kind::user) return;
+  record_audit(context, call, call.caller->name, "config.reveal", key);
+}
+
+bool is_secret(const Context& context, const ConfigKey& key) {
+  const view::PackedRelease* const newest = context.view.look_up(key.to_string());
+  return newest != nullptr && newest->secret();
+}
+
+Result<> authorise_secrecy(Context& context, const Call& call, const ConfigKey& key, std::optional<bool> secret) {
+  if (secret.value_or(true) || !is_secret(context, key)) return {};
+  return authorise(context, call, Permission::reveal, "config.publish", key);
+}
+
+bool may_skip_unchanged(const Context& context, const Call& call, const ConfigKey& key) {
+  return !is_secret(context, key) || may_reveal(*call.caller, key);
+}
+
+bool is_secret(const Context& context, const ConfigKey& key, const Draft& draft) {
+  return draft.secret || is_secret(context, key);
+}
+
+bool hides_draft(const Context& context, const Call& call, const ConfigKey& key, const Draft& draft) {
+  return draft.author != call.caller->name && is_secret(context, key, draft) && !may_reveal(*call.caller, key);
+}
+
+void mask(Draft& draft) {
+  draft.content = kMask;
+  draft.size = 0;
+  draft.md5.clear();
+}
+
+void hide_checksums(const Context& context, const identity::Caller& caller, ReleaseInfo& info) {
+  const view::PackedRelease* const newest = context.view.look_up(info.key);
+  if (newest != nullptr && newest->secret()) info.secret = true;
+  if (!info.secret || info.deleted) return;
+  info.warnings.clear();
+  const ReleasePtr published = context.view.find(info.key);
+  const bool shown = published && published->revision == info.revision && may_reveal(caller, published->key);
+  info.size = shown ? published->content.size() : 0;
+  info.md5 = shown ? published->md5 : "";
+  info.sha256 = shown ? published->sha256 : "";
+}
+
+Result<> check_not_masked(std::string_view content, std::string_view name) {
+  const auto lines = split(content, '\n');
+  if (std::ranges::none_of(lines, [](std::string_view line) { return trim(line) == kMask; })) return {};
+  return fail(Code::invalid_argument,
+              fmt::format("{} is secret, and the content has the line {}, the placeholder for hidden content: send the "
+                          "complete content, or ask a user with the permission reveal",
+                          name, kMask));
+}
+
+}  // namespace cc::service

@@ -1,0 +1,111 @@
+// Waits for changes of configs.
+//
+//   Watch watch(context, call.session, call.instance, interests);
+//   while (watch.must_wait(deadline)) co_await watch.sleep();
+//   // watch.refused()? watch.stopping()? else watch.changes()
+//
+// must_wait() checks the view and registers for changes in one step on the I/O thread, so that no change is missed. A
+// waiting client costs some hundred bytes here.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/basic_waitable_timer.hpp>
+#include <boost/asio/deferred.hpp>
+
+#include "base/result.h"
+#include "server/service/context.h"
+
+namespace cc::service {
+
+constexpr std::size_t kMostInterests = 10'000;
+constexpr std::chrono::minutes kLongestWait{5};
+
+// Checks the permission to read all of them. A prefix within one application requires it; with a shorter prefix the
+// client gets the configs that it may read. Also refuses invalid keys, prefixes that no key can have, and more than
+// kMostInterests.
+Result<> authorise_watch(Context& context, const Call& call, std::span<const view::Interest> interests);
+
+using WatchTimer = asio::basic_waitable_timer<std::chrono::steady_clock, asio::wait_traits<std::chrono::steady_clock>,
+                                              asio::io_context::executor_type>;
+
+class Watch {
+ public:
+  // requires: authorise_watch() succeeded.
+  // Reports changes of the releases that `who` gets.
+  Watch(Context& context, SessionPtr session, InstanceIdentity who, std::vector<view::Interest> interests);
+  ~Watch();
+  Watch(const Watch&) = delete;
+  Watch& operator=(const Watch&) = delete;
+
+  // False if there is a response to send: a change, a timeout, the node stops, the caller may no longer watch, or there
+  // is no memory for a long list of keys.
+  // Otherwise the caller must await sleep() and call this again.
+  bool must_wait(Mono until);
+  auto sleep() { return timer_.async_wait(asio::as_tuple(asio::deferred)); }
+
+  const std::optional<Error>& refused() const { return refused_; }
+  bool stopping() const { return context_.stopping; }
+  const identity::CallerPtr& caller() const { return caller_; }
+  const InstanceIdentity& instance() const { return who_; }
+
+  struct Changes {
+    std::vector<ReleasePtr> releases;  // oldest first; changes of one revision are never split
+    Revision revision = 0;             // the revision from which the next call continues
+  };
+  // The oldest `limit` (0: all) changes after the revisions of the interests. Contains only changes that the caller may
+  // see, with secrets masked. The cost depends on the number of changes only.
+  Changes changes(std::size_t limit = 0);
+  // Ignores changes up to `revision` from now on.
+  void advance(Revision revision);
+
+ private:
+  bool still_allowed();
+  bool reserve_memory();  // false: refused
+  void release_memory();
+  view::View::Changes look(std::size_t limit) const;
+
+  Context& context_;
+  SessionPtr session_;
+  identity::CallerPtr caller_;
+  const InstanceIdentity who_;
+  std::vector<view::Interest> interests_;
+  std::size_t reserved_ = 0;  // of Context::watch_memory, while it waits
+  view::Waiter waiter_;
+  WatchTimer timer_;
+  std::function<void()> wake_;
+  std::optional<Error> refused_;
+};
+
+// Waits for the next commit, even if it changes no config. Used like Watch, at the same cost.
+class RevisionWatch {
+ public:
+  RevisionWatch(Context& context, SessionPtr session, Revision after);
+  ~RevisionWatch();
+  RevisionWatch(const RevisionWatch&) = delete;
+  RevisionWatch& operator=(const RevisionWatch&) = delete;
+
+  // False if this I/O thread has a revision newer than `after`, after a timeout, if the node stops, or if the session
+  // has ended.
+  bool must_wait(Mono until);
+  auto sleep() { return timer_.async_wait(asio::as_tuple(asio::deferred)); }
+
+  // The newest revision, or `after` if there is no newer one. An error if the session has ended.
+  Result<Revision> revision() const;
+
+ private:
+  Context& context_;
+  SessionPtr session_;
+  const Revision after_;
+  view::Waiter waiter_;
+  WatchTimer timer_;
+  std::function<void()> wake_;
+};
+
+}  // namespace cc::service

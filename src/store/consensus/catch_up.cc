@@ -1,0 +1,59 @@
+#include "store/consensus/catch_up.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace cc::consensus {
+namespace {
+
+constexpr std::chrono::seconds kCommitIndexTimeout{10};  // then the leader is asked again
+// Election timeouts for which a node that has just started looks for a leader, before it serves what it has. If all
+// nodes start, one is elected within two.
+constexpr int kSearchTimeouts = 5;
+
+}  // namespace
+
+void CatchUp::check(const RaftNode& raft, Mono now) {
+  const bool silent = raft.stale();
+  // While this thread applies much, or gets no processor, it reads no messages. That does not show that there is no
+  // leader.
+  if (checked_) searched_ += std::min<Mono::duration>(now - *checked_, timeout_);
+  if (!silent) searched_ = {};
+  if (!raft.empty()) checked_ = now;
+  // This thread may have been stopped, and then have received a message before this check. A leader may have been
+  // replaced in the meantime.
+  const Mono heard = raft.role() == Role::leader ? now : raft.leader_heard();
+  if (silent || heard - heard_ >= timeout_) {
+    ++contact_;
+    found_.reset();
+  }
+  heard_ = std::max(heard_, heard);
+  if (raft.only_voter()) *reached_ = contact_;  // no other node can have acknowledged anything
+  if (!silent && !found_) found_ = now;
+  if (!silent && !done() && (asked_ != contact_ || now >= ask_again_)) ask(now);
+  had_clients_ = had_clients_ || !keeps_clients_away(now);
+}
+
+void CatchUp::closed(Mono now) {
+  found_.reset();
+  if (checked_) searched_ += now - std::exchange(*checked_, now);
+}
+
+void CatchUp::ask(Mono now) {
+  asked_ = contact_;
+  ask_again_ = now + kCommitIndexTimeout;
+  requests_.barrier(ask_again_, [reached = reached_, contact = contact_](const Result<>& delivered) {
+    if (!delivered) return;
+    std::uint64_t newest = *reached;
+    while (newest < contact && !reached->compare_exchange_weak(newest, contact)) {
+    }
+  });
+}
+
+bool CatchUp::keeps_clients_away(Mono now) const {
+  if (done()) return false;
+  if (found_) return !had_clients_ || now - *found_ >= timeout_;
+  return !had_clients_ && searched_ < kSearchTimeouts * timeout_;
+}
+
+}  // namespace cc::consensus

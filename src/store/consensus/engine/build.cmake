@@ -1,0 +1,67 @@
+# Builds the crate with cargo, at build time:
+#   cmake -D CARGO=<program> -D SOURCE=<this folder> -D FOLDER=<cargo's files> -D LIBRARY=<result> [-D FEATURES=<list>] -P build.cmake
+#
+# Several build folders share FOLDER, so that the dependencies are compiled once. The lock makes them wait for each other.
+cmake_minimum_required(VERSION 3.25)
+file(MAKE_DIRECTORY ${FOLDER}/source/src)
+file(LOCK ${FOLDER}/lock GUARD PROCESS)
+
+# Cargo writes a Cargo.lock beside Cargo.toml, so it works on a copy: the source tree stays as it is.
+file(GLOB sources RELATIVE ${SOURCE} ${SOURCE}/Cargo.toml ${SOURCE}/src/*.rs)
+file(GLOB copies RELATIVE ${FOLDER}/source ${FOLDER}/source/src/*.rs)
+foreach(file IN LISTS copies)
+  if(NOT file IN_LIST sources)
+    file(REMOVE ${FOLDER}/source/${file})
+  endif()
+endforeach()
+foreach(file IN LISTS sources)
+  file(COPY_FILE ${SOURCE}/${file} ${FOLDER}/source/${file} ONLY_IF_DIFFERENT)
+endforeach()
+
+# Resolves the versions and downloads the crates. All versions are pinned, so crates that are here already are the right ones:
+# only without them is the network needed.
+foreach(mode --offline --quiet)
+  execute_process(COMMAND ${CARGO} metadata ${mode} --format-version 1 --manifest-path ${FOLDER}/source/Cargo.toml
+    OUTPUT_VARIABLE metadata ERROR_VARIABLE error RESULT_VARIABLE status)
+  if(NOT status)
+    break()
+  endif()
+endforeach()
+if(status)
+  message(FATAL_ERROR "cargo cannot get the crates of src/store/consensus/engine/Cargo.toml:\n${error}\n"
+    "The first build on a machine needs access to the Rust registry. Check the network, set HTTPS_PROXY, or configure a "
+    "mirror in ~/.cargo/config.toml. Then build again.")
+endif()
+
+# Without a committed Cargo.lock, Cargo.toml has to pin every crate.
+file(READ ${FOLDER}/source/Cargo.toml manifest)
+file(READ ${FOLDER}/source/Cargo.lock lock)
+string(REGEX MATCHALL "name = \"[^\"]+\"\nversion = \"[^\"+]+" crates "${lock}")
+foreach(crate IN LISTS crates)
+  string(REGEX REPLACE "name = \"(.*)\"\nversion = \"(.*)" "\\1;\\2" crate "${crate}")
+  list(GET crate 0 name)
+  list(GET crate 1 version)
+  string(REPLACE "." "\\." pattern "${version}")
+  if(NOT name STREQUAL "cc-raft" AND NOT manifest MATCHES "\n${name} = [^\n]*\"=${pattern}\"" AND
+     NOT manifest MATCHES "package = \"${name}\", version = \"=${pattern}\"")
+    string(APPEND unpinned "\n  ${name} = { version = \"=${version}\", default-features = false }")
+  endif()
+endforeach()
+if(unpinned)
+  message(FATAL_ERROR "src/store/consensus/engine/Cargo.toml does not pin all crates. Add to its last section:${unpinned}")
+endif()
+
+# Panic messages name source files. Without the folders of this machine the same commit gives the same bytes everywhere.
+if(NOT metadata MATCHES "\"manifest_path\":\"([^\"]*)/raft(-[0-9.]+)?/Cargo.toml\"")
+  message(FATAL_ERROR "cargo metadata does not say where the crate raft is")
+endif()
+string(ASCII 31 separator)
+set(ENV{CARGO_ENCODED_RUSTFLAGS}
+  "--remap-path-prefix=${CMAKE_MATCH_1}=crates${separator}--remap-path-prefix=${FOLDER}=cargo")
+execute_process(COMMAND ${CARGO} build --quiet --release --locked --manifest-path ${FOLDER}/source/Cargo.toml
+  --target-dir ${FOLDER}/target --features "${FEATURES}" RESULT_VARIABLE status)
+if(status)
+  message(FATAL_ERROR "cargo cannot build src/store/consensus/engine; its messages are above. It needs Rust 1.85 or later "
+    "(script/bootstrap installs it)")
+endif()
+file(COPY_FILE ${FOLDER}/target/release/libcc_raft.a ${LIBRARY} ONLY_IF_DIFFERENT)

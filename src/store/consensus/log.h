@@ -1,0 +1,304 @@
+// The replicated log: proposes commands, commits them by Raft, and applies them in order.
+//
+// One thread, the log thread, runs libuv and Raft, and calls the state machine. Commands are opaque bytes to the log. A
+// single node is a group of one, on the same code path. Each node of a group accepts all requests, and forwards those
+// that only the leader can handle.
+//
+// When the disk fails or is full, the log rejects all pending requests with `unavailable` and the reason. It stays
+// readable, and tries to reopen itself until that works: no restart is needed.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <stop_token>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/clock.h"
+#include "base/result.h"
+#include "base/system/file.h"
+#include "model/node_id.h"
+#include "store/consensus/group_clock.h"
+
+namespace cc::consensus {
+
+// The id of a member in the Raft engine: drawn at random when a data folder is created, and never reused. A node that
+// lost its data folder becomes a new member, because it no longer knows what it had voted for and acknowledged.
+using MemberId = std::uint64_t;
+using Index = std::uint64_t;
+using Term = std::uint64_t;
+
+// Applies the committed commands. Called on the log thread only, except Snapshot::write.
+class StateMachine {
+ public:
+  virtual ~StateMachine() = default;
+
+  struct Applied {
+    Index index = 0;
+    std::uint32_t crc = 0;  // CRC-32 of the last applied command
+  };
+  virtual Applied applied() const = 0;
+  // Identifies the group that the state belongs to: equal on all its nodes, different for every other group; "" before
+  // the first command. Nodes of different groups reject each other. Log thread only.
+  virtual std::string group() const = 0;
+
+  // Versions of the commands: the newest that this machine knows, and the newest that the group may use. Nodes exchange
+  // them; a node that does not know the used version is rejected. Log thread only.
+  struct Versions {
+    std::uint64_t known = 0, used = 0;
+    friend bool operator==(const Versions&, const Versions&) = default;
+  };
+  virtual Versions versions() const { return {}; }
+
+  // Applies one committed command, and returns the answer for its proposer. The same command may come again at another
+  // index, if a leader failed after committing it and before answering: then it changes nothing and gets the first
+  // answer again. After an error the log calls roll_back() and reopens itself.
+  virtual Result<std::string> apply(Index index, std::string_view command) = 0;
+
+  // A hash of the results of all applied commands, also of uncommitted ones. Snapshots contain it. The nodes compare
+  // it: state_comparison.h.
+  virtual std::uint64_t running_hash() const { return 0; }
+
+  // Whether the command is accepted when the disk is nearly full, because it frees space or must not wait. Any thread.
+  virtual bool essential(std::string_view /*command*/) const { return false; }
+
+  // Called on the leader for commands of other nodes. A returned command replaces this one: the time of a change is
+  // that of the leader, whichever node has received the request. Log thread only.
+  virtual std::optional<std::string> with_leader_time(std::string_view /*command*/, Wall /*now*/) const { return {}; }
+
+  // Ends a batch: makes everything that was applied since the last one visible, then runs `then` exactly once, on any
+  // thread. The commands are durable in the log; the machine's own file need not have them yet. After an error `then`
+  // has not run and never will, and roll_back() follows.
+  virtual Result<> deliver(std::move_only_function<void()> then) = 0;
+  // Commits the transaction, which may span many delivered batches: applied() includes them from now on.
+  virtual Result<> commit() = 0;
+  // Undoes everything since the last commit(). Commands that were delivered already are applied and delivered again.
+  virtual void roll_back() = 0;
+
+  // The state of the machine at the time of begin_snapshot(), without later commands.
+  class Snapshot {
+   public:
+    virtual ~Snapshot() = default;
+    virtual Applied applied() const = 0;
+    virtual std::uint64_t bytes() const = 0;       // approximate size of the file
+    virtual Result<> write(const Path& file) = 0;  // any thread, once; `file` is new
+    // Instead of write(): guarantees that the machine's own file has at least this state, also after a power failure.
+    virtual Result<> secure() = 0;
+  };
+  // requires: nothing is applied that is not committed
+  virtual Result<std::unique_ptr<Snapshot>> begin_snapshot() = 0;
+  // Replaces the state by that of a snapshot. The file stays.
+  virtual Result<> restore(const Path& file) = 0;
+};
+
+struct Peer {
+  NodeId id;
+  std::string address;  // host:port
+  friend bool operator==(const Peer&, const Peer&) = default;
+};
+
+struct Options {
+  Path directory;  // created when absent; used by this process only
+  NodeId node_id = 1;
+  std::string address = "127.0.0.1:7848";
+  std::vector<Peer> peers;  // members of a new group, this node included; empty: a group of one
+  bool join = false;        // with an empty folder, wait until a group adds this node; do not form one
+  // If the machine is empty, its state is fetched from another node, and not rebuilt from this node's snapshot, which
+  // may be wrong. The only voter then fails to open, with `corruption`.
+  bool fetch_state = false;
+  std::string listen;  // host:port to listen on for the other nodes; empty: `address`
+  // Shared by all nodes of the group: they authenticate each other with it. Required when there are peers.
+  std::string secret;
+  std::string settings_id{};                             // equal on nodes whose cluster-wide settings are equal
+  Path tls_certificate_file, tls_key_file, tls_ca_file;  // between nodes; all three or none
+  std::chrono::milliseconds election_timeout{1000};
+  std::chrono::milliseconds heartbeat_interval{100};
+  // A snapshot is taken after so many bytes of commands since the last one. The limit grows with the size of the last
+  // snapshot, up to four times, and by one eighth for each member with a smaller id, so that the nodes do not take
+  // theirs at the same time. Until then the entries are in memory.
+  std::uint64_t snapshot_after_bytes = 64u << 20;
+  unsigned snapshot_after_entries = 0;  // or after so many entries; 0: no such limit
+  // A larger state is copied only when another node needs the copy. Otherwise the log is truncated up to what the
+  // machine's own file contains.
+  std::uint64_t copied_state = 256u << 20;
+  unsigned trailing_entries = 1024;         // entries kept after a snapshot for slow peers
+  std::uint64_t min_free_disk = 64u << 20;  // below this, only essential proposals are accepted
+  // Called by the log thread when there is not enough space even for essential proposals; may free some.
+  std::function<void()> make_room{};
+  // Is told the clocks of the other nodes, and decides about the time of their commands; must outlive the log. Null:
+  // clocks are not compared.
+  GroupClock* clock = nullptr;
+  std::chrono::milliseconds reopen_delay{1000};  // delay after a failure; increases up to eight times this value
+  std::uint64_t max_pending_bytes = 256u << 20;  // proposals in flight; further ones are rejected with `exhausted`
+  std::stop_token stop{};  // once it is requested, reading and writing of snapshots ends early, with `unavailable`
+};
+
+enum class Role { unavailable, follower, candidate, leader };
+std::string_view to_string(Role role) noexcept;
+
+// The role of a member in the group. All members replicate the log and serve clients. A joining member becomes a voter
+// automatically as soon as it has caught up.
+enum class Membership { voter, observer, joining };
+std::string_view to_string(Membership membership) noexcept;
+
+// A change of the members or of the leader.
+struct Change {
+  enum class Kind {
+    add,
+    add_observer,
+    promote,
+    demote,
+    remove,
+    readdress,  // the leader does this itself when a node reports a new address
+    transfer,   // leadership to `node`, or to the voter with the longest log; never to one that has lost its state
+    step_down,  // this node transfers leadership to the voter with the longest log; no effect on a follower
+  };
+  Kind kind = Kind::add;
+  NodeId node;
+  std::string address;  // add, add_observer, readdress
+};
+
+// A copy of the latest state of the log thread. Cheap.
+struct Status {
+  Role role = Role::unavailable;
+  NodeId node_id, leader_id;
+  std::string leader_address;
+  Term term = 0;
+  Index first = 0, last = 0, commit = 0, applied = 0;
+  Term last_term = 0;           // of entry `last`
+  Index snapshot = 0;           // index of the last snapshot
+  std::uint64_t log_bytes = 0;  // on disk
+  std::uint64_t snapshot_bytes = 0;
+  std::uint64_t elections = 0, snapshots_taken = 0, proposals = 0, proposals_failed = 0;
+  std::uint64_t pending = 0;
+  std::string trouble;    // the reason why it is unavailable; otherwise empty
+  std::string waits_for;  // what a node without a log waits for, as text
+  struct Server {
+    NodeId id;
+    std::string address;
+    Membership membership;
+    // Known to the leader only, for other nodes:
+    bool reachable = false;  // heard from within the election timeout
+    Index match = 0;         // last index on the disk of this member
+  };
+  std::vector<Server> servers;
+  StateMachine::Versions versions;         // of this node
+  std::uint64_t version_known_by_all = 0;  // newest version that all members know; 0: some are not connected
+  std::vector<NodeId> other_settings;      // members with another Options::settings_id, or not connected
+  std::vector<NodeId> other_states;        // members with another StateMachine::running_hash() at the same entry
+  std::vector<ClockDifference> clocks;     // members whose clocks differ from those of the others
+  // Reads on this node may be older than what other nodes have acknowledged: there is no leader, this node has not
+  // heard from it for longer than the election timeout, or it does not have everything yet that was committed when it
+  // found the leader. Always false on the only voter.
+  bool stale = true;
+  // Clients should use other nodes. After its start, the node looks for the leader, for a few election timeouts, and
+  // fetches what it has missed. The same after an interruption, if it takes longer than an election timeout.
+  bool catching_up = false;
+  // The leader has reported that this node is no longer a member: its data is not updated any more.
+  bool removed = false;
+};
+
+// Details of an error from propose(): the command is not in the log, and never will be.
+inline constexpr std::string_view kNothingChanged = R"({"changed":false})";
+bool nothing_was_done(const Error& error);
+
+// Durations, for metrics: called on the log thread.
+struct Observer {
+  // The time from the proposal of a command until its delivery.
+  std::function<void(std::chrono::nanoseconds)> committed = [](auto) {};
+  // The time to apply and deliver one batch, and its number of commands.
+  std::function<void(std::chrono::nanoseconds, std::size_t)> applied = [](auto, auto) {};
+  // The time to write one batch of entries to the disk.
+  std::function<void(std::chrono::nanoseconds)> written = [](auto) {};
+  // This node began to lead in a term, or (false) no longer does.
+  std::function<void(bool leads, Term term)> leads = [](auto, auto) {};
+  // Most members reject this node, for a reason that it cannot fix by itself: it should stop.
+  std::function<void(const Error&)> refused = [](auto&) {};
+  // At this entry, the majority of the voters has another running hash: the node must stop serving its state. Repeated
+  // until the log is closed.
+  std::function<void(Index)> outvoted = [](auto) {};
+};
+
+class LogThread;
+
+class Log {
+ public:
+  using Answer = std::move_only_function<void(Result<std::string>)>;
+  using Then = std::move_only_function<void(Result<>)>;
+  using Timeout = std::chrono::milliseconds;  // from the time of the call
+
+  // Opens the log and starts the log thread. Returns when what is on disk has been read and, in a group of one,
+  // everything committed before the start has been applied, or when that failed:
+  //   corruption  the state machine is ahead of the log or of another log; the message says what to do
+  //   conflict    the folder belongs to another node id
+  //   unavailable no room, no permission
+  static Result<std::unique_ptr<Log>> open(Options options, StateMachine& machine, Observer observer = {});
+  // Stops the log thread. Pending proposals are answered with `unavailable`.
+  ~Log();
+
+  // Any thread, any node. Runs `answer` exactly once, on any thread: with the result of apply(), after deliver() has
+  // made it visible on this node; or with `unavailable` (no leader in time, disk failure, shutdown), `exhausted` or
+  // `timeout`. After `unavailable` and `timeout` the outcome is unknown, unless nothing_was_done(). If the leader
+  // changes, the command is proposed again.
+  void propose(std::string command, Timeout timeout, Answer answer);
+
+  // For linearizable reads. Any thread, any node: runs `then` once, on any thread, when this node has delivered
+  // everything that any node had acknowledged before the call; `unavailable` if no leader answered in time.
+  void read_barrier(Timeout timeout, Then then);
+  // For reads without read_barrier(): see Status::stale. Any thread; costs nothing.
+  bool stale() const noexcept;
+  // Whether this node is the only member of the group: no other node can have acknowledged a newer change. Any thread;
+  // costs nothing.
+  bool alone() const noexcept;
+
+  // Any thread, any node: runs `then` once when the change is committed, or the new leader leads; waits while another
+  // change is in progress. invalid_argument, not_found or already_exists for an impossible change. After `timeout` and
+  // `unavailable` the outcome is unknown.
+  void change(Change change, Timeout timeout, Then then);
+
+  // Waits until the machine has committed everything that was delivered before the call: under load it commits many
+  // batches at once. Any thread: runs `then` once, on the log thread; `unavailable` if the log is closed before that
+  // because of a failure.
+  void flush(Then then);
+  // The same, blocking; costs nothing when everything is committed. `timeout` when the machine takes longer than
+  // `timeout`. Not on the log thread.
+  Result<> flush(std::chrono::milliseconds timeout = std::chrono::seconds(10));
+
+  // Any thread. Reads the TLS files again, for new connections between nodes. On an error the old files stay in use.
+  Result<> reload_tls();
+  // When this node's own certificate expires; nullopt without TLS. Any thread.
+  std::optional<Wall> certificate_expires() const;
+
+  Status status() const;  // any thread
+  void snapshot_now();    // any thread; requests a snapshot and does not wait for it
+
+  // The newest entry of a log. Among several nodes of a group, the one with the greatest value has everything that was
+  // acknowledged by a majority that it was part of (section 5.4.1 of the Raft paper): terms are compared before
+  // indexes.
+  struct LastEntry {
+    Term term = 0;
+    Index index = 0;
+    friend auto operator<=>(const LastEntry&, const LastEntry&) = default;
+  };
+  // For a stopped node. Repairs what a crash left in the folder, and changes nothing else. not_found when there is no
+  // log; conflict when the folder belongs to another node id.
+  static Result<LastEntry> last_entry_on_disk(const Options& options);
+  // For a stopped node whose group has permanently lost the majority of its voters: makes this node a group of one, and
+  // returns the last entry of its log. Entries that only the lost nodes had are lost. The other nodes must be wiped and
+  // join again. Fails like last_entry_on_disk().
+  static Result<LastEntry> recover(const Options& options);
+  // For a stopped node without a log, when all nodes form a new group from the same backup: creates a log that begins
+  // with a snapshot, as if entry `end` had been applied last. `snapshot` is a file written by the machine, and is
+  // moved. already_exists when there is a log.
+  static Result<> create_from_snapshot(const Options& options, const Path& snapshot, const LastEntry& end);
+
+ private:
+  explicit Log(std::unique_ptr<LogThread> thread);
+  std::unique_ptr<LogThread> thread_;
+};
+
+}  // namespace cc::consensus

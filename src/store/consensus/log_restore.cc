@@ -1,0 +1,55 @@
+// Log::create_from_snapshot(): a node of a new group that continues from a backup.
+#include <fmt/format.h>
+
+#include "store/consensus/log.h"
+#include "store/consensus/membership/bootstrap.h"
+#include "store/consensus/membership/duplicate_restores.h"
+#include "store/consensus/snapshot/snapshot_files.h"
+#include "store/consensus/storage/log_folder.h"
+#include "store/consensus/storage/offline_storage.h"
+
+namespace cc::consensus {
+namespace {
+
+// A snapshot that is already in a file.
+class Written final : public StateMachine::Snapshot {
+ public:
+  Written(Path file, Index index) : file_(std::move(file)), index_(index) {}
+  StateMachine::Applied applied() const override { return {.index = index_}; }
+  std::uint64_t bytes() const override { return 0; }
+  Result<> write(const Path& to) override { return move_file(file_, to); }
+  Result<> secure() override { return fail(Code::internal, "no machine has it"); }
+
+ private:
+  Path file_;
+  Index index_;
+};
+
+}  // namespace
+
+Result<> Log::create_from_snapshot(const Options& options, const Path& snapshot, const LastEntry& end) {
+  const Members founders = initial_members_from_backup(options, end);
+  if (founders.empty())
+    return fail(Code::invalid_argument, "a node that joins a group gets its state from the group, not from a backup");
+  const Member* const self = founders.find_node(options.node_id);
+  TRY(const LogFolder folder, LogFolder::open(options.directory, options.node_id, self == nullptr ? 0 : self->id));
+  TRY(const bool exists, folder.prepare());
+  if (exists) {
+    return fail(
+        Code::already_exists,
+        fmt::format("there is already a log in {}: a restored state needs an empty folder", folder.path().string()));
+  }
+  TRYV(DuplicateRestores(folder.path()).begin(folder.member()));
+  const SnapshotFiles snapshots(folder.path(), 0, options.stop);
+  TRYV(snapshots.prepare());
+  Written written(snapshot, end.index);
+  TRY(const SnapshotReference reference, snapshots.write(written));
+  OfflineStorage storage;
+  TRYV(storage.open(folder));
+  TRY(const auto nothing, (*storage).load());
+  TRYV((*storage).store(end.term, 0));
+  return storage.put_snapshot({.index = end.index, .term = end.term, .members = founders, .members_index = end.index},
+                              reference.encode(), 0);
+}
+
+}  // namespace cc::consensus

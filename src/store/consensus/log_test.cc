@@ -1,0 +1,273 @@
+#include "store/consensus/log.h"
+
+#include <future>
+#include <latch>
+#include <mutex>
+
+#include "store/consensus/log_fixture.h"
+
+namespace cc::consensus {
+namespace {
+
+class LogTest : public LogFixture {};
+
+TEST_F(LogTest, ReturnsTheResultOfApplying) {
+  FakeStateMachine machine;
+  auto log = opened(options(), machine);
+  ASSERT_TRUE(log);
+  EXPECT_EQ(ask(*log, "hello").get().value(), "did hello");
+  ASSERT_TRUE(log->flush());
+  EXPECT_EQ(texts(machine), std::vector<std::string>{"hello"});
+}
+
+TEST_F(LogTest, SingleNodeLeadsWhenOpenReturns) {
+  FakeStateMachine machine;
+  auto log = opened(options(), machine);
+  ASSERT_TRUE(log);
+  const Status status = log->status();
+  EXPECT_EQ(status.role, Role::leader);
+  EXPECT_EQ(status.leader_id, 1);
+  EXPECT_EQ(status.elections, 1u);
+  EXPECT_EQ(status.trouble, "");
+  ASSERT_EQ(status.servers.size(), 1u);
+  EXPECT_EQ(status.servers[0].membership, Membership::voter);
+}
+
+TEST_F(LogTest, AppliesAndAnswersInTheOrderOfProposals) {
+  FakeStateMachine machine;
+  auto log = opened(options(), machine);
+  ASSERT_TRUE(log);
+  std::mutex mutex;
+  std::vector<int> answered;
+  std::latch all(1000);
+  for (int i = 0; i < 1000; ++i) {
+    log->propose(std::to_string(i), kPatience, [&, i](Result<std::string> result) {
+      EXPECT_TRUE(result);
+      const std::lock_guard lock(mutex);
+      answered.push_back(i);
+      all.count_down();
+    });
+  }
+  all.wait();
+  ASSERT_TRUE(log->flush());
+  const auto applied = texts(machine);
+  ASSERT_EQ(applied.size(), 1000u);
+  for (int i = 0; i < 1000; ++i) {
+    EXPECT_EQ(applied[static_cast<std::size_t>(i)], std::to_string(i));
+    EXPECT_EQ(answered[static_cast<std::size_t>(i)], i);
+  }
+}
+
+TEST_F(LogTest, CombinesProposalsIntoOneCommit) {
+  FakeStateMachine machine;
+  auto log = opened(options(), machine);
+  ASSERT_TRUE(log);
+  std::promise<void> go;
+  bool first = true;
+  machine.on_deliver = [&, wait = go.get_future().share()] {
+    if (std::exchange(first, false)) wait.wait();
+    return Result<>{};
+  };
+  std::vector<std::future<Result<std::string>>> answers;
+  for (int i = 0; i < 500; ++i)
+    answers.push_back(ask(*log, std::to_string(i)));
+  go.set_value();
+  for (auto& answer : answers)
+    EXPECT_TRUE(answer.get());
+  EXPECT_LT(machine.batches().size(), 100u);
+}
+
+TEST_F(LogTest, CombinesBatchesIntoOneTransactionUnderLoad) {
+  FakeStateMachine machine;
+  auto log = opened(options(), machine);
+  ASSERT_TRUE(log);
+  constexpr int kInFlight = 64;  // each proposes its successor, so that there is always a next batch
+  std::atomic<int> begun = kInFlight;
+  std::latch all(kInFlight);
+  std::function<void()> propose = [&] {
+    log->propose("x", kPatience, [&](Result<std::string> result) {
+      EXPECT_TRUE(result);
+      ++begun <= 5000 ? propose() : all.count_down();
+    });
+  };
+  for (int i = 0; i < kInFlight; ++i)
+    propose();
+  all.wait();
+  log.reset();
+  EXPECT_LT(machine.transactions().size(), machine.batches().size());
+}
+
+TEST_F(LogTest, CombinesBatchesIntoOneTransactionOnASlowMachine) {
+  FakeStateMachine machine;
+  machine.on_apply = [](auto) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));  // as if it waited for a processor
+    return Result<>{};
+  };
+  auto log = opened(options(), machine);
+  ASSERT_TRUE(log);
+  for (int i = 0; i < 20; ++i)
+    ASSERT_TRUE(ask(*log, "x").get());
+  log.reset();
+  EXPECT_LT(machine.transactions().size(), machine.batches().size());
+}
+
+TEST_F(LogTest, HasAnsweredCommandsInTheFileAfterTheTransaction) {
+  FakeStateMachine machine;
+  auto log = opened(options(), machine);
+  ASSERT_TRUE(log);
+  for (int i = 0; i < 200; ++i) {
+    auto further = ask(*log, "further " + std::to_string(i));  // keeps the log busy
+    ASSERT_TRUE(ask(*log, std::to_string(i)).get());
+    ASSERT_TRUE(log->flush());
+    EXPECT_EQ(std::ranges::count(texts(machine), std::to_string(i)), 1);
+    ASSERT_TRUE(further.get());
+  }
+}
+
+TEST_F(LogTest, ReportsCommittedChangesOnTheLogThread) {
+  FakeStateMachine machine;
+  auto log = opened(options(), machine);
+  ASSERT_TRUE(log);
+  ASSERT_TRUE(ask(*log, "x").get());
+  std::promise<std::size_t> seen;
+  log->flush([&](const Result<>& flushed) {
+    EXPECT_TRUE(flushed);
+    seen.set_value(machine.commands().size());
+  });
+  EXPECT_EQ(seen.get_future().get(), 1u);
+}
+
+TEST_F(LogTest, BarrierWaitsForRunningDeliveriesWithoutOneOfItsOwn) {
+  FakeStateMachine machine;
+  std::promise<std::move_only_function<void()>> delivery;
+  machine.on_delivered = [&](auto then) { delivery.set_value(std::move(then)); };
+  auto log = opened(options(), machine);
+  ASSERT_TRUE(log);
+  auto answer = ask(*log, "x");
+  auto end_delivery = delivery.get_future().get();
+  std::promise<Result<>> reached, seen_by_the_log_thread;
+  auto barrier = reached.get_future();
+  log->read_barrier(kPatience, [&](Result<> how) { reached.set_value(std::move(how)); });
+  log->flush([&](Result<> how) { seen_by_the_log_thread.set_value(std::move(how)); });
+  ASSERT_TRUE(seen_by_the_log_thread.get_future().get());
+  EXPECT_EQ(barrier.wait_for(std::chrono::seconds(0)), std::future_status::timeout);
+  end_delivery();
+  EXPECT_TRUE(barrier.get());
+  EXPECT_TRUE(answer.get());
+  EXPECT_EQ(machine.batches(), std::vector<std::size_t>{1});
+}
+
+TEST_F(LogTest, AnswersEveryProposalOnceAtShutdown) {
+  FakeStateMachine machine;
+  auto log = opened(options(), machine);
+  ASSERT_TRUE(log);
+  std::atomic<int> done = 0;
+  std::atomic<int> refused = 0;
+  for (int i = 0; i < 5000; ++i) {
+    log->propose(std::to_string(i), kPatience, [&](Result<std::string> result) {
+      ++(result ? done : refused);
+      if (!result) EXPECT_EQ(result.error().code, Code::unavailable);
+    });
+  }
+  log.reset();
+  EXPECT_EQ(done + refused, 5000);
+  EXPECT_EQ(static_cast<int>(machine.commands().size()), done);
+}
+
+TEST_F(LogTest, AcceptsACommandLargerThanASegment) {
+  const std::string large = std::string(64u << 20, 'x') + "end";
+  {
+    FakeStateMachine machine;
+    auto log = opened(options(), machine);
+    ASSERT_TRUE(log);
+    auto before = ask(*log, "before");
+    auto answer = ask(*log, large);
+    auto after = ask(*log, "after");
+    EXPECT_TRUE(before.get());
+    const auto result = answer.get();
+    ASSERT_TRUE(result) << result.error().message;
+    EXPECT_TRUE(after.get());
+  }
+  FakeStateMachine machine;
+  auto log = opened(options(), machine);
+  ASSERT_TRUE(log);
+  ASSERT_EQ(machine.commands().size(), 3u);
+  EXPECT_TRUE(texts(machine)[1] == large);
+}
+
+TEST_F(LogTest, RejectsLargeCommandsWithTheLimit) {
+  FakeStateMachine machine;
+  auto log = opened(options(), machine);
+  ASSERT_TRUE(log);
+  const auto result = ask(*log, std::string((128u << 20) + 1, 'x')).get();
+  ASSERT_FALSE(result);
+  EXPECT_EQ(result.error().code, Code::exhausted);
+  EXPECT_THAT(result.error().message, testing::HasSubstr("128"));
+  EXPECT_TRUE(ask(*log, "small").get());
+}
+
+TEST_F(LogTest, LimitsPendingProposals) {
+  FakeStateMachine machine;
+  Options limited = options();
+  limited.max_pending_bytes = 1000;
+  auto log = opened(limited, machine);
+  ASSERT_TRUE(log);
+  std::promise<void> go;
+  machine.on_deliver = [wait = go.get_future().share()] {
+    wait.wait();
+    return Result<>{};
+  };
+  auto first = ask(*log, std::string(600, 'a'));
+  const auto second = ask(*log, std::string(600, 'b')).get();
+  go.set_value();
+  EXPECT_TRUE(first.get());
+  ASSERT_FALSE(second);
+  EXPECT_EQ(second.error().code, Code::exhausted);
+  EXPECT_TRUE(ask(*log, std::string(600, 'c')).get());
+  EXPECT_EQ(log->status().proposals_failed, 1u);
+}
+
+TEST_F(LogTest, ReportsDurationAndSizeOfCommits) {
+  FakeStateMachine machine;
+  std::size_t committed = 0;
+  std::size_t applied = 0;
+  std::chrono::nanoseconds written{0};
+  Observer observer;
+  observer.committed = [&](auto) { ++committed; };
+  observer.written = [&](auto took) { written += took; };
+  observer.applied = [&](auto, std::size_t commands) { applied += commands; };
+  {
+    auto log = Log::open(options(), machine, observer);
+    ASSERT_TRUE(log);
+    propose_many(**log, 0, 100);
+  }
+  EXPECT_EQ(committed, 100u);
+  EXPECT_EQ(applied, 100u);
+  EXPECT_GT(written.count(), 0);
+}
+
+TEST_F(LogTest, UpdatesItsStatus) {
+  FakeStateMachine machine;
+  auto log = opened(options(), machine);
+  ASSERT_TRUE(log);
+  propose_many(*log, 0, 50);
+  // The first entry has the members, the second one is that of the new leader.
+  ASSERT_TRUE(eventually([&] { return log->status().applied == 52; }));
+  const Status status = log->status();
+  EXPECT_EQ(status.first, 2u);
+  EXPECT_EQ(status.last, 52u);
+  EXPECT_EQ(status.commit, 52u);
+  EXPECT_EQ(status.proposals, 50u);
+  EXPECT_EQ(status.pending, 0u);
+  EXPECT_TRUE(eventually([&] { return log->status().log_bytes > 0; }));
+}
+
+TEST_F(LogTest, RejectsAHeartbeatLongerThanTheElectionTimeout) {
+  FakeStateMachine machine;
+  Options wrong = options();
+  wrong.heartbeat_interval = wrong.election_timeout;
+  EXPECT_EQ(refused(wrong, machine).code, Code::invalid_argument);
+}
+
+}  // namespace
+}  // namespace cc::consensus

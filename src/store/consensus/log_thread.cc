@@ -1,0 +1,514 @@
+#include "store/consensus/log_thread.h"
+
+#include <pthread.h>
+#include <signal.h>
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "store/consensus/logger.h"
+#include "store/consensus/membership/bootstrap.h"
+
+namespace cc::consensus {
+namespace {
+
+Error shut_down() {
+  return {Code::unavailable, "the node is shutting down: try another one, or this one again in a moment"};
+}
+
+std::vector<NodeId> nodes_of(const Members& members) {
+  std::vector<NodeId> nodes;
+  nodes.reserve(members.all.size());
+  for (const Member& member : members.all)
+    nodes.push_back(member.node);
+  return nodes;
+}
+
+}  // namespace
+
+// --- the thread ---
+
+Result<> LogThread::start() {
+  if (const int error = uv_loop_init(&loop_); error != 0) {
+    return fail(Code::unavailable, fmt::format("cannot start the log: {}", uv_strerror(error)));
+  }
+  loop_.data = this;
+  uv_async_init(&loop_, &woken, [](uv_async_t*) {});
+  uv_timer_init(&loop_, &reopening_);
+  uv_timer_init(&loop_, &watching_);
+  uv_timer_init(&loop_, &committing_);
+  uv_timer_init(&loop_, &ticking_);
+  uv_prepare_init(&loop_, &before_waiting_);
+  uv_check_init(&loop_, &after_waiting_);
+  proposals.close({Code::unavailable, "the log is being opened: try again in a moment"});
+  auto opened = opened_.get_future();
+  thread_ = std::thread([this] { run(); });
+  return opened.get();
+}
+
+void LogThread::stop() {
+  stopping = true;
+  wake();
+  thread_.join();
+}
+
+void LogThread::run() {
+  sigset_t all;
+  sigfillset(&all);
+  pthread_sigmask(SIG_BLOCK, &all, nullptr);  // signals are for the main thread; libuv's workers inherit this
+  pthread_setname_np(pthread_self(), "cc-log");
+
+  uv_prepare_start(&before_waiting_,
+                   [](uv_prepare_t* handle) { static_cast<LogThread*>(handle->loop->data)->before_waiting(); });
+  uv_check_start(&after_waiting_, [](uv_check_t* handle) { static_cast<LogThread*>(handle->loop->data)->turn(); });
+  const auto interval = static_cast<std::uint64_t>(
+      std::clamp(options.reopen_delay, std::chrono::milliseconds(1), std::chrono::milliseconds(1000)).count());
+  uv_timer_start(
+      &watching_, [](uv_timer_t* timer) { static_cast<LogThread*>(timer->loop->data)->measure(); }, interval, interval);
+  // A single node has no heartbeats: its ticks only check deadlines.
+  const bool single = options.secret.empty();
+  const auto often = static_cast<std::uint64_t>(
+      std::max<std::int64_t>(1, (single ? options.heartbeat_interval : RaftNode::tick_interval(options)).count()));
+  uv_timer_start(
+      &ticking_, [](uv_timer_t* timer) { static_cast<LogThread*>(timer->loop->data)->tick(); }, often, often);
+
+  measure();
+  auto opened = open_raft();
+  if (opened) opened = check_members();
+  if (opened && !options.secret.empty()) {
+    auto network = listen_on_tcp({.listen = options.listen.empty() ? options.address : options.listen,
+                                  .secret = options.secret,
+                                  .tls_certificate_file = options.tls_certificate_file,
+                                  .tls_key_file = options.tls_key_file,
+                                  .tls_ca_file = options.tls_ca_file,
+                                  .files = snapshots.folder(),
+                                  .timeout = options.election_timeout,
+                                  .clock = options.clock},
+                                 discovery_.info(raft_.get()), *this);
+    if (network) {
+      network_ = *std::move(network);
+      tick();
+    } else {
+      opened = std::unexpected(std::move(network).error());
+    }
+  }
+  if (opened) {
+    opened_once_ = true;
+    publish();
+    opened_.set_value({});
+  } else {
+    stopping = true;  // the caller of open() handles its error
+    begin_close(opened.error());
+  }
+  uv_run(&loop_, UV_RUN_DEFAULT);
+  uv_loop_close(&loop_);
+  if (!opened) opened_.set_value(std::move(opened));
+}
+
+void LogThread::before_waiting() {
+  if (raft_) raft_->check();
+  turn();
+}
+
+// Runs before and after the loop waits for events.
+void LogThread::turn() {
+  take_events();
+  if (phase_ == Phase::open) {
+    check_role();
+    if (!broken_ && !stopping) {
+      if (snapshot_wanted && raft_->take_snapshot()) snapshot_wanted = false;
+      if (refuses_ || (role_ == Role::leader && !proposals.empty() && !raft_->is_writing())) check_disk();
+      // First: callers that leader_requests answers expect the current status.
+      if (raft_->leader() != status.leader_id || raft_->members_index() != published_members_) publish();
+      // While changes are refused, only essential ones wait.
+      leader_requests.run(*raft_, !disk_full_ || takes_essential_, std::chrono::steady_clock::now());
+      raft_->flush();
+    }
+    // After that: the disk writes the next batch while this one is applied.
+    if (!broken_) {
+      pipeline.reached(raft_->applied());
+      const bool commit_now = pipeline.commit_is_due() || pipeline.flush_is_requested();
+      auto done = commit_now ? pipeline.commit() : pipeline.deliver();
+      if (!done) failed(std::move(done).error());
+    }
+    if (broken_ || stopping) {
+      // Committed entries are applied in spite of other failures.
+      const Result<> done = pipeline.commit();
+      begin_close(broken_ ? *broken_ : done ? shut_down() : done.error());
+    }
+    publish();
+  }
+  if (pipeline.flushed()) {
+    uv_timer_stop(&committing_);
+    pipeline.notify_flushed({});
+  } else if (phase_ != Phase::open) {
+    pipeline.notify_flushed(fail(Code::unavailable, trouble_));
+  } else if (uv_is_active(reinterpret_cast<uv_handle_t*>(&committing_)) == 0) {
+    const auto often = static_cast<std::uint64_t>(Pipeline::kQuiet.count());
+    uv_timer_start(
+        &committing_, [](uv_timer_t*) {}, often, often);  // wakes the loop, which then checks whether a commit is due
+  }
+  if (phase_ == Phase::closing && closed_) {
+    raft_.reset();
+    files_.reset();
+    phase_ = Phase::closed;
+    if (!stopping) {
+      phase_ = Phase::waiting;
+      uv_timer_start(
+          &reopening_, [](uv_timer_t* timer) { static_cast<LogThread*>(timer->loop->data)->reopen(); },
+          static_cast<std::uint64_t>(reopen_delay().count()), 0);
+    }
+  }
+  if (stopping && (phase_ == Phase::closed || phase_ == Phase::waiting)) {
+    phase_ = Phase::closed;
+    leader_requests.reject_all(shut_down());
+    network_.reset();  // first, because the network wakes this loop
+    for (auto* handle : {reinterpret_cast<uv_handle_t*>(&woken), reinterpret_cast<uv_handle_t*>(&reopening_),
+                         reinterpret_cast<uv_handle_t*>(&watching_), reinterpret_cast<uv_handle_t*>(&committing_),
+                         reinterpret_cast<uv_handle_t*>(&ticking_), reinterpret_cast<uv_handle_t*>(&before_waiting_),
+                         reinterpret_cast<uv_handle_t*>(&after_waiting_)}) {
+      if (uv_is_closing(handle) == 0) uv_close(handle, nullptr);
+    }
+  }
+}
+
+void LogThread::tick() {
+  const Mono now = std::chrono::steady_clock::now();
+  leader_requests.expire(now);
+  pipeline.expire(now);
+  if (phase_ != Phase::open || broken_ || stopping) return;
+  form_or_join();
+  if (!raft_->empty()) discovery_.clear_waits_for();
+  raft_->tick();
+  discovery_.correct_members(*raft_);
+  if (!network_) return;
+  discovery_.refuse_replaced(*network_, *raft_);
+  discovery_.refuse_removed(*network_, *raft_);
+  discovery_.connect(*network_, *raft_);
+  compare_states(now);
+}
+
+// --- opening and closing ---
+
+Result<> LogThread::open_raft() {
+  closed_ = false;
+  broken_.reset();
+  pipeline.begin();
+  files_ = std::make_unique<LogFiles>(loop_, folder);
+  raft_ = std::make_unique<RaftNode>(clock_, *files_, snapshots, options, *this);
+  TRYV(raft_->open(pipeline.applied()));
+  if (raft_->empty() && options.secret.empty() && !options.join) {
+    TRYV(raft_->form(check_bootstrap(options, folder.member(), {}).members));
+  }
+  if (!raft_->empty()) TRYV(pipeline.belongs_to_log(raft_->snapshot(), raft_->last(), raft_->only_voter()));
+  TRYV(pipeline.commit());
+  failures_ = 0;
+  phase_ = Phase::open;
+  trouble_.clear();
+  proposals.open();
+  check_role();
+  check_disk();
+  return {};
+}
+
+// Checks the settings against the members in the log. The log takes precedence.
+Result<> LogThread::check_members() const {
+  const Members& members = raft_->members();
+  if (members.all.size() > 1 && options.secret.empty()) {
+    return fail(Code::invalid_argument, fmt::format("this node is a member of a group ({}), but has no raft.secret, so "
+                                                    "it cannot connect to the others: set the same secret on all nodes",
+                                                    names_of(members)));
+  }
+  for (const Peer& peer : options.peers) {
+    if (members.empty() || members.find_node(peer.id) != nullptr) continue;
+    log.warn(
+        "raft.peers has a node that is not a member; the setting is only used to form a new group. To add the node: "
+        "config-center cluster add",
+        {{"node", peer.id.text()}, {"address", peer.address}, {"group", names_of(members)}});
+  }
+  return {};
+}
+
+void LogThread::begin_close(Error why) {
+  phase_ = Phase::closing;
+  ++failures_;
+  uv_timer_stop(&reopening_);
+  // Any other code would claim that nothing was done, but that is unknown.
+  const Error unknown{Code::unavailable, why.message};
+  proposals.close(unknown);
+  if (role_ == Role::leader) observer.leads(false, raft_->term());
+  role_ = Role::unavailable;
+  disk_full_ = refuses_ = takes_essential_ = false;
+  trouble_ = why.message;
+  leader_requests.reject_all(unknown);
+  const std::size_t lost = pipeline.roll_back(unknown) + proposals.reject_waiting(unknown);
+  if (opened_once_ && !stopping) {
+    log.error("the log failed; it will be reopened",
+              {{"error", why}, {"after_ms", reopen_delay().count()}, {"lost", lost}});
+  }
+  closed_ = false;
+  raft_->close();
+  publish();
+}
+
+void LogThread::reopen() {
+  if (stopping) return;
+  if (auto opened = open_raft(); opened) {
+    log.info("reopened the log", {{"last", raft_->last()}});
+  } else {
+    begin_close(opened.error());
+  }
+  publish();
+}
+
+Result<std::unique_ptr<StateMachine::Snapshot>> LogThread::begin_snapshot() {
+  auto snapshot = pipeline.begin_snapshot();
+  if (!snapshot && pipeline.failed()) failed(snapshot.error());
+  return snapshot;
+}
+
+// --- the other nodes ---
+
+void LogThread::post(std::move_only_function<void()> event) {
+  bool first = false;
+  {
+    const std::lock_guard lock(events_mutex_);
+    first = events_.empty();
+    events_.push_back(std::move(event));
+  }
+  if (first) wake();
+}
+
+void LogThread::take_events() {
+  std::vector<std::move_only_function<void()>> events;
+  {
+    const std::lock_guard lock(events_mutex_);
+    events.swap(events_);
+  }
+  for (auto& event : events)
+    event();
+}
+
+void LogThread::handle_message(NodeId from, std::string bytes) {
+  if (phase_ != Phase::open || broken_ || stopping) return;
+  auto received = decode(std::move(bytes));
+  if (!received) {
+    log.warn("dropped an unknown message", {{"node", from.text()}, {"reason", received.error()}});
+    return;
+  }
+  const Mono now = std::chrono::steady_clock::now();
+  if (const auto* message = std::get_if<RaftMessage>(&received->what)) {
+    const MemberId member = member_of(from);
+    if (member == 0) return;  // the node is being rejected
+    discovery_.heard(from);
+    if (message->snapshot) {
+      raft_->receive_snapshot(member, std::string(message->bytes));
+    } else {
+      raft_->receive(member, message->bytes);
+    }
+  } else if (auto* request = std::get_if<Request>(&received->what)) {
+    std::optional<std::string> corrected;
+    if (request->kind == Request::Kind::propose && options.clock != nullptr)
+      corrected = machine.with_leader_time(request->command, options.clock->wall());
+    if (corrected) request->command = *corrected;
+    leader_requests.handle_request(*raft_, from, *request, now);
+  } else if (const auto* report = std::get_if<HashReport>(&received->what)) {
+    if (const MemberId member = member_of(from); raft_->members().find(member) != nullptr)
+      pipeline.comparison().received(member, *report);
+  } else {
+    leader_requests.handle_reply(std::move(std::get<Reply>(received->what)), now);
+  }
+}
+
+void LogThread::handle_hello(const NodeInfo& info) {
+  if (auto fine = discovery_.hello_received(info); !fine) {
+    if (network_) network_->refuse(info.node, std::move(fine).error());
+    return;
+  }
+  leader_requests.ask_again(info.node);  // requests or replies may have been lost with the old connection
+  if (phase_ != Phase::open || broken_) return;
+  raft_->hello_received(info.member);
+  form_or_join();
+}
+
+void LogThread::form_or_join() {
+  if (!raft_->empty()) return;
+  if (auto outcome = discovery_.form_or_join(*raft_); !outcome) failed(std::move(outcome).error());
+}
+
+void LogThread::refused_by(const Peer& by, const Error& why) {
+  const RaftNode* const raft = phase_ == Phase::open && !broken_ ? raft_.get() : nullptr;
+  if (discovery_.refused(by, why, raft)) observer.refused(why);
+}
+
+void LogThread::fetch(const Peer& from, const SnapshotReference& reference, const Path& into) {
+  if (!network_) return;
+  Peer leader = from;
+  // The leader may have joined after the snapshot, whose members are all that a new node knows.
+  if (const NodeInfo* const info = discovery_.info_of(leader.id); info != nullptr && leader.address.empty())
+    leader.address = info->address;
+  network_->fetch(leader, snapshots.file(reference).filename().string(), into, [this, into](Result<> how) {
+    post([this, into, how = std::move(how)]() mutable {
+      if (raft_) raft_->fetched(into, std::move(how));
+    });
+  });
+}
+
+// --- status ---
+
+void LogThread::check_role() {
+  const Role role = raft_->role();
+  if (role == role_) return;
+  const Role before = std::exchange(role_, role);
+  Status now;
+  raft_->fill(now);
+  log.info("role changed", {{"role", to_string(role)}, {"term", now.term}, {"leader", now.leader_id.text()}});
+  if (role == Role::leader) {
+    ++elections_;
+    observer.leads(true, now.term);
+  } else if (before == Role::leader) {
+    leader_requests.stopped_leading(
+        {Code::unavailable, "the node stopped leading before the change was committed: it may or may not be done"},
+        raft_->commit());
+    observer.leads(false, now.term);
+  }
+}
+
+// A leader without disk space transfers leadership to the other nodes, one after the other: one of them may have space.
+// If none has, the leader refuses changes.
+void LogThread::check_disk() {
+  if (phase_ != Phase::open || broken_) return;
+  auto room = free_space(folder.path());
+  // With less than this, a write could fail and close the log.
+  constexpr std::uint64_t kRoomForEssential = 16u << 20;
+  const std::uint64_t least = std::min(kRoomForEssential, options.min_free_disk / 4);
+  if (room && *room < least && options.make_room) {
+    options.make_room();
+    room = free_space(folder.path());
+  }
+  const bool full = room && *room < options.min_free_disk;
+  if (full != disk_full_) {
+    disk_full_ = full;
+    if (full) {
+      trouble_ = fmt::format("only {} are free on the disk of {}; changes are refused below {}: make room",
+                             format_size(*room), folder.path().string(), format_size(options.min_free_disk));
+      log.error("the disk is nearly full; changes are refused", {{"folder", folder.path().string()}, {"free", *room}});
+    } else {
+      trouble_.clear();
+      log.info("the disk has enough space again; changes are accepted");
+    }
+  }
+  const bool leads = raft_->role() == Role::leader;
+  if (full && leads && !raft_->transferring()) transfer_for_disk_space();
+  const bool refuse = full && leads && !raft_->transferring();
+  const bool takes_essential = refuse && *room >= least;
+  const bool as_before = refuse == refuses_ && takes_essential == takes_essential_;
+  refuses_ = refuse;
+  takes_essential_ = takes_essential;
+  if (as_before) return;
+  if (!refuse) return proposals.open();
+  if (takes_essential) return proposals.close_except_essential({Code::unavailable, trouble_});
+  proposals.close({Code::unavailable, trouble_});
+  proposals.reject_waiting({Code::unavailable, trouble_});
+}
+
+void LogThread::transfer_for_disk_space() {
+  constexpr std::chrono::minutes kAskAgain{1};
+  const Mono now = std::chrono::steady_clock::now();
+  if (now - last_transfer_ >= kAskAgain) transfer_tried_.clear();
+  for (const NodeId& candidate : raft_->transfer_candidates()) {
+    if (!transfer_tried_.insert(candidate).second) continue;
+    last_transfer_ = now;
+    log.info("transferring leadership to a node that may have disk space", {{"to", candidate.text()}});
+    if (auto begun = raft_->transfer(candidate); !begun) {
+      log.warn("cannot transfer leadership to a node that may have disk space", {{"reason", begun.error()}});
+    }
+    return;
+  }
+}
+
+void LogThread::measure() {
+  log_bytes_ = folder.log_bytes();
+  snapshot_bytes_ = snapshots.bytes_on_disk();
+  check_disk();
+  compare_clocks();
+}
+
+void LogThread::compare_clocks() {
+  if (options.clock == nullptr) return;
+  std::vector<ClockDifference> clocks = options.clock->differences();
+  const auto own = std::ranges::find(clocks, options.node_id, &ClockDifference::node);
+  const bool differs = own != clocks.end();
+  if (differs && !clock_differs_) {
+    log.warn("the clock of this node differs from those of the other nodes: synchronise it",
+             {{"ahead_ms", own->ahead.count()}});
+  } else if (!differs && clock_differs_) {
+    log.info("the clock of this node agrees with those of the other nodes again");
+  }
+  clock_differs_ = differs;
+  const std::lock_guard lock(status_mutex);
+  status.clocks = std::move(clocks);
+}
+
+void LogThread::compare_states(Mono now) {
+  StateComparison::Verdict verdict = pipeline.comparison().compare(raft_->members(), folder.member());
+  if (verdict.outvoted_at != 0) observer.outvoted(verdict.outvoted_at);
+  // An unchanged report is repeated, because messages may be lost.
+  if (verdict.report != reported_ || now - reported_at_ >= options.election_timeout) {
+    reported_ = verdict.report;
+    reported_at_ = now;
+    for (const Member& member : raft_->members().all) {
+      if (member.node != options.node_id) network_->send(member.node, encode(reported_));
+    }
+  }
+  if (verdict.differing == status.other_states) return;
+  for (const NodeId& node : verdict.differing) {
+    if (std::ranges::find(status.other_states, node) == status.other_states.end())
+      log.error("another node has other results for the same log entries", {{"node", node.text()}});
+  }
+  const std::lock_guard lock(status_mutex);
+  status.other_states = std::move(verdict.differing);
+}
+
+void LogThread::publish() {
+  const Mono now = std::chrono::steady_clock::now();
+  if (phase_ == Phase::open) {
+    catch_up_.check(*raft_, now);
+    if (options.clock != nullptr && raft_->members_index() != published_members_)
+      options.clock->set_members(options.node_id, nodes_of(raft_->members()));
+  } else {
+    catch_up_.closed(now);
+  }
+  const std::lock_guard lock(status_mutex);
+  status.node_id = options.node_id;
+  if (phase_ == Phase::open) {
+    raft_->fill(status);
+    published_members_ = raft_->members_index();
+    only_voter_ = raft_->only_voter();
+    status.versions = machine.versions();
+    status.version_known_by_all = discovery_.version_known_by_all(raft_->members(), status.versions.known);
+    status.other_settings = discovery_.other_settings(raft_->members());
+  } else {
+    status.role = Role::unavailable;
+    status.leader_id = 0;
+    status.leader_address.clear();
+    status.stale = !only_voter_;
+  }
+  if (status.waits_for != discovery_.waits_for()) status.waits_for = discovery_.waits_for();
+  status.removed = discovery_.removed() && status.stale;  // the node may have been added again
+  status.stale = status.stale || (phase_ == Phase::open && !catch_up_.done());
+  status.catching_up = catch_up_.keeps_clients_away(now);
+  stale.store(status.stale, std::memory_order_relaxed);
+  alone.store(only_voter_ && status.servers.size() == 1, std::memory_order_relaxed);
+  status.log_bytes = log_bytes_;
+  status.snapshot_bytes = snapshot_bytes_;
+  status.elections = elections_;
+  status.snapshots_taken = snapshots_taken_;
+  const std::string_view trouble = trouble_.empty() && phase_ == Phase::open ? raft_->trouble() : trouble_;
+  if (status.trouble != trouble) status.trouble = trouble;
+}
+
+}  // namespace cc::consensus

@@ -1,0 +1,125 @@
+// RaftNode: changes of the members and of the leader.
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "store/consensus/raft_entry.h"
+#include "store/consensus/raft_node.h"
+#include "store/consensus/storage/entry_frame.h"
+
+namespace cc::consensus {
+
+Result<Index> RaftNode::change(const Change& change) {
+  MemberId id = owner_.member_of(change.node);
+  if (id == 0) id = placeholder(hash64(fmt::format("{} {}", last(), change.node)));
+  TRY(const Members next, members_.changed(change, id));
+  const auto can_serve = [this](const Member& one) { return one.membership == Membership::voter && has_state(one.id); };
+  if (std::ranges::any_of(members_.all, can_serve) && std::ranges::none_of(next.all, can_serve)) {
+    return fail(
+        Code::unavailable,
+        fmt::format("node {} is the only voter with a state: wait until another one has fetched it", change.node));
+  }
+  return propose_members(next);
+}
+
+Result<> RaftNode::replace_folder(const NodeId& node, MemberId by) {
+  TRY(const Members next, members_.with_new_folder(node, by));
+  const bool itself_votes = members_.votes(self_);
+  if (itself_votes && members_.voters() == 2 && next.voters() == 1) return continue_as_only_voter(next);
+  TRYV(propose_members(next));
+  return {};
+}
+
+// raft-rs changes one member at a time: the removal first, then correct_voters() makes the other change.
+Result<Index> RaftNode::propose_members(const Members& next) {
+  if (role() != Role::leader || change_pending()) {
+    return fail(Code::unavailable, "another membership change is in progress: try again in a moment");
+  }
+  const std::vector<cc_change> changes = difference(members_, next);
+  const std::string list = next.encode();
+  Index index = 0;
+  if (changes.empty()) {
+    const Entry entry = entry_of(list, Frame::members);
+    const cc_bytes data = view_of(entry.bytes);
+    index = cc_raft_propose(raft_.get(), &data, 1);
+  } else {
+    index = cc_raft_change(raft_.get(), changes.data(), 1, view_of(list));
+  }
+  if (index == 0) return fail(Code::unavailable, "the members cannot be changed now: try again in a moment");
+  change_ = index;
+  process_ready();
+  return index;
+}
+
+// One of two voters has lost its data folder. Nothing was committed without this node, so it has everything, and
+// continues with the members `next`. raft-rs would wait for a majority of both voters. So the list is written like that
+// of a recovered group (Log::recover), and the group is opened again.
+//
+// Exception: this node's log has an uncommitted membership change. The other node may have known that it was committed,
+// and continued with other voters. So that change is applied first.
+Result<> RaftNode::continue_as_only_voter(const Members& next) {
+  if (writing_ > 0 || !unwritten_.empty() || storage_.writing() || storage_.putting())
+    return fail(Code::unavailable, "the log is being written");
+  if (!changes_.empty()) {
+    TRYV(storage_.set_committed(*changes_.begin()));
+    const Error why{
+        Code::unavailable,
+        "the other of two voters lost its data folder during a membership change; this node applies the change first"};
+    require(std::unexpected(why));
+    return std::unexpected(why);
+  }
+  const Term term = status_.term + 1;  // no other node can lead in it
+  TRYV(storage_.store(term, self_));
+  const auto list = std::make_shared<const std::string>(next.encode());
+  after_writing_ = Error{
+      Code::unavailable,
+      "the other of two voters lost its data folder; this node has all acknowledged changes, and continues alone"};
+  storage_.append({{.term = term, .kind = EntryKind::members, .bytes = *list, .owner = list}});
+  return {};
+}
+
+std::vector<NodeId> RaftNode::transfer_candidates() const {
+  std::vector<std::pair<Index, NodeId>> found;
+  for (const Member& member : members_.all) {
+    cc_member known{};
+    const bool votes = member.membership == Membership::voter && member.id != self_;
+    if (votes && has_state(member.id) && was_heard_recently(member.id) &&
+        cc_raft_member(raft_.get(), member.id, &known))
+      found.emplace_back(known.match, member.node);
+  }
+  std::ranges::sort(found, std::greater());
+  std::vector<NodeId> nodes;
+  nodes.reserve(found.size());
+  for (auto& [match, node] : found)
+    nodes.push_back(std::move(node));
+  return nodes;
+}
+
+Result<> RaftNode::transfer(const NodeId& to) {
+  if (transferring()) return fail(Code::unavailable, "a leadership transfer is in progress: try again in a moment");
+  const Member* member = members_.find_node(to);
+  if (to.empty()) {
+    if (only_voter()) {
+      return fail(
+          Code::invalid_argument,
+          fmt::format("node {} is the only voter, and no other can lead: add or promote one first", options_.node_id));
+    }
+    const std::vector<NodeId> all = transfer_candidates();
+    if (all.empty()) return fail(Code::unavailable, "no other voter is reachable and has a state");
+    member = members_.find_node(all.front());
+  }
+  if (member == nullptr) return fail(Code::not_found, fmt::format("node {} is not in the group", to));
+  if (member->id == self_) return fail(Code::already_exists, fmt::format("node {} leads already", to));
+  if (member->membership != Membership::voter) {
+    return fail(Code::invalid_argument, fmt::format("node {} has no vote, and cannot lead: promote it first", to));
+  }
+  if (!has_state(member->id))
+    return fail(Code::unavailable, fmt::format("node {} has lost its state: wait until it has fetched one", to));
+  require(cc_raft_transfer(raft_.get(), member->id));
+  process_ready();
+  return {};
+}
+
+}  // namespace cc::consensus

@@ -1,0 +1,50 @@
+// The list of members, as in one entry of the log.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "store/consensus/log.h"
+
+namespace cc::consensus {
+
+// The id of a node whose data folder is not known yet, because it was added or the group was restored. The id of its
+// folder replaces it at the first connection. The same for the same `from`.
+MemberId placeholder(std::uint64_t from);
+bool is_placeholder(MemberId id);
+
+struct Member {
+  MemberId id = 0;
+  std::string address;
+  Membership membership = Membership::voter;
+  NodeId node;
+  friend bool operator==(const Member&, const Member&) = default;
+};
+
+struct Members {
+  std::vector<Member> all;
+
+  const Member* find(MemberId id) const;
+  const Member* find_node(const NodeId& node) const;
+  bool votes(MemberId id) const;
+  std::size_t voters() const;
+  std::size_t majority() const { return voters() / 2 + 1; }
+  bool empty() const { return all.empty(); }
+  friend bool operator==(const Members&, const Members&) = default;
+
+  // The list after a change. `id`: that of the data folder of an added node. Errors for impossible changes:
+  // invalid_argument, not_found, already_exists.
+  Result<Members> changed(const Change& change, MemberId id) const;
+  // The list after a node came back with a new data folder: it becomes a voter again when it has caught up.
+  // invalid_argument if no voter would be left.
+  Result<Members> with_new_folder(const NodeId& node, MemberId id) const;
+
+  // A multiple of eight bytes, so that it can be an entry of the log.
+  std::string encode() const;
+  // corruption when it is not what encode() made.
+  static Result<Members> decode(std::string_view bytes);
+};
+
+}  // namespace cc::consensus

@@ -1,0 +1,190 @@
+#include "store/consensus/membership/peer_discovery.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "store/consensus/logger.h"
+#include "store/consensus/membership/bootstrap.h"
+
+namespace cc::consensus {
+
+namespace {
+
+// The code of the leader's message to a removed node; no other message uses it.
+constexpr Code kRemoved = Code::unauthenticated;
+
+}  // namespace
+
+Result<> PeerDiscovery::hello_received(const NodeInfo& info) {
+  lost_.erase(info.node);
+  if (auto known = duplicate_restores_.meet(info); !known) {
+    met_.erase(info.node);
+    return known;
+  }
+  met_[info.node] = info;
+  return {};
+}
+
+bool PeerDiscovery::refused(const Peer& by, const Error& why, const RaftNode* raft) {
+  if (why.code == kRemoved) {
+    if (!std::exchange(removed_, true)) log.error("this node was removed from its cluster", {{"reason", why}});
+    return false;
+  }
+  log.error("this node and another one refuse each other",
+            {{"node", by.id.text()}, {"address", by.address}, {"reason", why}});
+  rejections_.refused(by, why);
+  if (raft == nullptr) return false;
+  const bool at_home = !raft->empty() && !raft->only_voter() && !raft->stale();
+  return !at_home && rejections_.majority_rejects(raft->empty());
+}
+
+bool PeerDiscovery::has_connected(MemberId member) {
+  return !is_placeholder(member) || duplicate_restores_.number_of(member) != 0;
+}
+
+void PeerDiscovery::correct_members(RaftNode& raft) {
+  if (raft.empty()) return;
+  const bool leads = raft.role() == Role::leader && !raft.change_pending();
+  for (const Member& member : raft.members().all) {
+    const bool self = member.id == self_;
+    const NodeInfo* const info = info_of(member.node);
+    if (!self && info == nullptr) continue;
+    if (!self && !lost_.contains(member.node) && info->member != member.id) {
+      if (info->formed && has_connected(member.id)) continue;  // refuse_replaced()
+      const NodeId node = member.node;
+      if (!raft.replace_folder(node, info->member)) continue;  // the leader has just been elected
+      log.info("a node returned with a new data folder; it votes when it has caught up", {{"node", node.text()}});
+      return;
+    }
+    if (!leads || (!self && raft.is_reachable(member.node))) continue;
+    const std::string& address = self ? options_.address : info->address;
+    if (address == member.address) continue;
+    const Change correction{.kind = Change::Kind::readdress, .node = member.node, .address = address};
+    const std::string was = member.address;
+    if (!raft.change(correction)) continue;  // it has just been elected; or the address is another node's
+    log.warn("the address of a node has changed",
+             {{"node", correction.node.text()}, {"address", correction.address}, {"was", was}});
+    return;
+  }
+}
+
+// Only the leader does: followers may not know the new folder yet.
+void PeerDiscovery::refuse_replaced(Network& network, const RaftNode& raft) {
+  if (raft.role() != Role::leader || raft.change_pending()) return replaced_.clear();
+  const Mono now = std::chrono::steady_clock::now();
+  for (const Member& member : raft.members().all) {
+    const NodeInfo* const info = info_of(member.node);
+    const bool replaced = info != nullptr && info->formed && info->member != member.id &&
+                          !lost_.contains(member.node) && has_connected(member.id);
+    if (!replaced || member.id == self_) {
+      replaced_.erase(member.node);
+      continue;
+    }
+    const Mono since = replaced_.emplace(member.node, now).first->second;
+    if (now - since < 2 * options_.election_timeout) continue;
+    replaced_.erase(member.node);
+    network.refuse(
+        member.node,
+        {Code::not_found, fmt::format("node {} has joined again with another data folder, and the group has continued "
+                                      "without this one: stop the node, remove its data folder, and start it again",
+                                      member.node)});
+  }
+}
+
+// A removed node still knows the others, and reconnects. A node that is about to join has no log yet.
+void PeerDiscovery::refuse_removed(Network& network, const RaftNode& raft) {
+  constexpr std::chrono::seconds kTellAgain{20};
+  if (raft.role() != Role::leader || raft.change_pending()) return tell_removed_.clear();
+  const Mono now = std::chrono::steady_clock::now();
+  for (const auto& [node, info] : met_) {
+    if (!info.formed || lost_.contains(node) || raft.members().find_node(node) != nullptr) continue;
+    Mono& next = tell_removed_.emplace(node, now + 2 * options_.election_timeout).first->second;
+    if (now < next) continue;
+    next = now + kTellAgain;
+    network.refuse(
+        node, {kRemoved, fmt::format("node {} was removed from the cluster: stop it. To use it again remove its data "
+                                     "folder, and add it with: config-center cluster add",
+                                     node)});
+  }
+}
+
+void PeerDiscovery::connect(Network& network, const RaftNode& raft) {
+  NodeInfo now = info(&raft);
+  if (now.formed != sent_info_.formed || now.group != sent_info_.group || now.founder_ids != sent_info_.founder_ids ||
+      now.versions != sent_info_.versions || now.lacks_state != sent_info_.lacks_state ||
+      now.first_entry != sent_info_.first_entry) {
+    sent_info_ = now;
+    network.set_info(std::move(now));
+  }
+  std::vector<Peer> others;
+  const auto add = [&](const NodeId& id, const std::string& address) {
+    if (id != options_.node_id && std::ranges::find(others, id, &Peer::id) == others.end())
+      others.push_back({.id = id, .address = address});
+  };
+  for (const Member& member : raft.members().all)
+    add(member.node, member.address);
+  if (raft.members().empty()) {
+    for (const Peer& peer : options_.peers)
+      add(peer.id, peer.address);
+  }
+  if (others == connected_to_) return;
+  connected_to_ = others;
+  rejections_.set_peers(options_.peers.empty() ? others : options_.peers, options_.node_id);
+  network.connect_to(std::move(others));
+}
+
+const NodeInfo* PeerDiscovery::info_of(const NodeId& node) const {
+  const auto met = met_.find(node);
+  return met == met_.end() ? nullptr : &met->second;
+}
+
+NodeId PeerDiscovery::node_of(MemberId member) const {
+  for (const auto& [node, info] : met_) {
+    if (info.member == member) return node;
+  }
+  return {};
+}
+
+std::uint64_t PeerDiscovery::version_known_by_all(const Members& members, std::uint64_t own) const {
+  std::uint64_t lowest = own;
+  for (const Member& member : members.all) {
+    if (member.id == self_) continue;
+    const NodeInfo* const info = info_of(member.node);
+    if (info == nullptr || lost_.contains(member.node)) return 0;
+    lowest = std::min(lowest, info->versions.known);
+  }
+  return lowest;
+}
+
+std::vector<NodeId> PeerDiscovery::other_settings(const Members& members) const {
+  std::vector<NodeId> others;
+  for (const Member& member : members.all) {
+    if (member.id == self_) continue;
+    const NodeInfo* const info = info_of(member.node);
+    if (info == nullptr || lost_.contains(member.node) || info->settings_id != options_.settings_id)
+      others.push_back(member.node);
+  }
+  return others;
+}
+
+NodeInfo PeerDiscovery::info(const RaftNode* raft) {
+  NodeInfo out{.node = options_.node_id,
+               .member = self_,
+               .restored = duplicate_restores_.number_of(self_),
+               .address = options_.address,
+               .group = machine_.group(),
+               .versions = machine_.versions(),
+               .settings_id = options_.settings_id};
+  out.lacks_state = raft != nullptr && raft->lacks_state();
+  if (out.lacks_state) out.first_entry = raft->first();
+  out.formed = raft != nullptr && raft->formed();
+  if (out.formed) return out;
+  const Members founders = check_bootstrap(options_, self_, met_).members;
+  out.founders = names_of(founders);
+  out.founder_ids = ids_of(founders);
+  return out;
+}
+
+}  // namespace cc::consensus

@@ -1,0 +1,37 @@
+// Counts how often other nodes reject this one. A node that most of them reject, for a reason that it cannot fix by
+// itself, should stop.
+//
+// A single rejection does not count: that node may be wrong, or may still remember an earlier process of this node.
+// Only the given nodes count, by id and address, so that another node with the secret cannot stop this one. Only
+// messages from authenticated nodes count: `conflict`, and `not_found` from the leader, which speaks for the majority,
+// when this data folder belongs to no member any more. Any other error could be caused by an attacker on the network.
+#pragma once
+
+#include <map>
+#include <vector>
+
+#include "base/result.h"
+#include "store/consensus/log.h"
+
+namespace cc::consensus {
+
+class Rejections {
+ public:
+  // The nodes that count from now on. `self` may be among them, and is ignored.
+  void set_peers(std::vector<Peer> others, const NodeId& self);
+  void refused(const Peer& by, const Error& why);
+  // A message between members arrived: the node accepts this one. A new connection alone does not count: the node may
+  // reject this one right after it.
+  void heard(const NodeId& node) { times_.erase(node); }
+
+  // True after two rejections by the leader, or after two by each of a majority since they were last heard: a majority
+  // of the other nodes if this node has no log, else a majority of all nodes.
+  bool majority_rejects(bool has_no_log) const;
+
+ private:
+  std::vector<Peer> others_;
+  std::map<NodeId, int> times_;
+  int times_by_leader_ = 0;
+};
+
+}  // namespace cc::consensus

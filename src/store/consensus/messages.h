@@ -1,0 +1,54 @@
+// Messages between nodes: those of raft-rs, requests to the leader on behalf of clients, their replies, and running
+// hashes. The first byte is the type.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <variant>
+
+#include "base/result.h"
+#include "store/consensus/engine/cc_raft.h"
+#include "store/consensus/log.h"
+#include "store/consensus/state_comparison.h"
+
+namespace cc::consensus {
+
+struct Request {
+  enum class Kind : std::uint8_t { propose = 1, change };
+  Kind kind = Kind::propose;
+  std::uint64_t id = 0;  // chosen by the requesting node
+  Log::Timeout timeout{};
+  std::string_view command;  // for Kind::propose
+  Change change_to;          // for Kind::change
+};
+
+struct Reply {
+  std::uint64_t id = 0;
+  Result<std::string> outcome;  // what apply() returned
+  Index index = 0;              // the requesting node answers its client after delivering this entry
+};
+
+std::string encode(const cc_message& message);
+std::string encode(const Request& request);
+std::string encode(const Reply& reply);
+std::string encode(const HashReport& report);
+
+struct RaftMessage {
+  bool snapshot = false;  // the message offers a snapshot
+  std::string_view bytes;
+};
+
+struct Received {
+  std::shared_ptr<const std::string> bytes;  // `what` refers to these bytes
+  std::variant<RaftMessage, Request, Reply, HashReport> what;
+};
+// corruption for an unknown message. The content of a Raft message is checked by raft-rs.
+Result<Received> decode(std::string bytes);
+
+// corruption: another node has sent an unknown message.
+std::unexpected<Error> not_understood();
+
+}  // namespace cc::consensus

@@ -1,0 +1,47 @@
+// Conversion of log entries between raft-rs and the disk, and the state that raft-rs starts with.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "store/consensus/engine/cc_raft.h"
+#include "store/consensus/membership/member_list.h"
+#include "store/consensus/storage/entry.h"
+#include "store/consensus/storage/log_storage.h"
+
+namespace cc::consensus {
+
+inline cc_bytes view_of(std::string_view bytes) {
+  return {bytes.data(), bytes.size()};
+}
+inline std::string_view view_of(cc_bytes bytes) {
+  return {static_cast<const char*>(bytes.data), bytes.size};
+}
+
+// A command shares the bytes of `entry`.
+Entry to_disk(const cc_entry& entry);
+
+// The members after this entry, if it changes them. corruption when it cannot be read.
+Result<std::optional<Members>> members_after(const Entry& entry);
+
+// Voters and learners, as cc_snapshot has them.
+std::string encode_for_raft(const Members& members);
+// The changes from one list of members to another, removals first.
+std::vector<cc_change> difference(const Members& from, const Members& to);
+
+// The state of a log on disk, for cc_raft_new().
+struct RestartPoint {
+  Index committed = 0;  // everything up to here is known to be committed
+  Term term = 0;        // of that entry
+  Members members;      // after entry `committed`
+  Index members_index = 0;
+  std::vector<cc_entry> entries;  // also from before `committed`; they refer to the bytes in the log
+};
+// `committed`: an index that is known to be committed from elsewhere, such as the state machine. If this node is the
+// only voter in the last list of members, its whole log is committed: no entry can have been committed without it.
+Result<RestartPoint> restart_point(const LogStorage::Stored& log, MemberId self, Index committed);
+
+}  // namespace cc::consensus

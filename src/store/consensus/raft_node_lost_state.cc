@@ -1,0 +1,110 @@
+// RaftNode: a node that has its log, but not its state.
+//
+// It requests a snapshot from a leader that has a state. It may be elected itself, because the last acknowledged
+// entries may be in no other log. Then it accepts no commands, sends its entries to the others, and transfers
+// leadership:
+//
+//   1. to a voter that has a state and all entries;
+//   2. otherwise, if a member needs entries that this log no longer has, to a voter whose log begins earlier.
+//
+// Nodes report whether they have a state, and where their log begins (NodeInfo). No transfer leads back to a node that
+// has led before: after 1 the leader has a state, and after 2 its log begins earlier.
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/clock.h"
+#include "store/consensus/logger.h"
+#include "store/consensus/raft_node.h"
+
+namespace cc::consensus {
+
+bool RaftNode::has_state(MemberId member) const {
+  return member == self_ ? !lacks_state_ : !owner_.first_entry_without_state(member);
+}
+
+// What fails here is repeated at the next tick.
+void RaftNode::ask_for_state() {
+  if (!runs() || transferring()) return;
+  if (role() != Role::leader) {
+    // After its request this node accepts no entries until it has the snapshot. A leader without a state would never
+    // send one, and could not commit the promotion of a node that has a state.
+    if (has_state(status_.leader)) static_cast<void>(cc_raft_request_snapshot(raft_.get()));
+  } else if (const MemberId next = successor(); next != 0) {
+    no_successor_ = {};
+    log.info("this node has no state; transferring leadership", {{"to", node_of(next).text()}});
+    require(cc_raft_transfer(raft_.get(), next));
+  } else {
+    report_no_successor();
+  }
+  process_ready();
+}
+
+// 0: there is none now.
+MemberId RaftNode::successor() {
+  std::vector<MemberId> with_state;
+  MemberId earliest = 0;
+  Index first = status_.first;
+  for (const Member& member : members_.all) {
+    cc_member known{};
+    const bool can_lead = member.membership == Membership::voter && member.id != self_ &&
+                          was_heard_recently(member.id) && cc_raft_member(raft_.get(), member.id, &known) &&
+                          known.match == status_.last;
+    if (!can_lead) continue;
+    const std::optional<Index> begins = owner_.first_entry_without_state(member.id);
+    if (!begins) {
+      with_state.push_back(member.id);
+    } else if (*begins < first) {
+      first = *begins;
+      earliest = member.id;
+    }
+  }
+  // In turn, because one of them may not reach a majority.
+  if (!with_state.empty()) return with_state[asked_to_lead_++ % with_state.size()];
+  return status_.snapshot_wanted ? earliest : 0;
+}
+
+// Empty if a node with a state is catching up, and will take over.
+std::string RaftNode::why_no_successor() const {
+  NodeId observer, too_old;
+  for (const Member& member : members_.all) {
+    if (!was_heard_recently(member.id) || !has_state(member.id)) continue;
+    cc_member known{};
+    if (status_.snapshot_wanted && cc_raft_member(raft_.get(), member.id, &known) && known.match + 1 < status_.first) {
+      too_old = member.node;
+    } else if (member.membership == Membership::observer) {
+      observer = member.node;
+    } else {
+      return {};
+    }
+  }
+  if (!observer.empty()) {
+    return fmt::format(
+        "the voters have lost their state, and the observer {0} has one: run config-center cluster "
+        "promote {0} with that node as the server",
+        observer);
+  }
+  if (!too_old.empty()) {
+    return fmt::format(
+        "the leader has lost its state, and that of node {} is older than the beginning of the log: "
+        "start a node with a newer state, or restore a backup",
+        too_old);
+  }
+  return "all reachable nodes have lost their state: start a node that has one, or restore a backup";
+}
+
+// A new leader needs a moment until it has heard from all members.
+void RaftNode::report_no_successor() {
+  if (no_successor_.term != term()) no_successor_ = {.term = term(), .since = clock_.now()};
+  if (clock_.now() - no_successor_.since < options_.election_timeout) return;
+  std::string why = why_no_successor();
+  if (!why.empty() && why != no_successor_.why) log.error("changes are not possible", {{"reason", why}});
+  no_successor_.why = std::move(why);
+}
+
+std::string_view RaftNode::trouble() const {
+  if (role() != Role::leader || no_successor_.term != term()) return {};
+  return no_successor_.why;
+}
+
+}  // namespace cc::consensus

@@ -1,0 +1,150 @@
+// The data folder of a simulated node, and the three users of it: the log, the snapshots and the state machine.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "store/consensus/simulation/history.h"
+#include "store/consensus/simulation/world.h"
+#include "store/consensus/snapshot/snapshot_store.h"
+#include "store/consensus/storage/log_storage.h"
+
+namespace cc::consensus::simulation {
+
+// What survives a crash.
+struct Disk {
+  NodeId node;
+  MemberId member = 0;
+  LogStorage::Stored log;
+  std::string reference;
+  Index committed = 0;
+  bool trimmed = false;                    // the newest snapshot has removed entries
+  std::map<std::string, State> snapshots;  // by the name of the file
+  State state, synced_state;               // the machine's own file: a power failure leaves either
+
+  // Faults.
+  std::uint64_t slowdown = 1;
+  bool fails_once = false;  // the next write of entries
+
+  Index last() const { return log.first + log.entries.size() - 1; }
+};
+
+// Work that ends at a later step.
+class Jobs {
+ public:
+  void add(std::uint64_t step, std::move_only_function<void()> job);
+  bool due(std::uint64_t step) const { return next_ <= step; }
+  void run_due(std::uint64_t step);
+  bool empty() const { return jobs_.empty(); }
+
+ private:
+  std::multimap<std::uint64_t, std::move_only_function<void()>> jobs_;
+  std::uint64_t next_ = UINT64_MAX;
+};
+
+// Behaves like LogFiles, and checks what LogStorage requires of its caller.
+class SimulatedLog final : public LogStorage {
+ public:
+  SimulatedLog(World& world, Disk& disk) : world_(world), disk_(disk) {}
+
+  MemberId member() const override { return disk_.member; }
+  const Path& path() const override { return path_; }
+  Result<bool> prepare() override { return disk_.last() > 0; }
+  Result<> bootstrap(const Members& members) override;
+  Result<Loaded> load() override;
+  void close() override { closing_ = true; }
+  Result<> store(Term term, MemberId vote) override;
+  Result<Index> committed() const override { return world_.rules.keeps_commit_index ? disk_.committed : 0; }
+  Result<> set_committed(Index index) override;
+  void append(std::vector<Entry> entries) override;
+  void truncate(Index from) override;
+  void put_snapshot(const SnapshotPoint& point, std::string reference, unsigned keep) override;
+  bool writing() const override { return writing_; }
+  bool putting() const override { return snapshot_.has_value(); }
+  void run(std::move_only_function<void()> work, std::move_only_function<void()> done) override;
+  void check() override;
+
+  // Any part of the writes in progress may reach the disk.
+  void crash();
+  bool replaces_log() const { return snapshot_ && snapshot_->keep == 0; }
+
+  Jobs jobs;
+
+ private:
+  struct Snapshot {
+    SnapshotPoint point;
+    std::string reference;
+    unsigned keep = 0;
+  };
+
+  std::uint64_t end_of_a_write();
+  void write_entries(std::size_t count);
+  void write_snapshot_record();
+  void remove_entries();
+
+  World& world_;
+  Disk& disk_;
+  const Path path_ = "raft";
+  bool closing_ = false, closed_ = false, writing_ = false;
+  std::optional<Index> truncates_;
+  std::vector<Entry> entries_;
+  std::optional<Snapshot> snapshot_;
+  std::optional<std::pair<Term, MemberId>> unsynced_vote_;  // only if StorageRules::syncs_vote is broken
+};
+
+// Has room for every snapshot, and tries again at once after a failure.
+class SimulatedSnapshots final : public SnapshotStore {
+ public:
+  explicit SimulatedSnapshots(Disk& disk) : disk_(disk) {}
+
+  Result<> prepare() const override;
+  void found(const SnapshotReference& reference) override { newest_ = file(reference); }
+  Path file(const SnapshotReference& reference) const override { return std::to_string(reference.applied.index); }
+  Result<> verify(const Path& file, const SnapshotReference& reference) const override;
+  Result<> check_free_space(std::uint64_t) const override { return {}; }
+  void done(const SnapshotReference& reference) override;
+  bool may_begin(std::uint64_t) override { return true; }
+  Result<SnapshotReference> write(StateMachine::Snapshot& snapshot) const override;
+  void failed(const Error& why) override;
+  void reset_delay() override {}
+  Path file_to_fetch() override { return "fetched " + std::to_string(++fetches_); }
+  Result<> keep_fetched(const Path& fetched, const SnapshotReference& reference) override;
+  void remove_fetched(const Path& fetched) override { disk_.snapshots.erase(fetched); }
+
+ private:
+  Disk& disk_;
+  std::string newest_;
+  std::uint64_t fetches_ = 0;
+};
+
+class SimulatedMachine final : public StateMachine {
+ public:
+  SimulatedMachine(World& world, History& history, Disk& disk)
+      : world_(world), history_(history), disk_(disk), state_(disk.state), visible_(disk.state.applied.index) {}
+
+  Applied applied() const override { return disk_.state.applied; }
+  std::string group() const override { return {}; }
+  Result<std::string> apply(Index index, std::string_view command) override;
+  Result<> deliver(std::move_only_function<void()> then) override;
+  Result<> commit() override;
+  void roll_back() override { state_ = disk_.state; }
+  Result<std::unique_ptr<Snapshot>> begin_snapshot() override;
+  Result<> restore(const Path& file) override;
+
+  Index visible() const { return visible_; }  // the last command that readers see
+
+ private:
+  World& world_;
+  History& history_;
+  Disk& disk_;
+  State state_;  // with the open transaction
+  Index visible_;
+};
+
+}  // namespace cc::consensus::simulation

@@ -1,0 +1,28 @@
+// Runs one simulated cluster through a random schedule of faults. The seed decides everything.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "store/consensus/simulation/history.h"
+#include "store/consensus/simulation/world.h"
+
+namespace cc::consensus::simulation {
+
+struct Scenario {
+  std::uint64_t nodes = 3;     // at the start
+  bool minority_down = false;  // a minority stays down after the last fault
+  bool members_change = false;
+  bool folders_are_lost = false;  // nodes lose their data folder, and come back with the same node id
+  bool only_observers = false;    // nodes that join get no vote
+  bool states_are_lost = false;   // of all nodes but one at once, and there are no copies
+  bool late_transfers = false;    // a node is asked to lead, and gets that message while it installs a snapshot
+};
+
+// Returns the violated guarantee. Nothing: the nodes agreed all the time, and made progress after the faults ended.
+// Adds to `counters`.
+std::optional<std::string> simulate(const Scenario& scenario, std::uint64_t seed, const StorageRules& rules,
+                                    Counters& counters);
+
+}  // namespace cc::consensus::simulation

@@ -1,0 +1,105 @@
+// Simulated groups under random faults: the nodes agree at any time, and work again when the faults end.
+//
+// Each test runs 10 clusters, 2 with a sanitizer. CC_SEEDS=1000 runs more; CC_SEED=17 repeats one; both together run
+// 1000 from seed 17 on. CC_LOG=1 prints the logs of the nodes. script/soak --simulation runs thousands.
+#include "store/consensus/simulation/simulation.h"
+
+#include <cstdlib>
+#include <filesystem>
+#include <iostream>
+#include <string>
+
+#include <gtest/gtest.h>
+
+#include "base/log.h"
+
+namespace cc::consensus::simulation {
+namespace {
+
+std::uint64_t from_environment(const char* name, std::uint64_t otherwise) {
+  const char* const value = std::getenv(name);
+  return value ? std::strtoull(value, nullptr, 10) : otherwise;
+}
+
+std::string how_to_repeat(std::uint64_t seed) {
+  const testing::TestInfo& test = *testing::UnitTest::GetInstance()->current_test_info();
+  return "CC_SEED=" + std::to_string(seed) + " " + std::filesystem::read_symlink("/proc/self/exe").string() +
+         " --gtest_filter=" + test.test_suite_name() + "." + test.name();
+}
+
+void run(const Scenario& scenario) {
+  set_log_level(std::getenv("CC_LOG") ? LogLevel::info : LogLevel::off);
+  const std::uint64_t first = from_environment("CC_SEED", 1);
+  const std::uint64_t seeds = from_environment("CC_SEEDS", std::getenv("CC_SEED") ? 1 : CC_CLUSTERS);
+  Counters sum;
+  std::uint64_t failed = 0;
+  for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
+    // Shows the position if the process crashes.
+    if ((seed - first) % 100 == 0) std::cout << "from seed " << seed << std::endl;
+    const auto violation = simulate(scenario, seed, {}, sum);
+    if (violation && ++failed <= 5) ADD_FAILURE() << *violation << "\nRepeat it: " << how_to_repeat(seed);
+  }
+  std::cout << seeds << " clusters, " << failed << " failed; " << sum.commands << " commands, " << sum.answers
+            << " acknowledged, " << sum.reads << " reads, " << sum.elections << " elections, " << sum.snapshots
+            << " snapshots restored, " << sum.changes << " membership changes, " << sum.lost_folders
+            << " folders lost, " << sum.lost_states << " states lost, " << sum.transfers << " transfers, "
+            << sum.reopened << " logs reopened" << std::endl;
+}
+
+TEST(Simulation, ThreeNodesAgree) {
+  run({.nodes = 3});
+}
+TEST(Simulation, FiveNodesAgree) {
+  run({.nodes = 5});
+}
+TEST(Simulation, ThreeNodesWorkWhileOneIsDown) {
+  run({.nodes = 3, .minority_down = true});
+}
+TEST(Simulation, FiveNodesWorkWhileTwoAreDown) {
+  run({.nodes = 5, .minority_down = true});
+}
+TEST(Simulation, ThreeNodesIgnoreLateTransfers) {
+  run({.nodes = 3, .late_transfers = true});
+}
+TEST(Simulation, OneNodeGrowsToAGroup) {
+  run({.nodes = 1, .members_change = true});
+}
+TEST(Simulation, ThreeNodesChangeMembers) {
+  run({.nodes = 3, .members_change = true});
+}
+TEST(Simulation, FiveNodesChangeMembers) {
+  run({.nodes = 5, .members_change = true});
+}
+TEST(Simulation, OneNodeGrowsToAGroupThatLosesFolders) {
+  run({.nodes = 1, .members_change = true, .folders_are_lost = true});
+}
+TEST(Simulation, ThreeNodesLoseFolders) {
+  run({.nodes = 3, .members_change = true, .folders_are_lost = true});
+}
+TEST(Simulation, FiveNodesLoseFolders) {
+  run({.nodes = 5, .members_change = true, .folders_are_lost = true});
+}
+TEST(Simulation, OneVoterServesObservers) {
+  run({.nodes = 1, .members_change = true, .only_observers = true});
+}
+TEST(Simulation, TwoOfThreeNodesLoseTheirState) {
+  run({.nodes = 3, .states_are_lost = true});
+}
+TEST(Simulation, FourOfFiveNodesLoseTheirState) {
+  run({.nodes = 5, .states_are_lost = true});
+}
+
+TEST(SimulationSeed, RepeatsTheSameRun) {
+  set_log_level(LogLevel::off);
+  const auto counters_of = [](std::uint64_t seed) {
+    Counters counters;
+    simulate({.members_change = true, .folders_are_lost = true}, seed, {}, counters);
+    return counters;
+  };
+  const Counters first = counters_of(1);
+  EXPECT_TRUE(counters_of(1) == first);
+  EXPECT_FALSE(counters_of(2) == first);
+}
+
+}  // namespace
+}  // namespace cc::consensus::simulation

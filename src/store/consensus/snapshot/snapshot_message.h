@@ -1,0 +1,24 @@
+// The content of a leader's snapshot offer. raft-rs transports it, and itself knows only the members' ids.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+#include "store/consensus/membership/member_list.h"
+#include "store/consensus/snapshot/snapshot_store.h"
+#include "store/consensus/storage/entry.h"
+
+namespace cc::consensus {
+
+struct SnapshotMessage {
+  SnapshotReference reference;  // the file to fetch, unless it is empty
+  Members members;
+  Index members_index = 0;
+
+  std::string encode() const;
+  // corruption when it is not what encode() made.
+  static Result<SnapshotMessage> decode(std::string_view bytes);
+};
+
+}  // namespace cc::consensus

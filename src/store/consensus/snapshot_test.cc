@@ -1,0 +1,597 @@
+#include <atomic>
+#include <fstream>
+#include <limits>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "store/consensus/group_fixture.h"
+#include "store/consensus/log_fixture.h"
+
+namespace cc::consensus {
+namespace {
+
+using testing::HasSubstr;
+
+class SnapshotTest : public LogFixture {
+ protected:
+  Options often(unsigned entries = 20) const {
+    Options changed = options();
+    changed.snapshot_after_entries = entries;
+    changed.trailing_entries = 5;
+    return changed;
+  }
+  static bool snapshot_taken(Log& log, std::uint64_t count = 1) {
+    return eventually([&] { return log.status().snapshots_taken >= count; });
+  }
+};
+
+TEST_F(SnapshotTest, CompactsTheLogAfterANumberOfEntries) {
+  FakeStateMachine machine;
+  auto log = opened(often(), machine);
+  ASSERT_TRUE(log);
+  propose_many(*log, 0, 30);
+  ASSERT_TRUE(snapshot_taken(*log));
+  const Status status = log->status();
+  EXPECT_GT(status.snapshot, 0u);
+  EXPECT_GT(status.first, 1u);
+  EXPECT_GT(status.snapshot_bytes, 0u);
+}
+
+TEST_F(SnapshotTest, CompactsTheLogAfterANumberOfBytes) {
+  FakeStateMachine machine;
+  Options by_bytes = options();
+  by_bytes.snapshot_after_bytes = 100'000;
+  auto log = opened(by_bytes, machine);
+  ASSERT_TRUE(log);
+  EXPECT_TRUE(ask(*log, std::string(60'000, 'a')).get());
+  EXPECT_EQ(log->status().snapshots_taken, 0u);
+  EXPECT_TRUE(ask(*log, std::string(60'000, 'b')).get());
+  EXPECT_TRUE(snapshot_taken(*log));
+}
+
+TEST_F(SnapshotTest, IsTakenOnRequest) {
+  FakeStateMachine machine;
+  auto log = opened(options(), machine);
+  ASSERT_TRUE(log);
+  propose_many(*log, 0, 3);
+  log->snapshot_now();
+  ASSERT_TRUE(snapshot_taken(*log));
+  EXPECT_GE(log->status().snapshot, 4u);
+}
+
+TEST_F(SnapshotTest, AllowsProposalsWhileItIsWritten) {
+  FakeStateMachine machine;
+  std::promise<void> go;
+  machine.on_write_snapshot = [wait = go.get_future().share()] {
+    wait.wait();
+    return Result<>{};
+  };
+  auto log = opened(options(), machine);
+  ASSERT_TRUE(log);
+  propose_many(*log, 0, 10);
+  log->snapshot_now();
+  propose_many(*log, 10, 100);
+  EXPECT_EQ(log->status().snapshots_taken, 0u);
+  go.set_value();
+  ASSERT_TRUE(snapshot_taken(*log));
+  EXPECT_LT(log->status().snapshot, 100u);
+}
+
+TEST_F(SnapshotTest, RestoresAMissingStateWithTheFollowingLog) {
+  {
+    FakeStateMachine machine;
+    auto log = opened(often(), machine);
+    ASSERT_TRUE(log);
+    for (int i = 0; i < 110; ++i)
+      propose_many(*log, i, 1);
+    ASSERT_TRUE(snapshot_taken(*log, 3));
+    EXPECT_GT(log->status().first, 2u);
+  }
+  FakeStateMachine machine;
+  auto log = opened(often(), machine);
+  ASSERT_TRUE(log);
+  EXPECT_EQ(machine.restores, 1);
+  const auto all = texts(machine);
+  ASSERT_EQ(all.size(), 110u);
+  for (int i = 0; i < 110; ++i)
+    EXPECT_EQ(all[static_cast<std::size_t>(i)], "command " + std::to_string(i));
+  EXPECT_TRUE(ask(*log, "next").get());
+}
+
+TEST_F(SnapshotTest, DoesNotReplaceANewerState) {
+  {
+    FakeStateMachine machine(state());
+    auto log = opened(often(), machine);
+    ASSERT_TRUE(log);
+    propose_many(*log, 0, 30);
+    ASSERT_TRUE(snapshot_taken(*log));
+    propose_many(*log, 30, 10);
+  }
+  FakeStateMachine machine(state());
+  auto log = opened(often(), machine);
+  ASSERT_TRUE(log);
+  EXPECT_EQ(machine.restores, 0);
+  EXPECT_EQ(machine.commands().size(), 40u);
+}
+
+TEST_F(SnapshotTest, ReplacesAStateThatIsFarBehind) {
+  {
+    FakeStateMachine machine(state());
+    auto log = opened(often(), machine);
+    ASSERT_TRUE(log);
+    propose_many(*log, 0, 5);
+    std::filesystem::copy(state(), folder.path() / "old");
+    for (int i = 5; i < 100; ++i)
+      propose_many(*log, i, 1);
+    ASSERT_TRUE(snapshot_taken(*log, 3));
+  }
+  FakeStateMachine machine(folder.path() / "old");
+  auto log = opened(often(), machine);
+  ASSERT_TRUE(log);
+  EXPECT_EQ(machine.restores, 1);
+  EXPECT_EQ(machine.commands().size(), 100u);
+}
+
+TEST_F(SnapshotTest, RejectsTheStateOfAnotherLog) {
+  const auto grow = [&](Options where, int first, FakeStateMachine& machine) {
+    auto log = opened(std::move(where), machine);
+    ASSERT_TRUE(log);
+    propose_many(*log, first, 30);
+    log->snapshot_now();
+    ASSERT_TRUE(snapshot_taken(*log));
+  };
+  Options elsewhere = options();
+  elsewhere.directory = folder.path() / "other";
+  FakeStateMachine machine;
+  FakeStateMachine other;
+  grow(options(), 0, machine);
+  grow(elsewhere, 1000, other);
+  const Error error = refused(options(), other);
+  EXPECT_EQ(error.code, Code::corruption);
+  EXPECT_THAT(error.message, HasSubstr("another log"));
+}
+
+TEST_F(SnapshotTest, RejectsADamagedFile) {
+  {
+    FakeStateMachine machine;
+    auto log = opened(often(), machine);
+    ASSERT_TRUE(log);
+    for (int i = 0; i < 100; ++i)
+      propose_many(*log, i, 1);
+    ASSERT_TRUE(snapshot_taken(*log, 3));
+  }
+  for (const auto& entry : std::filesystem::directory_iterator(raft() / "snapshots")) {
+    std::fstream bytes(entry.path(), std::ios::binary | std::ios::in | std::ios::out);
+    bytes.seekp(static_cast<std::streamoff>(entry.file_size() / 2));
+    bytes.write("\x01\x02\x03\x04", 4);
+  }
+  FakeStateMachine machine;
+  EXPECT_EQ(refused(often(), machine).code, Code::corruption);
+  EXPECT_EQ(machine.commands().size(), 0u);
+}
+
+TEST_F(SnapshotTest, FailureDoesNotStopTheLog) {
+  FakeStateMachine machine;
+  std::atomic<bool> broken = true;
+  std::atomic<int> tries = 0;
+  machine.on_write_snapshot = [&]() -> Result<> {
+    ++tries;
+    if (broken) return fail(Code::unavailable, "no");
+    return {};
+  };
+  auto log = opened(often(), machine);
+  ASSERT_TRUE(log);
+  for (int i = 0; i < 100; ++i)
+    propose_many(*log, i, 1);
+  EXPECT_EQ(tries, 1);  // it is not repeated with each entry
+  EXPECT_EQ(log->status().snapshots_taken, 0u);
+  EXPECT_EQ(log->status().trouble, "");
+  broken = false;
+  log->snapshot_now();
+  EXPECT_TRUE(snapshot_taken(*log));
+}
+
+TEST_F(SnapshotTest, AllowsClosingTheLogWhileItIsWritten) {
+  FakeStateMachine machine;
+  std::promise<void> reading;
+  std::promise<void> go;
+  machine.on_write_snapshot = [&, wait = go.get_future().share()] {
+    reading.set_value();
+    wait.wait();
+    return Result<>{};
+  };
+  auto log = opened(options(), machine);
+  ASSERT_TRUE(log);
+  propose_many(*log, 0, 10);
+  log->snapshot_now();
+  reading.get_future().wait();
+  std::thread closing([&] { log.reset(); });
+  go.set_value();
+  closing.join();
+  FakeStateMachine again;
+  auto reopened = opened(options(), again);
+  ASSERT_TRUE(reopened);
+  EXPECT_EQ(again.commands().size(), 10u);
+}
+
+TEST_F(SnapshotTest, FreesTheMemoryOfLargeEntries) {
+  FakeStateMachine machine;
+  Options keeping = options();
+  keeping.trailing_entries = 1000;
+  auto log = opened(keeping, machine);
+  ASSERT_TRUE(log);
+  for (int i = 0; i < 8; ++i)
+    EXPECT_TRUE(ask(*log, std::string(3u << 20, 'x')).get());
+  log->snapshot_now();
+  ASSERT_TRUE(snapshot_taken(*log));
+  EXPECT_TRUE(eventually([&] { return log->status().first > 5; }));
+}
+
+// A state that is too large to be copied each time: the log relies on the machine's own file.
+class LargeState : public SnapshotTest {
+ protected:
+  Options large() const {
+    Options changed = often();
+    changed.copied_state = 0;
+    return changed;
+  }
+  bool copies() const { return !std::filesystem::is_empty(raft() / "snapshots"); }
+  void grow(Options options, int first, int count, std::uint64_t snapshots) {
+    FakeStateMachine machine(state());
+    auto log = opened(std::move(options), machine);
+    ASSERT_TRUE(log);
+    for (int i = first; i < first + count; ++i)
+      propose_many(*log, i, 1);
+    ASSERT_TRUE(snapshot_taken(*log, snapshots));
+  }
+};
+
+TEST_F(LargeState, CompactsTheLogWithoutACopy) {
+  grow(large(), 0, 110, 3);
+  EXPECT_FALSE(copies());
+  FakeStateMachine machine(state());
+  auto log = opened(large(), machine);
+  ASSERT_TRUE(log);
+  EXPECT_GT(log->status().first, 20u);
+  EXPECT_EQ(machine.restores, 0);
+  EXPECT_EQ(machine.commands().size(), 110u);
+  EXPECT_TRUE(ask(*log, "next").get());
+}
+
+TEST_F(LargeState, RemovesCopiesFromWhenItWasSmaller) {
+  grow(often(), 0, 50, 1);
+  EXPECT_TRUE(copies());
+  grow(large(), 50, 50, 1);
+  EXPECT_FALSE(copies());
+  grow(often(), 100, 50, 1);
+  EXPECT_TRUE(copies());
+  std::filesystem::remove(state());
+  FakeStateMachine machine(state());
+  auto log = opened(often(), machine);
+  ASSERT_TRUE(log);
+  EXPECT_EQ(machine.commands().size(), 150u);
+}
+
+TEST_F(LargeState, RejectsALostOrOldStateWithAnExplanation) {
+  grow(large(), 0, 10, 0);
+  std::filesystem::copy(state(), folder.path() / "old");
+  grow(large(), 10, 100, 3);
+  FakeStateMachine none(folder.path() / "none");
+  FakeStateMachine old(folder.path() / "old");
+  for (FakeStateMachine* machine : {&none, &old}) {
+    const Error error = refused(large(), *machine);
+    EXPECT_EQ(error.code, Code::corruption);
+    EXPECT_THAT(error.message, HasSubstr("restore a backup"));
+  }
+  FakeStateMachine machine(state());
+  EXPECT_TRUE(opened(large(), machine)) << "nothing was changed";
+}
+
+TEST_F(LargeState, KeepsTheLogIfTheStateCannotBeSynced) {
+  FakeStateMachine machine(state());
+  std::atomic<int> tries = 0;
+  machine.on_write_snapshot = [&]() -> Result<> {
+    ++tries;
+    return fail(Code::unavailable, "no");
+  };
+  auto log = opened(large(), machine);
+  ASSERT_TRUE(log);
+  propose_many(*log, 0, 100);
+  EXPECT_TRUE(eventually([&] { return tries == 1; }));
+  propose_many(*log, 100, 100);
+  EXPECT_EQ(log->status().snapshots_taken, 0u);
+  EXPECT_LE(log->status().first, 2u);
+}
+
+// --- in a group ---
+
+TEST_F(GroupTest, LaggingNodeInstallsASnapshot) {
+  found(3);
+  for (auto& [id, node] : nodes) {
+    node.options.snapshot_after_entries = 100;
+    node.options.trailing_entries = 10;
+  }
+  start_all();
+  const Number away = a_follower();
+  propose_many(log(away), 0, 10);
+  stop(away);
+  for (int i = 0; i < 10; ++i)
+    propose_many(log(wait_for_leader()), 10 + 100 * i, 100);
+  start(away);
+  expect_agreement();
+  EXPECT_GE(nodes[away].machine->restores, 1);
+  stop(away);
+  start(away);
+  expect_agreement();
+}
+
+// The state is too large to be copied each time the log is truncated.
+class LargeStateGroup : public GroupTest {
+ protected:
+  void found_large(Number count) {
+    found(count);
+    for (auto& [id, node] : nodes) {
+      node.options.copied_state = 0;
+      node.options.snapshot_after_entries = 100;
+      node.options.trailing_entries = 10;
+    }
+  }
+  // Enough for several truncations.
+  void write(int first, int count = 1000) {
+    for (int i = 0; i < count; i += 50)
+      propose_many(log(wait_for_leader()), first + i, 50);
+  }
+  void lose_state(Number id) { std::filesystem::remove(folder.path() / fmt::format("{}.state", id)); }
+  // The leader last, so that no election adds an entry.
+  void stop_all() {
+    const Number leads = leader();
+    for (auto& [id, node] : nodes)
+      if (id != leads) stop(id);
+    if (leads != 0) stop(leads);
+  }
+  void stop_all_and_lose_states_except(const std::set<Number>& kept) {
+    stop_all();
+    for (auto& [id, node] : nodes)
+      if (!kept.contains(id)) lose_state(id);
+  }
+  // All running nodes apply the same entries, and truncate their logs there.
+  void truncate_logs() {
+    expect_agreement();
+    EXPECT_TRUE(eventually([&] {
+      std::set<Index> indexes;
+      for (auto& [id, node] : nodes) {
+        if (!node.log) continue;
+        node.log->snapshot_now();
+        const Status status = node.log->status();
+        indexes.insert({status.snapshot, status.last});
+      }
+      return indexes.size() == 1;
+    }));
+  }
+  // Only a node that has led for an election timeout without interruption reports this trouble.
+  bool leader_reports(std::string_view text) {
+    return eventually([&] {
+      const Number leads = leader();
+      return leads != 0 && log(leads).status().trouble.contains(text);
+    });
+  }
+  // Waits until these nodes have fetched a state, and expects all commands on all nodes.
+  void expect_recovery(const std::set<Number>& lost, int count) {
+    for (const Number id : lost) {
+      ASSERT_TRUE(eventually([&] { return nodes[id].machine->restores >= 1; }))
+          << "node " << id << " has no state in term " << log(id).status().term;
+    }
+    expect_agreement();
+    for (auto& [id, node] : nodes) {
+      expect_all(id, count);
+      EXPECT_EQ(log(id).status().trouble, "");
+    }
+  }
+  void expect_all(Number id, int count) {
+    const auto all = commands(id);
+    for (int i = 0; i < count; ++i)
+      ASSERT_TRUE(all.contains("command " + std::to_string(i))) << i;
+  }
+  bool has_copies(Number id) { return !std::filesystem::is_empty(nodes[id].options.directory / "snapshots"); }
+};
+
+TEST_F(LargeStateGroup, NodeCatchesUpFromTheLog) {
+  found_large(3);
+  start_all();
+  const Number away = a_follower();
+  const Term term = log(away).status().term;
+  write(0, 200);
+  stop(away);
+  write(200);
+  start(away);
+  expect_agreement();
+  if (log(away).status().term != term) return;  // the next leader did not know which entries this node lacks
+  EXPECT_EQ(nodes[away].machine->restores, 0);
+  for (Number id = 1; id <= 3; ++id)
+    EXPECT_FALSE(has_copies(id)) << "node " << id;
+}
+
+TEST_F(LargeStateGroup, LaggingNodeInstallsACopyDuringWrites) {
+  found_large(3);
+  for (auto& [id, node] : nodes)
+    node.options.snapshot_after_bytes =
+        2000;  // the limit for the entries that the leader keeps for a disconnected node
+  start_all();
+  const Number away = a_follower();
+  write(0, 200);
+  stop(away);
+  write(200);
+  start(away);
+  write(1200);
+  expect_agreement();
+  EXPECT_GE(nodes[away].machine->restores, 1);
+  expect_all(away, 2200);
+  stop(away);
+  start(away);
+  expect_agreement();
+}
+
+TEST_F(LargeStateGroup, NodeThatLostItsStateFetchesItFromAnother) {
+  found_large(3);
+  start_all();
+  write(0);
+  int written = 1000;
+  for (const bool leads : {false, true}) {
+    for (const bool idle : {false, true}) {
+      SCOPED_TRACE(fmt::format("leads {}, idle {}", leads, idle));
+      expect_agreement();
+      const Number lost = leads ? wait_for_leader() : a_follower();
+      stop(lost);
+      lose_state(lost);
+      start(lost);
+      if (!idle) write(std::exchange(written, written + 300), 300);
+      EXPECT_TRUE(eventually([&] { return nodes[lost].machine->restores >= 1; }));
+      expect_agreement();
+      expect_all(lost, written);
+      EXPECT_EQ(membership(lost, lost), Membership::voter);
+    }
+  }
+}
+
+// The last acknowledged commands are only in the logs of these two nodes.
+TEST_F(LargeStateGroup, TwoOfThreeNodesThatLostTheirStateFetchItFromTheThird) {
+  found_large(3);
+  start_all();
+  write(0);
+  expect_agreement();  // a write needs only two nodes
+  stop(3);
+  propose_many(log(wait_for_leader()), 1000, 20);
+  stop_all_and_lose_states_except({3});
+  start_all();
+  expect_recovery({1, 2}, 1020);
+}
+
+// The node with the state needs the very first entry that the others have kept, and they have restarted since.
+TEST_F(LargeStateGroup, NodeWithTheOnlyStateCatchesUpFromTheFirstEntryThatWasKept) {
+  found_large(3);
+  start_all();
+  write(0, 50);
+  truncate_logs();
+  stop_all();  // the following entries are in new files
+  start(1);
+  start(2);
+  for (int i = 50; i < 160; i += 10)  // enough for one truncation, which keeps the entries after the last one
+    propose_many(log(wait_for_leader()), i, 10);
+  for (const Number id : {1, 2})
+    ASSERT_TRUE(eventually([&] { return log(id).status().snapshots_taken == 1; }));
+  stop_all_and_lose_states_except({3});
+  start_all();
+  expect_recovery({1, 2}, 160);
+}
+
+TEST_F(LargeStateGroup, NodeWithTheOnlyStateCatchesUpFromTheLogThatBeginsEarliest) {
+  found_large(3);
+  nodes[2].options.snapshot_after_entries = 0;
+  start_all();
+  write(0, 50);
+  truncate_logs();
+  stop_all();
+  start(1);
+  start(2);
+  write(50, 500);
+  expect_agreement();
+  stop_all_and_lose_states_except({3});
+  nodes[2].options.election_timeout *= 10;  // node 1 is elected, and no longer has the entries that node 3 needs
+  start_all();
+  expect_recovery({1, 2}, 550);
+}
+
+// The commands between that state and the logs are lost. Other leaders would not help.
+TEST_F(LargeStateGroup, LeaderStaysAndReportsThatTheOnlyStateIsTooOld) {
+  found_large(3);
+  start_all();
+  expect_agreement();
+  stop_all();
+  start(1);
+  start(2);
+  write(0, 500);
+  truncate_logs();
+  stop_all_and_lose_states_except({3});
+  start_all();
+  EXPECT_TRUE(leader_reports("that of node 3 is older than the beginning of the log"))
+      << "in term " << log(1).status().term;
+}
+
+TEST_F(LargeStateGroup, LeaderStaysUntilTheNodeWithTheOnlyStateIsBack) {
+  found_large(3);
+  start_all();
+  write(0, 50);
+  truncate_logs();
+  stop_all_and_lose_states_except({3});
+  start(1);
+  start(2);
+  ASSERT_TRUE(leader_reports("start a node that has one")) << "in term " << log(1).status().term;
+  start(3);
+  expect_recovery({1, 2}, 50);
+}
+
+TEST_F(LargeStateGroup, ObserverWithTheOnlyStateCanBePromoted) {
+  found_large(3);
+  start_all();
+  ASSERT_TRUE(eventually([&] {
+    return change(3, {.kind = Change::Kind::demote, .node = 3}) ||
+           (!log(3).status().servers.empty() && membership(3, 3) == Membership::observer);
+  }));
+  write(0, 50);
+  truncate_logs();
+  stop_all_and_lose_states_except({3});
+  start_all();
+  ASSERT_TRUE(leader_reports("cluster promote 3")) << "in term " << log(1).status().term;
+  // After a change of the leader, the outcome of a request is unknown.
+  ASSERT_TRUE(eventually([&] {
+    return change(3, {.kind = Change::Kind::promote, .node = 3}) || membership(3, 3) != Membership::observer;
+  }));
+  expect_recovery({1, 2}, 50);
+}
+
+TEST_F(LargeStateGroup, ThreeOrFourOfFiveNodesThatLostTheirStateFetchIt) {
+  found_large(5);
+  start_all();
+  int written = 0;
+  const auto lose = [&](const std::set<Number>& lost, const std::set<Number>& kept) {
+    write(written, 50);
+    truncate_logs();
+    for (const Number id : kept)
+      stop(id);
+    propose_many(log(wait_for_leader()), written + 50, 20);
+    written += 70;
+    stop_all_and_lose_states_except(kept);
+    start_all();
+    expect_recovery(lost, written);
+  };
+  ASSERT_NO_FATAL_FAILURE(lose({1, 2, 3}, {4, 5}));
+  lose({2, 3, 4, 5}, {1});
+}
+
+// Nodes 1 and 2 have no room for a snapshot, so they stay without a state.
+TEST_F(LargeStateGroup, NodeWithTheOnlyStateKeepsLeadershipAndVote) {
+  found_large(3);
+  start_all();
+  write(0, 50);
+  truncate_logs();
+  stop_all_and_lose_states_except({3});
+  for (const Number id : {1, 2})
+    nodes[id].options.min_free_disk = std::numeric_limits<std::uint64_t>::max() / 2;
+  start_all();
+  const auto is_refused = [&](const Change& what, std::string_view why) {
+    return eventually([&] {
+      if (leader() != 3) return false;
+      const auto done = change(3, what, milliseconds(100));
+      return !done && done.error().message.contains(why);
+    });
+  };
+  EXPECT_TRUE(is_refused({.kind = Change::Kind::transfer, .node = 1}, "node 1 has lost its state"));
+  EXPECT_TRUE(is_refused({.kind = Change::Kind::step_down}, "no other voter is reachable and has a state"));
+  EXPECT_TRUE(is_refused({.kind = Change::Kind::remove, .node = 3}, "the only voter with a state"));
+  EXPECT_TRUE(is_refused({.kind = Change::Kind::demote, .node = 3}, "the only voter with a state"));
+}
+
+}  // namespace
+}  // namespace cc::consensus

@@ -1,0 +1,164 @@
+#include "store/consensus/storage/log_files.h"
+
+#include <fstream>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "store/consensus/storage/offline_storage.h"
+#include "store/consensus/storage/segment_format.h"
+
+namespace cc::consensus {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+class LogFilesTest : public testing::Test {
+ protected:
+  void SetUp() override {
+    ASSERT_TRUE(reopen());
+    ASSERT_TRUE((**files).bootstrap(members));
+    ASSERT_TRUE(reopen());
+  }
+  // Closes the storage, and returns what the next start finds.
+  Result<LogFiles::Loaded> reopen() {
+    files.reset();
+    TRYV(folder.prepare());
+    TRYV(files.emplace().open(folder));
+    return (**files).load();
+  }
+  void append(std::initializer_list<Term> terms, std::size_t size = 8) {
+    for (const Term term : terms) {
+      const std::string bytes(size, static_cast<char>('a' + term));
+      ASSERT_TRUE(files->append({.term = term, .bytes = bytes}));
+    }
+  }
+  // The terms of the entries that the next start finds.
+  std::vector<Term> terms() {
+    const LogFiles::Loaded loaded = reopen().value();
+    first = loaded.stored.first;
+    std::vector<Term> found;
+    for (const Entry& entry : loaded.stored.entries) {
+      found.push_back(entry.term);
+      if (entry.kind == EntryKind::command)
+        EXPECT_EQ(entry.bytes, std::string(entry.bytes.size(), static_cast<char>('a' + entry.term)));
+    }
+    return found;
+  }
+  SnapshotPoint point(Index index, Term term) const { return {index, term, members, 1}; }
+  void expect_refused(const std::string& part_of_message) {
+    const auto loaded = reopen();
+    ASSERT_FALSE(loaded);
+    EXPECT_EQ(loaded.error().code, Code::corruption);
+    EXPECT_THAT(loaded.error().message, HasSubstr(part_of_message));
+  }
+
+  TempDirectory directory;
+  const LogFolder folder = LogFolder::open(directory.path(), 1).value();
+  const Members members{{{.id = 1, .address = "127.0.0.1:7848", .node = 1}}};
+  std::optional<OfflineStorage> files;
+  Index first = 0;
+};
+
+TEST_F(LogFilesTest, KeepsEntriesAcrossBlocksAndSegments) {
+  append({2, 3, 4}, 4048);  // the first ends exactly at the end of a block
+  append({5, 6, 7}, kSegmentSize / 2);
+  append({8}, kSegmentSize + 8);
+  append({9});
+  EXPECT_THAT(terms(), ElementsAre(1, 2, 3, 4, 5, 6, 7, 8, 9));
+}
+
+TEST_F(LogFilesTest, KeepsTermAndVote) {
+  ASSERT_TRUE((**files).store(7, 42));
+  const auto loaded = reopen();
+  EXPECT_EQ(loaded->stored.term, 7u);
+  EXPECT_EQ(loaded->stored.vote, 42u);
+}
+
+TEST_F(LogFilesTest, ReplacesEntriesFromTheMiddleOfAnOlderSegment) {
+  append({2, 2, 2});
+  ASSERT_TRUE(reopen());
+  append({3, 3});
+  (**files).truncate(4);
+  append({4, 4});
+  EXPECT_THAT(terms(), ElementsAre(1, 2, 2, 4, 4));
+  (**files).truncate(2);
+  append({5});
+  EXPECT_THAT(terms(), ElementsAre(1, 5));
+}
+
+TEST_F(LogFilesTest, SnapshotRemovesOnlySegmentsBeforeTheKeptEntries) {
+  append({2, 2});
+  ASSERT_TRUE(reopen());
+  append({3, 3, 3});
+  ASSERT_TRUE(files->put_snapshot(point(5, 3), "reference", 3));
+  EXPECT_THAT(terms(), ElementsAre(2, 2, 3, 3, 3));
+  ASSERT_TRUE(files->put_snapshot(point(5, 3), "reference", 2));
+  append({4});
+  EXPECT_THAT(terms(), ElementsAre(3, 3, 3, 4));
+  EXPECT_EQ(first, 4u);
+  const auto loaded = reopen();
+  EXPECT_EQ(loaded->reference, "reference");
+  EXPECT_EQ(loaded->stored.snapshot.members, members);
+}
+
+TEST_F(LogFilesTest, SnapshotOfTheLeaderReplacesTheLog) {
+  append({2, 2, 2});
+  ASSERT_TRUE(files->put_snapshot(point(100, 5), "reference", 0));
+  append({5});
+  EXPECT_THAT(terms(), ElementsAre(5));
+  EXPECT_EQ(first, 101u);
+}
+
+// The snapshot is on disk, and the entries that it replaces are still there. They end before it, at it, or after it.
+TEST_F(LogFilesTest, KeepsEntriesThatFollowAnInterruptedReplacement) {
+  Index last = 1;
+  Term term = 2;
+  for (const Index ahead : {5U, 3U, 2U}) {
+    append({term, term, term});
+    ASSERT_TRUE(write_snapshot_record(folder.path(), {.point = point(last + ahead, ++term)}));
+    EXPECT_THAT(terms(), IsEmpty());
+    append({term});
+    EXPECT_THAT(terms(), ElementsAre(term));
+    EXPECT_EQ(first, last + ahead + 1);
+    last = first;
+  }
+}
+
+TEST_F(LogFilesTest, AcceptsAGapOnlyIfTheSnapshotCoversIt) {
+  append({2});
+  ASSERT_TRUE(reopen());
+  append({3});
+  ASSERT_TRUE(reopen());
+  std::filesystem::remove(folder.path() / "0000000000000002-0000000000000002");
+  expect_refused("lacks a segment before entry 3");
+  ASSERT_TRUE(write_snapshot_record(folder.path(), {.point = point(2, 2)}));
+  EXPECT_THAT(terms(), ElementsAre(3));
+}
+
+TEST_F(LogFilesTest, RefusesALogWithoutItsVote) {
+  std::filesystem::remove(folder.path() / "vote");
+  expect_refused("lacks its vote");
+}
+
+TEST_F(LogFilesTest, NoticesAFlippedBitInEveryByteOfEveryFile) {
+  append({2, 2});
+  ASSERT_TRUE(files->put_snapshot(point(2, 2), "reference", 1));
+  files.reset();
+  for (const char* name : {"vote", "snapshot", "0000000000000002-0000000000000003"}) {
+    const std::string intact = read_file(folder.path() / name).value();
+    for (std::size_t at = 0; at < intact.size(); ++at) {
+      std::string damaged = intact;
+      damaged[at] = static_cast<char>(damaged[at] ^ 1 << at % 8);
+      std::ofstream(folder.path() / name, std::ios::binary) << damaged;
+      expect_refused(name);
+    }
+    std::ofstream(folder.path() / name, std::ios::binary) << intact;
+  }
+  EXPECT_THAT(terms(), ElementsAre(2, 2));
+}
+
+}  // namespace
+}  // namespace cc::consensus

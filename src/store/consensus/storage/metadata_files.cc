@@ -1,0 +1,90 @@
+#include "store/consensus/storage/metadata_files.h"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdint>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "base/little_endian.h"
+#include "base/system/descriptor.h"
+#include "store/consensus/storage/disk_errors.h"
+
+namespace cc::consensus {
+namespace {
+
+constexpr std::string_view kVoteFile = "vote", kSnapshotFile = "snapshot";
+
+// Both files: the CRC-32 of the rest (4 bytes), numbers (8 each), bytes.
+struct Metadata {
+  std::vector<std::uint64_t> numbers;
+  std::string bytes;
+};
+
+std::string encode_metadata(const Metadata& metadata) {
+  std::string file(4 + 8 * metadata.numbers.size(), '\0');
+  for (std::size_t i = 0; i < metadata.numbers.size(); ++i)
+    put_little_endian(file.data() + 4 + 8 * i, metadata.numbers[i]);
+  file += metadata.bytes;
+  put_little_endian(file.data(), crc32(std::string_view(file).substr(4)));
+  return file;
+}
+
+Result<std::optional<Metadata>> read_metadata(const Path& path, std::size_t numbers) {
+  const auto file = read_file(path);
+  if (!file && file.error().code == Code::not_found) return std::nullopt;
+  if (!file) return fail(file.error());
+  const std::string_view bytes = *file;
+  if (bytes.size() < 4 + 8 * numbers || get_little_endian<std::uint32_t>(bytes) != crc32(bytes.substr(4)))
+    return damaged_log(fmt::format("{} is damaged", path.string()));
+  Metadata metadata{.bytes = std::string(bytes.substr(4 + 8 * numbers))};
+  for (std::size_t i = 0; i < numbers; ++i)
+    metadata.numbers.push_back(get_little_endian<std::uint64_t>(bytes.substr(4 + 8 * i)));
+  return metadata;
+}
+
+}  // namespace
+
+Result<std::optional<Vote>> read_vote(const Path& folder) {
+  TRY(const auto file, read_metadata(folder / kVoteFile, 2));
+  if (!file) return std::nullopt;
+  return Vote{.term = file->numbers[0], .member = file->numbers[1]};
+}
+
+// In place: the file is smaller than a sector, which a disk writes completely or not at all.
+Result<> write_vote(const Path& folder, const Vote& vote) {
+  const Path path = folder / kVoteFile;
+  const std::string content = encode_metadata({.numbers = {vote.term, vote.member}});
+  const Descriptor file(::open(path.c_str(), O_WRONLY | O_DSYNC | O_CLOEXEC));
+  if (file.get() < 0) return errno == ENOENT ? write_file(path, content, 0600) : disk_failure("open", path, errno);
+  const ssize_t put = ::pwrite(file.get(), content.data(), content.size(), 0);
+  if (put != std::ssize(content)) return disk_failure("write", path, put < 0 ? errno : EIO);
+  return {};
+}
+
+Result<std::optional<SnapshotRecord>> read_snapshot_record(const Path& folder) {
+  TRY(const auto file, read_metadata(folder / kSnapshotFile, 4));
+  if (!file) return std::nullopt;
+  const std::string list = file->bytes.substr(0, file->numbers[3]);
+  TRY(Members members, Members::decode(list));
+  return SnapshotRecord{.point = {.index = file->numbers[0],
+                                  .term = file->numbers[1],
+                                  .members = std::move(members),
+                                  .members_index = file->numbers[2]},
+                        .reference = file->bytes.substr(list.size())};
+}
+
+Result<> write_snapshot_record(const Path& folder, const SnapshotRecord& record) {
+  const SnapshotPoint& point = record.point;
+  const std::string list = point.members.encode();
+  const Metadata metadata{{point.index, point.term, point.members_index, list.size()}, list + record.reference};
+  return write_file(folder / kSnapshotFile, encode_metadata(metadata), 0600);
+}
+
+}  // namespace cc::consensus

@@ -1,0 +1,139 @@
+#include "store/consensus/transport/framing.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "base/little_endian.h"
+#include "base/text/text.h"
+
+namespace cc::consensus {
+namespace {
+
+namespace json = boost::json;
+
+constexpr std::size_t kLongestReason = 1024;
+
+std::size_t limit_of(RecordType type) {
+  if (type == RecordType::message) return kLargestMessage;
+  return type == RecordType::chunk ? kLargestChunk : kLargestControl;
+}
+
+std::unexpected<Error> not_understood(std::string_view what) {
+  return fail(Code::corruption, fmt::format("the other node sent {} in an unknown format", what));
+}
+
+json::object to_json(const Error& error) {
+  return {{"code", to_string(error.code)}, {"message", printable(error.message, kLongestReason)}};
+}
+
+// Throws the exceptions of Boost.JSON.
+Error error_from(const json::value& value) {
+  return {code_of(value.at("code").as_string()), printable(value.at("message").as_string(), kLongestReason)};
+}
+
+}  // namespace
+
+void append_record_header(RecordType type, std::size_t size, std::string& to) {
+  char header[kRecordHeader];
+  header[0] = static_cast<char>(type);
+  put_little_endian(header + 1, static_cast<std::uint32_t>(size));
+  to.append(header, sizeof header);
+}
+
+void append_record(RecordType type, std::string_view content, std::string& to) {
+  append_record_header(type, content.size(), to);
+  to += content;
+}
+
+Result<std::optional<Record>> RecordReader::next() {
+  if (!record_) {
+    const std::string_view rest = std::string_view(input_).substr(at_);
+    if (rest.size() < kRecordHeader) {
+      input_.erase(0, at_);
+      at_ = 0;
+      return std::nullopt;
+    }
+    const auto type = static_cast<RecordType>(rest[0]);
+    if (type < RecordType::hello || type > RecordType::end) return not_understood("a record");
+    missing_ = get_little_endian<std::uint32_t>(rest.substr(1));
+    if (missing_ > limit_of(type)) {
+      return fail(Code::corruption,
+                  fmt::format("the other node sent a record of {} bytes; the limit is {}", missing_, limit_of(type)));
+    }
+    record_.emplace(type);
+    record_->content.reserve(missing_);
+    at_ += kRecordHeader;
+  }
+  const std::size_t piece = std::min(missing_, input_.size() - at_);
+  record_->content.append(input_, at_, piece);
+  at_ += piece;
+  missing_ -= piece;
+  if (at_ == input_.size()) {
+    input_.clear();
+    at_ = 0;
+  }
+  if (missing_ > 0) return std::nullopt;
+  return std::exchange(record_, std::nullopt);
+}
+
+std::string encode(const Hello& hello) {
+  const NodeInfo& info = hello.info;
+  json::object object{{"node", info.node.text()},
+                      {"member", info.member},
+                      {"address", info.address},
+                      {"group", info.group},
+                      {"formed", info.formed},
+                      {"founders", info.founders},
+                      {"founder_ids", json::value_from(info.founder_ids)},
+                      {"version", info.versions.known},
+                      {"version_used", info.versions.used},
+                      {"settings", info.settings_id},
+                      {"lacks_state", info.lacks_state},
+                      {"first_entry", info.first_entry},
+                      {"instance", hello.instance},
+                      {"wanted", hello.wanted}};
+  if (info.restored != 0) object["restored"] = info.restored;
+  if (hello.refusal) object["refusal"] = to_json(*hello.refusal);
+  return json::serialize(object);
+}
+
+Result<Hello> decode_hello(std::string_view text) try {
+  const json::value value = json::parse(text);
+  Hello hello;
+  NodeInfo& info = hello.info;
+  TRY(info.node, NodeId::parse(value.at("node").as_string(), "the other node's id"));
+  info.member = value.at("member").to_number<MemberId>();
+  info.address = json::value_to<std::string>(value.at("address"));
+  info.group = json::value_to<std::string>(value.at("group"));
+  info.formed = value.at("formed").as_bool();
+  info.founders = json::value_to<std::string>(value.at("founders"));
+  info.founder_ids = json::value_to<std::vector<MemberId>>(value.at("founder_ids"));
+  info.versions.known = value.at("version").to_number<std::uint64_t>();
+  info.versions.used = value.at("version_used").to_number<std::uint64_t>();
+  info.settings_id = json::value_to<std::string>(value.at("settings"));
+  info.lacks_state = value.at("lacks_state").as_bool();
+  info.first_entry = value.at("first_entry").to_number<Index>();
+  hello.instance = json::value_to<std::string>(value.at("instance"));
+  hello.wanted = value.at("wanted").as_bool();
+  if (const auto* restored = value.as_object().if_contains("restored"))
+    info.restored = restored->to_number<std::uint64_t>();
+  if (const auto* refusal = value.as_object().if_contains("refusal")) hello.refusal = error_from(*refusal);
+  return hello;
+} catch (const std::exception&) {
+  return not_understood("a hello");
+}
+
+std::string encode(const Error& error) {
+  return json::serialize(to_json(error));
+}
+
+Result<Error> decode_error(std::string_view text) try {
+  return error_from(json::parse(text));
+} catch (const std::exception&) {
+  return not_understood("a refusal");
+}
+
+}  // namespace cc::consensus

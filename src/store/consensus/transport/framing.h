@@ -1,0 +1,69 @@
+// Records: the data that authenticated nodes send to each other, one stream in each direction.
+//
+//   type (1 byte)  length (4 bytes, little-endian)  content
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+#include "store/consensus/transport/network.h"
+
+namespace cc::consensus {
+
+enum class RecordType : std::uint8_t {
+  hello = 1,    // JSON, see Hello
+  refusal = 2,  // JSON, see encode(Error); the connection ends
+  message = 3,
+  ping = 4,  // is answered by pong. Their contents compare the clocks (GroupClock)
+  pong = 5,
+  // For file transfers:
+  name = 6,   // of the requested file
+  chunk = 7,  // the next bytes of the file
+  end = 8,    // size of the file: 8 bytes, little-endian
+};
+
+inline constexpr std::size_t kLargestMessage = 160u << 20;
+inline constexpr std::size_t kLargestChunk = 512u << 10;
+inline constexpr std::size_t kLargestControl = 8u << 10;  // maximum size of all other records
+inline constexpr std::size_t kRecordHeader = 5;
+
+struct Record {
+  RecordType type = RecordType::ping;
+  std::string content;
+};
+
+void append_record_header(RecordType type, std::size_t size, std::string& to);
+void append_record(RecordType type, std::string_view content, std::string& to);
+
+class RecordReader {
+ public:
+  // Append received data here.
+  std::string& input() { return input_; }
+  // The next complete record; corruption when the stream is invalid or a record is too long.
+  Result<std::optional<Record>> next();
+
+ private:
+  std::string input_;
+  std::size_t at_ = 0;            // position in input_
+  std::optional<Record> record_;  // an incomplete record
+  std::size_t missing_ = 0;       // number of missing bytes of its content
+};
+
+// The first record of each side, repeated when its content changes.
+struct Hello {
+  NodeInfo info;
+  std::string instance;          // random id of this process: distinguishes two processes with one node id
+  bool wanted = false;           // this node was configured to connect to the other one
+  std::optional<Error> refusal;  // this node has read the other's hello, and rejects it
+};
+
+std::string encode(const Hello& hello);
+Result<Hello> decode_hello(std::string_view text);
+
+std::string encode(const Error& error);
+Result<Error> decode_error(std::string_view text);
+
+}  // namespace cc::consensus

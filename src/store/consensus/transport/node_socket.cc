@@ -1,0 +1,224 @@
+#include "store/consensus/transport/node_socket.h"
+
+#include <netinet/tcp.h>
+#include <sys/socket.h>
+
+#include <array>
+#include <utility>
+
+#include <boost/asio/redirect_error.hpp>
+#include <boost/asio/ssl/error.hpp>
+#include <fmt/format.h>
+
+namespace cc::consensus {
+namespace {
+
+using boost::system::error_code;
+namespace ssl = asio::ssl;
+
+auto into(error_code& error) {
+  return asio::redirect_error(asio::use_awaitable, error);
+}
+
+// Whether the error is a TLS alert from the other side.
+bool is_alert(const error_code& error) {
+  return ERR_GET_REASON(static_cast<unsigned long>(error.value())) >= SSL_AD_REASON_OFFSET;
+}
+
+// The other side does not trust this node's certificate, or requires one.
+bool is_refused_certificate(const error_code& error) {
+  if (error.category() != asio::error::get_ssl_category()) return false;
+  const int reason = ERR_GET_REASON(static_cast<unsigned long>(error.value()));
+  return reason == SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED || reason == SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE ||
+         reason == SSL_R_SSLV3_ALERT_BAD_CERTIFICATE || reason == SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED ||
+         reason == SSL_R_TLSV1_ALERT_UNKNOWN_CA || reason == SSL_R_TLSV1_ALERT_DECRYPT_ERROR;
+}
+
+// This side or the other one has found no common ALPN name.
+bool is_other_protocol(const error_code& error) {
+  const int reason = ERR_GET_REASON(static_cast<unsigned long>(error.value()));
+  return reason == SSL_R_NO_APPLICATION_PROTOCOL || reason == SSL_R_TLSV1_ALERT_NO_APPLICATION_PROTOCOL;
+}
+
+Error other_protocol() {
+  return {Code::invalid_argument,
+          "it uses another version of the protocol between nodes: run the same release of config-center on both"};
+}
+
+}  // namespace
+
+// --- all connections ---
+
+void NodeSockets::check(Mono now) {
+  for (NodeSocket* const node_socket : node_sockets_)
+    node_socket->check(now);
+}
+
+void NodeSockets::close_all() {
+  closed_ = true;
+  for (NodeSocket* const node_socket : node_sockets_)
+    node_socket->close();
+}
+
+// --- one connection ---
+// Counts an operation while it runs.
+class NodeSocket::Operation {
+ public:
+  explicit Operation(NodeSocket& node_socket) : node_socket_(node_socket) {
+    node_socket_.moved_ = Mono::clock::now();
+    ++node_socket_.operations_;
+  }
+  ~Operation() { --node_socket_.operations_; }
+  Operation(const Operation&) = delete;
+  Operation& operator=(const Operation&) = delete;
+
+ private:
+  NodeSocket& node_socket_;
+};
+
+NodeSocket::NodeSocket(asio::io_context& io, NodeSockets& all, TlsContextPtr tls)
+    : NodeSocket(Socket(io), all, std::move(tls)) {}
+
+NodeSocket::NodeSocket(Socket socket, NodeSockets& all, TlsContextPtr tls)
+    : socket_(std::move(socket)),
+      context_(std::move(tls)),
+      tls_(socket_, *context_),
+      all_(all),
+      place_(all.node_sockets_.insert(all.node_sockets_.end(), this)) {
+  if (all_.closed_) close();
+}
+
+NodeSocket::~NodeSocket() {
+  all_.node_sockets_.erase(place_);
+}
+
+void NodeSocket::check(Mono now) {
+  const bool late = limit_ && now >= *limit_;
+  const bool stalled = longest_stall_ && operations_ > 0 && now - moved_ >= *longest_stall_;
+  if (!late && !stalled) return;
+  expired_ = true;
+  close();
+}
+
+void NodeSocket::close() {
+  error_code ignored;
+  socket_.close(ignored);
+}
+
+void NodeSocket::set_tcp_timeout(std::chrono::milliseconds after) {
+  error_code ignored;
+  socket_.set_option(asio::ip::tcp::no_delay(true), ignored);
+  const auto milliseconds = static_cast<unsigned>(after.count());
+  ::setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_USER_TIMEOUT, &milliseconds, sizeof milliseconds);
+}
+
+Error NodeSocket::failure(const error_code& error) {
+  if (expired_) return {Code::timeout, "it did not answer in time"};
+  if (error.category() == asio::error::get_ssl_category()) {
+    if (is_other_protocol(error)) return other_protocol();
+    if (!handshake_done_ && !has_certificate(*context_)) {
+      return {Code::permission_denied,
+              "it has another raft.secret, or certificates where this node has none. Use the same on all nodes"};
+    }
+    if (handshake_done_ && !is_alert(error)) return {Code::corruption, "the received data was altered"};
+  }
+  if (const long verified = SSL_get_verify_result(tls_.native_handle());
+      verified != X509_V_OK && has_certificate(*context_)) {
+    return {Code::permission_denied,
+            fmt::format("its certificate is not trusted: {}", X509_verify_cert_error_string(verified))};
+  }
+  if (is_refused_certificate(error)) {
+    return {Code::permission_denied,
+            fmt::format("it does not trust the certificate of this node ({})", error.message())};
+  }
+  if (error == asio::error::operation_aborted || error == asio::error::bad_descriptor)
+    return {Code::unavailable, "this node closed the connection"};
+  if (error == asio::error::eof || error == ssl::error::stream_truncated) {
+    return {Code::unavailable, "it closed the connection"};
+  }
+  return {Code::unavailable, error.message()};
+}
+
+Task<Result<>> NodeSocket::connect(asio::ip::tcp::endpoint to) {
+  if (all_.closed_) co_return fail(Code::unavailable, "the node is shutting down");
+  const Operation operation(*this);
+  error_code error;
+  co_await socket_.async_connect(to, into(error));
+  if (error) co_return fail(failure(error));
+  co_return Result<>{};
+}
+
+Task<Result<bool>> NodeSocket::is_tls() {
+  constexpr char kHandshakeRecord = 0x16;
+  const Operation operation(*this);
+  char first = 0;
+  error_code error;
+  co_await socket_.async_receive(asio::buffer(&first, 1), Socket::message_peek, into(error));
+  if (error) co_return fail(failure(error));
+  co_return first == kHandshakeRecord;
+}
+
+Task<Result<>> NodeSocket::handshake(Side side, Purpose purpose) {
+  if (side == Side::dialer) ask_for(purpose, tls_.native_handle());
+  const Operation operation(*this);
+  error_code error;
+  co_await tls_.async_handshake(side == Side::dialer ? ssl::stream_base::client : ssl::stream_base::server,
+                                into(error));
+  if (error) co_return fail(failure(error));
+  handshake_done_ = true;
+  const std::optional<Purpose> agreed = agreed_purpose(tls_.native_handle());
+  if (!agreed) co_return fail(other_protocol());
+  purpose_ = *agreed;
+  co_return Result<>{};
+}
+
+std::string NodeSocket::proof_of_secret(std::string_view secret, Side side) {
+  return consensus::proof_of_secret(tls_.native_handle(), secret, side);
+}
+
+Task<Result<std::size_t>> NodeSocket::read_some(char* to, std::size_t size) {
+  const Operation operation(*this);
+  error_code error;
+  const std::size_t got = co_await tls_.async_read_some(asio::buffer(to, size), into(error));
+  if (error) co_return fail(failure(error));
+  co_return got;
+}
+
+Task<Result<>> NodeSocket::read(std::string& to, std::size_t size) {
+  const std::size_t begin = to.size();
+  to.resize(begin + size);
+  for (std::size_t got = 0; got < size;) {
+    CO_TRY(const std::size_t more, co_await read_some(to.data() + begin + got, size - got));
+    got += more;
+  }
+  co_return Result<>{};
+}
+
+Task<Result<>> NodeSocket::write(std::string_view bytes) {
+  const Operation operation(*this);
+  while (!bytes.empty()) {
+    error_code error;
+    const auto buffer = asio::buffer(bytes.data(), bytes.size());
+    const std::size_t put = co_await tls_.async_write_some(buffer, into(error));
+    if (error) co_return fail(failure(error));
+    bytes.remove_prefix(put);
+    moved_ = Mono::clock::now();
+  }
+  co_return Result<>{};
+}
+
+void NodeSocket::finish(std::chrono::milliseconds timeout) {
+  limit_ = Mono::clock::now() + timeout;
+  error_code ignored;
+  socket_.shutdown(Socket::shutdown_send, ignored);
+}
+
+Task<> NodeSocket::linger(std::chrono::milliseconds timeout) {
+  finish(timeout);
+  std::array<char, 4096> unread{};
+  for (error_code error; !error;)
+    co_await socket_.async_read_some(asio::buffer(unread), into(error));  // below TLS, which may have failed
+  close();
+}
+
+}  // namespace cc::consensus

@@ -1,0 +1,94 @@
+// One TLS connection between nodes. Network thread only.
+#pragma once
+
+#include <chrono>
+#include <list>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include <boost/asio/basic_stream_socket.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/ssl/stream.hpp>
+
+#include "base/async/task.h"
+#include "base/clock.h"
+#include "base/system/file.h"
+#include "store/consensus/transport/tls.h"
+
+namespace cc::consensus {
+
+using Socket = asio::basic_stream_socket<asio::ip::tcp, asio::io_context::executor_type>;
+
+class NodeSocket;
+
+// All connections: closes expired ones, and all of them when the network ends.
+class NodeSockets {
+ public:
+  void check(Mono now);
+  void close_all();  // also closes new connections immediately
+
+ private:
+  friend class NodeSocket;
+  std::list<NodeSocket*> node_sockets_;
+  bool closed_ = false;
+};
+
+class NodeSocket {
+ public:
+  // `io` and `all` must outlive it.
+  NodeSocket(asio::io_context& io, NodeSockets& all, TlsContextPtr tls);
+  NodeSocket(Socket socket, NodeSockets& all, TlsContextPtr tls);
+  ~NodeSocket();
+  NodeSocket(const NodeSocket&) = delete;
+  NodeSocket& operator=(const NodeSocket&) = delete;
+
+  // Errors are half a sentence without the name of the other node, which the caller adds.
+  Task<Result<>> connect(asio::ip::tcp::endpoint to);
+  // Whether the other side begins with TLS. Does not consume the data.
+  Task<Result<bool>> is_tls();
+  // The dialer chooses `purpose`. permission_denied: the other side has another secret, or one side does not trust the
+  // certificate of the other. invalid_argument: it uses another version of the protocol.
+  Task<Result<>> handshake(Side side, Purpose purpose = Purpose::messages);
+  // After handshake() has succeeded:
+  Purpose purpose() const { return purpose_; }
+  std::string proof_of_secret(std::string_view secret, Side side);
+  Task<Result<std::size_t>> read_some(char* to, std::size_t size);
+  Task<Result<>> read(std::string& to, std::size_t size);  // exactly `size` bytes, appended
+  Task<Result<>> write(std::string_view bytes);
+  // Ends sending. Closing immediately would discard data that the other side has not read yet, so the caller must read
+  // until the other side closes, or until the timeout.
+  void finish(std::chrono::milliseconds timeout);
+  Task<> linger(std::chrono::milliseconds timeout);  // calls finish(), and reads until the end
+  void close();
+  bool is_open() const { return socket_.is_open(); }
+
+  // Closes the connection if the other side does not acknowledge data for this time.
+  void set_tcp_timeout(std::chrono::milliseconds after);
+  // Closes the connection at this time, with `timeout`; nullopt: never.
+  void limit(std::optional<Mono> at) { limit_ = at; }
+  // The same if an operation makes no progress for this time.
+  void set_stall_timeout(std::chrono::milliseconds longest) { longest_stall_ = longest; }
+
+ private:
+  friend class NodeSockets;
+  class Operation;
+  void check(Mono now);
+  Error failure(const boost::system::error_code& error);
+
+  Socket socket_;
+  const TlsContextPtr context_;
+  asio::ssl::stream<Socket&> tls_;
+  Purpose purpose_ = Purpose::messages;
+  NodeSockets& all_;
+  std::list<NodeSocket*>::iterator place_;
+  std::optional<Mono> limit_;
+  std::optional<std::chrono::milliseconds> longest_stall_;
+  Mono moved_{};        // start or last progress of the current operation
+  int operations_ = 0;  // number of running operations
+  bool expired_ = false;
+  bool handshake_done_ = false;
+};
+
+}  // namespace cc::consensus

@@ -1,0 +1,109 @@
+#include "store/consensus/transport/secure_channel.h"
+
+#include <utility>
+
+#include "base/crypto/crypto.h"
+
+namespace cc::consensus {
+namespace {
+
+using Channel = Result<std::unique_ptr<SecureChannel>>;
+
+constexpr std::size_t kBuffer = 16u << 10;  // one read returns at most one TLS record
+
+// Time for the other side to read why the handshake failed.
+constexpr std::chrono::milliseconds kShortCloseTimeout{500};
+
+constexpr std::size_t kProof = 32;
+
+Error secret_mismatch() {
+  return {Code::permission_denied,
+          "it rejects the authentication of this node: it has another raft.secret. Set the same secret on all nodes"};
+}
+
+Error unproven() {
+  return {Code::permission_denied, "authentication failed: it has another raft.secret, or none"};
+}
+
+}  // namespace
+
+SecureChannel::SecureChannel(std::unique_ptr<NodeSocket> node_socket, std::string proof)
+    : node_socket_(std::move(node_socket)),
+      proof_(std::move(proof)),
+      heard_(Mono::clock::now()),
+      buffer_(std::make_unique_for_overwrite<char[]>(kBuffer)) {}
+
+// --- dialer ---
+
+Task<Channel> SecureChannel::dial(std::unique_ptr<NodeSocket> node_socket, std::string secret, Purpose purpose,
+                                  Hello self) {
+  CO_TRYV(co_await node_socket->handshake(Side::dialer, purpose));
+  const std::string expected = node_socket->proof_of_secret(secret, Side::acceptor);
+  std::string proof = node_socket->proof_of_secret(secret, Side::dialer);
+  std::unique_ptr<SecureChannel> channel(new SecureChannel(std::move(node_socket), std::move(proof)));
+  CO_TRYV(co_await channel->answer(self));
+  std::string proven;
+  auto heard = co_await channel->node_socket_->read(proven, kProof);
+  if (!heard && heard.error().code != Code::unavailable) co_return std::unexpected(std::move(heard).error());
+  if (!heard || !equal_in_constant_time(proven, expected)) co_return fail(secret_mismatch());
+  CO_TRYV(co_await channel->take_hello());
+  co_return channel;
+}
+
+// --- acceptor ---
+
+Task<Channel> SecureChannel::accept(std::unique_ptr<NodeSocket> node_socket, std::string secret) {
+  CO_TRY(const bool tls, co_await node_socket->is_tls());
+  if (!tls) co_return fail(Code::permission_denied, "it is not a config-center node");
+  if (auto shaken = co_await node_socket->handshake(Side::acceptor); !shaken) {
+    const Code code = shaken.error().code;
+    if (code == Code::permission_denied || code == Code::invalid_argument)
+      co_await node_socket->linger(kShortCloseTimeout);
+    co_return std::unexpected(std::move(shaken).error());
+  }
+  std::string proof;
+  CO_TRYV(co_await node_socket->read(proof, kProof));
+  if (!equal_in_constant_time(proof, node_socket->proof_of_secret(secret, Side::dialer))) co_return fail(unproven());
+  proof = node_socket->proof_of_secret(secret, Side::acceptor);
+  std::unique_ptr<SecureChannel> channel(new SecureChannel(std::move(node_socket), std::move(proof)));
+  CO_TRYV(co_await channel->take_hello());
+  co_return channel;
+}
+
+// --- both ---
+
+Task<Result<>> SecureChannel::answer(const Hello& self) {
+  std::string out = std::exchange(proof_, {});
+  append_record(RecordType::hello, encode(self), out);
+  co_return co_await node_socket_->write(out);
+}
+
+Task<Result<>> SecureChannel::take_hello() {
+  CO_TRY(const Record first, co_await next());
+  if (first.type != RecordType::hello) co_return fail(Code::unavailable, "it did not send a hello");
+  CO_TRY(other_, decode_hello(first.content));
+  co_return Result<>{};
+}
+
+Task<Result<Record>> SecureChannel::next() {
+  for (;;) {
+    CO_TRY(auto record, received());
+    if (record) co_return *std::move(record);
+    CO_TRYV(co_await receive());
+  }
+}
+
+Task<Result<>> SecureChannel::say(RecordType type, std::string_view content) {
+  std::string record;
+  append_record(type, content, record);
+  co_return co_await node_socket_->write(record);
+}
+
+Task<Result<>> SecureChannel::receive() {
+  CO_TRY(const std::size_t got, co_await node_socket_->read_some(buffer_.get(), kBuffer));
+  records_.input().append(buffer_.get(), got);
+  heard_ = Mono::clock::now();
+  co_return Result<>{};
+}
+
+}  // namespace cc::consensus

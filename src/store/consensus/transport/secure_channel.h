@@ -1,0 +1,56 @@
+// An authenticated connection between two nodes: records inside TLS.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/async/task.h"
+#include "store/consensus/transport/framing.h"
+#include "store/consensus/transport/node_socket.h"
+
+namespace cc::consensus {
+
+class SecureChannel {
+ public:
+  // The hello of the other side may contain a refusal. Errors are half a sentence about the other node:
+  //   permission_denied     it has another secret, or one node does not trust the certificate of the other
+  //   invalid_argument      it uses another version of the protocol
+  //   unavailable, timeout  there was no answer, or not that of a node
+  static Task<Result<std::unique_ptr<SecureChannel>>> dial(std::unique_ptr<NodeSocket> node_socket, std::string secret,
+                                                           Purpose purpose, Hello self);
+  // Stores no data of the other side until it is authenticated. permission_denied: it has another secret, or is not a
+  // node. invalid_argument: it uses another version of the protocol. After success the caller must call answer().
+  static Task<Result<std::unique_ptr<SecureChannel>>> accept(std::unique_ptr<NodeSocket> node_socket,
+                                                             std::string secret);
+  // Sends this node's hello; after a refusal the channel cannot be used.
+  Task<Result<>> answer(const Hello& self);
+
+  Purpose purpose() const { return node_socket_->purpose(); }
+  Hello& other() { return other_; }
+  NodeSocket& node_socket() { return *node_socket_; }
+  Mono heard() const { return heard_; }  // when data last arrived
+
+  Task<Result<Record>> next();
+  Task<Result<>> say(RecordType type, std::string_view content);  // requires: content.size() <= kLargestControl
+
+  // next() in steps, for callers that handle the records on another thread. One at a time.
+  Task<Result<>> receive();  // waits for bytes
+  Result<std::optional<Record>> received() {
+    return records_.next();
+  }  // a complete record, if there is one. Any thread
+
+ private:
+  SecureChannel(std::unique_ptr<NodeSocket> node_socket, std::string proof);
+  Task<Result<>> take_hello();
+
+  std::unique_ptr<NodeSocket> node_socket_;
+  std::string proof_;  // authentication of this node, until it is sent
+  Hello other_;
+  Mono heard_;
+  std::unique_ptr<char[]> buffer_;
+  RecordReader records_;
+};
+
+}  // namespace cc::consensus

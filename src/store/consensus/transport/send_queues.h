@@ -1,0 +1,44 @@
+// Queues of messages for each connected node, filled by any thread.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include "store/consensus/log.h"
+
+namespace cc::consensus {
+
+class SendQueues {
+ public:
+  // Limits for each node. A message is accepted below them, whatever its size.
+  static constexpr std::size_t kMostBytes = 64u << 20, kMostMessages = 65536;
+
+  // The queue of one connection.
+  class SendQueue {
+    friend class SendQueues;
+    std::vector<std::string> waiting;
+    std::size_t bytes = 0, messages = 0;  // not yet sent
+  };
+
+  // Any thread. Drops the message if there is no queue for the node, or if it is full. True: the caller must wake the
+  // network thread, because it has not checked the queues since the last message.
+  bool put(const NodeId& to, std::string message);
+
+  // For the network thread.
+  void looked();
+  std::shared_ptr<SendQueue> open(const NodeId& node);  // replaces the previous one
+  void close(const NodeId& node, const std::shared_ptr<SendQueue>& queue);
+  void take(SendQueue& queue, std::vector<std::string>& to);  // requires: `to` is empty
+  void sent(SendQueue& queue, std::size_t bytes, std::size_t messages);
+
+ private:
+  std::mutex mutex_;
+  bool something_new_ = false;  // guarded by mutex_, like the following members and the queues
+  std::map<NodeId, std::shared_ptr<SendQueue>> queues_;
+};
+
+}  // namespace cc::consensus

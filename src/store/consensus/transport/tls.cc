@@ -1,0 +1,165 @@
+#include "store/consensus/transport/tls.h"
+
+#include <array>
+
+#include <fmt/format.h>
+#include <openssl/ssl.h>
+
+#include "base/crypto/crypto.h"
+
+namespace cc::consensus {
+namespace {
+
+using boost::system::error_code;
+
+constexpr std::string_view kIdentity = "config-center";  // name of the only key
+// The names for ALPN. Their number is the version of the protocol: nodes with different numbers cannot connect.
+constexpr std::string_view kMessages = "cc-messages/1", kFile = "cc-file/1";
+// Both use the hash function of the key.
+constexpr const char* kCiphers = "TLS_AES_128_GCM_SHA256:TLS_CHACHA20_POLY1305_SHA256";
+constexpr std::array<unsigned char, 2> kAes128GcmSha256{0x13, 0x01};
+
+std::unexpected<Error> useless(std::string_view what, const Path& file, const error_code& error) {
+  return fail(Code::invalid_argument,
+              fmt::format("read the {} {} for the connections between nodes: {}; it must be a readable PEM file", what,
+                          file.string(), error.message()));
+}
+
+const unsigned char* data_of(std::string_view text) {
+  return reinterpret_cast<const unsigned char*>(text.data());
+}
+
+// --- the key derived from the secret ---
+// The index of the key in a context, which frees it.
+int key_index() {
+  static const int index =
+      SSL_CTX_get_ex_new_index(0, nullptr, nullptr, nullptr, [](void*, void* key, CRYPTO_EX_DATA*, int, long, void*) {
+        if (key == nullptr) return;
+        auto* const text = static_cast<std::string*>(key);
+        OPENSSL_cleanse(text->data(), text->size());
+        delete text;
+      });
+  return index;
+}
+
+SSL_SESSION* session_of_key(SSL* tls) {
+  const auto* const key = static_cast<const std::string*>(SSL_CTX_get_ex_data(SSL_get_SSL_CTX(tls), key_index()));
+  const SSL_CIPHER* const cipher = SSL_CIPHER_find(tls, kAes128GcmSha256.data());
+  SSL_SESSION* const session = SSL_SESSION_new();
+  if (key != nullptr && cipher != nullptr && session != nullptr &&
+      SSL_SESSION_set1_master_key(session, data_of(*key), key->size()) == 1 &&
+      // Sets the context of this side: otherwise OpenSSL assumes that the session belongs to another program.
+      SSL_SESSION_set1_id_context(session, data_of(kIdentity), kIdentity.size()) == 1 &&
+      SSL_SESSION_set_cipher(session, cipher) == 1 && SSL_SESSION_set_protocol_version(session, TLS1_3_VERSION) == 1) {
+    return session;
+  }
+  SSL_SESSION_free(session);
+  return nullptr;
+}
+
+int offer_key(SSL* tls, const EVP_MD* hash, const unsigned char** identity, std::size_t* size, SSL_SESSION** session) {
+  *session = hash == nullptr || EVP_MD_is_a(hash, "SHA256") == 1 ? session_of_key(tls) : nullptr;
+  *identity = data_of(kIdentity);
+  *size = kIdentity.size();
+  return 1;
+}
+
+int find_key(SSL* tls, const unsigned char* identity, std::size_t size, SSL_SESSION** session) {
+  const bool known = std::string_view(reinterpret_cast<const char*>(identity), size) == kIdentity;
+  *session = known ? session_of_key(tls) : nullptr;
+  return 1;
+}
+
+void use_secret(TlsContext& context, std::string_view secret) {
+  SSL_CTX* const native = context.native_handle();
+  SSL_CTX_set_ex_data(native, key_index(), new std::string(hmac_sha256(secret, "config-center: TLS between nodes")));
+  SSL_CTX_set_psk_use_session_callback(native, offer_key);
+  SSL_CTX_set_psk_find_session_callback(native, find_key);
+  // With a key, certificates are not accepted.
+  SSL_CTX_set_session_id_context(native, data_of(kIdentity), kIdentity.size());
+  context.set_verify_mode(asio::ssl::verify_peer);
+}
+
+// --- purpose of a connection ---
+
+std::optional<Purpose> purpose_called(std::string_view name) {
+  if (name == kMessages) return Purpose::messages;
+  if (name == kFile) return Purpose::file;
+  return std::nullopt;
+}
+
+int choose_purpose(SSL*, const unsigned char** out, unsigned char* size, const unsigned char* offered, unsigned length,
+                   void*) {
+  std::string_view rest(reinterpret_cast<const char*>(offered), length);
+  while (!rest.empty()) {
+    const std::string_view name = rest.substr(1, static_cast<unsigned char>(rest[0]));
+    if (purpose_called(name)) {
+      *out = data_of(name);
+      *size = static_cast<unsigned char>(name.size());
+      return SSL_TLSEXT_ERR_OK;
+    }
+    rest.remove_prefix(std::min(rest.size(), 1 + name.size()));
+  }
+  return SSL_TLSEXT_ERR_ALERT_FATAL;
+}
+
+}  // namespace
+
+Result<TlsContextPtr> load_tls(const Path& certificate_file, const Path& key_file, const Path& ca_file,
+                               std::string_view secret) {
+  auto context = std::make_shared<TlsContext>(TlsContext::tls);
+  SSL_CTX* const native = context->native_handle();
+  SSL_CTX_set_min_proto_version(native, TLS1_3_VERSION);
+  SSL_CTX_set_ciphersuites(native, kCiphers);
+  SSL_CTX_set_num_tickets(native, 0);
+  SSL_CTX_set_session_cache_mode(native, SSL_SESS_CACHE_OFF);
+  SSL_CTX_set_alpn_select_cb(native, choose_purpose, nullptr);
+  if (certificate_file.empty() && key_file.empty() && ca_file.empty()) {
+    use_secret(*context, secret);
+    return context;
+  }
+  if (certificate_file.empty() || key_file.empty() || ca_file.empty()) {
+    return fail(Code::invalid_argument,
+                "certificates between nodes need three files: the certificate, its key, and the CA that signs those of "
+                "all nodes; give all of them or none");
+  }
+  error_code error;
+  context->use_certificate_chain_file(certificate_file.string(), error);
+  if (error) return useless("certificate", certificate_file, error);
+  context->use_private_key_file(key_file.string(), TlsContext::pem, error);
+  if (error) return useless("key", key_file, error);
+  context->load_verify_file(ca_file.string(), error);
+  if (error) return useless("CA", ca_file, error);
+  context->set_verify_mode(asio::ssl::verify_peer | asio::ssl::verify_fail_if_no_peer_cert);
+  return context;
+}
+
+bool has_certificate(const TlsContext& context) {
+  return SSL_CTX_get0_certificate(const_cast<TlsContext&>(context).native_handle()) != nullptr;
+}
+
+void ask_for(Purpose purpose, SSL* tls) {
+  const std::string_view name = purpose == Purpose::file ? kFile : kMessages;
+  const std::string list = static_cast<char>(name.size()) + std::string(name);
+  SSL_set_alpn_protos(tls, data_of(list), static_cast<unsigned>(list.size()));
+}
+
+std::optional<Purpose> agreed_purpose(const SSL* tls) {
+  const unsigned char* name = nullptr;
+  unsigned size = 0;
+  SSL_get0_alpn_selected(tls, &name, &size);
+  return purpose_called({reinterpret_cast<const char*>(name), size});
+}
+
+std::string proof_of_secret(SSL* tls, std::string_view secret, Side side) {
+  constexpr std::string_view kLabel = "EXPORTER-config-center-nodes";
+  std::string exported(32, '\0');
+  // Fails only before the handshake is done, or without memory: then the proof is invalid.
+  if (SSL_export_keying_material(tls, reinterpret_cast<unsigned char*>(exported.data()), exported.size(), kLabel.data(),
+                                 kLabel.size(), nullptr, 0, 0) != 1) {
+    exported = random_bytes(exported.size());
+  }
+  return hmac_sha256(secret, (side == Side::dialer ? "dialer " : "acceptor ") + exported);
+}
+
+}  // namespace cc::consensus

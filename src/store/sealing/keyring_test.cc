@@ -1,0 +1,107 @@
+#include "store/sealing/keyring.h"
+
+#include <gmock/gmock.h>
+
+#include "base/crypto/crypto.h"
+
+namespace cc::sealing {
+namespace {
+
+using testing::HasSubstr;
+using testing::Not;
+
+const std::vector<std::string> kOld{"an encryption key that is long enough"}, kNew{"another encryption key, also long"};
+constexpr std::string_view kConfig = "dev/shop/default/passwords.properties";
+
+TEST(Keyring, RoundTripsContentWithItsChecksums) {
+  const Keyring keyring = Keyring::create();
+  for (const std::string& content : {std::string(), std::string("password=x\n"), std::string(100'000, 'x')}) {
+    const std::string sealed = keyring.seal(kConfig, content);
+    EXPECT_TRUE(is_sealed(sealed));
+    const auto opened = keyring.open(kConfig, sealed);
+    ASSERT_TRUE(opened) << opened.error().message;
+    EXPECT_EQ(opened->content, content);
+    EXPECT_EQ(opened->md5, md5_hex(content));
+    EXPECT_EQ(opened->sha256, sha256_hex(content));
+  }
+}
+
+TEST(Keyring, HidesContentAndLength) {
+  const Keyring keyring = Keyring::create();
+  EXPECT_THAT(keyring.seal(kConfig, "password=horse"), Not(HasSubstr("horse")));
+  EXPECT_EQ(keyring.seal(kConfig, "a").size(), keyring.seal(kConfig, std::string(150, 'b')).size());
+}
+
+TEST(Keyring, EncryptsEqualContentEquallyWithinOneConfig) {
+  const Keyring keyring = Keyring::create();
+  EXPECT_EQ(keyring.seal(kConfig, "x"), keyring.seal(kConfig, "x"));
+  EXPECT_NE(keyring.seal(kConfig, "x"), keyring.seal("dev/shop/default/b", "x"));
+  EXPECT_NE(keyring.seal(kConfig, "x"), Keyring::create().seal(kConfig, "x"));
+}
+
+TEST(Keyring, RejectsBytesOfAnotherConfigAndChangedBytes) {
+  const Keyring keyring = Keyring::create();
+  const std::string sealed = keyring.seal(kConfig, "password=x");
+  EXPECT_EQ(keyring.open("dev/shop/default/b", sealed).error().code, Code::corruption);
+  for (const std::size_t at : {std::size_t(5), std::size_t(10), sealed.size() / 2, sealed.size() - 1}) {
+    std::string changed = sealed;
+    changed[at] = static_cast<char>(changed[at] ^ 1);
+    EXPECT_FALSE(keyring.open(kConfig, changed)) << at;
+  }
+  for (const std::size_t size : {std::size_t(5), std::size_t(20), std::size_t(40), sealed.size() - 1})
+    EXPECT_FALSE(keyring.open(kConfig, sealed.substr(0, size))) << size;
+}
+
+TEST(Keyring, CanBeUnwrappedWithEachEncryptionKey) {
+  const Keyring keyring = Keyring::create();
+  const std::string sealed = keyring.seal(kConfig, "x");
+  const std::string wrapped = keyring.wrap(std::vector{kOld.front(), kNew.front()});
+  EXPECT_EQ(count_wraps(wrapped), 2u);
+  for (const auto& keys : {kOld, kNew}) {
+    const auto unwrapped = Keyring::unwrap(wrapped, keys);
+    ASSERT_TRUE(unwrapped);
+    EXPECT_EQ(unwrapped->open(kConfig, sealed)->content, "x");
+  }
+}
+
+TEST(Keyring, NamesTheSettingOfAWrongEncryptionKey) {
+  const std::string wrapped = Keyring::create().wrap(kOld);
+  EXPECT_TRUE(can_unwrap(wrapped, kOld.front()));
+  EXPECT_FALSE(can_unwrap(wrapped, kNew.front()));
+  const auto refused = Keyring::unwrap(wrapped, kNew);
+  ASSERT_FALSE(refused);
+  EXPECT_THAT(refused.error().message, HasSubstr("security.encryption_key"));
+  EXPECT_EQ(Keyring::unwrap("nonsense", kOld).error().code, Code::corruption);
+  EXPECT_EQ(Keyring::unwrap(wrapped.substr(0, 30), kOld).error().code, Code::corruption);
+}
+
+TEST(Keyring, DecryptsOldContentAfterARotation) {
+  const Keyring before = Keyring::create(), after = before.with_new_key();
+  EXPECT_EQ(after.open(kConfig, before.seal(kConfig, "x"))->content, "x");
+  EXPECT_FALSE(before.open(kConfig, after.seal(kConfig, "x")));
+}
+
+// A restore without a comparison has lost a key, and a later rotation has created another one.
+TEST(Keyring, GivesKeysOfSeparateRotationsDifferentIds) {
+  const Keyring backup = Keyring::create(), lost = backup.with_new_key(), later = backup.with_new_key();
+  EXPECT_THAT(later.open(kConfig, lost.seal(kConfig, "x")).error().message, HasSubstr("its key is missing"));
+  const Keyring both = later.with_keys_of(lost);
+  EXPECT_EQ(both.size(), 3u);
+  EXPECT_EQ(both.open(kConfig, lost.seal(kConfig, "x"))->content, "x");
+  EXPECT_EQ(both.seal(kConfig, "x"), later.seal(kConfig, "x"));
+}
+
+TEST(Keyring, DecryptsOnlySealedReleasesAndDrafts) {
+  const Keyring keyring = Keyring::create();
+  const auto plain = std::make_shared<Release>(Release{.key_text = std::string(kConfig), .content = "x"});
+  EXPECT_EQ(open_release(nullptr, plain).value(), plain);
+  const auto sealed =
+      std::make_shared<Release>(Release{.key_text = std::string(kConfig), .content = keyring.seal(kConfig, "x")});
+  EXPECT_EQ(open_release(&keyring, sealed).value()->content, "x");
+  EXPECT_EQ(open_release(&keyring, sealed).value()->md5, md5_hex("x"));
+  EXPECT_FALSE(open_release(nullptr, sealed));
+  EXPECT_EQ(open_draft(&keyring, {.key = std::string(kConfig), .content = keyring.seal(kConfig, "abc")})->size, 3u);
+}
+
+}  // namespace
+}  // namespace cc::sealing

@@ -1,0 +1,61 @@
+// Single values that are encrypted inside a readable document: `password: SEALED(…)`. A value can only be opened in
+// configs of the application and environment for which it was sealed.
+//
+//   SEALED( base64url( key number, 4 bytes  nonce, 24 bytes  XChaCha20-Poly1305( length, 4 bytes  value  zeros up to a
+//   multiple of 32 bytes )))
+//
+// Users with permission get the value as a text of the document's format: `password: "a: b"` in YAML. Errors and their
+// messages never depend on the value: otherwise a user without permission could find it out.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+#include "model/types.h"
+#include "store/sealing/keyring.h"
+
+namespace cc::sealing {
+
+inline constexpr std::size_t kMostValues = 100;  // per config
+
+// Also true for an incomplete value.
+bool has_sealed_values(std::string_view content);
+
+// Returns the text that represents the value in configs of this application and environment. It is different each
+// time.
+std::string seal_value(const Keyring& keyring, const ConfigKey& place, std::string_view value);
+
+// Returns the content with decrypted values. Values that cannot be decrypted, and those in comments, are not
+// replaced.
+std::string open_values(const Keyring& keyring, const ConfigKey& place, Format format, std::string_view content);
+
+// invalid_argument if a value was sealed for another application or environment, or is at a position where
+// open_values() cannot write it, or if there are too many values. requires: `content` passes check_format()
+Result<> check_values(const Keyring& keyring, const ConfigKey& place, Format format, std::string_view content);
+
+// Converts the content of a config of `from` for a config of `to`: its sealed values are encrypted again for that
+// place. `before`: the current content there, or "". Sealed values that have not changed since `before` keep their
+// text. Values that cannot be decrypted are not replaced.
+std::string move_values(const Keyring& keyring, const ConfigKey& from, std::string_view content, const ConfigKey& to,
+                        std::string_view before);
+
+// A document that passes check_format().
+struct Document {
+  Format format = Format::text;
+  std::string_view content;
+};
+
+// Refuses a plain-text value under a key whose sealed value in `before` has disappeared. The result does not depend on
+// the sealed value, so that a user who may not see it cannot verify a guess.
+Result<> check_still_sealed(const ConfigKey& place, Document before, Document now);
+
+// What to do with a plain-text value that was sealed before and cannot be sealed again.
+enum class PlaintextPolicy { refused, taken };
+
+// For a document from a user who may see the values of `before`: seals values again that it contains in plain text,
+// whatever else has changed. Returns the new content. Unless `in_clear` is `taken`, also calls check_still_sealed().
+Result<std::string> reseal_values(const Keyring& keyring, const ConfigKey& place, Document before, Document now,
+                                  PlaintextPolicy in_clear);
+
+}  // namespace cc::sealing

@@ -1,0 +1,172 @@
+#include "store/sealing/sealed_values_in_text.h"
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "documents/keys/flat_keys.h"
+
+namespace cc::sealing {
+namespace {
+
+const Keyring kKeys = Keyring::create();
+const ConfigKey kPlace{.environment = "dev", .application = "shop", .cluster = "default", .name = "application.yaml"};
+// Characters that are special in some format.
+constexpr std::string_view kHard = "a: \"b\" 'c' #d \\ {e}, [f] & <g> %h\ti\nj = é ";
+
+std::string sealed(std::string_view value) {
+  return seal_value(kKeys, kPlace, value);
+}
+
+std::string read(Format format, const std::string& content, std::string_view key) {
+  const auto documents = flatten(format, open_values(kKeys, kPlace, format, content));
+  if (!documents) return "not valid: " + documents.error().message;
+  for (const FlatKey& each : documents->front().keys) {
+    if (each.key == key) return each.value;
+  }
+  return "there is no such key";
+}
+
+TEST(SealedValues, RoundTripAnyText) {
+  const std::string value = sealed(kHard);
+  EXPECT_EQ(read(Format::yaml, "a: 1\npassword: " + value + "  # of the database\n", "password"), kHard);
+  EXPECT_EQ(read(Format::yaml, "password: \"" + value + "\"\n", "password"), kHard);
+  EXPECT_EQ(read(Format::yaml, "password: '" + value + "'\n", "password"), kHard);
+  EXPECT_EQ(read(Format::yaml, "it's: x\npassword: !!str " + value + "\n", "password"), kHard);
+  EXPECT_EQ(read(Format::yaml, "list:\n- " + value + "\n", "list[0]"), kHard);
+  EXPECT_EQ(read(Format::yaml, "map: {password: " + value + ", b: 1}\n", "map.password"), kHard);
+  EXPECT_EQ(read(Format::json, R"({"password": ")" + value + "\"}", "password"), kHard);
+  EXPECT_EQ(read(Format::toml, "password = \"" + value + "\"\n", "password"), kHard);
+  EXPECT_EQ(read(Format::toml, "password = '" + value + "'\n", "password"), kHard);
+  EXPECT_EQ(read(Format::properties, "password = " + value + "\n", "password"), kHard);
+  EXPECT_EQ(read(Format::yaml, "url: db://shop:" + sealed("a #b") + "@db\n", "url"), "db://shop:a #b@db");
+  EXPECT_EQ(open_values(kKeys, kPlace, Format::xml, "<a b=\"" + sealed("\"&") + "\"/>"), "<a b=\"&#34;&#38;\"/>");
+}
+
+TEST(SealedValues, RemainTexts) {
+  EXPECT_EQ(open_values(kKeys, kPlace, Format::yaml, "pin: " + sealed("0123")), "pin: \"0123\"");
+}
+
+TEST(SealedValues, AreRejectedByPositionAndNeverByValue) {
+  const auto refused = [](Format format, const std::string& content) {
+    const auto checked = check_values(kKeys, kPlace, format, content);
+    return checked ? "" : checked.error().message;
+  };
+  for (const std::string_view value : {std::string_view("correct-horse"), kHard, std::string_view("two\nlines")}) {
+    EXPECT_EQ(refused(Format::yaml, "url: db://shop:" + sealed(value) + "@db\n"), "");
+    const std::string as_key = "{\"" + sealed(value) + "\": 1, \"" + sealed(value) + "\": 2}";
+    EXPECT_THAT(refused(Format::json, as_key), testing::StartsWith("a sealed value must be a text"));
+    EXPECT_THAT(refused(Format::yaml, "key: |\n  " + sealed(value) + "\n"), testing::HasSubstr("behind its key"));
+    EXPECT_THAT(refused(Format::text, "a\n" + sealed(value).substr(0, 60)),
+                testing::StartsWith("line 2: a sealed value is incomplete"));
+    EXPECT_THAT(refused(Format::xml, "<a><![CDATA[" + sealed(value) + "]]></a>"), testing::HasSubstr("CDATA"));
+  }
+  std::string many;
+  for (std::size_t i = 0; i <= kMostValues; ++i)
+    many += fmt::format("a{}={}\n", i, sealed("x"));
+  EXPECT_THAT(refused(Format::properties, many), testing::HasSubstr("make all of the config secret"));
+}
+
+TEST(SealedValues, AreBoundToAnApplicationAndEnvironment) {
+  const std::string content = "a: 1\npassword: " + sealed("correct-horse") + "\n";
+  for (const ConfigKey& other : {ConfigKey{.environment = "prod", .application = "shop"},
+                                 ConfigKey{.environment = "dev", .application = "billing"}}) {
+    EXPECT_EQ(open_values(kKeys, other, Format::yaml, content), content);
+    EXPECT_THAT(check_values(kKeys, other, Format::yaml, content).error().message,
+                testing::StartsWith("line 2: the sealed value is not valid in " + other.environment));
+  }
+  EXPECT_TRUE(has_sealed_values(content));
+  EXPECT_FALSE(has_sealed_values("# write SEALED(…) here, or SEALED(abc)\n"));
+}
+
+TEST(SealedValues, HideEqualityAndTheLengthOfShortValues) {
+  EXPECT_NE(sealed("correct-horse"), sealed("correct-horse"));
+  EXPECT_EQ(sealed("a").size(), sealed("correct-horse-battery").size());
+}
+
+std::string again(Format format, const std::string& before, const std::string& content,
+                  PlaintextPolicy in_clear = PlaintextPolicy::refused) {
+  const auto kept = reseal_values(kKeys, kPlace, {format, before}, {format, content}, in_clear);
+  return kept ? *kept : kept.error().message;
+}
+
+TEST(SealedValues, AreSealedAgainWhenAUserSendsThemInPlainText) {
+  const std::string value = sealed("correct-horse"), pin = sealed("0123");
+  const std::string before = "pool: 1\npassword: " + value + "\npin: " + pin + "\n";
+  EXPECT_EQ(again(Format::yaml, before, "db:\n    secret:   correct-horse\n    pin: \"0123\"\npool: 2\n"),
+            "db:\n    secret:   \"" + value + "\"\n    pin: \"" + pin + "\"\npool: 2\n");
+  EXPECT_EQ(again(Format::yaml, before, "url: db://shop:correct-horse@db\n"), "url: \"db://shop:" + value + "@db\"\n");
+  EXPECT_EQ(again(Format::json, R"({"a": ")" + value + "\"}", "{\n  \"a\": \"correct-horse\",\n  \"b\": 1\n}"),
+            "{\n  \"a\": \"" + value + "\",\n  \"b\": 1\n}");
+  EXPECT_EQ(again(Format::text, value, "it is correct-horse now"), "it is " + value + " now");
+  EXPECT_EQ(again(Format::yaml, before, "pool: 2\n"), "pool: 2\n") << "it may go";
+  const std::string twice = "a:\n  b: " + sealed("correct-horse") + "\nc:\n  b: " + sealed("correct-horse") + "\n";
+  EXPECT_EQ(again(Format::yaml, twice, open_values(kKeys, kPlace, Format::yaml, twice)), twice);
+}
+
+TEST(SealedValues, WithSeveralLinesDoNotChangeOtherLines) {
+  const std::string key = sealed("-----BEGIN KEY-----\nabc\n-----END KEY-----"), pin = sealed("0123");
+  const std::string before = "user ann;\nkey " + key + ";\npin " + pin + ";\nport 80;\nport 81;\n";
+  std::string shown = open_values(kKeys, kPlace, Format::text, before);
+  EXPECT_EQ(again(Format::text, before, shown), before);
+  EXPECT_EQ(again(Format::text, before, shown + "port 82;\n"), before + "port 82;\n");
+
+  const std::string wrapped = "password = " + sealed("correct-horse") + "\\\n  -battery\na = 1\nb = 2\n";
+  shown = open_values(kKeys, kPlace, Format::properties, wrapped);
+  ASSERT_THAT(shown, testing::EndsWith("correct-horse-battery\na = 1\nb = 2\n"));
+  shown.replace(shown.find("a = 1"), 5, "a = 5");
+  EXPECT_THAT(again(Format::properties, wrapped, shown),
+              testing::AllOf(testing::StartsWith("password = SEALED("), testing::EndsWith("-battery\na = 5\nb = 2\n")));
+}
+
+TEST(SealedValues, AreNotReplacedWithPlainTextByMistake) {
+  const std::string before = "users:\n- " + sealed("correct-horse") + "\n- ann\npassword: " + sealed("battery") + "\n";
+  EXPECT_THAT(again(Format::yaml, before, "password: staple\n"), testing::StartsWith("\"password\" was sealed"));
+  EXPECT_EQ(again(Format::yaml, before, "password: staple\n", PlaintextPolicy::taken), "password: staple\n");
+  const std::string other = "password: " + sealed("staple") + "\n";
+  EXPECT_EQ(again(Format::yaml, before, other), other);
+  const std::string moved = again(Format::yaml, before, "users:\n- ben\n- correct-horse\n- ann\npassword: battery\n");
+  EXPECT_THAT(moved,
+              testing::AllOf(testing::HasSubstr("- ben\n- \"SEALED("), testing::HasSubstr("password: \"SEALED(")));
+}
+
+// Also by users who cannot see them: whether the plain text is the sealed value makes no difference.
+TEST(SealedValues, RemainSealedForAllUsers) {
+  const std::string value = sealed("correct-horse"), before = "a: " + value + "\nb: " + value + "\n";
+  const auto accepts = [&](const std::string& content, Format format = Format::yaml) {
+    return check_still_sealed(kPlace, {Format::yaml, before}, {format, content}).has_value();
+  };
+  EXPECT_TRUE(accepts(before + "c: 1\n"));
+  EXPECT_TRUE(accepts("b: " + value + "\n"));
+  EXPECT_TRUE(accepts("a: " + sealed("battery") + "\nb: " + value + "\n"));
+  for (const std::string& plain : {std::string("correct-horse"), std::string("battery")}) {
+    EXPECT_FALSE(accepts("a: " + plain + "\nb: " + value + "\n"));
+    EXPECT_FALSE(accepts("# a: " + value + "\na: " + plain + "\nb: " + value + "\n"));
+    EXPECT_FALSE(accepts("a: " + plain + "\n", Format::text));
+    EXPECT_FALSE(accepts("a=" + plain + "\n", Format::properties));
+  }
+}
+
+// Drafts can be invalid, and other users read them.
+TEST(SealedValues, AreSealedAgainInInvalidDocuments) {
+  const std::string value = sealed(kHard);
+  const std::string before = "password: " + value + "\npin: " + sealed("0123") + "\n";
+  const std::string shown = open_values(kKeys, kPlace, Format::yaml, before);
+  const auto kept = [&](const std::string& content) {
+    const Document now{.format = Format::text, .content = content};
+    return reseal_values(kKeys, kPlace, {Format::yaml, before}, now, PlaintextPolicy::taken).value();
+  };
+  EXPECT_EQ(kept(shown + "list: [\n"), before + "list: [\n");
+  EXPECT_THAT(kept("[" + shown), testing::StartsWith("[password: \"" + value + "\"\n"));
+}
+
+TEST(SealedValues, AreSealedAgainInAnotherFormat) {
+  const std::string value = sealed("correct-horse"), before = "a: " + value + "\n";
+  const auto kept = reseal_values(kKeys, kPlace, {Format::yaml, before}, {Format::properties, "a=correct-horse\n"},
+                                  PlaintextPolicy::refused);
+  ASSERT_TRUE(kept) << kept.error().message;
+  EXPECT_EQ(*kept, "a=" + value + "\n");
+}
+
+}  // namespace
+}  // namespace cc::sealing

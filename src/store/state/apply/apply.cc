@@ -1,0 +1,191 @@
+#include "store/state/apply/apply.h"
+
+#include <algorithm>
+#include <array>
+
+#include <google/protobuf/arena.h>
+#include <sqlite3.h>
+
+#include "store/state/apply/apply_context.h"
+#include "store/state/apply/request_fingerprint.h"
+
+namespace cc::state {
+namespace {
+
+Result<> dispatch(ApplyContext& context) {
+  const log::Command& command = context.command;
+  switch (command.what_case()) {
+    case log::Command::kInitializeCluster:
+      return apply(context, command.initialize_cluster());
+    case log::Command::kPutEnvironment:
+      return apply(context, command.put_environment());
+    case log::Command::kDeleteEnvironment:
+      return apply(context, command.delete_environment());
+    case log::Command::kPutApplication:
+      return apply(context, command.put_application());
+    case log::Command::kDeleteApplication:
+      return apply(context, command.delete_application());
+    case log::Command::kPutCluster:
+      return apply(context, command.put_cluster());
+    case log::Command::kDeleteCluster:
+      return apply(context, command.delete_cluster());
+    case log::Command::kSaveDraft:
+      return apply(context, command.save_draft());
+    case log::Command::kDiscardDraft:
+      return apply(context, command.discard_draft());
+    case log::Command::kPublishConfigs:
+      return apply(context, command.publish_configs());
+    case log::Command::kDeleteConfig:
+      return apply(context, command.delete_config());
+    case log::Command::kRollBackConfig:
+      return apply(context, command.roll_back_config());
+    case log::Command::kPutUser:
+      return apply(context, command.put_user());
+    case log::Command::kDeleteUser:
+      return apply(context, command.delete_user());
+    case log::Command::kSetPassword:
+      return apply(context, command.set_password());
+    case log::Command::kChangeGrant:
+      return apply(context, command.change_grant());
+    case log::Command::kCreateAccessKey:
+      return apply(context, command.create_access_key());
+    case log::Command::kRevokeAccessKey:
+      return apply(context, command.revoke_access_key());
+    case log::Command::kRevokeToken:
+      return apply(context, command.revoke_token());
+    case log::Command::kRecordAudit:
+      return apply(context, command.record_audit());
+    case log::Command::kForgetHistory:
+      return apply(context, command.forget_history());
+    case log::Command::kRaiseVersion:
+      return apply(context, command.raise_version());
+    case log::Command::kWriteProbe:
+      context.cursor.changes.probes.push_back(command.write_probe().id());
+      return {};
+    case log::Command::kPutKeyring:
+      return apply(context, command.put_keyring());
+    case log::Command::kPutChangeRequest:
+      return apply(context, command.put_change_request());
+    case log::Command::kReviewChangeRequest:
+      return apply(context, command.review_change_request());
+    case log::Command::kPublishChangeRequest:
+      return apply(context, command.publish_change_request());
+    case log::Command::kScheduleChangeRequest:
+      return apply(context, command.schedule_change_request());
+    case log::Command::kPutGrayRelease:
+      return apply(context, command.put_gray_release());
+    case log::Command::kEndGrayRelease:
+      return apply(context, command.end_gray_release());
+    case log::Command::kStepGrayRelease:
+      return apply(context, command.step_gray_release());
+    case log::Command::kRecordGrayRead:
+      return apply(context, command.record_gray_read());
+    case log::Command::kPutSubscription:
+      return apply(context, command.put_subscription());
+    case log::Command::kDeleteSubscription:
+      return apply(context, command.delete_subscription());
+    case log::Command::kRepeatDeliveries:
+      return apply(context, command.repeat_deliveries());
+    case log::Command::kRecordDeliveries:
+      return apply(context, command.record_deliveries());
+    case log::Command::kPutSchema:
+      return apply(context, command.put_schema());
+    case log::Command::kDeleteSchema:
+      return apply(context, command.delete_schema());
+    case log::Command::kPutEnvironmentKeys:
+      return apply(context, command.put_environment_keys());
+    case log::Command::kPromoteConfigs:
+      return apply(context, command.promote_configs());
+    case log::Command::kPutMapping:
+      return apply(context, command.put_mapping());
+    case log::Command::kDeleteMapping:
+      return apply(context, command.delete_mapping());
+    case log::Command::WHAT_NOT_SET:
+      break;
+  }
+  return fail(Code::internal, "a command without a type");
+}
+
+// The version that the group uses after this command; 0 if the command does not set it.
+std::uint32_t version_set_by(const log::Command& command) {
+  return std::max(command.initialize_cluster().version(), command.raise_version().version());
+}
+
+void refuse(ApplyContext& context, Error error) {
+  context.outcome.Clear();
+  context.outcome.set_code(1 + static_cast<int>(error.code));
+  context.outcome.set_message(std::move(error.message));
+  context.outcome.set_details(std::move(error.details));
+}
+
+// The result of an earlier request.
+Result<std::string> result_of(const log::Outcome& outcome) {
+  if (outcome.code() == 0) return outcome.SerializeAsString();
+  return fail({.code = static_cast<Code>(outcome.code() - 1),
+               .message = outcome.message(),
+               .details = outcome.details(),
+               .repeated = true});
+}
+
+}  // namespace
+
+Result<std::string> apply_command(Database& database, ApplyCursor& cursor, const Options& options,
+                                  std::string_view bytes) {
+  alignas(8) std::array<char, 2048> memory;  // for the objects of a usual publish
+  google::protobuf::Arena arena(memory.data(), memory.size());
+  log::Command& command = *google::protobuf::Arena::CreateMessage<log::Command>(&arena);
+  if (!command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
+    return fail(Code::corruption,
+                "an entry of the log is not a valid command: it is damaged, or was written by another program. This "
+                "node cannot continue: restore its data folder from a backup");
+  // Ignoring it would make this node's state differ from that of the others.
+  if (command.what_case() == log::Command::WHAT_NOT_SET || version_set_by(command) > options.known_version) {
+    return fail(Code::internal,
+                "the log has a command that this version does not know: install the version that the other nodes run");
+  }
+
+  ApplyContext context(database, cursor, options, command);
+  const std::uint64_t fingerprint = fingerprint_of(command);
+  auto earlier = cursor.idempotency_keys.find(database, options, command, fingerprint);
+  if (earlier && *earlier) {
+    log::Outcome& outcome = **earlier;
+    outcome.set_repeated_request(true);
+    return outcome.SerializeAsString();
+  }
+  const bool id_used_before = !earlier;
+  if (id_used_before) context.set_action("request", target_of(command));
+  Result<> done = id_used_before ? Result<>(fail(std::move(earlier).error())) : dispatch(context);
+  if (!done) {
+    if (!context.outdated) context.audit_refusal(done.error());
+    refuse(context, std::move(done).error());
+  }
+  context.outcome.set_revision(cursor.position.revision);
+  std::string outcome = context.outcome.SerializeAsString();
+  if (!id_used_before && !context.outdated)
+    cursor.idempotency_keys.remember(database, options, command, fingerprint, outcome);
+  return outcome;
+}
+
+Result<std::string> check_command(Database& database, std::string_view bytes) {
+  constexpr int kPrimaryCode = 0xff;
+  log::Command command;
+  if (!command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
+    return fail(Code::internal, "a command that cannot be read was to be checked");
+  ApplyCursor cursor = read_cursor_for_checks(database);
+  const Options options;
+  ApplyContext context(database, cursor, options, command);
+  if (!command.idempotency_key().empty()) {
+    cursor.idempotency_keys.read_for(database, command);
+    TRY(const auto earlier, cursor.idempotency_keys.find(database, options, command, fingerprint_of(command)));
+    if (earlier) return result_of(*earlier);
+  }
+  try {
+    TRYV(dispatch(context));
+  } catch (const SQLite::Exception& exception) {
+    // Handlers check everything before their first write, which this connection refuses.
+    if ((exception.getErrorCode() & kPrimaryCode) != SQLITE_READONLY) throw;
+  }
+  return context.outcome.SerializeAsString();
+}
+
+}  // namespace cc::state

@@ -1,0 +1,23 @@
+// Applies one command: looks for the outcome of an earlier request, calls the handler, writes the audit record of a
+// refusal, and stores the outcome. check_command() only checks whether the command would be accepted.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+#include "store/state/apply/apply_cursor.h"
+#include "store/state/state.h"
+
+namespace cc::state {
+
+// Returns the encoded outcome. An Error is not a refusal: the command is damaged, or from a newer version.
+Result<std::string> apply_command(Database& database, ApplyCursor& cursor, const Options& options,
+                                  std::string_view command);
+
+// Returns the refusal that applying the command now would cause, also because of its idempotency key: the key of
+// another request, or of an earlier one that was refused. Otherwise the encoded log::Outcome, of which only
+// `dependents` is complete. Changes nothing. requires: the connection is read-only
+Result<std::string> check_command(Database& database, std::string_view command);
+
+}  // namespace cc::state

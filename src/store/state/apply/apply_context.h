@@ -1,0 +1,146 @@
+// The context of one command while it is applied. The functions apply() validate everything before their first write,
+// so that a refusal, returned as an Error, changes nothing. Errors of SQLite are thrown and end the transaction.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+#include "model/types.h"
+#include "store/proto/command.pb.h"
+#include "store/state/apply/apply_cursor.h"
+#include "store/state/sqlite/database.h"
+
+namespace cc::state {
+
+// The change request by which configs are published.
+struct ReviewedChange {
+  std::uint64_t number = 0;
+  Revision contents = 0;                       // StoredChangeRequest::revision
+  std::uint32_t approvals = 0;                 // number of valid approvals
+  bool hidden = false;                         // some contents are hidden from users without the permission reveal
+  std::map<std::string, std::string> authors;  // authors of the contents, by key
+};
+
+class ApplyContext {
+ public:
+  ApplyContext(Database& database, ApplyCursor& cursor, const Options& options, const log::Command& what);
+
+  Database& db;
+  ApplyCursor& cursor;
+  const Options& options;
+  const log::Command& command;
+  log::Outcome outcome;
+  // The command depends on data that has changed since it was created. The proposer may create it again for the same
+  // request, so this refusal is neither stored nor audited.
+  bool outdated = false;
+  // Sets `outdated`, and returns a conflict with the details that service::ProposalRetry recognises. `change` is half a
+  // sentence: "a/b/c/d was published".
+  [[nodiscard]] std::unexpected<Error> refuse_outdated(std::string_view change);
+  std::optional<ReviewedChange> reviewed;
+
+  Wall now() const { return wall(command.time_ms()); }
+  // Whether the group has raised the version of its commands to this one (command_version.h). Until then, commands
+  // must be applied as the previous release did.
+  bool has_version(std::uint32_t version) const { return cursor.position.version >= version; }
+  // The revision of this command; the first call assigns it.
+  Revision revision();
+  bool changed() const { return revision_ != 0; }
+
+  // The action and the target of the command, for its audit records, including that of a refusal.
+  void set_action(std::string_view action, std::string target);
+  const std::string& target() const { return target_; }
+
+  // Write audit records. `before` and `after` are JSON objects without secrets and contents, or "". `after` also shows
+  // whether the change belongs to an emergency or a change request.
+  void audit_change(const std::string& before, const std::string& after);  // with the action and target of set_action()
+  void audit_change(const std::string& action, const std::string& target, const std::string& before,
+                    const std::string& after);
+  void audit_unchanged();  // the command was successful, but changed nothing
+  void audit_refusal(const Error& error);
+  void audit_attempt(const AuditRecord& record);  // of something that changed nothing; assigns its id
+
+ private:
+  AuditRecord record() const;
+
+  std::string action_, target_;
+  Revision revision_ = 0;
+};
+
+// Enforces Options::keep_audited_changes. Must be called before a commit, and before the progress of the archive
+// changes. Then the rows are the same as if it were called after each record, whenever a node commits.
+void delete_oldest_audited_changes(Database& database, ApplyCursor& cursor, const Options& options);
+
+// Handlers, one per command; in apply_*.cc.
+Result<> apply(ApplyContext& context, const log::InitializeCluster& what);
+Result<> apply(ApplyContext& context, const log::PutEnvironment& what);
+Result<> apply(ApplyContext& context, const log::DeleteEnvironment& what);
+Result<> apply(ApplyContext& context, const log::PutApplication& what);
+Result<> apply(ApplyContext& context, const log::DeleteApplication& what);
+Result<> apply(ApplyContext& context, const log::PutCluster& what);
+Result<> apply(ApplyContext& context, const log::DeleteCluster& what);
+Result<> apply(ApplyContext& context, const log::SaveDraft& what);
+Result<> apply(ApplyContext& context, const log::DiscardDraft& what);
+Result<> apply(ApplyContext& context, const log::PublishConfigs& what);
+Result<> apply(ApplyContext& context, const log::DeleteConfig& what);
+Result<> apply(ApplyContext& context, const log::RollBackConfig& what);
+Result<> apply(ApplyContext& context, const log::PutUser& what);
+Result<> apply(ApplyContext& context, const log::DeleteUser& what);
+Result<> apply(ApplyContext& context, const log::SetPassword& what);
+Result<> apply(ApplyContext& context, const log::ChangeGrant& what);
+Result<> apply(ApplyContext& context, const log::CreateAccessKey& what);
+Result<> apply(ApplyContext& context, const log::RevokeAccessKey& what);
+Result<> apply(ApplyContext& context, const log::RevokeToken& what);
+Result<> apply(ApplyContext& context, const log::RecordAudit& what);
+Result<> apply(ApplyContext& context, const log::ForgetHistory& what);
+Result<> apply(ApplyContext& context, const log::RaiseVersion& what);
+Result<> apply(ApplyContext& context, const log::PutKeyring& what);
+Result<> apply(ApplyContext& context, const log::PutChangeRequest& what);
+Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& what);
+Result<> apply(ApplyContext& context, const log::PublishChangeRequest& what);
+Result<> apply(ApplyContext& context, const log::ScheduleChangeRequest& what);
+Result<> apply(ApplyContext& context, const log::PutGrayRelease& what);
+Result<> apply(ApplyContext& context, const log::EndGrayRelease& what);
+Result<> apply(ApplyContext& context, const log::StepGrayRelease& what);
+Result<> apply(ApplyContext& context, const log::RecordGrayRead& what);
+Result<> apply(ApplyContext& context, const log::PutSubscription& what);
+Result<> apply(ApplyContext& context, const log::DeleteSubscription& what);
+Result<> apply(ApplyContext& context, const log::RepeatDeliveries& what);
+Result<> apply(ApplyContext& context, const log::RecordDeliveries& what);
+Result<> apply(ApplyContext& context, const log::PutSchema& what);
+Result<> apply(ApplyContext& context, const log::DeleteSchema& what);
+Result<> apply(ApplyContext& context, const log::PutEnvironmentKeys& what);
+Result<> apply(ApplyContext& context, const log::PromoteConfigs& what);
+Result<> apply(ApplyContext& context, const log::PutMapping& what);
+Result<> apply(ApplyContext& context, const log::DeleteMapping& what);
+
+// Adds or replaces a mapping, without checks and without an audit record.
+void store_mapping(ApplyContext& context, const log::PutMapping& what);
+
+// Replaces the keyring.
+void put_keyring(ApplyContext& context, const std::string& wrapped);
+// If there is a keyring: conflict if the content must be encrypted and is not, or the reverse. The proposer then
+// creates a new command with the current setting of the config.
+Result<> check_sealed(ApplyContext& context, const std::string& key, std::string_view content, bool wanted);
+
+// Ends the subscriptions of a deleted environment or application after their last message. "": any. Must be called
+// after the audit record of the deletion was written.
+void end_subscriptions(ApplyContext& context, const std::string& environment, const std::string& application);
+
+// conflict if there is a schema for the config that is newer than `checked`, which is the newest schema when the
+// content was checked. The proposer then checks the content again.
+Result<> check_schemas(ApplyContext& context, const std::string& key, Revision checked);
+ConfigKey key_of(const log::Key& key);
+
+// not_found, with the names of the existing environments.
+Result<> require_environment(ApplyContext& context, const std::string& name);
+// Creates the application if needed.
+void ensure_application(ApplyContext& context, const std::string& name);
+// Creates the application and the cluster of a key if needed. requires: the environment exists.
+void ensure_application_and_cluster(ApplyContext& context, const std::string& environment,
+                                    const std::string& application, const std::string& cluster);
+
+}  // namespace cc::state

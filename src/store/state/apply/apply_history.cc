@@ -1,0 +1,48 @@
+// Deletes old history that the leader has selected (store/state/queries/queries.h: forgettable).
+#include <algorithm>
+
+#include "store/state/apply/apply_context.h"
+#include "store/state/cluster_clock.h"
+
+namespace cc::state {
+
+Result<> apply(ApplyContext& context, const log::ForgetHistory& what) {
+  delete_oldest_audited_changes(context.db, context.cursor, context.options);
+  // Deletes only rows that the archive already had at the previous command: since then, every node knows this and reads
+  // them from the archive.
+  const std::uint64_t releases_until = context.cursor.archived.forgettable_release();
+  const std::uint64_t audits_until = std::min(context.cursor.archived.forgettable_audit(), what.audit_until());
+  for (const std::uint64_t id : what.releases()) {
+    if (id > releases_until) continue;
+    context.db.run(
+        "DELETE FROM release WHERE id = ?1 AND id NOT IN (SELECT release FROM config WHERE number = "
+        "(SELECT config FROM release WHERE id = ?1))",
+        id);
+  }
+  // The newest rows are kept, because numbering continues from them.
+  context.cursor.changes_audited.first += static_cast<std::uint64_t>(
+      context.db.run("DELETE FROM audit WHERE id <= ? AND id < (SELECT max(id) FROM audit)", audits_until));
+  if (context.db.run("DELETE FROM attempt WHERE id <= ? AND id < (SELECT max(id) FROM attempt)", audits_until) != 0)
+    read_attempt_rows(context.db, context.cursor);
+  context.cursor.anonymous_audited.first += static_cast<std::uint64_t>(context.db.run(
+      "DELETE FROM stranger_attempt WHERE id <= ? AND id < (SELECT max(id) FROM stranger_attempt)", audits_until));
+
+  for (const std::string& token : what.tokens())
+    context.db.run("DELETE FROM revoked_token WHERE id = ?", token);
+  for (const std::string& key : what.keys())
+    context.db.run("DELETE FROM access_key WHERE id = ? AND (revoked = 1 OR expires IS NOT NULL)", key);
+  if (what.keys_size() + what.tokens_size() > 0) context.cursor.changes.identity = true;
+  if (what.has_elapsed_ms()) {
+    advance_cluster_clock(context.db, {.elapsed = std::chrono::milliseconds(what.elapsed_ms()),
+                                       .revision = context.cursor.position.revision,
+                                       .audit = context.cursor.last_audit});
+  }
+
+  context.cursor.archived =
+      ArchiveProgress{.used = what.archive_used(), .release = what.archived_release(), .audit = what.archived_audit()};
+  context.db.run("UPDATE archived SET used = ?, release = ?, audit = ?", context.cursor.archived.used,
+                 context.cursor.archived.release, context.cursor.archived.audit);
+  return {};
+}
+
+}  // namespace cc::state

@@ -1,0 +1,328 @@
+// Users, grants, access keys, revoked tokens, and the first command of all.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "model/roles.h"
+#include "store/state/apply/apply_context.h"
+#include "store/state/apply/dependents.h"
+#include "store/state/apply/json_text.h"
+#include "store/state/change_requests/change_request_rows.h"
+
+namespace cc::state {
+namespace {
+
+struct StoredUser {
+  std::string display_name, password_hash;
+  bool disabled = false;
+  Revision token_epoch = 0;
+  std::string sso_account;
+};
+
+std::optional<StoredUser> find_user(Database& db, const std::string& name) {
+  Rows rows =
+      db.query("SELECT display_name, password_hash, disabled, token_epoch, sso_account FROM user WHERE name = ?", name);
+  if (!rows.next()) return std::nullopt;
+  return StoredUser{.display_name = rows.text(0),
+                    .password_hash = rows.text(1),
+                    .disabled = rows.flag(2),
+                    .token_epoch = rows.number(3),
+                    .sso_account = rows.text(4)};
+}
+
+Result<StoredUser> require_user(ApplyContext& context, const std::string& name) {
+  auto user = find_user(context.db, name);
+  if (!user) return fail(Code::not_found, fmt::format("there is no user {}", name));
+  return *std::move(user);
+}
+
+// Another enabled user must keep all permissions.
+Result<> require_other_administrator(ApplyContext& context, const std::string& user) {
+  bool is_one = false, is_another = false;
+  Rows rows = context.db.query(
+      "SELECT g.user FROM role_grant g JOIN user u ON u.name = g.user WHERE g.role = 'admin' AND g.environment = '' "
+      "AND g.application = '' AND g.department = '' AND u.disabled = 0");
+  while (rows.next())
+    (rows.view(0) == user ? is_one : is_another) = true;
+  if (!is_one || is_another) return {};
+  return fail(Code::conflict, fmt::format("{} is the last enabled administrator: make another one first", user));
+}
+
+void add_user(ApplyContext& context, const std::string& name, const std::string& display_name,
+              const std::string& password_hash, bool disabled, const std::string& sso_account = {}) {
+  // Revisions are unique, so tokens of an earlier user with the same name stay invalid.
+  const Revision token_epoch = context.revision();
+  context.db.run("INSERT INTO user VALUES (?, ?, ?, ?, ?, ?, ?, ?)", name, display_name, password_hash, disabled,
+                 context.command.time_ms(), token_epoch, context.revision(), sso_account);
+  context.cursor.changes.identity = true;
+}
+
+void revoke_all_tokens(ApplyContext& context, const std::string& user) {
+  context.db.run("UPDATE user SET token_epoch = ? WHERE name = ?", context.revision(), user);
+  context.db.run("DELETE FROM revoked_token WHERE user = ?", user);  // the new token epoch rejects them
+  context.cursor.changes.identity = true;
+}
+
+// Expired tokens are rejected anyway, and are not counted.
+std::uint64_t count_revoked(ApplyContext& context, const std::string& user) {
+  Rows rows = context.db.query("SELECT count(*) FROM revoked_token WHERE user = ? AND expires >= ?", user,
+                               context.command.time_ms());
+  return rows.next() ? rows.number(0) : 0;
+}
+
+std::string describe(const std::string& display_name, bool disabled, bool password_changed) {
+  boost::json::object object{{"display_name", display_name}, {"disabled", disabled}};
+  if (password_changed) object["password"] = "changed";
+  return json_text(object);
+}
+
+std::string describe(const Grant& grant) {
+  return json_text({{"role", to_string(grant.role)},
+                    {"environment", grant.scope.environment},
+                    {"application", grant.scope.application},
+                    {"department", grant.scope.department}});
+}
+
+std::string lines(const google::protobuf::RepeatedPtrField<std::string>& items) {
+  std::string text;
+  for (const std::string& item : items) {
+    if (!text.empty()) text += '\n';
+    text += item;
+  }
+  return text;
+}
+
+}  // namespace
+
+Result<> apply(ApplyContext& context, const log::InitializeCluster& what) {
+  context.set_action("initialize", what.cluster_id());
+  if (!context.cursor.position.cluster_id.empty())
+    return fail(Code::already_exists, "this log belongs to an installation already");
+  context.cursor.position.cluster_id = what.cluster_id();
+  context.cursor.position.version = std::max(context.cursor.position.version, what.version());
+  if (!what.keyring().empty()) put_keyring(context, what.keyring());
+  for (const std::string& name : what.environments()) {
+    context.db.run("INSERT OR IGNORE INTO environment VALUES (?, '', ?, ?, 0, '', 0, '', 0, x'')", name,
+                   context.revision(), context.command.time_ms());
+  }
+  for (const log::PutEnvironment& one : what.details()) {
+    context.db.run("UPDATE environment SET ordinal = ?, color = ?, production = ? WHERE name = ?", one.order(),
+                   one.color(), one.production(), one.name());
+  }
+  for (const log::PutMapping& mapping : what.mappings())
+    store_mapping(context, mapping);
+  add_user(context, what.admin_name(), "Administrator", what.admin_password_hash(), false);
+  context.db.run("INSERT INTO role_grant VALUES (?, 'admin', '', '', '')", what.admin_name());
+  context.outcome.set_created(true);
+  context.audit_change(
+      "", json_text({{"administrator", what.admin_name()},
+                     {"environments", boost::json::array(what.environments().begin(), what.environments().end())}}));
+  return {};
+}
+
+Result<> apply(ApplyContext& context, const log::PutUser& what) {
+  const auto before = find_user(context.db, what.name());
+  context.set_action(before && !what.create_only() ? "user.update" : "user.create", what.name());
+  if (!before) {
+    const std::string& account = what.sso_account();
+    if (what.password_hash().empty() && account.empty())
+      return fail(Code::invalid_argument, fmt::format("the new user {} needs a password", what.name()));
+    if (!account.empty() && context.db.query("SELECT 1 FROM user WHERE sso_account = ?", account).next())
+      return fail(Code::already_exists, "this account of the provider has a user already: log in again");
+    add_user(context, what.name(), what.display_name(), what.password_hash(), what.disabled(), account);
+    if (!account.empty()) recognise_sso_author(context.db, what.name(), account);
+    context.outcome.set_created(true);
+    context.audit_change("", describe(what.display_name(), what.disabled(), false));
+    return {};
+  }
+  if (what.create_only()) return fail(Code::already_exists, fmt::format("there is a user {} already", what.name()));
+  const bool new_password = !what.password_hash().empty() && what.password_hash() != before->password_hash;
+  const std::string display_name = what.has_display_name() ? what.display_name() : before->display_name;
+  const bool disabled = what.has_disabled() ? what.disabled() : before->disabled;
+  if (!new_password && display_name == before->display_name && disabled == before->disabled) {
+    context.audit_unchanged();
+    return {};
+  }
+  if (disabled && !before->disabled) {
+    TRYV(require_other_administrator(context, what.name()));
+    list_dependents_of_user(context, what.name(), UserEnd::disabled);
+  }
+  context.db.run("UPDATE user SET display_name = ?, disabled = ?, revision = ? WHERE name = ?", display_name, disabled,
+                 context.revision(), what.name());
+  if (new_password)
+    context.db.run("UPDATE user SET password_hash = ? WHERE name = ?", what.password_hash(), what.name());
+  // Old tokens of a user must not become valid again when the user is enabled.
+  if (new_password || (disabled && !before->disabled)) revoke_all_tokens(context, what.name());
+  if (new_password || (!disabled && before->disabled)) context.cursor.changes.unlocked_users.push_back(what.name());
+  context.cursor.changes.identity = true;
+  context.audit_change(describe(before->display_name, before->disabled, false),
+                       describe(display_name, disabled, new_password));
+  if (disabled && !before->disabled) end_dependents_of_user(context, what.name(), UserEnd::disabled);
+  if (!disabled && before->disabled) touch_owned_subscriptions(context, what.name());
+  return {};
+}
+
+Result<> apply(ApplyContext& context, const log::DeleteUser& what) {
+  context.set_action("user.delete", what.name());
+  TRY(const StoredUser before, require_user(context, what.name()));
+  TRYV(require_other_administrator(context, what.name()));
+  list_dependents_of_user(context, what.name(), UserEnd::deleted);
+  context.db.run("DELETE FROM user WHERE name = ?", what.name());
+  context.db.run("DELETE FROM role_grant WHERE user = ?", what.name());
+  context.db.run("DELETE FROM revoked_token WHERE user = ?", what.name());
+  context.cursor.changes.identity = true;
+  context.audit_change(describe(before.display_name, before.disabled, false), "");
+  if (!before.sso_account.empty()) remember_sso_author(context.db, what.name(), before.sso_account);
+  end_dependents_of_user(context, what.name(), UserEnd::deleted);
+  return {};
+}
+
+Result<> apply(ApplyContext& context, const log::SetPassword& what) {
+  context.set_action(what.reset() ? "user.reset-password" : "user.password", what.name());
+  TRY(const StoredUser before, require_user(context, what.name()));
+  if (what.epoch() != 0 && what.epoch() != before.token_epoch) {
+    return fail(Code::conflict,
+                fmt::format("the password of {} was changed meanwhile: log in and change it again", what.name()));
+  }
+  if (what.reset() && before.disabled) {
+    return fail(Code::conflict,
+                fmt::format("the user {0} is disabled, and could not log in. Reset the password of an administrator, "
+                            "who then runs: config-center user enable {0}",
+                            what.name()));
+  }
+  context.db.run("UPDATE user SET password_hash = ?, revision = ? WHERE name = ?", what.password_hash(),
+                 context.revision(), what.name());
+  revoke_all_tokens(context, what.name());
+  context.cursor.changes.unlocked_users.push_back(what.name());
+  context.audit_change("", json_text({{"password", "changed"}}));
+  return {};
+}
+
+Result<> apply(ApplyContext& context, const log::ChangeGrant& what) {
+  context.set_action(what.revoke() ? "grant.revoke" : "grant.add", what.user());
+  TRYV(require_user(context, what.user()));
+  TRY(const Role role, parse_role(what.role()));
+  const Grant grant{role, {what.scope().environment(), what.scope().application(), what.scope().department()}};
+  const bool there =
+      context.db
+          .query(
+              "SELECT 1 FROM role_grant WHERE user = ? AND role = ? AND environment = ? AND "
+              "application = ? AND department = ?",
+              what.user(), what.role(), grant.scope.environment, grant.scope.application, grant.scope.department)
+          .next();
+  if (what.revoke()) {
+    if (!there) {
+      return fail(Code::not_found,
+                  fmt::format("user {} is not {} {}", what.user(), what.role(), grant.scope.to_string()));
+    }
+    if (role == Role::admin && grant.scope == Scope{}) TRYV(require_other_administrator(context, what.user()));
+    list_dependents_of_grant(context, what.user(), grant);
+    context.db.run(
+        "DELETE FROM role_grant WHERE user = ? AND role = ? AND environment = ? AND application = ? AND department = ?",
+        what.user(), what.role(), grant.scope.environment, grant.scope.application, grant.scope.department);
+  } else {
+    if (!grant.scope.environment.empty()) TRYV(require_environment(context, grant.scope.environment));
+    if (there) {
+      context.audit_unchanged();
+      return {};
+    }
+    context.db.run("INSERT INTO role_grant VALUES (?, ?, ?, ?, ?)", what.user(), what.role(), grant.scope.environment,
+                   grant.scope.application, grant.scope.department);
+    context.outcome.set_created(true);
+  }
+  context.db.run("UPDATE user SET revision = ? WHERE name = ?", context.revision(), what.user());
+  if (allows(role, Permission::manage_applications)) touch_owned_subscriptions(context, what.user());
+  context.cursor.changes.identity = true;
+  context.audit_change(what.revoke() ? describe(grant) : "", what.revoke() ? "" : describe(grant));
+  return {};
+}
+
+Result<> apply(ApplyContext& context, const log::CreateAccessKey& what) {
+  context.set_action("key.create", what.id());
+  if (context.db.query("SELECT 1 FROM access_key WHERE id = ?", what.id()).next())
+    return fail(Code::already_exists, fmt::format("there is an access key {} already", what.id()));
+  if (!what.environment().empty()) TRYV(require_environment(context, what.environment()));
+  std::optional<std::int64_t> expires;
+  if (what.expires_ms() != 0) expires = what.expires_ms();
+  const bool secrets = what.role().empty() && !what.without_secrets();
+  context.db.run("INSERT INTO access_key VALUES (?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ?, ?, ?, ?)", what.id(),
+                 what.secret_hash(), what.description(), lines(what.applications()), what.environment(),
+                 lines(what.addresses()), expires, context.command.actor(), context.command.time_ms(),
+                 context.revision(), Blob{what.sealed()}, what.role().empty() ? std::string("viewer") : what.role(),
+                 secrets);
+  context.cursor.changes.identity = true;
+  context.outcome.set_created(true);
+  context.outcome.set_id(what.id());
+  boost::json::object made{{"applications", boost::json::array(what.applications().begin(), what.applications().end())},
+                           {"secrets", secrets},
+                           {"environment", what.environment()},
+                           {"description", what.description()},
+                           {"addresses", boost::json::array(what.addresses().begin(), what.addresses().end())},
+                           {"expires_ms", what.expires_ms()}};
+  if (!what.role().empty()) made["role"] = what.role();
+  context.audit_change("", json_text(made));
+  return {};
+}
+
+Result<> apply(ApplyContext& context, const log::RevokeAccessKey& what) {
+  context.set_action("key.revoke", what.id());
+  {
+    Rows rows = context.db.query("SELECT revoked FROM access_key WHERE id = ?", what.id());
+    if (!rows.next()) return fail(Code::not_found, fmt::format("there is no access key {}", what.id()));
+    if (rows.flag(0)) {
+      context.audit_unchanged();
+      return {};
+    }
+  }
+  list_dependents_of_key(context, what.id());
+  context.db.run("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.revision(), what.id());
+  context.cursor.changes.identity = true;
+  context.audit_change(R"({"revoked":false})", R"({"revoked":true})");
+  end_dependents_of_key(context, what.id());
+  return {};
+}
+
+Result<> apply(ApplyContext& context, const log::RevokeToken& what) {
+  context.set_action("token.revoke", what.user());
+  context.db.run("INSERT OR REPLACE INTO revoked_token VALUES (?, ?, ?, ?)", what.token_id(), what.user(),
+                 what.expires_ms(), context.revision());
+  boost::json::object after{{"token_id", what.token_id()}};
+  if (count_revoked(context, what.user()) > context.options.revoked_tokens_per_user) {
+    revoke_all_tokens(context, what.user());
+    after["all_tokens"] = "ended";
+  } else {
+    context.cursor.changes.revoked_tokens.push_back({.id = what.token_id(), .expires = wall(what.expires_ms())});
+  }
+  context.audit_change("", json_text(after));
+  return {};
+}
+
+Result<> apply(ApplyContext& context, const log::RaiseVersion& what) {
+  context.cursor.position.version = std::max(context.cursor.position.version, what.version());
+  return {};
+}
+
+Result<> apply(ApplyContext& context, const log::RecordAudit& what) {
+  context.set_action(what.unlocked_user().empty() ? "audit.record" : "user.unlock", what.unlocked_user());
+  for (const auto& one : what.records()) {
+    context.audit_attempt({.time = wall(one.time_ms()),
+                           .actor = one.actor(),
+                           .address = one.address(),
+                           .request_id = one.request_id(),
+                           .action = one.action(),
+                           .target = one.target(),
+                           .outcome = one.outcome(),
+                           .message = one.message(),
+                           .count = std::max<std::uint64_t>(one.count(), 1)});
+    if (one.action() == "login" && one.outcome() == "done")
+      context.cursor.changes.logins.push_back({.user = one.actor(), .address = one.address()});
+  }
+  if (!what.unlocked_user().empty()) {
+    TRYV(require_user(context, what.unlocked_user()));
+    context.audit_unchanged();
+    context.cursor.changes.unlocked_users.push_back(what.unlocked_user());
+  }
+  return {};
+}
+
+}  // namespace cc::state

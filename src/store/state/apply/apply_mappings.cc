@@ -1,0 +1,112 @@
+// Mappings of the names that clients of other products send. The proposer has checked that the names are valid.
+#include <optional>
+
+#include <fmt/format.h>
+
+#include "model/quote.h"
+#include "store/state/apply/apply_context.h"
+#include "store/state/apply/change_rules.h"
+#include "store/state/apply/json_text.h"
+#include "store/state/apply/mapping_rows.h"
+
+namespace cc::state {
+namespace {
+
+std::optional<std::string> find_mapping_target(Database& database, const std::string& kind, const std::string& name) {
+  Rows rows = database.query("SELECT target FROM name_mapping WHERE kind = ? AND name = ?", kind, name);
+  return rows.next() ? std::optional(rows.text(0)) : std::nullopt;
+}
+
+std::string describe_mapping(const std::optional<std::string>& target) {
+  return target ? json_text({{"target", *target}}) : "";
+}
+
+// Whether a name with this target leads clients to a published config of the environment.
+bool leads_to_configs(Database& database, MappingKind kind, const std::string& target, const std::string& environment) {
+  if (kind == MappingKind::consul_datacenter) return false;  // all data centers have the same keys
+  if (kind == MappingKind::nacos_namespace && target != environment) return false;
+  // These two labels also read the configs of `default`.
+  if (kind == MappingKind::spring_label && (target == "main" || target == "master") &&
+      leads_to_configs(database, kind, "default", environment))
+    return true;
+  const std::string application = kind == MappingKind::nacos_group ? target : "";
+  const std::string cluster = kind == MappingKind::spring_label ? target : "default";
+  const bool is_one_name = kind == MappingKind::nacos_data_id;
+  const std::string first = is_one_name ? target : "", last = is_one_name ? target : "\U0010FFFF";
+  return database
+      .query(
+          "SELECT 1 FROM (SELECT environment || '/' || application || '/' || name || '/' AS prefix FROM cluster "
+          "WHERE environment = ? AND ? IN ('', application) AND name = ?) "
+          "CROSS JOIN config WHERE key BETWEEN prefix || ? AND prefix || ? AND NOT deleted LIMIT 1",
+          environment, application, cluster, first, last)
+      .next();
+}
+
+// Clients get other contents when their name gets another target, so the rules of the environments apply.
+Result<> check_rules_for_mapping(const ApplyContext& context, MappingKind kind, const std::string& before,
+                                 const std::string& after) {
+  if (before == after) return {};
+  for (Rows rows = context.db.query("SELECT name FROM environment ORDER BY name"); rows.next();) {
+    const std::string environment = rows.text(0);
+    auto allowed = check_change_allowed(context, environment);
+    if (allowed || (!leads_to_configs(context.db, kind, before, environment) &&
+                    !leads_to_configs(context.db, kind, after, environment)))
+      continue;
+    // A change request cannot contain a mapping, so the usual advice does not apply.
+    allowed.error().message = fmt::format(
+        "the mapping changes what clients read in {}, which needs approvals or is frozen: give the reason of an "
+        "emergency (config-center: --emergency TEXT)",
+        environment);
+    return allowed;
+  }
+  return {};
+}
+
+}  // namespace
+
+NameMappings load_mappings(Database& database) {
+  std::vector<Mapping> all;
+  for (Rows rows = database.query("SELECT kind, name, target FROM name_mapping"); rows.next();) {
+    if (const auto kind = parse_mapping_kind(rows.view(0)))
+      all.push_back({.kind = *kind, .name = rows.text(1), .target = rows.text(2)});
+  }
+  return NameMappings(all);
+}
+
+void store_mapping(ApplyContext& context, const log::PutMapping& what) {
+  context.db.run("INSERT OR REPLACE INTO name_mapping VALUES (?, ?, ?, ?)", what.kind(), what.name(), what.target(),
+                 context.revision());
+  context.cursor.changes.mappings = true;
+}
+
+Result<> apply(ApplyContext& context, const log::PutMapping& what) {
+  context.set_action("mapping.put", fmt::format("{}/{}", what.kind(), what.name()));
+  TRY(const MappingKind kind, parse_mapping_kind(what.kind()));
+  if (kind == MappingKind::nacos_namespace) TRYV(require_environment(context, what.target()));
+  const auto before = find_mapping_target(context.db, what.kind(), what.name());
+  if (before == what.target()) {
+    context.audit_unchanged();
+    return {};
+  }
+  if (!before && context.db.number("SELECT count(*) FROM name_mapping") >= kMostMappings)
+    return fail(Code::exhausted, fmt::format("there may be {} mappings: delete some", kMostMappings));
+  TRYV(check_rules_for_mapping(context, kind, before.value_or(what.name()), what.target()));
+  store_mapping(context, what);
+  context.outcome.set_created(!before);
+  context.audit_change(describe_mapping(before), describe_mapping(what.target()));
+  return {};
+}
+
+Result<> apply(ApplyContext& context, const log::DeleteMapping& what) {
+  context.set_action("mapping.delete", fmt::format("{}/{}", what.kind(), what.name()));
+  TRY(const MappingKind kind, parse_mapping_kind(what.kind()));
+  const auto before = find_mapping_target(context.db, what.kind(), what.name());
+  if (!before) return fail(Code::not_found, fmt::format("there is no mapping {} {}", what.kind(), quote(what.name())));
+  TRYV(check_rules_for_mapping(context, kind, *before, what.name()));
+  context.db.run("DELETE FROM name_mapping WHERE kind = ? AND name = ?", what.kind(), what.name());
+  context.cursor.changes.mappings = true;
+  context.audit_change(describe_mapping(before), "");
+  return {};
+}
+
+}  // namespace cc::state

@@ -1,0 +1,33 @@
+// Refuses changes that are based on an old version. The errors contain author, time and comment of the newer change.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "base/result.h"
+#include "model/types.h"
+#include "store/state/apply/apply_context.h"
+#include "store/state/apply/latest_releases.h"
+
+namespace cc::state {
+
+// Checks that the config is still in the state that the client has seen.
+Result<> check_expected(ApplyContext& context, const log::Expected& expected, const std::string& key,
+                        const std::optional<LatestRelease>& current);
+
+// Checks that configs have not changed since the client has read them.
+Result<> check_read(ApplyContext& context, const log::PublishConfigs::Read& read);
+
+// The same for a draft. `only_own`: without `expected`, the draft must not belong to another user.
+Result<> check_draft(ApplyContext& context, const log::Expected* expected, bool only_own, const std::string& key,
+                     const std::optional<Draft>& draft);
+
+// Checks that the config has not changed since the draft was created.
+Result<> check_base(ApplyContext& context, const Draft& draft, const std::optional<LatestRelease>& current);
+
+// Returns outdated if there is a newer release with encrypted values than `with`. Otherwise a user who may see single
+// secret values could publish them in clear, because the proposing node did not have that release yet.
+Result<> check_compared(ApplyContext& context, const std::string& key, const std::optional<LatestRelease>& before,
+                        Revision with);
+
+}  // namespace cc::state

@@ -1,0 +1,179 @@
+#include "store/state/apply/dependents.h"
+
+#include <algorithm>
+#include <functional>
+#include <string_view>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "store/state/change_requests/change_request_rows.h"
+#include "store/state/queries/read_access_keys.h"
+#include "store/state/queries/read_grants.h"
+#include "store/state/subscriptions/read_subscriptions.h"
+
+namespace cc::state {
+namespace {
+
+// What a command takes from a user or key.
+struct PermissionLoss {
+  std::function<bool(Permission, std::string_view environment, std::string_view application)> includes =
+      [](Permission, std::string_view, std::string_view) { return true; };
+  // The effects that depend on the command.
+  std::string_view pipeline_keys = "paused", schedules = "ended", approvals = "paused";
+};
+
+void list_dependent(ApplyContext& context, std::string_view kind, const std::string& name, const std::string& scope,
+                    std::string_view effect) {
+  log::Dependent& one = *context.outcome.add_dependents();
+  one.set_kind(std::string(kind));
+  one.set_name(name);
+  one.set_scope(scope);
+  one.set_effect(std::string(effect));
+}
+
+std::string dependent_scope(std::string_view environment, std::string_view application) {
+  constexpr std::string_view kAny = "*";
+  return fmt::format("{}/{}", environment.empty() ? kAny : environment, application.empty() ? kAny : application);
+}
+
+bool loses_request(const PermissionLoss& loss, const StoredChangeRequest& request) {
+  return std::ranges::any_of(request.body.items(), [&](const log::ChangeItem& item) {
+    const log::Key& key = item.key();
+    return loss.includes(Permission::publish, key.environment(), key.application());
+  });
+}
+
+// What the leader would do later in the name of a user or key.
+void list_automatic_changes(ApplyContext& context, const std::string& actor, const PermissionLoss& loss) {
+  for (const StoredChangeRequest& request : find_scheduled_by(context.db, actor)) {
+    if (loses_request(loss, request))
+      list_dependent(context, "scheduled_publish", std::to_string(request.number), request.environment, loss.schedules);
+  }
+  // The leader checks the permissions of this actor before each step.
+  Rows rows = context.db.query(
+      "SELECT name, key FROM gray_release WHERE steps_by = ? AND steps <> '' ORDER BY key, name", actor);
+  while (rows.next()) {
+    const KeyParts place = parts_of(rows.view(1));
+    if (loss.includes(Permission::publish, place.environment, place.application))
+      list_dependent(context, "gray_steps", rows.text(0), rows.text(1), "paused");
+  }
+}
+
+struct CreatedAccessKey {
+  std::string id;
+  std::vector<Scope> scopes;
+  bool for_pipeline = false;
+};
+
+std::vector<CreatedAccessKey> find_keys_created_by(ApplyContext& context, const std::string& user) {
+  std::vector<CreatedAccessKey> keys;
+  Rows rows = context.db.query(
+      "SELECT id, environment, applications, role <> 'viewer' FROM access_key WHERE created_by = ? AND revoked = 0 AND "
+      "(expires IS NULL OR expires > ?) ORDER BY id",
+      user, context.command.time_ms());
+  while (rows.next()) {
+    keys.push_back({.id = rows.text(0),
+                    .scopes = scopes_of_key(rows.text(1), items_of_key_column(rows.view(2))),
+                    .for_pipeline = rows.flag(3)});
+  }
+  return keys;
+}
+
+void list_created_keys(ApplyContext& context, const std::string& user, const PermissionLoss& loss) {
+  std::vector<CreatedAccessKey> keys = find_keys_created_by(context, user);
+  std::erase_if(keys, [&](const CreatedAccessKey& key) {
+    return std::ranges::none_of(key.scopes, [&](const Scope& scope) {
+      return loss.includes(Permission::manage_keys, scope.environment, scope.application);
+    });
+  });
+  for (const CreatedAccessKey& key : keys) {
+    std::string scopes;
+    for (const Scope& scope : key.scopes)
+      scopes += (scopes.empty() ? "" : ",") + dependent_scope(scope.environment, scope.application);
+    list_dependent(context, "access_key", key.id, scopes, key.for_pipeline ? loss.pipeline_keys : "kept");
+  }
+  for (const CreatedAccessKey& key : keys) {
+    if (key.for_pipeline) list_automatic_changes(context, "key:" + key.id, {.schedules = loss.schedules});
+  }
+}
+
+void list_owned_subscriptions(ApplyContext& context, const std::string& user, const PermissionLoss& loss) {
+  Rows rows = context.db.query("SELECT name, environment, application, " CC_SUBSCRIPTION_NEEDS_OWNER
+                               " FROM subscription WHERE owner = ? AND until = 0 ORDER BY name",
+                               user);
+  while (rows.next()) {
+    if (!loss.includes(Permission::manage_applications, rows.view(1), rows.view(2))) continue;
+    list_dependent(context, "subscription", rows.text(0), dependent_scope(rows.view(1), rows.view(2)),
+                   rows.flag(3) ? "paused" : "kept");
+  }
+}
+
+void list_dependents(ApplyContext& context, const std::string& user, const PermissionLoss& loss) {
+  list_created_keys(context, user, loss);
+  list_owned_subscriptions(context, user, loss);
+  list_automatic_changes(context, user, loss);
+  for (const StoredChangeRequest& request : find_approved_by(context.db, user)) {
+    // The approval of a hidden content also needs the permission to see it.
+    const auto loses_sight = [&](const log::ChangeItem& item) {
+      return item.hidden() && loss.includes(Permission::reveal, item.key().environment(), item.key().application());
+    };
+    if (loses_request(loss, request) || std::ranges::any_of(request.body.items(), loses_sight))
+      list_dependent(context, "approval", std::to_string(request.number), request.environment, loss.approvals);
+  }
+}
+
+// `how`: "deleted", "disabled" or "revoked".
+void cancel_schedules_of(ApplyContext& context, const std::string& actor, std::string_view how) {
+  cancel_publishes_scheduled_by(context, actor, fmt::format("{}, who scheduled it, was {}", actor, how));
+}
+
+}  // namespace
+
+void list_dependents_of_user(ApplyContext& context, const std::string& user, UserEnd end) {
+  const std::string_view effect = end == UserEnd::deleted ? "ended" : "paused";
+  list_dependent(context, "sessions", user, "", "ended");
+  list_dependents(context, user, {.pipeline_keys = effect, .approvals = effect});
+}
+
+void list_dependents_of_key(ApplyContext& context, const std::string& id) {
+  list_dependent(context, "sessions", id, "", "ended");
+  list_automatic_changes(context, "key:" + id, {});
+}
+
+void list_dependents_of_grant(ApplyContext& context, const std::string& user, const Grant& revoked) {
+  const std::vector<Grant> before = grants_of(context.db, user);
+  std::vector<Grant> after = before;
+  std::erase(after, revoked);
+  const auto is_lost = [&](Permission permission, std::string_view environment, std::string_view application) {
+    return is_granted(context.db, before, permission, environment, application) &&
+           !is_granted(context.db, after, permission, environment, application);
+  };
+  // Nothing is cancelled, because a role is often revoked just before another one is granted.
+  list_dependents(context, user, {.includes = is_lost, .schedules = "paused"});
+}
+
+void end_dependents_of_user(ApplyContext& context, const std::string& user, UserEnd end) {
+  const bool is_deleted = end == UserEnd::deleted;
+  for (const CreatedAccessKey& key : find_keys_created_by(context, user)) {
+    if (!key.for_pipeline) continue;
+    if (is_deleted) {
+      context.db.run("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.revision(), key.id);
+      context.audit_change("key.revoke", key.id, R"({"revoked":false})", R"({"revoked":true})");
+    }
+    cancel_schedules_of(context, "key:" + key.id, is_deleted ? "revoked" : "disabled");
+  }
+  touch_owned_subscriptions(context, user);
+  cancel_schedules_of(context, user, is_deleted ? "deleted" : "disabled");
+  if (is_deleted) release_user_name(context, user);
+}
+
+void end_dependents_of_key(ApplyContext& context, const std::string& id) {
+  cancel_schedules_of(context, "key:" + id, "revoked");
+}
+
+void touch_owned_subscriptions(ApplyContext& context, const std::string& user) {
+  context.db.run("UPDATE subscription SET revision = ? WHERE owner = ?", context.revision(), user);
+}
+
+}  // namespace cc::state

@@ -1,0 +1,37 @@
+// What happens to everything that depends on a user or an access key when that ends:
+//
+//                                   deleted, revoked    disabled    the role for it is revoked
+//   logins, watches, streams        ended               ended       (each read is authorised)
+//   keys for pipelines              ended               paused      paused
+//   keys of applications            kept                kept        kept
+//   subscriptions                   paused              paused      paused
+//   subscriptions for refreshes     kept                kept        kept
+//   scheduled publishes             ended               ended       paused
+//   approvals                       ended               paused      paused
+//   automatic gray steps            paused              paused      paused
+//
+// What running applications need is kept. A pause is not stored: it follows from the state and the grants of the user.
+#pragma once
+
+#include <string>
+
+#include "model/roles.h"
+#include "store/state/apply/apply_context.h"
+
+namespace cc::state {
+
+enum class UserEnd { disabled, deleted };
+
+// These add the dependents to the outcome. Call them before the first write, so that a dry run lists them, too.
+void list_dependents_of_user(ApplyContext& context, const std::string& user, UserEnd end);
+void list_dependents_of_key(ApplyContext& context, const std::string& id);
+void list_dependents_of_grant(ApplyContext& context, const std::string& user, const Grant& revoked);
+
+// Call these after the audit record of the change was written.
+void end_dependents_of_user(ApplyContext& context, const std::string& user, UserEnd end);
+void end_dependents_of_key(ApplyContext& context, const std::string& id);
+
+// Makes the leader read the user's subscriptions again. For each change that can pause or resume them.
+void touch_owned_subscriptions(ApplyContext& context, const std::string& user);
+
+}  // namespace cc::state

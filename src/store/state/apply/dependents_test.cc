@@ -1,0 +1,167 @@
+#include <string>
+#include <vector>
+
+#include "model/sealed.h"
+#include "store/state/change_requests/change_request_fixture.h"
+
+namespace cc::state {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+// The administrator li has two access keys and two subscriptions, and has approved and scheduled a change request of
+// zhang.
+class Dependents : public ChangeRequests {
+ protected:
+  Dependents() {
+    done(commands.grant("zhang", "admin"));
+    done(commands.grant("li", "admin"));
+    done(create_key("ck_app", ""));
+    done(create_key("ck_ci", "publisher"));
+    done(subscribe("li", "chat", "slack"));
+    done(subscribe("li", "refresh", "spring-refresh"));
+    done(put("zhang", "a: 2\n"));
+    done(review("li", "approve"));
+    done(schedule_by("li"));
+  }
+  log::Command create_key(const std::string& id, const std::string& role) {
+    log::Command command = commands.make();
+    command.set_actor("li");
+    auto& what = *command.mutable_create_access_key();
+    what.set_id(id);
+    what.set_secret_hash("hash of " + id);
+    what.add_applications("shop");
+    what.set_role(role);
+    return command;
+  }
+  log::Command subscribe(const std::string& actor, const std::string& name, const std::string& form, Revision after = 0,
+                         const std::string& address = "address") {
+    log::Command command = commands.make();
+    command.set_actor(actor);
+    auto& what = *command.mutable_put_subscription();
+    what.set_name(name);
+    what.set_events("publish");
+    what.set_form(form);
+    what.set_language("en");
+    what.set_address(std::string(kSealedMagic) + address);
+    what.set_after(after);
+    return command;
+  }
+  log::Command set_disabled(const std::string& name, bool disabled) {
+    log::Command command = commands.put_user(name, "");
+    command.mutable_put_user()->set_disabled(disabled);
+    return command;
+  }
+  std::vector<std::string> dependents_after(const log::Command& command) {
+    log::Outcome checked;
+    EXPECT_TRUE(checked.ParseFromString(queries.check_command(command.SerializeAsString()).value()));
+    std::vector<std::string> lines = lines_of(done(command));
+    EXPECT_EQ(lines_of(checked), lines) << "a dry run lists the same";
+    return lines;
+  }
+  static std::vector<std::string> lines_of(const log::Outcome& outcome) {
+    std::vector<std::string> lines;
+    for (const log::Dependent& one : outcome.dependents())
+      lines.push_back(one.kind() + " " + one.name() + " (" + one.scope() + ") " + one.effect());
+    return lines;
+  }
+  AccessKey application_key() { return state->identity().value().keys.at(0); }
+  AccessKey pipeline_key() { return state->identity().value().keys.at(1); }
+  Subscription chat() const { return queries.subscriptions().value().at(0); }
+};
+
+TEST_F(Dependents, PauseWhileTheirUserIsDisabled) {
+  const Revision before = chat().revision;
+  EXPECT_THAT(dependents_after(set_disabled("li", true)),
+              ElementsAre("sessions li () ended", "access_key ck_app (*/shop) kept", "access_key ck_ci (*/shop) paused",
+                          "subscription chat (*/*) paused", "subscription refresh (*/*) kept",
+                          "scheduled_publish 1 (prod) ended", "approval 1 (prod) paused"));
+  EXPECT_FALSE(application_key().paused);
+  EXPECT_TRUE(pipeline_key().paused);
+  EXPECT_TRUE(chat().paused);
+  EXPECT_GT(chat().revision, before) << "the leader must read it again";
+  EXPECT_THAT(request().approvals, IsEmpty());
+
+  EXPECT_THAT(dependents_after(set_disabled("li", false)), IsEmpty());
+  EXPECT_FALSE(pipeline_key().paused);
+  EXPECT_FALSE(chat().paused);
+  EXPECT_THAT(request().approvals, ElementsAre("li"));
+  EXPECT_FALSE(request().due);
+}
+
+TEST_F(Dependents, EndWithADeletedUserUnlessApplicationsNeedThem) {
+  log::Command deletion = commands.make();
+  deletion.mutable_delete_user()->set_name("li");
+  EXPECT_THAT(dependents_after(deletion),
+              ElementsAre("sessions li () ended", "access_key ck_app (*/shop) kept", "access_key ck_ci (*/shop) ended",
+                          "subscription chat (*/*) paused", "subscription refresh (*/*) kept",
+                          "scheduled_publish 1 (prod) ended", "approval 1 (prod) ended"));
+  done(commands.put_user("li"));
+  EXPECT_FALSE(application_key().revoked);
+  EXPECT_TRUE(pipeline_key().revoked);
+  EXPECT_TRUE(chat().paused) << "a new user with the same name does not resume it";
+  done(subscribe("zhang", "chat", "slack", chat().revision));
+  EXPECT_FALSE(chat().paused);
+}
+
+TEST_F(Dependents, PauseWhileTheirUserLacksTheRole) {
+  done(commands.grant("li", "admin", "prod"));
+  const Revision before = chat().revision;
+  EXPECT_THAT(dependents_after(commands.grant("li", "admin", "", true)),
+              ElementsAre("access_key ck_app (*/shop) kept", "access_key ck_ci (*/shop) paused",
+                          "subscription chat (*/*) paused", "subscription refresh (*/*) kept"));
+  EXPECT_FALSE(application_key().paused);
+  EXPECT_TRUE(pipeline_key().paused);
+  EXPECT_TRUE(chat().paused);
+  EXPECT_GT(chat().revision, before) << "the leader must read it again";
+  EXPECT_THAT(dependents_after(commands.grant("li", "admin", "prod", true)), IsEmpty()) << "li is still a publisher";
+  EXPECT_THAT(dependents_after(commands.grant("li", "publisher", "", true)),
+              ElementsAre("scheduled_publish 1 (prod) paused", "approval 1 (prod) paused"));
+
+  done(commands.grant("li", "admin"));
+  EXPECT_FALSE(pipeline_key().paused);
+  EXPECT_FALSE(chat().paused);
+  EXPECT_TRUE(request().due);
+}
+
+TEST_F(Dependents, PauseWhenTheirApplicationLeavesTheDepartment) {
+  const auto move_to = [&](const std::string& department) {
+    log::Command command = commands.make();
+    command.mutable_put_application()->set_name("shop");
+    command.mutable_put_application()->set_department(department);
+    done(command);
+  };
+  move_to("sales");
+  log::Command grant = commands.grant("li", "admin");
+  grant.mutable_change_grant()->mutable_scope()->set_department("sales");
+  done(grant);
+  log::Command narrowed = subscribe("li", "chat", "slack", chat().revision);
+  narrowed.mutable_put_subscription()->set_application("shop");
+  done(narrowed);
+  done(commands.grant("li", "admin", "", true));
+  EXPECT_FALSE(pipeline_key().paused);
+  EXPECT_FALSE(chat().paused);
+  const Revision before = chat().revision;
+  move_to("finance");
+  EXPECT_TRUE(pipeline_key().paused);
+  EXPECT_TRUE(chat().paused);
+  EXPECT_GT(chat().revision, before);
+}
+
+TEST_F(Dependents, IncludeASubscriptionWhoseAddressTheUserHasChanged) {
+  done(subscribe("zhang", "chat", "slack", chat().revision, "another address"));
+  EXPECT_THAT(dependents_after(set_disabled("zhang", true)),
+              ElementsAre("sessions zhang () ended", "subscription chat (*/*) paused"));
+}
+
+TEST_F(Dependents, EndWithARevokedKey) {
+  done(schedule_by("key:ck_ci"));
+  log::Command revocation = commands.make();
+  revocation.mutable_revoke_access_key()->set_id("ck_ci");
+  EXPECT_THAT(dependents_after(revocation), ElementsAre("sessions ck_ci () ended", "scheduled_publish 1 (prod) ended"));
+  EXPECT_FALSE(request().due);
+}
+
+}  // namespace
+}  // namespace cc::state

@@ -1,0 +1,93 @@
+// Tests that two releases can have different messages for a refusal, and still have the same state.
+#include <fmt/format.h>
+
+#include "store/state/sqlite/database.h"
+#include "store/state/state_fixture.h"
+
+namespace cc::state {
+namespace {
+
+using testing::HasSubstr;
+
+constexpr auto kOtherWords = "the words of another release";
+
+class StoredRefusals : public StateTest {
+ protected:
+  StoredRefusals() {
+    done(commands.publish(kKey, "a: 1\n"));
+    refused.mutable_publish_configs()->mutable_configs(0)->mutable_expected()->set_revision(0);
+    first = run(refused);
+  }
+
+  // Changes the stored outcome of the latest request.
+  static void store_outcome(const Path& state_file, const log::Outcome& outcome) {
+    Database(state_file, Database::Access::write)
+        .run("UPDATE answered SET outcome = ? WHERE sequence = (SELECT max(sequence) FROM answered)",
+             Blob{outcome.SerializeAsString()});
+  }
+  // The state of a node that has applied the same log, but has another message for the latest refusal.
+  std::unique_ptr<State> state_with_other_words(log::Outcome latest) {
+    EXPECT_TRUE(state->begin_snapshot().value()->write(other_file));
+    {
+      Database database(other_file, Database::Access::write);
+      for (const char* table : {"attempt", "stranger_attempt"})
+        database.execute(fmt::format("UPDATE {} SET message = '{}'", table, kOtherWords));
+    }
+    latest.set_message(kOtherWords);
+    store_outcome(other_file, latest);
+    return State::open(other_file).value();
+  }
+
+  log::Command refused = commands.publish(kKey, "a: 2\n");
+  log::Outcome first;
+  Path other_file = directory.path() / "other.db";
+};
+
+TEST_F(StoredRefusals, KeepTheirMessageForRepeatedRequestsAndTheAuditLog) {
+  ASSERT_THAT(first, IsRefused(Code::conflict));
+  EXPECT_THAT(first.message(), HasSubstr(kKey));
+  reopen();
+  EXPECT_EQ(audit().front().message, first.message());
+  const log::Outcome again = run(refused);
+  EXPECT_TRUE(again.repeated_request());
+  EXPECT_EQ(again.message(), first.message());
+  EXPECT_EQ(again.details(), first.details());
+}
+
+TEST_F(StoredRefusals, WithOtherMessagesAreTheSameState) {
+  log::Command anonymous = commands.remove(kOther);
+  anonymous.set_actor("anonymous");
+  const log::Outcome latest = run(anonymous);
+  ASSERT_THAT(latest, IsRefused(Code::not_found));
+  const auto other = state_with_other_words(latest);
+  EXPECT_EQ(other->checksum().value(), checksum());
+
+  const auto apply_to_both = [&](const log::Command& command) {
+    run(command);
+    log::Outcome outcome;
+    EXPECT_TRUE(outcome.ParseFromString(other->apply(index_, command.SerializeAsString()).value()));
+    EXPECT_TRUE(other->commit());
+    EXPECT_EQ(other->checksum().value(), checksum());
+    return outcome;
+  };
+  EXPECT_EQ(apply_to_both(anonymous).message(), kOtherWords);
+  EXPECT_EQ(apply_to_both(commands.publish(kKey, "a: 3\n")).code(), 0);
+}
+
+TEST_F(StoredRefusals, WithAnotherCodeOrOtherDetailsAreAnotherState) {
+  const std::string same = checksum();
+  log::Outcome other_code = first, other_details = first;
+  other_code.set_code(1 + static_cast<int>(Code::not_found));
+  other_details.set_details(R"({"revision":99})");
+  for (const log::Outcome& outcome : {other_code, other_details}) {
+    store_outcome(file, outcome);
+    EXPECT_NE(checksum(), same);
+  }
+  store_outcome(file, first);
+  ASSERT_EQ(checksum(), same);
+  Database(file, Database::Access::write).execute("UPDATE attempt SET outcome = 'not_found'");
+  EXPECT_NE(checksum(), same);
+}
+
+}  // namespace
+}  // namespace cc::state

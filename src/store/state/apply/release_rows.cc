@@ -1,0 +1,181 @@
+#include "store/state/apply/release_rows.h"
+
+#include <algorithm>
+
+#include <fmt/compile.h>
+#include <fmt/format.h>
+#include <sqlite3.h>
+
+#include "base/crypto/crypto.h"
+#include "base/text/text.h"
+#include "store/state/apply/json_text.h"
+#include "store/state/gray/gray_rows.h"
+
+namespace cc::state {
+namespace {
+
+// Formats and checksums hold nothing to escape.
+std::string describe_release(const auto& release, std::string_view format, std::uint64_t size,
+                             std::string_view rolled_back_from) {
+  fmt::memory_buffer text;
+  const fmt::appender out(text);
+  fmt::format_to(out, FMT_COMPILE(R"({{"version":{},"revision":{},"format":"{}")"), release.version, release.revision,
+                 format);
+  if (release.secret) {
+    fmt::format_to(out, R"(,"secret":true)");
+  } else {
+    fmt::format_to(out, FMT_COMPILE(R"(,"size":{},"md5":"{}","sha256":"{}")"), size, release.md5, release.sha256);
+  }
+  if (!rolled_back_from.empty()) fmt::format_to(out, R"(,"rolled_back_from":{})", rolled_back_from);
+  text.push_back('}');
+  return fmt::to_string(text);
+}
+
+}  // namespace
+
+std::optional<LatestRelease> find_latest_release(ApplyContext& context, const std::string& key) {
+  if (const LatestRelease* known = context.cursor.configs.find(key)) return *known;
+  Rows rows = context.db.query(
+      "SELECT c.number, c.version, c.deleted, r.revision, r.format, r.md5, r.sha256, r.size, r.secret, c.created, "
+      "c.flags FROM config c "
+      "JOIN release r ON r.id = c.release WHERE c.key = ?",
+      key);
+  if (!rows.next()) return std::nullopt;
+  LatestRelease current{.number = rows.number(0),
+                        .version = rows.number(1),
+                        .revision = rows.number(3),
+                        .created = rows.number(9),
+                        .deleted = rows.flag(2),
+                        .secret = rows.flag(8),
+                        .format = rows.text(4),
+                        .md5 = rows.text(5),
+                        .sha256 = rows.text(6),
+                        .size = rows.number(7),
+                        .flags = rows.number(10)};
+  context.cursor.configs.put(key, current);
+  return current;
+}
+
+std::shared_ptr<Release> read_release(const Rows& rows, int first, const std::string& key) {
+  auto release = std::make_shared<Release>();
+  read_release(rows, first, key, *release);
+  return release;
+}
+
+void read_release(const Rows& rows, int first, std::string_view key, Release& release) {
+  const KeyParts parts = parts_of(key);
+  release.key.environment = parts.environment;
+  release.key.application = parts.application;
+  release.key.cluster = parts.cluster;
+  release.key.name = parts.name;
+  release.key_text = key;
+  release.version = rows.number(first);
+  release.revision = rows.number(first + 1);
+  release.deleted = rows.flag(first + 2);
+  release.format = parse_format(rows.view(first + 3)).value_or(Format::text);
+  release.secret = rows.flag(first + 4);
+  release.md5 = rows.view(first + 5);
+  release.sha256 = rows.view(first + 6);
+  release.author = rows.view(first + 7);
+  release.comment = rows.view(first + 8);
+  release.time = rows.time(first + 9);
+  release.rolled_back_from = rows.view(first + 10);
+  release.content = rows.view(first + 11);
+  release.etag = fmt::format(FMT_COMPILE("\"{}\""), release.revision);
+  // SQLite detects only damage to its own structure.
+  if (!release.deleted && sha256_hex(release.content) != release.sha256) {
+    throw SQLite::Exception(
+        fmt::format("the content of {} version {} is not what was published", release.key_text, release.version),
+        SQLITE_CORRUPT);
+  }
+}
+
+Release release_of(const log::Key& key) {
+  Release release{.key = key_of(key)};
+  release.key_text = release.key.to_string();
+  return release;
+}
+
+void add_release(ApplyContext& context, const std::optional<LatestRelease>& before, Release release,
+                 std::optional<std::uint64_t> flags, const ReleaseDetails& details) {
+  const std::uint64_t id = ++context.cursor.last_release;
+  const std::uint64_t config = before ? before->number : id;
+  const Version last = before ? before->version : 0;
+  release.version = release.deleted ? last : std::max(last, context.cursor.floors.version) + 1;
+  release.revision = context.revision();
+  release.etag = fmt::format(FMT_COMPILE("\"{}\""), release.revision);
+  release.author = context.command.actor();
+  release.time = context.now();
+  if (!release.deleted) {
+    release.created = published(before) ? before->created : release.revision;
+    release.flags = flags.value_or(published(before) ? before->flags : 0);
+  }
+
+  const std::string format(to_string(release.format));
+  std::optional<std::int64_t> from;
+  if (!release.rolled_back_from.empty()) {
+    if (const auto version = parse_uint(release.rolled_back_from, "version"))
+      from = static_cast<std::int64_t>(*version);
+  }
+  context.db.insert_later(
+      "release", {id, config, release.version, release.revision, release.deleted, format, release.secret, release.md5,
+                  release.sha256, release.author, release.comment, milliseconds(release.time), from,
+                  release.content.size(), Blob{release.content}, details.draft_author, details.warnings,
+                  context.reviewed ? context.reviewed->number : 0, context.command.emergency()});
+  if (before) {
+    context.db.update_later(
+        "config", "UPDATE config SET version = ?, deleted = ?, release = ?, created = ?, flags = ? WHERE key = ?",
+        release.key_text, {release.version, release.deleted, id, release.created, release.flags});
+  } else {
+    context.db.run("INSERT INTO config VALUES (?, ?, ?, ?, ?, ?, ?)", release.key_text, config, release.version,
+                   release.deleted, id, release.created, release.flags);
+  }
+
+  // Versions that a restore has skipped do not count.
+  if (release.version > context.cursor.floors.version + context.options.keep_versions) {
+    context.db.run("DELETE FROM release WHERE config = ? AND version <= ? AND id <= ?", config,
+                   release.version - context.options.keep_versions, context.cursor.archived.forgettable_release());
+  }
+
+  context.cursor.configs.put(release.key_text, {.number = config,
+                                                .version = release.version,
+                                                .revision = release.revision,
+                                                .created = release.created,
+                                                .deleted = release.deleted,
+                                                .secret = release.secret,
+                                                .format = format,
+                                                .md5 = release.md5,
+                                                .sha256 = release.sha256,
+                                                .size = release.content.size(),
+                                                .flags = release.flags});
+
+  if (context.cursor.gray.contains(release.key_text))
+    release.gray = gray_releases_after(context, release, details.promoted);
+
+  log::Published& published = *context.outcome.add_published();
+  published.set_key(release.key_text);
+  published.set_version(release.version);
+  published.set_first(!before);
+  published.set_revision(release.revision);
+  published.set_md5(release.md5);
+  published.set_sha256(release.sha256);
+  published.set_format(format);
+  published.set_size(release.content.size());
+  context.cursor.changes.events.push_back(
+      {.revision = release.revision, .release = std::make_shared<const Release>(std::move(release))});
+}
+
+bool published(const std::optional<LatestRelease>& current) {
+  return current && !current->deleted;
+}
+
+std::string describe(const std::optional<LatestRelease>& current) {
+  return published(current) ? describe_release(*current, current->format, current->size, "") : "";
+}
+
+std::string describe(const Release& release) {
+  if (release.deleted) return "";
+  return describe_release(release, to_string(release.format), release.content.size(), release.rolled_back_from);
+}
+
+}  // namespace cc::state

@@ -1,0 +1,483 @@
+// Change requests: opens, reviews, publishes and withdraws them.
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "store/state/apply/apply_context.h"
+#include "store/state/apply/change_rules.h"
+#include "store/state/apply/conflicts.h"
+#include "store/state/apply/draft_rows.h"
+#include "store/state/apply/json_text.h"
+#include "store/state/apply/release_rows.h"
+#include "store/state/change_requests/approvals.h"
+#include "store/state/change_requests/change_request_rows.h"
+#include "store/state/gray/gray_change_request.h"
+#include "store/state/gray/gray_rows.h"
+
+namespace cc::state {
+namespace {
+
+constexpr std::uint64_t kKeptRequests = 10'000;  // the newest closed change requests
+constexpr int kMostComments = 1000;              // for each change request; a comment has up to 4 KiB
+// For the change requests of one author that are not closed.
+constexpr std::uint64_t kMostOpenRequests = 200, kMostOpenBytes = 128u << 20;
+
+constexpr std::string_view kOpen = "open", kSentBack = "sent_back", kPublished = "published", kWithdrawn = "withdrawn";
+
+Result<StoredChangeRequest> require_request(ApplyContext& context, std::uint64_t number) {
+  auto request = find_change_request_body(context.db, number);
+  if (!request) return fail(Code::not_found, fmt::format("there is no change request {}", number));
+  return *std::move(request);
+}
+
+Result<> require_not_closed(const StoredChangeRequest& request) {
+  if (!request.is_closed()) return {};
+  return fail(Code::conflict, fmt::format("change request {} is {} already", request.number, request.status),
+              json_text({{"status", request.status}}));
+}
+
+Result<> require_not_sent_back(const StoredChangeRequest& request) {
+  if (request.status != kSentBack) return {};
+  return fail(Code::conflict, fmt::format("change request {0} was sent back: change it, or ask for another review with "
+                                          "config-center change update {0}",
+                                          request.number));
+}
+
+// Refuses the command if the contents have been replaced since the user has seen them.
+Result<> require_contents(const StoredChangeRequest& request, Revision seen) {
+  if (seen == request.revision) return {};
+  return fail(Code::conflict,
+              fmt::format("the contents of change request {} have changed since revision {}: look at revision {}, then "
+                          "repeat this for that one",
+                          request.number, seen, request.revision),
+              json_text({{"revision", request.revision}, {"expected", seen}}));
+}
+
+// The user; for an access key also the user who created it.
+std::vector<std::string> people_behind(ApplyContext& context, const std::string& actor) {
+  constexpr std::string_view kKey = "key:";
+  std::vector<std::string> people{actor};
+  if (!actor.starts_with(kKey)) return people;
+  Rows rows = context.db.query("SELECT created_by FROM access_key WHERE id = ?", actor.substr(kKey.size()));
+  if (rows.next()) people.push_back(rows.text(0));
+  return people;
+}
+
+void add_author(ApplyContext& context, StoredChangeRequest& request, const std::string& actor) {
+  for (const std::string& each : people_behind(context, actor)) {
+    const auto& known = request.body.authors();
+    if (std::ranges::find(known, each) == known.end()) request.body.add_authors(each);
+  }
+}
+
+std::string describe(const StoredChangeRequest& request) {
+  boost::json::array keys;
+  for (const log::ChangeItem& item : request.body.items())
+    keys.emplace_back(key_of(item.key()).to_string());
+  return json_text({{"title", request.body.title()}, {"status", request.status}, {"configs", std::move(keys)}});
+}
+
+// --- contents ---
+
+// Sets the fields of the item that depend on the draft and the published release. `item.content` stays unchanged.
+Result<> plan_item(ApplyContext& context, const std::string& environment, log::ChangeItem& item) {
+  const std::string key = key_of(item.key()).to_string();
+  if (item.key().environment() != environment) {
+    return fail(Code::invalid_argument,
+                fmt::format("{} is not in {}: a change request is for one environment", key, environment));
+  }
+  const auto current = find_latest_release(context, key);
+  if (item.remove() && !published(current)) return fail(Code::not_found, fmt::format("there is no config {}", key));
+  if (item.has_expected()) TRYV(check_expected(context, item.expected(), key, current));
+  item.set_author(context.command.actor());
+  item.set_hidden(!item.remove() && (item.secret() || (current && current->secret)));
+  if (item.draft() != 0) {
+    const auto draft = find_draft(context.db, key);
+    log::Expected seen;
+    seen.set_revision(item.draft());
+    TRYV(check_draft(context, &seen, false, key, draft));
+    if (!item.has_expected()) TRYV(check_base(context, *draft, current));
+    item.set_author(draft->author);
+  }
+  if (!item.remove()) TRYV(check_sealed(context, key, item.content(), true));
+  item.clear_expected();
+  item.set_base_version(published(current) ? current->version : 0);
+  item.set_base_revision(published(current) ? current->revision : 0);
+  return {};
+}
+
+// Whether both contents look the same to reviewers, as far as the user of the command may know.
+bool is_same(const ApplyContext& context, const log::ChangeItem& a, const log::ChangeItem& b) {
+  const ConfigKey key = key_of(a.key());
+  const bool equal = a.remove() == b.remove() && a.format() == b.format() && a.md5() == b.md5() &&
+                     a.has_secret() == b.has_secret() && a.secret() == b.secret() &&
+                     a.base_revision() == b.base_revision() && key == key_of(b.key());
+  return equal && ((!a.hidden() && !b.hidden()) || may_compare(context, key, a.author(), b.author()));
+}
+
+// Whether the change request already has this item. A kept one is a copy, see kept_item().
+bool is_unchanged(const ApplyContext& context, const log::ChangeItem& item, const log::ChangeItem& before) {
+  return item.keep() ? key_of(item.key()) == key_of(before.key()) : is_same(context, item, before);
+}
+
+// A copy of the change request's item for this config. Its content stays where it is.
+Result<log::ChangeItem> kept_item(const StoredChangeRequest& request, const log::Key& wanted) {
+  const ConfigKey key = key_of(wanted);
+  for (const log::ChangeItem& item : request.body.items()) {
+    if (key_of(item.key()) != key) continue;
+    log::ChangeItem kept = item;
+    kept.set_keep(true);
+    return kept;
+  }
+  return fail(Code::not_found, fmt::format("{} is not in change request {}", key.to_string(), request.number));
+}
+
+// Refuses `items` as the contents of the change request if its author would have too much open.
+Result<> check_room_of_author(ApplyContext& context, const StoredChangeRequest& request,
+                              const std::vector<log::ChangeItem>& items) {
+  Rows others = context.db.query(
+      "SELECT count(DISTINCT r.number), coalesce(sum(length(c.content)), 0) FROM change_request r "
+      "LEFT JOIN change_content c ON c.request = r.number "
+      "WHERE r.author = ? AND r.status IN ('open', 'sent_back') AND r.number <> ?",
+      request.author, request.number);
+  others.next();
+  if (request.number == 0 && others.number(0) >= kMostOpenRequests) {
+    return fail(Code::exhausted,
+                fmt::format("{} has {} open change requests, which is the limit: publish or withdraw one",
+                            request.author, kMostOpenRequests));
+  }
+  std::uint64_t bytes = others.number(1);
+  for (const log::ChangeItem& item : items) {
+    bytes +=
+        item.keep() ? proposed_size(context.db, request.number, key_of(item.key()).to_string()) : item.content().size();
+  }
+  if (bytes <= kMostOpenBytes) return {};
+  return fail(Code::exhausted,
+              fmt::format("the open change requests of {} would have more than {} of contents: publish or withdraw one",
+                          request.author, format_size(kMostOpenBytes)),
+              json_text({{"limit_bytes", kMostOpenBytes}}));
+}
+
+// Replaces the stored contents of the change request by those of `items`. Kept ones are not touched.
+void store_proposed_contents(ApplyContext& context, const StoredChangeRequest& request,
+                             const std::vector<log::ChangeItem>& items) {
+  std::set<std::string> kept;
+  for (const log::ChangeItem& item : items) {
+    if (item.keep()) kept.insert(key_of(item.key()).to_string());
+  }
+  for (const log::ChangeItem& old : request.body.items()) {
+    if (const std::string key = key_of(old.key()).to_string(); !kept.contains(key))
+      context.db.run("DELETE FROM change_content WHERE request = ? AND key = ?", request.number, key);
+  }
+  for (const log::ChangeItem& item : items) {
+    if (item.keep() || item.remove()) continue;
+    context.db.run("INSERT INTO change_content VALUES (?, ?, ?)", request.number, key_of(item.key()).to_string(),
+                   Blob{item.content()});
+  }
+}
+
+// The same contents can come from newer drafts. These are removed when the change request is published.
+void put_drafts(StoredChangeRequest& request, const std::vector<log::ChangeItem>& items) {
+  for (int i = 0; const log::ChangeItem& item : items) {
+    if (!item.keep() && item.draft() != 0) request.body.mutable_items(i)->set_draft(item.draft());
+    ++i;
+  }
+}
+
+// Replaces the contents, unless they are the same. requires: each of `items` comes from plan_item() or kept_item()
+void put_items(ApplyContext& context, StoredChangeRequest& request, std::vector<log::ChangeItem> items) {
+  const auto unchanged = [&](const log::ChangeItem& item, const log::ChangeItem& old) {
+    return is_unchanged(context, item, old);
+  };
+  if (std::ranges::equal(items, request.body.items(), unchanged)) {
+    put_drafts(request, items);
+    return;
+  }
+  store_proposed_contents(context, request, items);
+  const auto before = std::exchange(*request.body.mutable_items(), {});
+  for (log::ChangeItem& item : items) {
+    item.clear_content();
+    const auto same = std::ranges::find_if(before, [&](const auto& old) { return unchanged(item, old); });
+    if (same != before.end()) {
+      item.set_author(same->author());
+    } else {
+      add_author(context, request, item.author());
+    }
+    item.clear_keep();
+    *request.body.add_items() = std::move(item);
+  }
+  add_author(context, request, context.command.actor());
+  request.revision = context.revision();
+  request.body.clear_approvals();
+  request.due = 0;
+}
+
+void forget_old_requests(ApplyContext& context, std::uint64_t newest) {
+  if (newest <= context.cursor.floors.change_request + kKeptRequests) return;
+  context.db.run("DELETE FROM change_request WHERE number <= ? AND status IN ('published', 'withdrawn')",
+                 newest - kKeptRequests);
+  context.db.run(
+      "DELETE FROM change_event WHERE request <= ? AND NOT EXISTS "
+      "(SELECT 1 FROM change_request WHERE number = change_event.request)",
+      newest - kKeptRequests);
+}
+
+void close_request(StoredChangeRequest& request, std::string_view status) {
+  request.status = status;
+  request.due = 0;
+}
+
+// Writes the change request, and an audit record for the action `what`.
+void finish(ApplyContext& context, StoredChangeRequest& request, std::string_view what, const std::string& before,
+            const std::string& after) {
+  context.audit_change("change_request." + std::string(what), request.target(), before, after);
+  write_change_request(context.db, request);
+  context.outcome.set_id(std::to_string(request.number));
+}
+
+// --- reviews ---
+
+Result<> check_approval(ApplyContext& context, const StoredChangeRequest& request) {
+  const std::string& user = context.command.actor();
+  if (!context.db.query("SELECT 1 FROM user WHERE name = ?", user).next())
+    return fail(Code::permission_denied, "an access key approves nothing: a user does");
+  const auto& authors = request.body.authors();
+  if (std::ranges::find(authors, user) != authors.end()) {
+    return fail(Code::permission_denied,
+                fmt::format("{} has opened change request {} or changed it, or made the access key that did: somebody "
+                            "else approves it",
+                            user, request.number));
+  }
+  const Reviewer reviewer = find_reviewer(context.db, user, request.body);
+  if (!reviewer.may_publish) {
+    return fail(Code::permission_denied,
+                fmt::format("{} may not publish all configs of change request {}: who may do that approves it", user,
+                            request.number));
+  }
+  if (reviewer.hidden.empty()) return {};
+  return fail(Code::permission_denied,
+              fmt::format("{} cannot see the new content of {}, which is secret: a user with the permission reveal "
+                          "approves change request {}",
+                          user, reviewer.hidden, request.number));
+}
+
+// Comments have a limit, and reviews have none.
+Result<> check_room_for_event(ApplyContext& context, const StoredChangeRequest& request, const std::string& verdict) {
+  if (verdict != "comment") return {};
+  Rows comments =
+      context.db.query("SELECT count(*) FROM change_event WHERE request = ? AND what = 'comment'", request.number);
+  if (comments.next() && comments.integer(0) < kMostComments) return {};
+  return fail(Code::exhausted, fmt::format("change request {} has {} comments, which are the most. It can still be "
+                                           "reviewed",
+                                           request.number, kMostComments));
+}
+
+// Publishes the contents for some instances first. requires: context.reviewed
+Result<> publish_for_some(ApplyContext& context, StoredChangeRequest& request, const log::PublishChangeRequest& what) {
+  const log::PutGrayRelease& gray = what.gray();
+  TRY(const std::vector<PlannedGrayRelease> all, start_gray_releases(context, request, what));
+  const std::string percent = percent_text(all.front().release.rule.share());
+  add_event(context, request, "gray", fmt::format("{}, {} %", gray.name(), percent));
+  finish(context, request, "gray", "",
+         event_details(request, {{"title", request.body.title()}, {"gray", gray.name()}, {"percent", percent}}));
+  return {};
+}
+
+// Marks the item as published, and removes its draft.
+void note_published(ApplyContext& context, log::ChangeItem& item, Version version) {
+  if (item.draft() != 0) {
+    context.db.run("DELETE FROM draft WHERE key = ? AND revision = ?", key_of(item.key()).to_string(), item.draft());
+  }
+  item.set_version(version);
+}
+
+// `keys`: the configs whose gray releases had contents of the change request with this revision.
+void note_promoted_configs(ApplyContext& context, std::uint64_t number, Revision revision,
+                           const std::set<std::string>& keys) {
+  auto request = find_change_request_body(context.db, number);
+  if (!request || request->is_closed() || request->revision != revision) return;
+  context.reviewed = review_of(context, *request);
+  for (log::ChangeItem& item : *request->body.mutable_items()) {
+    const std::string key = key_of(item.key()).to_string();
+    if (!keys.contains(key)) continue;
+    const auto current = find_latest_release(context, key);
+    note_published(context, item, current->version);
+    item.set_base_version(current->version);
+    item.set_base_revision(current->revision);
+  }
+  if (std::ranges::any_of(request->body.items(), [](const auto& item) { return item.version() == 0; })) {
+    write_change_request(context.db, *request);
+    return;
+  }
+  for (const log::ChangeItem& item : request->body.items())
+    end_gray_releases_of(context, key_of(item.key()).to_string(), request->number);
+  close_request(*request, kPublished);
+  add_event(context, *request, "publish");
+  finish(context, *request, "publish", "", describe(*request));
+}
+
+}  // namespace
+
+void note_promoted(ApplyContext& context, const std::vector<GrayRelease>& promoted) {
+  std::map<std::pair<std::uint64_t, Revision>, std::set<std::string>> by_request;
+  for (const GrayRelease& gray : promoted) {
+    if (gray.change_request != 0) by_request[{gray.change_request, gray.reviewed}].insert(gray.key);
+  }
+  for (const auto& [request, keys] : by_request)
+    note_promoted_configs(context, request.first, request.second, keys);
+}
+
+Result<> apply(ApplyContext& context, const log::PutChangeRequest& what) {
+  StoredChangeRequest request;
+  const bool is_new = what.number() == 0;
+  context.set_action(is_new ? "change_request.open" : "change_request.update", "");
+  std::string before;
+  if (is_new) {
+    if (what.items().empty()) return fail(Code::invalid_argument, "a change request needs a config");
+    request.environment = what.items(0).key().environment();
+    context.set_action("change_request.open", request.environment);
+    TRYV(require_environment(context, request.environment));
+    request.author = context.command.actor();
+    request.created = context.command.time_ms();
+  } else {
+    TRY(request, require_request(context, what.number()));
+    context.set_action("change_request.update", request.target());
+    TRYV(require_not_closed(request));
+    if (what.has_expected() && !what.expected().any()) TRYV(require_contents(request, what.expected().revision()));
+    before = describe(request);
+  }
+  std::vector<log::ChangeItem> items(what.items().begin(), what.items().end());
+  std::set<std::string> keys;
+  for (log::ChangeItem& item : items) {
+    if (const std::string key = key_of(item.key()).to_string(); !keys.insert(key).second)
+      return fail(Code::invalid_argument, fmt::format("config {} is given twice", key));
+    if (item.keep()) {
+      TRY(item, kept_item(request, item.key()));
+    } else {
+      TRYV(plan_item(context, request.environment, item));
+    }
+  }
+  if (!items.empty()) TRYV(check_room_of_author(context, request, items));
+
+  if (is_new) {
+    request.number =
+        std::max(context.db.number("SELECT max(number) FROM change_request"), context.cursor.floors.change_request) + 1;
+    forget_old_requests(context, request.number);
+    context.outcome.set_created(true);
+  }
+  if (what.has_title()) request.body.set_title(what.title());
+  if (what.has_description()) request.body.set_description(what.description());
+  if (!items.empty()) put_items(context, request, std::move(items));
+  request.status = kOpen;  // also if it was sent back: an update requests a new review
+  add_event(context, request, is_new ? "open" : "update");
+  finish(context, request, is_new ? "open" : "update", before, describe(request));
+  return {};
+}
+
+Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& what) {
+  const std::string& verdict = what.verdict();
+  context.set_action("change_request." + verdict, std::to_string(what.number()));
+  TRY(StoredChangeRequest request, require_request(context, what.number()));
+  context.set_action("change_request." + verdict, request.target());
+  TRYV(require_not_closed(request));
+  if (what.revision() != 0 && verdict != "comment") TRYV(require_contents(request, what.revision()));
+  TRYV(check_room_for_event(context, request, verdict));
+  if (verdict == "approve") {
+    TRYV(require_not_sent_back(request));
+    TRYV(check_approval(context, request));
+    const auto& approvals = request.body.approvals();
+    if (std::ranges::find(approvals, context.command.actor()) != approvals.end()) {
+      context.outcome.set_id(std::to_string(request.number));
+      context.audit_unchanged();
+      return {};
+    }
+    request.body.add_approvals(context.command.actor());
+  } else if (verdict == "send_back") {
+    request.status = kSentBack;
+    request.due = 0;
+    request.body.clear_approvals();
+  } else if (verdict == "withdraw") {
+    close_request(request, kWithdrawn);
+  } else if (verdict != "comment") {
+    return fail(Code::invalid_argument, fmt::format("a review does not {}", printable(verdict)));
+  }
+  add_event(context, request, verdict, what.text());
+  auto& event = *request.body.mutable_events()->rbegin();
+  event.set_key(what.key());
+  event.set_line(what.line());
+  if (what.revision() != 0) event.set_revision(what.revision());
+  boost::json::object review{{"title", request.body.title()}, {"text", what.text()}};
+  if (!what.key().empty()) review["key"] = what.key();
+  if (what.line() != 0) review["line"] = what.line();
+  finish(context, request, verdict, "", event_details(request, std::move(review)));
+  return {};
+}
+
+Result<> apply(ApplyContext& context, const log::PublishChangeRequest& what) {
+  context.set_action("change_request.publish", std::to_string(what.number()));
+  TRY(StoredChangeRequest request, require_request(context, what.number()));
+  context.set_action("change_request.publish", request.target());
+  TRYV(require_not_closed(request));
+  TRYV(require_not_sent_back(request));
+  TRYV(require_contents(request, what.revision()));
+  if (what.configs().configs_size() != request.body.items_size())
+    return fail(Code::internal, "the node that publishes the change request has other configs: try another one");
+  for (const log::ChangeItem& item : request.body.items()) {
+    const std::string key = key_of(item.key()).to_string();
+    log::Expected base;
+    base.set_revision(item.base_revision());
+    auto same = check_expected(context, base, key, find_latest_release(context, key));
+    if (same) continue;
+    same.error().message += fmt::format("; update change request {}", request.number);
+    return same;
+  }
+  context.reviewed = review_of(context, request);
+  if (what.has_gray()) return publish_for_some(context, request, what);
+  TRYV(apply(context, what.configs()));
+
+  for (log::ChangeItem& item : *request.body.mutable_items()) {
+    const std::string key = key_of(item.key()).to_string();
+    const auto& all = context.outcome.published();
+    const auto release = std::ranges::find(all, key, [](const log::Published& one) { return one.key(); });
+    note_published(context, item, release != all.end() ? release->version() : item.version());
+    end_gray_releases_of(context, key, request.number);
+  }
+  close_request(request, kPublished);
+  add_event(context, request, "publish", context.command.emergency());
+  finish(context, request, "publish", "", describe(request));
+  return {};
+}
+
+Result<> apply(ApplyContext& context, const log::ScheduleChangeRequest& what) {
+  const std::string action = !what.failure().empty() ? "fail" : what.at_ms() == 0 ? "unschedule" : "schedule";
+  context.set_action("change_request." + action, std::to_string(what.number()));
+  TRY(StoredChangeRequest request, require_request(context, what.number()));
+  context.set_action("change_request." + action, request.target());
+  TRYV(require_not_closed(request));
+  if (what.at_ms() != 0) {
+    TRYV(require_not_sent_back(request));
+    TRYV(require_contents(request, what.revision()));
+    context.reviewed = review_of(context, request);
+    TRYV(check_change_allowed(context, request.environment, wall(what.at_ms())));
+    context.reviewed.reset();
+    request.body.set_scheduled_by(context.command.actor());
+  } else if (request.due == 0) {
+    context.outcome.set_id(std::to_string(request.number));
+    context.audit_unchanged();
+    return {};
+  }
+  request.due = what.at_ms();
+  const std::string when = what.at_ms() == 0 ? "" : format_time(wall(what.at_ms()));
+  add_event(context, request, action, what.failure().empty() ? when : what.failure());
+  boost::json::object after{{"title", request.body.title()}};
+  if (!when.empty()) after["publish_at"] = when;
+  if (!what.failure().empty()) after["why"] = what.failure();
+  finish(context, request, action, "", event_details(request, std::move(after)));
+  return {};
+}
+
+}  // namespace cc::state

@@ -1,0 +1,84 @@
+// Reads and writes rows of the tables change_request, change_content and change_event.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <boost/json/object.hpp>
+
+#include "model/change_request.h"
+#include "model/gray.h"
+#include "store/proto/command.pb.h"
+#include "store/state/apply/apply_context.h"
+#include "store/state/sqlite/database.h"
+
+namespace cc::state {
+
+// A change request while a command is applied, without its contents and its stored events.
+struct StoredChangeRequest {
+  std::uint64_t number = 0;
+  std::string environment, status, author;
+  std::int64_t created = 0, updated = 0, due = 0;
+  Revision revision = 0;  // revision of the commit that set its contents
+  log::ChangeRequest body;
+
+  bool is_closed() const { return status == "published" || status == "withdrawn"; }
+  std::string target() const { return environment + "/" + std::to_string(number); }
+};
+
+std::optional<StoredChangeRequest> find_change_request_body(Database& database, std::uint64_t number);
+// Moves its new events to their table. Deletes the contents if it is closed.
+void write_change_request(Database& database, StoredChangeRequest& request);
+// Bytes of a proposed content as it is stored; 0 if there is none.
+std::uint64_t proposed_size(Database& database, std::uint64_t number, const std::string& key);
+
+// Adds an event with the actor and the time of the command.
+void add_event(const ApplyContext& context, StoredChangeRequest& request, std::string_view what,
+               const std::string& text = {});
+
+// `details` for the audit record of an event, with the applications of the configs.
+std::string event_details(const StoredChangeRequest& request, boost::json::object details);
+
+// Called when a gray release with contents of a change request was promoted: the config then needs no other publish.
+// After the last config, the change request is closed.
+void note_promoted(ApplyContext& context, const std::vector<GrayRelease>& promoted);
+// Replaces the name of a deleted user in drafts, contents, access keys, subscriptions, gray steps and scheduled
+// publishes, so that a later user with the same name does not get them. Removes the user's approvals.
+void release_user_name(ApplyContext& context, const std::string& user);
+// The open change requests whose publish the actor has scheduled, without contents.
+std::vector<StoredChangeRequest> find_scheduled_by(Database& database, const std::string& actor);
+// `why`: for their events and audit records.
+void cancel_publishes_scheduled_by(ApplyContext& context, const std::string& actor, const std::string& why);
+// The open change requests with an approval of the user, without contents.
+std::vector<StoredChangeRequest> find_approved_by(Database& database, const std::string& user);
+// A deleted user of single sign-on gets a new user at the next login, and must still not approve their own changes.
+// The first function notes the account in the open change requests that the user wrote, before release_user_name().
+// The second makes the new user of this account one of their authors.
+void remember_sso_author(Database& database, const std::string& user, const std::string& account);
+void recognise_sso_author(Database& database, const std::string& user, const std::string& account);
+
+// For a restore. `why`: for the events of the change requests and their audit records.
+void cancel_scheduled_publishes(ApplyContext& context, const std::string& why);
+
+// For a restore, which publishes releases again under new versions. Proposed contents that are based on the newest
+// release of their config stay based on it.
+using CurrentContents = std::set<std::pair<std::uint64_t, std::string>>;  // number of the change request, and key
+CurrentContents find_current_contents(ApplyContext& context);
+void renew_bases(ApplyContext& context, const CurrentContents& contents);
+
+#define CC_CHANGE_REQUEST_COLUMNS "number, environment, status, author, created, updated, revision, due, body"
+// Reads a change request without contents and events, with all approvals.
+ChangeRequest read_change_request(const Rows& rows);
+// Divides the approvals of an open change request into valid and invalid ones, and adds its gray releases.
+void put_review(Database& database, const Rows& rows, ChangeRequest& into);
+void put_events(Database& database, ChangeRequest& into);
+// Adds the sizes of the contents, and the `wanted` contents in their stored, encrypted form. Empty `wanted`: all.
+void put_contents(Database& database, const std::function<bool(const ConfigKey&)>& wanted, ChangeRequest& into);
+
+}  // namespace cc::state

@@ -1,0 +1,48 @@
+#include "store/state/cluster_clock.h"
+
+#include <algorithm>
+
+#include "store/state/sqlite/database.h"
+#include "store/state/sqlite/reader_pool.h"
+
+namespace cc::state {
+
+std::chrono::milliseconds ClusterClock::now() const {
+  return samples_.empty() ? std::chrono::milliseconds(0) : samples_.back().elapsed;
+}
+
+std::chrono::milliseconds ClusterClock::age_of(Revision revision) const {
+  const auto newer = std::ranges::upper_bound(samples_, revision, {}, &ClockSample::revision);
+  return newer == samples_.end() ? std::chrono::milliseconds(0) : now() - newer->elapsed;
+}
+
+std::uint64_t ClusterClock::audit_older_than(std::chrono::milliseconds age) const {
+  const auto younger = std::ranges::upper_bound(samples_, now() - age, {}, &ClockSample::elapsed);
+  return younger == samples_.begin() ? 0 : std::prev(younger)->audit;
+}
+
+ClusterClock read_cluster_clock(Database& database) {
+  std::vector<ClockSample> samples;
+  for (Rows rows = database.query("SELECT ms, revision, audit FROM elapsed ORDER BY ms"); rows.next();) {
+    samples.push_back(
+        {.elapsed = std::chrono::milliseconds(rows.number(0)), .revision = rows.number(1), .audit = rows.number(2)});
+  }
+  return ClusterClock(std::move(samples));
+}
+
+Result<ClusterClock> read_cluster_clock(const Path& file) {
+  return guarded(file, [&]() -> Result<ClusterClock> { return read_cluster_clock(*open_reader(file)); });
+}
+
+void advance_cluster_clock(Database& database, const ClockSample& moment) {
+  const auto newest = static_cast<std::int64_t>(database.number("SELECT max(ms) FROM elapsed"));
+  if (moment.elapsed.count() <= newest) return;
+  database.run("INSERT INTO elapsed VALUES (?, ?, ?)", moment.elapsed.count(), moment.revision, moment.audit);
+  // The distance between two rows is about a fiftieth of their age, so some hundred rows cover a hundred years.
+  database.run(
+      "DELETE FROM elapsed WHERE ms = (SELECT ms FROM (SELECT ms, lead(ms) OVER (ORDER BY ms) AS next, "
+      "lag(ms) OVER (ORDER BY ms) AS before FROM elapsed) WHERE (next - before) * 50 < ?1 - ms ORDER BY ms LIMIT 1)",
+      moment.elapsed.count());
+}
+
+}  // namespace cc::state

@@ -1,0 +1,52 @@
+// A clock that is equal on all nodes, to decide what is old enough to be deleted.
+//
+// It shows how long the cluster has had a leader. The leader measures that with its monotonic clock and reports it in
+// the log (server/node/leader/history_retention.h), so a wrong wall clock on any node has no influence. The clock is
+// never ahead: time without a leader, and the last minutes of each leader, are not counted, and data is kept that much
+// longer.
+//
+// The table `elapsed` has the newest revision and audit record at some times of this clock: many recent ones, and fewer
+// old ones.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <vector>
+
+#include "base/result.h"
+#include "base/system/file.h"
+#include "model/types.h"
+
+namespace cc::state {
+
+class Database;
+
+struct ClockSample {
+  std::chrono::milliseconds elapsed{0};
+  Revision revision = 0;    // the newest at that time
+  std::uint64_t audit = 0;  // the newest id of an audit record at that time
+};
+
+class ClusterClock {
+ public:
+  ClusterClock() = default;
+  explicit ClusterClock(std::vector<ClockSample> samples) : samples_(std::move(samples)) {}  // oldest first
+
+  std::chrono::milliseconds now() const;
+  // The minimum time since a newer revision exists.
+  std::chrono::milliseconds age_of(Revision revision) const;
+  // Audit records up to this id are older than `age`; 0: none.
+  std::uint64_t audit_older_than(std::chrono::milliseconds age) const;
+
+ private:
+  std::vector<ClockSample> samples_;
+};
+
+ClusterClock read_cluster_clock(Database& database);
+// Reads the clock from a state file. Its node may be running.
+Result<ClusterClock> read_cluster_clock(const Path& file);
+
+// Sets the clock to `moment.elapsed`, unless it shows more already.
+void advance_cluster_clock(Database& database, const ClockSample& moment);
+
+}  // namespace cc::state

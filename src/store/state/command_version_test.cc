@@ -1,0 +1,91 @@
+// Tests of rolling upgrades. kTestVersion stands for the next release.
+#include "store/state/command_version.h"
+
+#include "store/state/apply/apply_context.h"
+#include "store/state/state_fixture.h"
+
+namespace cc::state {
+namespace {
+
+using testing::HasSubstr;
+
+// `state` belongs to a node of the next release, in a cluster that this release has created.
+class RollingUpgrade : public StateTest {
+ protected:
+  RollingUpgrade() : StateTest({.known_version = kTestVersion}) {}
+
+  std::unique_ptr<State> empty_state(std::uint32_t known_version) {
+    return State::open(directory.path() / "other.db", {.known_version = known_version}).value();
+  }
+  Path snapshot() {
+    Path copy = directory.path() / "snapshot.db";
+    EXPECT_TRUE(state->begin_snapshot().value()->write(copy));
+    return copy;
+  }
+};
+
+TEST_F(RollingUpgrade, RaisesTheVersionButNeverLowersIt) {
+  EXPECT_EQ(state->position().version, kNewestVersion);
+  for (const std::uint32_t version : {kTestVersion, kNewestVersion}) {
+    apply(commands.raise_version(version));
+    EXPECT_EQ(commit().version, kTestVersion);
+  }
+  reopen();
+  EXPECT_EQ(state->position().version, kTestVersion);
+}
+
+TEST_F(RollingUpgrade, OpensGatesByTheVersionOfTheGroupNotOfTheNode) {
+  const auto has_version = [&](std::uint32_t version) {
+    Database database(file, Database::Access::read);
+    ApplyCursor cursor = read_cursor_for_checks(database);
+    const log::Command command;
+    return ApplyContext(database, cursor, options_, command).has_version(version);
+  };
+  EXPECT_TRUE(has_version(kNewestVersion));
+  EXPECT_FALSE(has_version(kTestVersion));
+  done(commands.raise_version(kTestVersion));
+  EXPECT_TRUE(has_version(kTestVersion));
+}
+
+TEST_F(RollingUpgrade, CanBeUndoneOnlyUntilTheVersionIsRaised) {
+  state.reset();
+  EXPECT_TRUE(State::open(file));
+  reopen();
+  done(commands.raise_version(kTestVersion));
+  state.reset();
+  const auto opened = State::open(file);
+  ASSERT_FALSE(opened);
+  EXPECT_EQ(opened.error().code, Code::corruption);
+  EXPECT_THAT(opened.error().message, HasSubstr("newer version"));
+}
+
+TEST_F(RollingUpgrade, SendsSnapshotsToOldNodesUntilTheVersionIsRaised) {
+  const auto old = empty_state(kNewestVersion);
+  ASSERT_TRUE(old->restore(snapshot()));
+  EXPECT_EQ(old->checksum().value(), checksum());
+}
+
+TEST_F(RollingUpgrade, SendsSnapshotsOnlyToNewNodesAfterwards) {
+  done(commands.raise_version(kTestVersion));
+  const Path copy = snapshot();
+  const auto refused = empty_state(kNewestVersion)->restore(copy);
+  ASSERT_FALSE(refused);
+  EXPECT_THAT(refused.error().message, HasSubstr("newer version"));
+  const auto upgraded = empty_state(kTestVersion);
+  ASSERT_TRUE(upgraded->restore(copy));
+  EXPECT_EQ(upgraded->position().version, kTestVersion);
+}
+
+// The old release can find such a command in its own log, if the next one had stored it but not yet applied it.
+TEST_F(RollingUpgrade, StopsAnOldNodeAtTheCommandThatSetsTheVersion) {
+  log::Command first = commands.initialize();
+  first.mutable_initialize_cluster()->set_version(kTestVersion);
+  for (const log::Command& command : {first, commands.raise_version(kTestVersion)}) {
+    const auto applied = empty_state(kNewestVersion)->apply(1, command.SerializeAsString());
+    ASSERT_FALSE(applied);
+    EXPECT_THAT(applied.error().message, HasSubstr("install the version that the other nodes run"));
+  }
+}
+
+}  // namespace
+}  // namespace cc::state

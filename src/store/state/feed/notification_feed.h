@@ -1,0 +1,63 @@
+// Reads the state for notifications: audit records in the order of the changes, and details of these changes. It reads
+// the state file, so commits appear after they are written there. Thread-safe.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "base/async/deadline.h"
+#include "base/result.h"
+#include "base/system/file.h"
+#include "model/subscription.h"
+#include "model/types.h"
+
+namespace cc::state {
+
+class NotificationFeed {
+ public:
+  // `connections`: maximum number of concurrent queries; others wait.
+  NotificationFeed(Path file, std::size_t connections);
+  ~NotificationFeed();
+
+  // Changes when a subscription is created, changed or deleted, or when a retry is requested.
+  struct Generation {
+    std::uint64_t count = 0;
+    Revision revision = 0;
+    bool operator==(const Generation&) const = default;
+  };
+  Result<Generation> generation(const Deadline& until) const;
+  // Sorted by name. Includes subscriptions of deleted scopes that have not sent their last message.
+  Result<std::vector<Subscription>> subscriptions(const Deadline& until) const;
+  // Deliveries for which a retry was requested, and, after the position of the subscription, the one that its receiver
+  // does not accept at the moment. In the order of the changes.
+  Result<std::vector<Delivery>> waiting(const std::string& subscription, const Deadline& until) const;
+
+  struct Changes {
+    std::vector<AuditRecord> records{};
+    std::uint64_t until = 0;  // all records up to this id have been read
+    bool all = true;          // there are no further records
+  };
+  Result<Changes> changes(std::uint64_t after, std::size_t at_most, const Deadline& until) const;
+  Result<std::uint64_t> newest(const Deadline& until) const;  // id of an audit record
+
+  // The highest id of audit records that are older than `age`, by the clock of the cluster
+  // (store/state/cluster_clock.h).
+  Result<std::uint64_t> older_than(std::chrono::milliseconds age, const Deadline& until) const;
+
+  // A config after and before a commit. `after` is null if the node no longer has this release, `before` if the config
+  // did not exist.
+  struct ConfigChange {
+    ReleasePtr after{}, before{};
+    bool secret = false;  // the config is secret now
+  };
+  Result<ConfigChange> config_change(const std::string& key, Revision revision, const Deadline& until) const;
+
+ private:
+  struct Impl;
+  std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace cc::state

@@ -1,0 +1,230 @@
+// Starts and changes gray releases.
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "store/state/apply/apply_context.h"
+#include "store/state/apply/change_rules.h"
+#include "store/state/apply/conflicts.h"
+#include "store/state/gray/gray_commands.h"
+#include "store/state/gray/gray_rows.h"
+
+namespace cc::state {
+namespace {
+
+// The reason why steps are paused: GrayRelease::problem.
+constexpr std::string_view kNotApproved =
+    "the new content has no approvals: publish a change request with it for this gray release (config-center change "
+    "publish --gray), or change the percentage by hand";
+
+bool lacks_approvals(const ApplyContext& context, const std::string& environment) {
+  const auto rules = context.cursor.change_rules.find(environment);
+  if (rules == context.cursor.change_rules.end()) return false;
+  return (context.reviewed ? context.reviewed->approvals : 0) < rules->second.approvals;
+}
+
+Result<> check_steps_allowed(const ApplyContext& context, const log::PutGrayRelease& what,
+                             const std::string& environment) {
+  if (what.steps().empty() || !lacks_approvals(context, environment)) return {};
+  return fail(Code::conflict,
+              fmt::format("changes in {} need approvals, and steps by themselves have none: leave the steps out, and "
+                          "change the percentage by hand",
+                          environment));
+}
+
+// Whether the command only pauses the steps, which is always allowed.
+bool only_pauses(const log::PutGrayRelease& what, const log::PublishConfigs::One* content) {
+  return what.held() && content == nullptr && !what.has_rule() && !what.has_share() && !what.has_steps();
+}
+
+void write(ApplyContext& context, const GrayRelease& gray, const std::string& content) {
+  context.db.run(
+      "INSERT OR REPLACE INTO gray_release VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, "
+      "?, ?, ?)",
+      gray.key, gray.name, gray.begun, gray.revision, gray.content_revision, gray.base_version, to_text(gray.rule),
+      to_text(gray.steps), milliseconds(gray.due), gray.held, gray.problem, std::string(to_string(gray.format)),
+      gray.secret, gray.md5, gray.sha256, gray.author, gray.comment, milliseconds(gray.started), gray.size,
+      Blob{content}, gray.change_request, gray.reviewed, gray.content_id, gray.steps_by, gray.was_read);
+}
+
+// The number of slots of the gray release. `before`: the number that it has; 0: none yet.
+Result<std::uint32_t> share_of(const log::PutGrayRelease& what, const GraySteps& steps, std::uint32_t before) {
+  const bool has_steps = !steps.shares.empty();
+  if (what.has_share()) {
+    if (!has_steps || steps.shares.front() > what.share()) return what.share();
+    return fail(Code::invalid_argument,
+                fmt::format("the first step, {} %, must be for more instances than the percentage, {} %: leave the "
+                            "percentage out to start with the first step",
+                            percent_text(steps.shares.front()), percent_text(what.share())));
+  }
+  if (before != 0) return before;
+  return has_steps ? steps.shares.front() : kSlots;
+}
+
+Result<> take_content(ApplyContext& context, const log::PublishConfigs::One& given, const ConfigWithGray& of,
+                      GrayRelease& gray) {
+  TRY(gray.format, parse_format(given.format()));
+  gray.secret = of.current.secret;
+  if (gray.secret && context.cursor.keyring == 0)
+    return fail(Code::unavailable, "nothing can be encrypted yet: the cluster has no keyring");
+  TRYV(check_sealed(context, of.key, given.content(), gray.secret));
+  TRYV(check_schemas(context, of.key, given.schemas()));
+  if (given.has_compared_with()) TRYV(check_compared(context, of.key, of.current, given.compared_with()));
+  gray.md5 = given.md5();
+  gray.sha256 = given.sha256();
+  gray.size = given.content().size();
+  gray.base_version = of.current.version;
+  return {};
+}
+
+void take_steps(ApplyContext& context, const log::PutGrayRelease& what, GrayRelease& gray, GraySteps steps) {
+  if (what.has_steps()) gray.steps = std::move(steps);
+  if (what.has_steps() || what.has_held()) {
+    gray.held = what.held();
+    gray.problem.clear();
+    gray.due = end_of_step(context, gray.steps);
+  }
+  if (what.has_steps() || (what.has_held() && !what.held()))
+    gray.steps_by = gray.steps == GraySteps() ? std::string() : context.command.actor();
+}
+
+// Removes steps that would change nothing.
+void drop_reached_steps(GrayRelease& gray) {
+  std::erase_if(gray.steps.shares, [&](std::uint32_t share) { return share <= gray.rule.share(); });
+  if (!goes_on(gray.steps) && !gray.steps.has_guard()) gray.due = Wall{};
+}
+
+// After a change of the content or the instances by hand. The next step waits for the whole time again, so that each
+// content and percentage lasts as long as a step. Content from an emergency has no approvals, so the leader could not
+// continue: the steps are paused until a change request with this content is published for the gray release.
+void adjust_steps(const ApplyContext& context, const std::string& environment, bool has_new_content,
+                  GrayRelease& gray) {
+  gray.due = end_of_step(context, gray.steps);
+  if (!goes_on(gray.steps) || !has_new_content) return;
+  const bool is_approved = context.reviewed || !lacks_approvals(context, environment);
+  if (!is_approved && !gray.held) {
+    gray.held = true;
+    gray.problem = kNotApproved;
+  } else if (is_approved && gray.problem == kNotApproved) {
+    gray.held = false;
+    gray.problem.clear();
+  }
+}
+
+// Changes the other members of the group like `changed`.
+Result<std::vector<PlannedGrayRelease>> plan_other_members(ApplyContext& context, const log::PutGrayRelease& what,
+                                                           const GrayRelease& changed, const GrayGroup& group) {
+  const bool pauses = only_pauses(what, what.has_content() ? &what.content() : nullptr);
+  std::vector<PlannedGrayRelease> all;
+  for (const GrayRelease& member : group.members) {
+    if (member.key == changed.key || common_part(member) == common_part(changed)) continue;
+    context.set_action("gray.change", member.key);
+    TRY(const ConfigWithGray of, find_config_with_gray(context, member.key, member.name));
+    take_approvals(context, member);
+    const std::string environment(parts_of(member.key).environment);
+    if (!pauses) TRYV(check_change_allowed(context, environment));
+    TRYV(check_steps_allowed(context, what, environment));
+    if (what.has_rule() || changed.rule.share() > member.rule.share())
+      TRYV(check_may_reach_more(context, member, of.current, what.schemas()));
+    PlannedGrayRelease& planned = all.emplace_back(PlannedGrayRelease{.before = member, .release = member});
+    common_part(planned.release) = common_part(changed);
+  }
+  return all;
+}
+
+}  // namespace
+
+Result<PlannedGrayRelease> plan_gray_release(ApplyContext& context, const log::PutGrayRelease& what,
+                                             const log::Key& config, const log::PublishConfigs::One* content,
+                                             const GrayGroup& group) {
+  const std::string& environment = config.environment();
+  context.set_action("gray.start", key_of(config).to_string());
+  TRY(const ConfigWithGray of, find_config_with_gray(context, context.target(), what.name()));
+  const bool starts = !of.named;
+  if (!starts) context.set_action("gray.change", of.key);
+  if (!starts && content == nullptr) take_approvals(context, *of.named);
+  if (!only_pauses(what, content)) TRYV(check_change_allowed(context, environment));
+  TRYV(check_steps_allowed(context, what, environment));
+  if (what.has_expected()) TRYV(check_expected_gray(what.expected(), of, what.name()));
+  if (starts && content == nullptr)
+    return fail(Code::not_found,
+                fmt::format("{} has no gray release {}: give the content to start one", of.key, what.name()));
+  if (starts && of.all.size() >= kMostGrayReleases) {
+    return fail(Code::conflict, fmt::format("{} has {} gray releases, which are the most: promote or abandon one first",
+                                            of.key, of.all.size()));
+  }
+  PlannedGrayRelease planned{.before = of.named,
+                             .release = of.named.value_or(GrayRelease{.key = of.key, .name = what.name()}),
+                             .content = content};
+  GrayRelease& gray = planned.release;
+  if (group.joined) common_part(gray) = common_part(*group.joined);
+  gray.rule.change_request = group.change_request;
+  TRY(GraySteps steps, parse_steps(what.steps()));
+  TRY(const std::uint32_t share, share_of(what, steps, gray.rule.share()));
+  const bool reaches_more = what.has_rule() || share > gray.rule.share();
+  if (content == nullptr && reaches_more) TRYV(check_may_reach_more(context, gray, of.current, what.schemas()));
+  if (what.has_rule()) {
+    gray.rule.labels.assign(what.rule().labels().begin(), what.rule().labels().end());
+    gray.rule.addresses.assign(what.rule().addresses().begin(), what.rule().addresses().end());
+  }
+  if (starts || what.has_rule() || what.has_share() || group.joined) TRYV(allot(gray.rule, share, group.others));
+  if (content != nullptr) {
+    TRYV(take_content(context, *content, of, gray));
+    gray.author = context.command.actor();
+    gray.change_request = context.reviewed ? context.reviewed->number : 0;
+    gray.reviewed = context.reviewed ? context.reviewed->contents : 0;
+    if (context.reviewed) {
+      const auto author = context.reviewed->authors.find(of.key);
+      if (author != context.reviewed->authors.end()) gray.author = author->second;
+    }
+  }
+  take_steps(context, what, gray, std::move(steps));
+  drop_reached_steps(gray);
+  if (content != nullptr || reaches_more) adjust_steps(context, environment, content != nullptr, gray);
+  if (what.has_comment()) gray.comment = what.comment();
+  return planned;
+}
+
+void store_gray_release(ApplyContext& context, PlannedGrayRelease& planned) {
+  const bool starts = !planned.before;
+  GrayRelease& gray = planned.release;
+  gray.revision = context.revision();
+  if (starts) {
+    gray.begun = gray.revision;
+    gray.started = context.now();
+  }
+  if (planned.content != nullptr) {
+    gray.content_revision = gray.revision;
+    const Revision before = std::exchange(gray.content_id, content_id_of(context, gray));
+    gray.was_read = gray.was_read && gray.content_id == before;
+    write(context, gray, planned.content->content());
+  } else {
+    write_without_content(context, gray);
+  }
+  context.outcome.set_created(starts);
+  tell_of_gray_releases(context, gray.key, planned.content != nullptr);
+  context.audit_change(starts ? "gray.start" : "gray.change", gray.key, starts ? "" : describe(*planned.before),
+                       describe(gray));
+}
+
+Result<> apply(ApplyContext& context, const log::PutGrayRelease& what) {
+  const GrayGroup group = find_gray_group(context.db, key_of(what.key()).to_string(), what.name());
+  TRY(PlannedGrayRelease planned,
+      plan_gray_release(context, what, what.key(), what.has_content() ? &what.content() : nullptr, group));
+  auto reviewed = std::exchange(context.reviewed, std::nullopt);
+  TRY(std::vector<PlannedGrayRelease> others, plan_other_members(context, what, planned.release, group));
+  if (!others.empty()) TRYV(check_known_members(context, what.others(), group));
+
+  context.reviewed = std::move(reviewed);
+  store_gray_release(context, planned);
+  for (PlannedGrayRelease& other : others) {
+    take_approvals(context, other.release);
+    store_gray_release(context, other);
+    context.outcome.add_others(other.release.key);
+  }
+  return {};
+}
+
+}  // namespace cc::state

@@ -1,0 +1,202 @@
+// Promotes and abandons gray releases, and takes their steps. The members of a group change in one commit.
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "store/state/apply/apply_context.h"
+#include "store/state/apply/json_text.h"
+#include "store/state/apply/release_rows.h"
+#include "store/state/change_requests/change_request_rows.h"
+#include "store/state/gray/gray_commands.h"
+#include "store/state/gray/gray_rows.h"
+
+namespace cc::state {
+namespace {
+
+Result<> check_promotion(ApplyContext& context, const log::EndGrayRelease& what, const GrayRelease& gray,
+                         const LatestRelease& current) {
+  TRYV(check_may_reach_more(context, gray, current, what.schemas()));
+  const bool by_leader = !what.reason().empty();
+  if (!by_leader || gray.was_read) return {};
+  return fail(Code::conflict,
+              fmt::format("waiting: no instance has read the gray release {} of {}. Check its labels and addresses, "
+                          "or promote it by hand",
+                          gray.name, gray.key));
+}
+
+// A gray release that was checked and can be promoted.
+struct PlannedPromotion {
+  GrayRelease gray;
+  LatestRelease current;  // the release that it replaces
+  Release release;
+};
+
+Result<PlannedPromotion> plan_promotion(ApplyContext& context, const log::EndGrayRelease& what,
+                                        const GrayRelease& gray) {
+  context.set_action("gray.promote", gray.key);
+  TRY(ConfigWithGray of, find_config_with_gray(context, gray.key, gray.name));
+  take_approvals(context, gray);
+  if (auto allowed = check_promotion(context, what, gray, of.current); !allowed) {
+    // The leader retries, and each attempt would write an audit record.
+    context.outdated = context.outdated || !what.reason().empty();
+    return fail(std::move(allowed).error());
+  }
+  Release release{.key = ConfigKey::of(parts_of(gray.key)), .key_text = gray.key};
+  release.format = gray.format;
+  release.secret = gray.secret || of.current.secret;
+  release.md5 = gray.md5;
+  release.sha256 = gray.sha256;
+  if (Rows rows = context.db.query("SELECT content FROM gray_release WHERE key = ? AND name = ?", gray.key, gray.name);
+      rows.next())
+    release.content = rows.text(0);
+  TRYV(check_sealed(context, gray.key, release.content, release.secret));
+  release.comment = what.comment().empty() ? gray.comment : what.comment();
+  return PlannedPromotion{.gray = gray, .current = std::move(of.current), .release = std::move(release)};
+}
+
+void delete_gray_release(ApplyContext& context, const GrayRelease& gray) {
+  context.db.run("DELETE FROM gray_release WHERE key = ? AND name = ?", gray.key, gray.name);
+}
+
+boost::json::object describe_end(const log::EndGrayRelease& what) {
+  boost::json::object after{{"name", what.name()}};
+  if (!what.reason().empty()) after["reason"] = what.reason();
+  return after;
+}
+
+void promote(ApplyContext& context, const log::EndGrayRelease& what, PlannedPromotion& planned) {
+  const GrayRelease& gray = planned.gray;
+  take_approvals(context, gray);
+  delete_gray_release(context, gray);
+  const std::string draft_author = gray.author == context.command.actor() ? "" : gray.author;
+  add_release(context, planned.current, std::move(planned.release), {},
+              {.draft_author = draft_author, .promoted = gray.content_id});
+  const Release& made = *context.cursor.changes.events.back().release;
+  boost::json::object after = describe_end(what);
+  after["version"] = made.version;
+  after["revision"] = made.revision;
+  context.audit_change("gray.promote", gray.key, state::describe(gray), json_text(after));
+}
+
+void abandon(ApplyContext& context, const log::EndGrayRelease& what, const GrayRelease& gray) {
+  boost::json::object after = describe_end(what);
+  if (!what.comment().empty()) after["comment"] = what.comment();
+  delete_gray_release(context, gray);
+  tell_of_gray_releases(context, gray.key);
+  context.audit_change("gray.abandon", gray.key, state::describe(gray), json_text(after));
+}
+
+// Refuses a step that a user could not take either. The leader tries again, and each refusal would write an audit
+// record.
+Result<> check_step_allowed(ApplyContext& context, const GrayGroup& group, Revision schemas) {
+  context.outdated = true;
+  for (const GrayRelease& member : group.members) {
+    TRY(const ConfigWithGray of, find_config_with_gray(context, member.key, member.name));
+    take_approvals(context, member);
+    TRYV(check_may_reach_more(context, member, of.current, schemas));
+  }
+  context.outdated = false;
+  return {};
+}
+
+// Increases the share to that of the next step. Pauses the steps if other gray releases leave too few instances.
+void take_next_step(const ApplyContext& context, const GrayGroup& group, GrayRelease& gray) {
+  auto& shares = gray.steps.shares;
+  std::erase_if(shares, [&](std::uint32_t share) { return share <= gray.rule.share(); });  // already reached
+  if (!shares.empty()) {
+    const auto allotted = allot(gray.rule, shares.front(), group.others);
+    gray.held = !allotted;
+    if (allotted) {
+      shares.erase(shares.begin());
+    } else {
+      // Not the message of the error: the problem is replicated, and messages may differ between releases.
+      gray.problem = fmt::format(
+          "other gray releases of the config leave too few instances for the next step, {} %: change them, or the "
+          "steps",
+          percent_text(shares.front()));
+    }
+  }
+  gray.due = end_of_step(context, gray.steps);
+}
+
+}  // namespace
+
+Result<> apply(ApplyContext& context, const log::EndGrayRelease& what) {
+  context.set_action(what.promote() ? "gray.promote" : "gray.abandon", key_of(what.key()).to_string());
+  TRY(const ConfigWithGray of, find_config_with_gray(context, context.target(), what.name()));
+  if (what.has_expected()) TRYV(check_expected_gray(what.expected(), of, what.name()));
+  if (!of.named) return no_such_gray_release(of.key, what.name());
+  const GrayGroup group = find_gray_group(context.db, of.key, what.name());
+  const bool by_leader = !what.reason().empty();
+  if (!by_leader) TRYV(check_known_members(context, what.others(), group));
+  if (what.promote()) {
+    std::vector<PlannedPromotion> all;
+    for (const GrayRelease& member : group.members) {
+      TRY(PlannedPromotion planned, plan_promotion(context, what, member));
+      all.push_back(std::move(planned));
+    }
+    for (PlannedPromotion& planned : all)
+      promote(context, what, planned);
+    note_promoted(context, group.members);
+  } else {
+    for (const GrayRelease& member : group.members)
+      abandon(context, what, member);
+  }
+  for (std::size_t i = 1; i < group.members.size(); ++i)
+    context.outcome.add_others(group.members[i].key);
+  return {};
+}
+
+Result<> apply(ApplyContext& context, const log::StepGrayRelease& what) {
+  context.set_action("gray.change", key_of(what.key()).to_string());
+  const auto of = find_config_with_gray(context, context.target(), what.name());
+  if (!of || !of->named || of->named->revision != what.revision()) return {};  // it was changed, or has ended
+  const GrayGroup group = find_gray_group(context.db, of->key, what.name());
+  GrayRelease gray = *of->named;
+  gray.problem = what.problem();
+  const bool ends_last_step = !what.wait() && !what.hold() && !goes_on(gray.steps);
+  if (what.wait() || ends_last_step) {  // nothing changes for instances
+    for (GrayRelease member : group.members) {
+      member.problem = gray.problem;
+      if (ends_last_step) member.due = Wall{};
+      write_without_content(context, member);
+    }
+    return {};
+  }
+  if (what.hold()) {
+    gray.held = true;
+  } else {
+    TRYV(check_step_allowed(context, group, what.schemas()));
+    take_next_step(context, group, gray);
+  }
+  for (const GrayRelease& member : group.members) {
+    GrayRelease changed = member;
+    common_part(changed) = common_part(gray);
+    if (!what.hold()) take_approvals(context, member);
+    changed.revision = context.revision();
+    write_without_content(context, changed);
+    tell_of_gray_releases(context, member.key);
+    context.audit_change("gray.change", member.key, describe(member), describe(changed));
+  }
+  return {};
+}
+
+Result<> apply(ApplyContext& context, const log::RecordGrayRead& what) {
+  GrayGroup group = find_gray_group(context.db, key_of(what.key()).to_string(), what.name());
+  if (group.members.empty()) return {};
+  GrayRelease& gray = group.members.front();
+  if (gray.was_read || what.revision() < gray.content_id) return {};
+  gray.was_read = true;
+  // Instances must have had the content for a whole step before it is promoted.
+  const bool is_last_step = gray.steps.promote && gray.steps.shares.empty();
+  const Wall due = is_last_step ? std::max(gray.due, end_of_step(context, gray.steps)) : gray.due;
+  for (GrayRelease& member : group.members) {
+    member.due = due;
+    write_without_content(context, member);
+  }
+  return {};
+}
+
+}  // namespace cc::state

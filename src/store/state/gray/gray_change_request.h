@@ -1,0 +1,19 @@
+// Gray releases with the contents of a change request.
+#pragma once
+
+#include <vector>
+
+#include "base/result.h"
+#include "store/proto/command.pb.h"
+#include "store/state/apply/apply_context.h"
+#include "store/state/change_requests/change_request_rows.h"
+#include "store/state/gray/gray_rows.h"
+
+namespace cc::state {
+
+// Starts or changes a gray release for each config of the change request, with the same instances, and returns them.
+// requires: context.reviewed
+Result<std::vector<PlannedGrayRelease>> start_gray_releases(ApplyContext& context, const StoredChangeRequest& request,
+                                                            const log::PublishChangeRequest& what);
+
+}  // namespace cc::state

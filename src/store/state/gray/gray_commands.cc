@@ -1,0 +1,135 @@
+#include "store/state/gray/gray_commands.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "store/state/apply/change_rules.h"
+#include "store/state/apply/json_text.h"
+#include "store/state/apply/release_rows.h"
+#include "store/state/change_requests/approvals.h"
+#include "store/state/change_requests/change_request_rows.h"
+
+namespace cc::state {
+namespace {
+
+// Applies also where changes need no approvals.
+Result<> check_request_stands(ApplyContext& context, const GrayRelease& gray) {
+  if (gray.change_request == 0) return {};
+  const auto request = find_change_request_body(context.db, gray.change_request);
+  if (!request || request->is_closed()) {
+    return fail(
+        Code::conflict,
+        fmt::format("{} has the contents of change request {}, which was {}: abandon {}, or give it a content "
+                    "(config-center gray change --file)",
+                    gray.name, gray.change_request, request ? request->status : std::string("deleted"), gray.name));
+  }
+  if (request->revision != gray.reviewed) {
+    return fail(Code::conflict,
+                fmt::format("{} has earlier contents of change request {}: abandon {}, or give it the current ones "
+                            "(config-center change publish {} --gray {})",
+                            gray.name, gray.change_request, gray.name, gray.change_request, gray.name));
+  }
+  if (request->status != "sent_back") return {};
+  return fail(Code::conflict,
+              fmt::format("{} has the contents of change request {}, which was sent back: abandon {}, or update the "
+                          "request and have it reviewed again",
+                          gray.name, gray.change_request, gray.name));
+}
+
+}  // namespace
+
+Result<ConfigWithGray> find_config_with_gray(ApplyContext& context, const std::string& key, const std::string& name) {
+  ConfigWithGray found{.key = key};
+  auto current = find_latest_release(context, found.key);
+  if (!published(current)) {
+    return fail(Code::not_found,
+                fmt::format("there is no config {}: publish it, then release to some instances first", found.key));
+  }
+  found.current = *std::move(current);
+  found.all = find_gray_releases(context.db, found.key);
+  const auto named = std::ranges::find(found.all, name, &GrayRelease::name);
+  if (named != found.all.end()) found.named = *named;
+  return found;
+}
+
+std::unexpected<Error> no_such_gray_release(const std::string& key, const std::string& name) {
+  return fail(Code::not_found, fmt::format("{} has no gray release {}", key, name));
+}
+
+Result<> check_expected_gray(const log::Expected& expected, const ConfigWithGray& of, const std::string& name) {
+  const Revision revision = of.named ? of.named->revision : 0;
+  if (expected.any() ? revision != 0 : expected.revision() == revision) return {};
+  const std::string details = json_text({{"key", of.key}, {"revision", revision}});
+  if (!of.named) return fail(Code::conflict, fmt::format("{} has no gray release {}", of.key, name), details);
+  if (expected.revision() == 0) {
+    return fail(Code::conflict,
+                fmt::format("{} has a gray release {} already: change it, or choose another name", of.key, name),
+                details);
+  }
+  return fail(Code::conflict,
+              fmt::format("the gray release {} of {} has changed since revision {}; it is at revision {} now: look at "
+                          "it, then try again",
+                          name, of.key, expected.revision(), revision),
+              details);
+}
+
+Result<> check_known_members(ApplyContext& context, const google::protobuf::RepeatedPtrField<log::Key>& known,
+                             const GrayGroup& group) {
+  if (group.members.size() < 2) return {};
+  std::set<std::string> keys{group.members.front().key};
+  for (const log::Key& key : known)
+    keys.insert(key_of(key).to_string());
+  const auto unknown =
+      std::ranges::find_if(group.members, [&](const GrayRelease& each) { return !keys.contains(each.key); });
+  if (unknown == group.members.end()) return {};
+  return context.refuse_outdated(fmt::format("{} got the gray release {}", unknown->key, unknown->name));
+}
+
+void take_approvals(ApplyContext& context, const GrayRelease& gray) {
+  const bool is_known = context.reviewed && context.reviewed->number == gray.change_request &&
+                        context.reviewed->contents == gray.reviewed;  // from another member of the group
+  if (is_known) return;
+  context.reviewed.reset();
+  if (gray.change_request == 0) return;
+  const auto request = find_change_request_body(context.db, gray.change_request);
+  if (request && request->revision == gray.reviewed && request->status != "withdrawn" && request->status != "published")
+    context.reviewed = review_of(context, *request);
+}
+
+Result<> check_may_reach_more(ApplyContext& context, const GrayRelease& gray, const LatestRelease& current,
+                              Revision schemas) {
+  const std::string& key = gray.key;
+  TRYV(check_change_allowed(context, std::string(parts_of(key).environment)));
+  TRYV(check_request_stands(context, gray));
+  if (gray.base_version != current.version) {
+    return fail(
+        Code::conflict,
+        fmt::format("{} was published since {} got its content: it was at version {}, and is at {} now. Compare "
+                    "the two, give {} the content that all are to have (config-center gray change --file), then "
+                    "try again",
+                    key, gray.name, gray.base_version, current.version, gray.name),
+        json_text({{"key", key}, {"base_version", gray.base_version}, {"version", current.version}}));
+  }
+  return check_schemas(context, key, std::max(schemas, gray.content_revision));
+}
+
+bool goes_on(const GraySteps& steps) {
+  return !steps.shares.empty() || steps.promote;
+}
+
+Wall end_of_step(const ApplyContext& context, const GraySteps& steps) {
+  return goes_on(steps) || steps.has_guard() ? context.now() + steps.every : Wall{};
+}
+
+void write_without_content(ApplyContext& context, const GrayRelease& gray) {
+  context.db.run(
+      "UPDATE gray_release SET revision = ?, rule = ?, steps = ?, due = ?, held = ?, problem = ?, comment = ?, "
+      "change_request = ?, reviewed = ?, steps_by = ?, was_read = ? WHERE key = ? AND name = ?",
+      gray.revision, to_text(gray.rule), to_text(gray.steps), milliseconds(gray.due), gray.held, gray.problem,
+      gray.comment, gray.change_request, gray.reviewed, gray.steps_by, gray.was_read, gray.key, gray.name);
+}
+
+}  // namespace cc::state

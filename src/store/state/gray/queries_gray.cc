@@ -1,0 +1,57 @@
+// Queries for gray releases.
+#include <iterator>
+#include <utility>
+
+#include "store/state/gray/gray_rows.h"
+#include "store/state/queries/queries_impl.h"
+
+namespace cc::state {
+namespace {
+
+void put_other_members(Database& database, const Visible& visible, std::vector<GrayRelease>& of_config) {
+  for (GrayRelease& each : of_config) {
+    if (each.rule.change_request == 0) continue;
+    for (GrayRelease& member : find_gray_members(database, each.name, each.rule.change_request)) {
+      if (member.key == each.key || (visible && !visible(ConfigKey::of(parts_of(member.key))))) continue;
+      each.together_with.push_back(std::move(member.key));
+    }
+  }
+}
+
+}  // namespace
+
+Result<std::vector<GrayRelease>> Queries::gray_releases(const std::string& key, bool prefix,
+                                                        const Visible& visible) const {
+  return query([&](Database& db) -> Result<std::vector<GrayRelease>> {
+    std::vector<GrayRelease> found, of_config;
+    const auto take_config = [&] {
+      sort_as_tried(of_config);
+      found.insert(found.end(), std::make_move_iterator(of_config.begin()), std::make_move_iterator(of_config.end()));
+      of_config.clear();
+    };
+    for (Rows rows = db.query("SELECT " CC_GRAY_COLUMNS " FROM gray_release WHERE key >= ? ORDER BY key, number", key);
+         rows.next();) {
+      const std::string_view there = rows.view(0);
+      if (prefix ? !there.starts_with(key) : there != key) break;
+      if (visible && !visible(ConfigKey::of(parts_of(there)))) continue;
+      if (!of_config.empty() && of_config.front().key != there) take_config();
+      of_config.push_back(read_gray_release(rows));
+    }
+    take_config();
+    if (!prefix) put_other_members(db, visible, found);
+    return found;
+  });
+}
+
+Result<std::vector<GrayRelease>> Queries::gray_releases_with_steps() const {
+  return query_committed([&](Database& db) -> Result<std::vector<GrayRelease>> {
+    std::vector<GrayRelease> found;
+    for (Rows rows = db.query("SELECT " CC_GRAY_COLUMNS
+                              " FROM gray_release WHERE due <> 0 AND held = 0 ORDER BY due, key, name");
+         rows.next();)
+      found.push_back(read_gray_release(rows));
+    return found;
+  });
+}
+
+}  // namespace cc::state

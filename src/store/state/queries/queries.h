@@ -1,0 +1,212 @@
+// Queries that use SQL: lists, history, search, audit. Thread-safe: each call takes a read-only connection from a small
+// pool, and sees one committed state. They block: call them on a worker, never on an I/O thread or the log thread.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <type_traits>
+#include <vector>
+
+#include "base/async/deadline.h"
+#include "base/result.h"
+#include "base/system/file.h"
+#include "documents/keys/text_search.h"
+#include "model/gray.h"
+#include "model/roles.h"
+#include "model/subscription.h"
+#include "model/types.h"
+#include "store/state/feed/archive_progress.h"
+#include "store/state/queries/login_address.h"
+
+namespace cc {
+struct ChangeRequest;
+struct ChangeRequestFilter;
+}  // namespace cc
+
+namespace cc::state {
+
+class Database;
+
+// Pages: `limit` items after the opaque `cursor` ("" is the start); `next` is "" on the last page.
+struct PageRequest {
+  std::size_t limit = 100;  // 1 … 1000
+  std::string cursor;
+};
+template <class T>
+struct Page {
+  std::vector<T> items;
+  std::string next;
+};
+
+struct ConfigFilter {
+  std::string environment, application, cluster;  // "" is any
+  std::string prefix;                             // prefix of the name
+  std::string text;                               // text to search; "" is any
+  enum class In : unsigned char {
+    names,    // in the key of the config
+    content,  // in its content
+    keys,     // in the keys of its document, such as server.port; case-insensitive
+    all,      // in all of these; case-insensitive
+  } in = In::names;
+  // Decrypts the content of a secret config for a user who may see it; nullopt: only the name is searched. Not set: the
+  // stored bytes are searched.
+  std::function<std::optional<std::string>(std::string_view key, std::string_view content)> open{};
+  bool without_secrets = false;  // secret configs are left out
+};
+
+struct FoundConfig : ReleaseInfo {
+  std::vector<TextMatch> matches{};  // matches in the content; for secret configs without the text of the lines
+};
+
+// State of the encryption of secret configs and drafts.
+struct Sealing {
+  std::uint64_t number = 0;  // number of the keyring; 0: there is none
+  std::string wrapped;       // the keyring; empty after a restore with another key, until the leader replaces it
+};
+
+struct AuditFilter {
+  std::string actor, action, target, outcome;  // "" is any; a target includes everything below it
+  std::optional<Wall> from, to;                // from <= time < to
+
+  // The prefix of all targets below this one. "dev/shop" selects its configs, but not those of dev/shop2. A part of a
+  // config's name also works: "dev/shop/default/app".
+  std::string target_begins() const;
+};
+
+// The change of one config in a commit.
+struct ConfigChange {
+  ReleaseInfo after;
+  Version before = 0;  // the version that was published before; 0: none
+};
+
+// The release that the last import from another product has made, or has found equal.
+struct ImportedRelease {
+  std::string key;
+  Revision revision = 0;
+  std::string sha256;  // of the stored content, which is encrypted for a secret config
+};
+
+// A change request with a scheduled publish.
+struct DueChangeRequest {
+  std::uint64_t number = 0;
+  Wall due{};
+};
+
+// Whether the caller may see a config; lists omit the others. Empty function: all are visible.
+using Visible = std::function<bool(const ConfigKey&)>;
+
+class Queries {
+ public:
+  // `flush` is called before each query, with the time that it may take: after it has returned, the file has
+  // everything that was acknowledged before.
+  using Flush = std::function<Result<>(std::chrono::milliseconds)>;
+  explicit Queries(Path file, std::size_t connections = 4, Flush flush = [](auto) { return Result<>(); });
+  ~Queries();
+  // The same queries with a deadline; after it they return `timeout`.
+  Queries until(Deadline deadline) const;
+
+  Result<Page<FoundConfig>> configs(const ConfigFilter& filter, const PageRequest& page, const Visible& visible) const;
+  // Newest first, with numbers (store/state/feed/projection_feed.h) greater than `newer_than`. not_found when the
+  // config never existed.
+  Result<Page<ReleaseInfo>> history(const ConfigKey& key, const PageRequest& page, std::uint64_t newer_than = 0) const;
+  Result<ReleasePtr> release(const ConfigKey& key, Version version) const;
+  // All changes of configs in one commit.
+  Result<std::vector<ConfigChange>> changes_in(Revision revision) const;
+  // Of the configs whose keys begin with `prefix`, in order of key.
+  Result<std::vector<ImportedRelease>> imported_releases(const std::string& prefix) const;
+  Result<Sealing> sealing() const;
+  Result<Draft> draft(const ConfigKey& key) const;
+  Result<Page<Draft>> drafts(const ConfigFilter& filter, const PageRequest& page,
+                             const Visible& visible) const;  // without content
+
+  // See model/change_request.h. Newest first, without contents; only change requests whose configs are all visible.
+  Result<Page<ChangeRequest>> change_requests(const ChangeRequestFilter& filter, const PageRequest& page,
+                                              const Visible& visible) const;
+  // With the contents that `with_content` selects, in their stored form; by default with all.
+  Result<ChangeRequest> change_request(std::uint64_t number, const Visible& with_content = {}) const;
+  // From the last commit, because it is called every second.
+  Result<std::vector<DueChangeRequest>> due_change_requests(Wall now) const;
+  // The gray releases of one config, or of all configs whose keys begin with `key`; by key, and in the order in which
+  // their rules are checked. GrayRelease::together_with is set only for one config.
+  Result<std::vector<GrayRelease>> gray_releases(const std::string& key, bool prefix, const Visible& visible) const;
+  // Gray releases whose steps are running, including the last one if a guard watches it. From the last commit.
+  Result<std::vector<GrayRelease>> gray_releases_with_steps() const;
+
+  Result<std::vector<Environment>> environments() const;
+  Result<Page<Application>> applications(const PageRequest& page,
+                                         const std::function<bool(const std::string& name)>& visible = {}) const;
+  Result<Application> application(const std::string& name) const;
+  // Whether a config of the application was ever published, also if the application was deleted.
+  Result<bool> has_releases(const std::string& application) const;
+  // The patterns for all applications first, if there are any, then by application.
+  Result<std::vector<EnvironmentKeys>> environment_keys() const;
+  Result<std::vector<Cluster>> clusters(const std::string& environment,
+                                        const std::string& application) const;  // "" is any
+
+  // Newest first, with numbers greater than `newer_than`.
+  Result<Page<AuditRecord>> audit(const AuditFilter& filter, const PageRequest& page,
+                                  std::uint64_t newer_than = 0) const;
+
+  // The addresses of successful logins from the stored audit records, newest first, without duplicates. From the last
+  // commit.
+  Result<std::vector<LoginAddress>> recent_logins(std::size_t at_most) const;
+
+  // Retention rules. Ages are measured by the cluster's clock (store/state/cluster_clock.h).
+  struct Keep {
+    std::uint64_t versions = 0;          // number of latest versions of each config
+    std::chrono::milliseconds audit{0};  // maximum age of audit records
+    // Revoked tokens are kept for this time, even if they have expired by this node's clock.
+    std::chrono::milliseconds tokens = std::chrono::hours(24);
+    std::uint64_t ended_keys = 1000;  // number of latest access keys that were revoked or have expired
+  };
+  // Rows that may be deleted, oldest first, up to a limit; with an archive, only rows that the archive has.
+  struct Forgettable {
+    std::vector<std::uint64_t> releases;  // ids of releases
+    std::uint64_t audit_until = 0;        // audit records up to this id
+    std::vector<std::string> tokens, keys;
+    ArchiveProgress archived;              // as last reported to the state
+    std::chrono::milliseconds elapsed{0};  // the time of the cluster's clock
+  };
+  Result<Forgettable> forgettable(const Keep& keep, Wall now, std::size_t at_most) const;
+
+  // By name.
+  Result<std::vector<Subscription>> subscriptions() const;
+  // Newest first, of those in the given state. not_found when there is no such subscription.
+  Result<Page<Delivery>> deliveries(const std::string& subscription, std::optional<Delivery::State> state,
+                                    const PageRequest& page) const;
+
+  // The error that the encoded log::Command would get if it were applied now. Otherwise the encoded log::Outcome, of
+  // which only `dependents` is complete. Changes nothing.
+  Result<std::string> check_command(std::string_view command) const;
+
+  // Totals that are cheap to calculate. From the last commit, so that they also work on a node that cannot write.
+  struct Counts {
+    std::uint64_t environments, applications, releases, drafts, users, keys, audit_records;
+  };
+  Result<Counts> counts() const;
+
+  // A checksum of the whole state, to compare nodes: equal on all nodes that have applied the log up to the same entry.
+  // Reads everything.
+  struct Checksum {
+    std::uint64_t applied = 0;  // Raft index of the newest command in it
+    Revision revision = 0;
+    std::string sha256;
+  };
+  Result<Checksum> checksum() const;
+
+ private:
+  struct Impl;
+  Queries(std::shared_ptr<const Impl> impl, Deadline until);
+  template <class Question>
+  std::invoke_result_t<const Question&, Database&> query(const Question& question) const;
+  template <class Question>
+  std::invoke_result_t<const Question&, Database&> query_committed(const Question& question) const;
+
+  std::shared_ptr<const Impl> impl_;
+  Deadline until_;
+};
+
+}  // namespace cc::state

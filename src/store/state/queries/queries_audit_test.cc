@@ -1,0 +1,75 @@
+#include <algorithm>
+#include <chrono>
+#include <string>
+#include <vector>
+
+#include "store/state/state_fixture.h"
+
+namespace cc::state {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
+using testing::SizeIs;
+
+class AuditQueries : public StateTest {};
+
+TEST_F(AuditQueries, FilterByUserActionTargetResultAndTime) {
+  auto command = commands.publish("dev/shop/default/a.txt", "1", "text");
+  command.set_actor("li");
+  done(command);
+  const Wall then{std::chrono::milliseconds(command.time_ms())};
+  done(commands.publish("dev/mail/default/a.txt", "1", "text"));
+  run(commands.remove("dev/mail/default/none.txt"));
+
+  EXPECT_THAT(audit({.actor = "li", .action = "config.publish"}), SizeIs(1));
+  EXPECT_THAT(audit({.action = "config.publish"}), SizeIs(2));
+  EXPECT_THAT(audit({.target = "dev/mail/default/"}), SizeIs(2));
+  EXPECT_THAT(audit({.target = "dev/mail/%"}), IsEmpty());
+  EXPECT_THAT(audit({.target = "dev/mail"}), SizeIs(3)) << "its cluster, too";
+  EXPECT_THAT(audit({.target = "dev/mai"}), IsEmpty()) << "another application";
+  EXPECT_THAT(audit({.target = "dev/mail/default/no"}), SizeIs(1)) << "the beginning of a name";
+  EXPECT_THAT(audit({.outcome = "not_found"}), SizeIs(1));
+  EXPECT_THAT(audit({.action = "config.publish", .from = then + std::chrono::milliseconds(1)}), SizeIs(1));
+  EXPECT_THAT(audit({.action = "config.publish", .from = then}), SizeIs(2));
+  EXPECT_THAT(audit({.action = "config.publish", .to = then}), IsEmpty());
+}
+
+TEST_F(AuditQueries, ReturnPagesLatestFirst) {
+  for (int i = 0; i < 7; ++i)
+    apply(commands.publish("dev/shop/default/a.txt", std::to_string(i), "text"));
+  commit();
+  std::vector<Revision> revisions;
+  PageRequest page{.limit = 3};
+  do {
+    const auto got = queries.audit({.action = "config.publish"}, page).value();
+    for (const auto& item : got.items)
+      revisions.push_back(item.revision);
+    page.cursor = got.next;
+  } while (!page.cursor.empty());
+  EXPECT_THAT(revisions, ElementsAre(8, 7, 6, 5, 4, 3, 2));
+}
+
+TEST_F(AuditQueries, CombineChangesAndAttemptsInOneOrder) {
+  for (int i = 0; i < 4; ++i) {
+    done(commands.publish("dev/shop/default/a.txt", std::to_string(i), "text"));
+    run(commands.remove("dev/shop/default/none.txt"));
+  }
+  std::vector<std::uint64_t> ids;
+  std::vector<std::string> outcomes;
+  PageRequest page{.limit = 3};
+  do {
+    const auto got = queries.audit({.target = "dev/shop/default/"}, page).value();
+    for (const auto& item : got.items) {
+      ids.push_back(item.id);
+      outcomes.push_back(item.outcome);
+    }
+    page.cursor = got.next;
+  } while (!page.cursor.empty());
+  EXPECT_THAT(outcomes,
+              ElementsAre("not_found", "done", "not_found", "done", "not_found", "done", "not_found", "done"));
+  EXPECT_TRUE(std::ranges::is_sorted(ids, std::ranges::greater_equal{}));
+}
+
+}  // namespace
+}  // namespace cc::state

@@ -1,0 +1,265 @@
+// Queries for configs, their history and drafts.
+#include <limits>
+
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "model/sealed.h"
+#include "store/state/apply/draft_rows.h"
+#include "store/state/apply/release_rows.h"
+#include "store/state/queries/key_range.h"
+#include "store/state/queries/page.h"
+#include "store/state/queries/queries_impl.h"
+
+namespace cc::state {
+namespace {
+
+constexpr char kByKey = 'k';
+
+#define CC_INFO_COLUMNS                                                                                          \
+  "version, revision, deleted, format, size, md5, sha256, author, comment, time, rolled_back_from, secret, id, " \
+  "draft_author, warnings, change_request, emergency"
+constexpr int kSecretColumn = 11, kIdColumn = 12, kInfoColumns = 17;
+
+Format format_in(const Rows& rows) {
+  return parse_format(rows.view(3)).value_or(Format::text);
+}
+
+ReleaseInfo read_info(const Rows& rows, std::string key) {
+  ReleaseInfo info{.key = std::move(key),
+                   .version = rows.number(0),
+                   .revision = rows.number(1),
+                   .deleted = rows.flag(2),
+                   .format = format_in(rows),
+                   .secret = rows.flag(kSecretColumn),
+                   .size = rows.number(4),
+                   .md5 = rows.text(5),
+                   .sha256 = rows.text(6),
+                   .author = rows.text(7),
+                   .comment = rows.text(8),
+                   .time = rows.time(9)};
+  if (!rows.null(10)) info.rolled_back_from = rows.number(10);
+  info.draft_author = rows.text(13);
+  info.warnings = rows.text(14);
+  info.change_request = rows.number(15);
+  info.emergency = rows.text(16);
+  return info;
+}
+
+bool is_visible(const Visible& visible, std::string_view key) {
+  return !visible || visible(ConfigKey::of(parts_of(key)));
+}
+
+// Searches contents for one page of a list.
+class ContentSearch {
+ public:
+  explicit ContentSearch(const ConfigFilter& filter)
+      : filter_(filter), search_(filter.text, filter.in == ConfigFilter::In::content) {}
+
+  // For a config whose content may not be searched.
+  bool find_by_name(std::string_view key) const {
+    return filter_.text.empty() || (filter_.in == ConfigFilter::In::all && search_.is_in(key));
+  }
+
+  // Returns whether the config matches, and the matching lines. `content` must pass check_format().
+  bool find(std::string_view key, Format format, std::string_view content, std::vector<TextMatch>& matches) {
+    using In = ConfigFilter::In;
+    if (filter_.text.empty()) return true;
+    if (filter_.in != In::keys) matches = search_.lines(content);
+    if (!matches.empty()) {
+      add_keys_of_lines(matches, format, content);
+    } else if (filter_.in != In::content) {
+      matches = search_.keys(format, content);
+    }
+    return !matches.empty() || (filter_.in == In::all && search_.is_in(key));
+  }
+
+ private:
+  // Optional information: only for contents that can be parsed quickly.
+  void add_keys_of_lines(std::vector<TextMatch>& matches, Format format, std::string_view content) {
+    if (content.size() > may_read_) return;
+    may_read_ -= content.size();
+    add_keys(matches, format, content);
+  }
+
+  const ConfigFilter& filter_;
+  TextSearch search_;
+  std::size_t may_read_ = 1u << 20;
+};
+
+const std::string& key_of_item(const auto& item) {
+  return item.key;
+}
+
+Result<std::uint64_t> number_of_config(Database& db, const ConfigKey& key) {
+  Rows rows = db.query("SELECT number FROM config WHERE key = ?", key.to_string());
+  if (!rows.next()) return fail(Code::not_found, fmt::format("there never was a config {}", key.to_string()));
+  return rows.number(0);
+}
+
+// The id of the first release of this revision or a later one. Revisions grow with the ids, which may have gaps.
+std::uint64_t first_release_since(Database& db, Revision revision) {
+  const auto newest = [&] {
+    Rows rows = db.query("SELECT max(id) FROM release");
+    return rows.next() ? rows.number(0) : 0;
+  };
+  std::uint64_t from = 1, until = newest() + 1;
+  while (from < until) {
+    const std::uint64_t middle = from + (until - from) / 2;
+    Rows rows = db.query("SELECT id, revision FROM release WHERE id >= ? ORDER BY id LIMIT 1", middle);
+    if (rows.next() && rows.number(1) < revision) {
+      from = rows.number(0) + 1;
+    } else {
+      until = middle;
+    }
+  }
+  return from;
+}
+
+// 0: no earlier version was published.
+Version version_before(Database& db, std::uint64_t config, std::uint64_t release, const ReleaseInfo& info) {
+  if (info.deleted) return info.version;
+  if (release == config) return 0;  // the number of a config is the id of its first release
+  Rows rows = db.query("SELECT deleted FROM release WHERE config = ? AND id < ? ORDER BY version DESC, id DESC LIMIT 1",
+                       config, release);
+  const bool was_deleted = rows.next() && rows.flag(0);
+  return was_deleted ? 0 : info.version - 1;
+}
+
+}  // namespace
+
+Result<Page<FoundConfig>> Queries::configs(const ConfigFilter& filter, const PageRequest& page,
+                                           const Visible& visible) const {
+  TRY(const std::string after, decode_cursor(page, kByKey));
+  return query([&](Database& db) -> Result<Page<FoundConfig>> {
+    Page<FoundConfig> found;
+    ContentSearch search(filter);
+    const auto keys_from = [&](const std::string& key) {
+      return db.query("SELECT key, release FROM config WHERE key >= ? AND deleted = 0 ORDER BY key", key);
+    };
+    KeyRange(filter).walk(after, keys_from, [&](const Rows& keys) {
+      const std::string_view key = keys.view(0);
+      if (!is_visible(visible, key)) return true;
+      const bool reads_content = filter.in != ConfigFilter::In::names;
+      Rows info = reads_content
+                      ? db.query("SELECT " CC_INFO_COLUMNS ", content FROM release WHERE id = ?", keys.number(1))
+                      : db.query("SELECT " CC_INFO_COLUMNS " FROM release WHERE id = ?", keys.number(1));
+      if (!info.next()) return true;
+      const bool secret = info.flag(kSecretColumn);
+      if (secret && filter.without_secrets) return true;
+      std::vector<TextMatch> matches;
+      if (reads_content && secret && filter.open) {
+        const auto content = filter.open(key, info.view(kInfoColumns));
+        if (content ? !search.find(key, format_in(info), *content, matches) : !search.find_by_name(key)) return true;
+      } else if (reads_content && !search.find(key, format_in(info), info.view(kInfoColumns), matches)) {
+        return true;
+      }
+      FoundConfig config{read_info(info, std::string(key)), std::move(matches)};
+      if (config.secret) {
+        for (TextMatch& match : config.matches)
+          match.text.clear();
+      }
+      return add_to_page(found, page.limit, kByKey, std::move(config), key_of_item<FoundConfig>);
+    });
+    return found;
+  });
+}
+
+Result<Page<ReleaseInfo>> Queries::history(const ConfigKey& key, const PageRequest& page,
+                                           std::uint64_t newer_than) const {
+  TRY(const std::uint64_t before, decode_numbered_cursor(page, kByRelease, std::numeric_limits<std::int64_t>::max()));
+  return query([&](Database& db) -> Result<Page<ReleaseInfo>> {
+    TRY(const std::uint64_t config, number_of_config(db, key));
+    Page<ReleaseInfo> found;
+    std::uint64_t last = 0;
+    // Versions and ids grow together; with this order the index is used without sorting.
+    Rows rows = db.query("SELECT " CC_INFO_COLUMNS
+                         " FROM release WHERE config = ? AND id < ? AND id > ? ORDER BY version DESC, id DESC",
+                         config, before, newer_than);
+    while (rows.next()) {
+      const auto name = [&](const ReleaseInfo&) { return std::to_string(last); };
+      if (!add_to_page(found, page.limit, kByRelease, read_info(rows, key.to_string()), name)) break;
+      last = rows.number(kIdColumn);
+    }
+    return found;
+  });
+}
+
+Result<ReleasePtr> Queries::release(const ConfigKey& key, Version version) const {
+  return query([&](Database& db) -> Result<ReleasePtr> {
+    TRY(const std::uint64_t config, number_of_config(db, key));
+    Rows rows =
+        db.query("SELECT " CC_RELEASE_COLUMNS " FROM release r WHERE r.config = ? AND r.version = ? AND r.deleted = 0",
+                 config, version);
+    if (!rows.next())
+      return fail(Code::not_found, fmt::format("config {} has no version {}", key.to_string(), version));
+    return read_release(rows, 0, key.to_string());
+  });
+}
+
+Result<std::vector<ConfigChange>> Queries::changes_in(Revision revision) const {
+  return query([&](Database& db) -> Result<std::vector<ConfigChange>> {
+    std::vector<ConfigChange> found;
+    Rows rows = db.query("SELECT " CC_INFO_COLUMNS
+                         ", config, (SELECT key FROM config WHERE number = release.config) FROM release WHERE id >= ? "
+                         "ORDER BY id",
+                         first_release_since(db, revision));
+    while (rows.next() && rows.number(1) == revision) {
+      ReleaseInfo info = read_info(rows, rows.text(kInfoColumns + 1));
+      const Version before = version_before(db, rows.number(kInfoColumns), rows.number(kIdColumn), info);
+      found.push_back({.after = std::move(info), .before = before});
+    }
+    return found;
+  });
+}
+
+Result<Sealing> Queries::sealing() const {
+  return query([&](Database& db) -> Result<Sealing> {
+    Rows rows = db.query("SELECT number, wrapped FROM keyring");
+    if (!rows.next()) return Sealing{};
+    return Sealing{.number = rows.number(0), .wrapped = rows.text(1)};
+  });
+}
+
+Result<Draft> Queries::draft(const ConfigKey& key) const {
+  return query([&](Database& db) -> Result<Draft> {
+    auto draft = find_draft(db, key.to_string());
+    if (!draft) return fail(Code::not_found, fmt::format("there is no draft of {}", key.to_string()));
+    return *std::move(draft);
+  });
+}
+
+Result<Page<Draft>> Queries::drafts(const ConfigFilter& filter, const PageRequest& page, const Visible& visible) const {
+  TRY(const std::string after, decode_cursor(page, kByKey));
+  return query([&](Database& db) -> Result<Page<Draft>> {
+    Page<Draft> found;
+    const auto drafts_from = [&](const std::string& key) {
+      return db.query(
+          "SELECT key, format, base_version, revision, md5, author, time, size, content, secret FROM draft WHERE key "
+          ">= ? "
+          "ORDER BY key",
+          key);
+    };
+    KeyRange(filter).walk(after, drafts_from, [&](const Rows& rows) {
+      const std::string_view key = rows.view(0);
+      if (!is_visible(visible, key)) return true;
+      std::optional<std::string> opened;
+      if (filter.open && is_sealed(rows.view(8))) opened = filter.open(key, rows.view(8)).value_or("");
+      const std::string_view content = opened ? std::string_view(*opened) : rows.view(8);
+      if (filter.in == ConfigFilter::In::content && !content.contains(filter.text)) return true;
+      Draft draft{.key = std::string(key),
+                  .format = parse_format(rows.view(1)).value_or(Format::text),
+                  .size = opened ? opened->size() : rows.number(7),
+                  .base_version = rows.number(2),
+                  .revision = rows.number(3),
+                  .md5 = opened ? md5_hex(*opened) : rows.text(4),
+                  .author = rows.text(5),
+                  .time = rows.time(6),
+                  .secret = rows.flag(9)};
+      return add_to_page(found, page.limit, kByKey, std::move(draft), key_of_item<Draft>);
+    });
+    return found;
+  });
+}
+
+}  // namespace cc::state

@@ -1,0 +1,134 @@
+// Queries for environments, applications, clusters and totals.
+#include <fmt/format.h>
+
+#include "store/state/queries/page.h"
+#include "store/state/queries/queries_impl.h"
+#include "store/state/queries/read_environments.h"
+#include "store/state/sqlite/checksum.h"
+
+namespace cc::state {
+namespace {
+
+constexpr char kByApplication = 'a';
+
+}  // namespace
+
+Result<std::vector<Environment>> Queries::environments() const {
+  return query([](Database& db) -> Result<std::vector<Environment>> {
+    std::vector<Environment> found;
+    Rows rows = db.query("SELECT " CC_ENVIRONMENT_COLUMNS " FROM environment ORDER BY name");
+    while (rows.next())
+      found.push_back(read_environment(rows));
+    return found;
+  });
+}
+
+Result<Page<Application>> Queries::applications(const PageRequest& page,
+                                                const std::function<bool(const std::string& name)>& visible) const {
+  TRY(const std::string after, decode_cursor(page, kByApplication));
+  return query([&](Database& db) -> Result<Page<Application>> {
+    Page<Application> found;
+    Rows rows = db.query("SELECT " CC_APPLICATION_COLUMNS " FROM application WHERE name > ? ORDER BY name", after);
+    const auto name = [](const Application& application) { return application.name; };
+    while (rows.next()) {
+      const Application application = read_application(rows);
+      if (visible && !visible(application.name)) continue;
+      if (!add_to_page(found, page.limit, kByApplication, application, name)) break;
+    }
+    return found;
+  });
+}
+
+Result<Application> Queries::application(const std::string& name) const {
+  return query([&](Database& db) -> Result<Application> {
+    Rows rows = db.query("SELECT " CC_APPLICATION_COLUMNS " FROM application WHERE name = ?", name);
+    if (!rows.next()) return fail(Code::not_found, fmt::format("there is no application {}", name));
+    return read_application(rows);
+  });
+}
+
+Result<bool> Queries::has_releases(const std::string& application) const {
+  return query([&](Database& db) -> Result<bool> {
+    // Deleted configs keep their row. The environment, which is the first part of a key, may be deleted, too.
+    return db
+        .query("SELECT 1 FROM config WHERE substr(key, instr(key, '/') + 1, length(?1) + 1) = ?1 || '/' LIMIT 1",
+               application)
+        .next();
+  });
+}
+
+Result<std::vector<EnvironmentKeys>> Queries::environment_keys() const {
+  return query([](Database& db) -> Result<std::vector<EnvironmentKeys>> {
+    std::vector<EnvironmentKeys> found;
+    Rows rows = db.query("SELECT application, patterns, revision FROM environment_keys ORDER BY application");
+    while (rows.next()) {
+      EnvironmentKeys keys{.application = rows.text(0), .patterns = {}, .revision = rows.number(2)};
+      if (!rows.view(1).empty()) {
+        for (const std::string_view pattern : split(rows.view(1), '\n'))
+          keys.patterns.emplace_back(pattern);
+      }
+      found.push_back(std::move(keys));
+    }
+    return found;
+  });
+}
+
+Result<std::vector<ImportedRelease>> Queries::imported_releases(const std::string& prefix) const {
+  return query([&](Database& db) -> Result<std::vector<ImportedRelease>> {
+    std::vector<ImportedRelease> found;
+    Rows rows = db.query("SELECT key, revision, sha256 FROM imported WHERE key >= ? ORDER BY key", prefix);
+    while (rows.next() && rows.view(0).starts_with(prefix))
+      found.push_back({.key = rows.text(0), .revision = rows.number(1), .sha256 = rows.text(2)});
+    return found;
+  });
+}
+
+Result<std::vector<Cluster>> Queries::clusters(const std::string& environment, const std::string& application) const {
+  return query([&](Database& db) -> Result<std::vector<Cluster>> {
+    std::vector<Cluster> found;
+    // One range of the key for each environment: there are few.
+    Rows rows =
+        application.empty()
+            ? db.query("SELECT " CC_CLUSTER_COLUMNS
+                       " FROM environment e "
+                       "CROSS JOIN cluster c ON c.environment = e.name WHERE (?1 = '' OR e.name = ?1) "
+                       "ORDER BY e.name, application, c.name",
+                       environment)
+            : db.query(
+                  "SELECT " CC_CLUSTER_COLUMNS
+                  " FROM environment e "
+                  "CROSS JOIN cluster c ON c.environment = e.name AND application = ?2 WHERE (?1 = '' OR e.name = ?1) "
+                  "ORDER BY e.name, c.name",
+                  environment, application);
+    while (rows.next())
+      found.push_back(read_cluster(rows));
+    return found;
+  });
+}
+
+Result<Queries::Checksum> Queries::checksum() const {
+  return query([](Database& db) -> Result<Checksum> {
+    return Checksum{.applied = db.number("SELECT applied FROM position"),
+                    .revision = db.number("SELECT revision FROM position"),
+                    .sha256 = checksum_of(db)};
+  });
+}
+
+Result<Queries::Counts> Queries::counts() const {
+  return query_committed([](Database& db) -> Result<Counts> {
+    // Most audit records are numbered without gaps, and need not be counted. Ids of releases have gaps after a restore.
+    return Counts{.environments = db.number("SELECT count(*) FROM environment"),
+                  .applications = db.number("SELECT count(*) FROM application"),
+                  .releases = db.number("SELECT count(*) FROM release"),
+                  .drafts = db.number("SELECT count(*) FROM draft"),
+                  .users = db.number("SELECT count(*) FROM user"),
+                  .keys = db.number("SELECT count(*) FROM access_key WHERE revoked = 0"),
+                  .audit_records = db.number("SELECT ifnull((SELECT number FROM audit ORDER BY id DESC LIMIT 1) + 1 - "
+                                             "(SELECT number FROM audit ORDER BY id LIMIT 1), 0) + "
+                                             "(SELECT count(*) FROM attempt) + "
+                                             "ifnull((SELECT number FROM stranger_attempt ORDER BY id DESC LIMIT 1) + "
+                                             "1 - (SELECT number FROM stranger_attempt ORDER BY id LIMIT 1), 0)")};
+  });
+}
+
+}  // namespace cc::state

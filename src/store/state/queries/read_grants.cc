@@ -1,0 +1,44 @@
+#include "store/state/queries/read_grants.h"
+
+#include <algorithm>
+
+namespace cc::state {
+
+std::vector<Grant> grants_of(Database& database, const std::string& user) {
+  std::vector<Grant> grants;
+  Rows rows = database.query(
+      "SELECT g.role, g.environment, g.application, g.department FROM role_grant g JOIN user u ON u.name = g.user "
+      "WHERE g.user = ? AND u.disabled = 0",
+      user);
+  while (rows.next()) {
+    if (const auto role = parse_role(rows.view(0))) {
+      grants.push_back(
+          {.role = *role,
+           .scope = {.environment = rows.text(1), .application = rows.text(2), .department = rows.text(3)}});
+    }
+  }
+  return grants;
+}
+
+bool is_granted(Database& database, const std::vector<Grant>& grants, Permission permission,
+                std::string_view environment, std::string_view application) {
+  const auto covers = [](const std::string& scope, std::string_view name) { return scope.empty() || scope == name; };
+  const auto covers_department = [&](const std::string& department) {
+    return department.empty() || database
+                                     .query("SELECT 1 FROM application WHERE name = ? AND department = ?",
+                                            std::string(application), department)
+                                     .next();
+  };
+  return std::ranges::any_of(grants, [&](const Grant& grant) {
+    return allows(grant.role, permission) && covers(grant.scope.environment, environment) &&
+           covers(grant.scope.application, application) && covers_department(grant.scope.department);
+  });
+}
+
+bool lacks_permission(Database& database, const std::string& user, Permission permission, std::string_view environment,
+                      std::string_view application) {
+  return !is_granted(database, grants_of(database, user), permission, environment, application) &&
+         database.query("SELECT 1 FROM user WHERE name = ?", user).next();
+}
+
+}  // namespace cc::state

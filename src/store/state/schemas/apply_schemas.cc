@@ -1,0 +1,126 @@
+// Schemas that published configs must satisfy. Configs are validated before a command is proposed. Applying only checks
+// that this was done with the current schemas.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "base/text/text.h"
+#include "documents/keys/config_name_pattern.h"
+#include "store/state/apply/apply_context.h"
+#include "store/state/schemas/schema_rows.h"
+
+namespace cc::state {
+namespace {
+
+struct StoredSchema {
+  Revision revision = 0;
+  std::string content, author;
+  Wall time{};
+};
+
+std::optional<StoredSchema> find_schema(Database& database, const std::string& pattern) {
+  Rows rows = database.query("SELECT revision, content, author, time FROM json_schema WHERE pattern = ?", pattern);
+  if (!rows.next()) return std::nullopt;
+  return StoredSchema{
+      .revision = rows.number(0), .content = rows.text(1), .author = rows.text(2), .time = rows.time(3)};
+}
+
+std::string describe_schema(Revision revision, const std::string& content) {
+  return fmt::format(R"({{"revision":{},"size":{},"sha256":"{}"}})", revision, content.size(), sha256_hex(content));
+}
+
+Result<> check_expected_schema(const log::Expected* expected, const std::string& pattern,
+                               const std::optional<StoredSchema>& before) {
+  if (expected == nullptr) return {};
+  const Revision revision = before ? before->revision : 0;
+  if (expected->any() ? revision != 0 : expected->revision() == revision) return {};
+  const std::string details = fmt::format(R"({{"revision":{}}})", revision);
+  if (!before) return fail(Code::conflict, fmt::format("there is no schema for {}", pattern), details);
+  return fail(Code::conflict,
+              fmt::format("the schema for {} is at revision {}: {} saved it at {}. Look at it, then try again", pattern,
+                          revision, before->author, format_time(before->time)),
+              details);
+}
+
+Result<> check_room(ApplyContext& context, const std::string& pattern, std::uint64_t size) {
+  Rows rows = context.db.query(
+      "SELECT count(*), ifnull(sum(length(CAST(content AS BLOB))), 0) FROM json_schema WHERE pattern <> ?", pattern);
+  rows.next();
+  if (rows.number(0) < kMostSchemas && rows.number(1) + size <= kLargestSchemas) return {};
+  return fail(Code::exhausted,
+              fmt::format("there may be {} schemas with {} in all: delete some, or give one to several "
+                          "configs by a pattern with *",
+                          kMostSchemas, format_size(kLargestSchemas)));
+}
+
+void schemas_have_changed(ApplyContext& context) {
+  context.cursor.schemas = newest_schema_revision(context.db);
+  context.cursor.changes.schemas = true;
+}
+
+}  // namespace
+
+Schemas load_schemas(Database& database) {
+  Schemas schemas;
+  Rows rows = database.query("SELECT pattern, content, author, revision, time FROM json_schema ORDER BY pattern");
+  while (rows.next()) {
+    schemas.all.push_back({.pattern = rows.text(0),
+                           .content = rows.text(1),
+                           .author = rows.text(2),
+                           .revision = rows.number(3),
+                           .time = rows.time(4)});
+    schemas.newest = std::max(schemas.newest, schemas.all.back().revision);
+  }
+  return schemas;
+}
+
+Revision newest_schema_revision(Database& database) {
+  return database.number("SELECT ifnull(max(revision), 0) FROM json_schema");
+}
+
+Result<> check_schemas(ApplyContext& context, const std::string& key, Revision checked) {
+  if (checked >= context.cursor.schemas) return {};
+  Rows rows = context.db.query("SELECT pattern FROM json_schema WHERE revision > ? ORDER BY pattern", checked);
+  while (rows.next()) {
+    if (matches_pattern(rows.view(0), key))
+      return context.refuse_outdated(fmt::format("the schema for {} was changed", rows.view(0)));
+  }
+  return {};
+}
+
+Result<> apply(ApplyContext& context, const log::PutSchema& what) {
+  const std::string& pattern = what.pattern();
+  context.set_action("schema.put", pattern);
+  const std::string environment(parts_of(pattern).environment);
+  if (!environment.contains('*')) TRYV(require_environment(context, environment));
+  const auto before = find_schema(context.db, pattern);
+  TRYV(check_expected_schema(what.has_expected() ? &what.expected() : nullptr, pattern, before));
+  if (before && before->content == what.content()) {
+    context.audit_unchanged();
+    return {};
+  }
+  TRYV(check_room(context, pattern, what.content().size()));
+  const Revision revision = context.revision();
+  context.db.run("INSERT OR REPLACE INTO json_schema VALUES (?, ?, ?, ?, ?)", pattern, revision,
+                 context.command.actor(), context.command.time_ms(), what.content());
+  schemas_have_changed(context);
+  context.outcome.set_created(!before);
+  context.audit_change(before ? describe_schema(before->revision, before->content) : "",
+                       describe_schema(revision, what.content()));
+  return {};
+}
+
+Result<> apply(ApplyContext& context, const log::DeleteSchema& what) {
+  const std::string& pattern = what.pattern();
+  context.set_action("schema.delete", pattern);
+  const auto before = find_schema(context.db, pattern);
+  if (!before) return fail(Code::not_found, fmt::format("there is no schema for {}", pattern));
+  TRYV(check_expected_schema(what.has_expected() ? &what.expected() : nullptr, pattern, before));
+  context.db.run("DELETE FROM json_schema WHERE pattern = ?", pattern);
+  schemas_have_changed(context);
+  context.audit_change(describe_schema(before->revision, before->content), "");
+  return {};
+}
+
+}  // namespace cc::state

@@ -1,0 +1,33 @@
+// JSON Schemas for published configs, as stored in the state.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "model/types.h"
+
+namespace cc::state {
+
+class Database;
+
+struct Schema {
+  std::string pattern;  // pattern of config keys: documents/keys/config_name_pattern.h
+  std::string content, author;
+  Revision revision = 0;
+  Wall time{};
+};
+
+struct Schemas {
+  std::vector<Schema> all{};  // sorted by pattern
+  Revision newest = 0;        // the highest revision; 0: no schemas
+};
+
+// Limits for the whole cluster, because each node has all schemas in memory.
+inline constexpr std::uint64_t kMostSchemas = 1000;
+inline constexpr std::uint64_t kLargestSchemas = 16u << 20;  // total size in bytes
+
+Schemas load_schemas(Database& database);
+Revision newest_schema_revision(Database& database);
+
+}  // namespace cc::state

@@ -1,0 +1,59 @@
+// Copies SQLite's write-ahead log back into the state's file, on a separate thread, so that applying commands does not
+// wait for it.
+//
+// SQLite can reuse the write-ahead log from the beginning only after a complete copy. While commits follow each other
+// quickly, the thread never completes one. So when the log is too long, the committing thread copies the rest itself.
+// That is little, because the thread copies after each commit by then.
+//
+// A short log is faster, because the kernel reuses its pages in memory. But the committing thread copies one
+// transaction each time, so the log has room for several.
+#pragma once
+
+#include <condition_variable>
+#include <mutex>
+#include <thread>
+
+#include "base/system/file.h"
+#include "store/state/sqlite/database.h"
+
+namespace cc::state {
+
+class Checkpoints {
+ public:
+  // Pages of 4 KiB in the write-ahead log.
+  struct Limits {
+    int copied_from = 1'000;  // number of new pages after which the thread copies them
+    // The committing thread copies after this number of pages; with large transactions after up to six times as many.
+    int too_many = 4'000;
+  };
+  // `writer`: the connection that commits; it no longer checkpoints by itself. Both must outlive this.
+  Checkpoints(const Path& file, Database& writer) : Checkpoints(file, writer, Limits{}) {}
+  Checkpoints(const Path& file, Database& writer, Limits limits);
+  ~Checkpoints();  // waits for a running copy
+  Checkpoints(const Checkpoints&) = delete;
+  Checkpoints& operator=(const Checkpoints&) = delete;
+
+  // Called by the writer's thread, right after a commit.
+  void committed();
+
+ private:
+  void run();
+  void copy(sqlite3* connection);
+
+  const Path& file_;
+  Database& writer_;
+  const Limits limits_;
+  // Only used by the writer's thread:
+  int frames_ = 0;               // in the write-ahead log after the last commit
+  int frames_before_ = 0;        // after the commit before
+  int largest_transaction_ = 0;  // frames, since the write-ahead log was restarted
+  int wanted_at_ = 0;            // frames at the last request
+
+  std::timed_mutex copying_;  // held while copying
+  std::mutex mutex_;
+  std::condition_variable wanted_or_over_;
+  bool wanted_ = false, over_ = false;  // guarded by mutex_
+  std::thread thread_;                  // started when it is first needed
+};
+
+}  // namespace cc::state

@@ -1,0 +1,79 @@
+#include "store/state/sqlite/checksum.h"
+
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <sqlite3.h>
+
+#include "base/crypto/crypto.h"
+#include "store/proto/command.pb.h"
+
+namespace cc::state {
+namespace {
+
+constexpr std::size_t kPiece = 1 << 20;
+
+// A hash of any amount of data in limited memory: each full piece is replaced by its hash.
+class Digest {
+ public:
+  void add(std::string_view value) {
+    pending_ += fmt::format("{}:", value.size());
+    pending_ += value;
+    if (pending_.size() >= kPiece) pending_ = sha256(pending_);
+  }
+  std::string hex() const { return sha256_hex(pending_); }
+
+ private:
+  std::string pending_;
+};
+
+// A query for the replicated columns of a table, in the order of its primary key.
+std::string replicated_rows_of(Database& database, const std::string& table) {
+  std::vector<std::string> columns, key;
+  for (Rows rows = database.query("SELECT name, pk FROM pragma_table_info(?) ORDER BY pk, cid", table); rows.next();) {
+    const std::string name = rows.text(0);
+    if (name == "message" || (table == "answered" && name == "outcome")) continue;
+    columns.push_back(fmt::format("[{}]", name));
+    if (rows.flag(1)) key.push_back(columns.back());
+  }
+  return fmt::format("SELECT {} FROM [{}] ORDER BY {}", fmt::join(columns, ","), table,
+                     fmt::join(key.empty() ? columns : key, ","));
+}
+
+void add_table(Digest& digest, Database& database, const std::string& table) {
+  const std::string question = replicated_rows_of(database, table);
+  digest.add(question);
+  SQLite::Statement statement = database.prepare(question);
+  for (Rows rows(statement); rows.next();) {
+    for (int column = 0; column < rows.columns(); ++column)
+      digest.add(rows.view(column));
+  }
+}
+
+// The stored outcomes of requests, without their messages.
+void add_outcomes(Digest& digest, Database& database) {
+  log::Outcome outcome;
+  for (Rows rows = database.query("SELECT outcome FROM answered ORDER BY sequence"); rows.next();) {
+    const std::string_view bytes = rows.view(0);
+    if (!outcome.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
+      throw SQLite::Exception("the outcome of an earlier request cannot be read", SQLITE_CORRUPT);
+    outcome.clear_message();
+    digest.add(outcome.SerializeAsString());
+  }
+}
+
+}  // namespace
+
+std::string checksum_of(Database& database) {
+  Digest digest;
+  // SQLite's own tables have statistics, which each node collects by itself.
+  for (Rows tables = database.query(
+           "SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT GLOB 'sqlite_*' ORDER BY name");
+       tables.next();)
+    add_table(digest, database, tables.text(0));
+  add_outcomes(digest, database);
+  return digest.hex();
+}
+
+}  // namespace cc::state

@@ -1,0 +1,130 @@
+#include "store/state/sqlite/database.h"
+
+#include <fmt/format.h>
+#include <sqlite3.h>
+
+#include "store/state/sqlite/page_checksums.h"
+
+namespace cc::state {
+namespace {
+
+constexpr int kBusyMilliseconds = 5000;
+
+// The Raft log makes commits durable: it is synced on a majority before a command is applied here, and replays what
+// this file lacks. So synchronous=NORMAL is enough in WAL mode: it never damages the file, and a power failure can only
+// remove the newest commits since the last checkpoint.
+constexpr auto kWriterPragmas =
+    "PRAGMA synchronous = NORMAL;"  // checkpoints: store/state/sqlite/checkpoints.h
+    "PRAGMA journal_size_limit = 67108864; PRAGMA cache_size = -16000; PRAGMA secure_delete = FAST;";
+constexpr auto kReaderPragmas = "PRAGMA query_only = ON; PRAGMA cache_size = -2000;";
+constexpr auto kPragmas = "PRAGMA temp_store = MEMORY; PRAGMA trusted_schema = OFF; PRAGMA cell_size_check = ON;";
+
+// For the whole process, before the first connection: disables the memory statistics, which need a global lock for each
+// allocation.
+void configure() {
+  static const int done = sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
+  static_cast<void>(done);
+}
+
+const char* configured_vfs() {
+  configure();
+  return page_checksum_vfs();
+}
+
+int flags(Database::Access access) {
+  if (access == Database::Access::read) return SQLite::OPEN_READONLY | SQLite::OPEN_NOMUTEX;
+  if (access == Database::Access::checkpoint) return SQLite::OPEN_READWRITE | SQLite::OPEN_NOMUTEX;
+  return SQLite::OPEN_READWRITE | SQLite::OPEN_CREATE | SQLite::OPEN_NOMUTEX;
+}
+
+}  // namespace
+
+Database::Database(const Path& file, Access access)
+    : database_(file.string(), flags(access), kBusyMilliseconds, configured_vfs()) {
+  sqlite3_extended_result_codes(handle(), 1);
+  if (access == Access::write) {
+    if (sqlite3_db_readonly(handle(), "main") != 0)
+      throw SQLite::Exception("attempt to write a readonly database", SQLITE_READONLY);
+    // The file contains password hashes. SQLite creates the -wal and the -shm with the same permissions.
+    std::error_code not_ours;
+    std::filesystem::permissions(file, std::filesystem::perms::owner_read | std::filesystem::perms::owner_write,
+                                 not_ours);
+    // For a new file: room for the checksums.
+    execute(fmt::format("PRAGMA page_size = {}", kPageBytes));
+    int reserved = kReservedPageBytes;
+    sqlite3_file_control(handle(), "main", SQLITE_FCNTL_RESERVE_BYTES, &reserved);
+    // For a new file: unused space can be returned to the disk later; see store/state/sqlite/maintenance.h.
+    execute("PRAGMA auto_vacuum = INCREMENTAL");
+    // The result is checked: without an error, SQLite may keep the old mode.
+    if (Rows mode = query("PRAGMA journal_mode = WAL"); !mode.next() || mode.view(0) != "wal")
+      throw SQLite::Exception("the file system lacks the shared memory that a write-ahead log needs", SQLITE_CANTOPEN);
+  }
+  execute(access == Access::read ? kReaderPragmas : kWriterPragmas);
+  execute(kPragmas);
+}
+
+SQLite::Statement& Database::prepared(const char* sql) {
+  deferred_.write_before(sql);
+  const auto found = prepared_.find(sql);
+  if (found != prepared_.end()) return found->second;
+  return prepared_.emplace(sql, SQLite::Statement(database_, sql)).first->second;
+}
+
+// Not on a read-only connection: there a write must fail at once.
+bool Database::is_writing() const {
+  return sqlite3_txn_state(handle(), nullptr) == SQLITE_TXN_WRITE;
+}
+
+void Database::insert_later(std::string_view table, std::initializer_list<ColumnValue> row) {
+  deferred_.insert(table, row);
+  if (!is_writing()) deferred_.write_all();
+}
+
+void Database::update_later(std::string_view table, std::string_view sql, const std::string& key,
+                            std::initializer_list<std::uint64_t> numbers) {
+  deferred_.update(table, sql, key, numbers);
+  if (!is_writing()) deferred_.write_all();
+}
+
+void Database::roll_back() {
+  deferred_.discard();
+  if (in_transaction()) execute("ROLLBACK");
+}
+
+bool Database::in_transaction() const {
+  return sqlite3_get_autocommit(handle()) == 0;
+}
+
+Error error_of(const SQLite::Exception& exception, const Path& file) {
+  constexpr int kPrimaryCode = 0xff;
+  const std::string said = fmt::format("{}: {}", file.string(), exception.what());
+  switch (exception.getErrorCode() & kPrimaryCode) {
+    case SQLITE_FULL:
+      return {Code::unavailable, said + ": make room on the disk; writes then continue automatically"};
+    case SQLITE_IOERR:
+      return {Code::unavailable, said + ": the disk has failed or is full; see the system log"};
+    case SQLITE_READONLY:
+    case SQLITE_CANTOPEN:
+    case SQLITE_PERM:
+      return {Code::unavailable,
+              said + ": the file and its folder must exist and be writable for the user of the node"};
+    case SQLITE_BUSY:
+    case SQLITE_LOCKED:
+      return {Code::unavailable, said + ": another program has locked the file; stop it"};
+    case SQLITE_INTERRUPT:
+      return {Code::timeout,
+              "the query exceeds the time limit of the request (setting server.timeout): request less data"};
+    case SQLITE_NOMEM:
+      return {Code::exhausted, said};
+    case SQLITE_CORRUPT:
+    case SQLITE_NOTADB:
+      return {Code::corruption, said +
+                                    ": the file is damaged. Stop the node, and move it away together with its -wal and "
+                                    "-shm files: the next start rebuilds the state from the log, or gets it from "
+                                    "another node. If neither is possible, restore a backup"};
+    default:
+      return {Code::internal, said};
+  }
+}
+
+}  // namespace cc::state

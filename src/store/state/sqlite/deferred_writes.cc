@@ -1,0 +1,134 @@
+#include "store/state/sqlite/deferred_writes.h"
+
+#include <algorithm>
+#include <span>
+#include <utility>
+
+#include <SQLiteCpp/Exception.h>
+#include <fmt/format.h>
+#include <sqlite3.h>
+
+namespace cc::state {
+namespace {
+
+// Longer statements are hardly faster, and leave more rows for single statements.
+constexpr std::size_t kRowsPerInsert = 8;
+// Limits for each table. Writing that much takes about a millisecond.
+constexpr std::size_t kMostRows = 256, kMostBytes = 256u << 10;
+
+}  // namespace
+
+void DeferredWrites::Finalize::operator()(sqlite3_stmt* statement) const {
+  sqlite3_finalize(statement);
+}
+
+void DeferredWrites::insert(std::string_view table, std::initializer_list<ColumnValue> row) {
+  auto inserts = std::ranges::find(inserts_, table, &Inserts::table);
+  if (inserts == inserts_.end()) inserts = inserts_.insert(inserts, {.table = table, .columns = row.size()});
+  for (const ColumnValue& value : row) {
+    const bool is_integer = value.type == ColumnValue::Type::integer;
+    inserts->values.push_back({.type = value.type,
+                               .size = static_cast<std::uint32_t>(value.bytes.size()),
+                               .number = is_integer ? value.integer : std::ssize(inserts->bytes)});
+    if (!value.bytes.empty()) inserts->bytes += value.bytes;
+  }
+  if (inserts->values.size() >= kMostRows * inserts->columns || inserts->bytes.size() >= kMostBytes) write(*inserts);
+}
+
+void DeferredWrites::update(std::string_view table, std::string_view sql, const std::string& key,
+                            std::initializer_list<std::uint64_t> numbers) {
+  auto updates = std::ranges::find(updates_, table, &Updates::table);
+  if (updates == updates_.end()) updates = updates_.insert(updates, {.table = table, .statement = prepare(sql)});
+  updates->by_key[key] = numbers;
+  if (updates->by_key.size() >= kMostRows) write(*updates);
+}
+
+void DeferredWrites::write_before(std::string_view sql) {
+  for (Inserts& inserts : inserts_) {
+    if (!inserts.values.empty() && sql.contains(inserts.table)) write(inserts);
+  }
+  for (Updates& updates : updates_) {
+    if (!updates.by_key.empty() && sql.contains(updates.table)) write(updates);
+  }
+}
+
+void DeferredWrites::write_all() {
+  for (Inserts& inserts : inserts_)
+    write(inserts);
+  for (Updates& updates : updates_)
+    write(updates);
+}
+
+void DeferredWrites::discard() {
+  inserts_.clear();
+  updates_.clear();
+}
+
+DeferredWrites::Statement DeferredWrites::prepare(std::string_view sql) {
+  sqlite3_stmt* statement = nullptr;
+  check(sqlite3_prepare_v2(connection_, sql.data(), static_cast<int>(sql.size()), &statement, nullptr));
+  return Statement(statement);
+}
+
+// OR FAIL: otherwise SQLite would copy each page before it changes it, so that it can undo this one statement.
+DeferredWrites::Statement DeferredWrites::prepare_insert(const Inserts& inserts, std::size_t rows) {
+  const std::string row = fmt::format("({})", fmt::join(std::string(inserts.columns, '?'), ","));
+  return prepare(
+      fmt::format("INSERT OR FAIL INTO {} VALUES {}", inserts.table, fmt::join(std::vector(rows, row), ",")));
+}
+
+void DeferredWrites::execute(sqlite3_stmt* statement) {
+  sqlite3_step(statement);
+  check(sqlite3_reset(statement));  // returns the error of the step
+}
+
+void DeferredWrites::check(int code) {
+  if (code == SQLITE_OK) return;
+  const SQLite::Exception failure(connection_, code);
+  discard();
+  throw SQLite::Exception(failure);
+}
+
+void DeferredWrites::write(Inserts& inserts) {
+  const auto bind = [&](sqlite3_stmt* statement, int at, const StoredValue& value) {
+    const auto bytes = [&] { return inserts.bytes.data() + value.number; };
+    switch (value.type) {
+      case ColumnValue::Type::integer:
+        return sqlite3_bind_int64(statement, at, value.number);
+      case ColumnValue::Type::text:
+        return sqlite3_bind_text(statement, at, bytes(), static_cast<int>(value.size), SQLITE_STATIC);
+      case ColumnValue::Type::blob:
+        return sqlite3_bind_blob(statement, at, bytes(), static_cast<int>(value.size), SQLITE_STATIC);
+      case ColumnValue::Type::null:
+        break;
+    }
+    return sqlite3_bind_null(statement, at);
+  };
+  for (std::span rest = inserts.values; rest.size() >= inserts.columns;) {
+    const std::size_t rows = rest.size() >= kRowsPerInsert * inserts.columns ? kRowsPerInsert : 1;
+    Statement& statement = rows == 1 ? inserts.one_row : inserts.many_rows;
+    if (!statement) statement = prepare_insert(inserts, rows);
+    int at = 0;
+    for (const StoredValue& value : rest.first(rows * inserts.columns))
+      check(bind(statement.get(), ++at, value));
+    execute(statement.get());
+    rest = rest.subspan(rows * inserts.columns);
+  }
+  inserts.values.clear();
+  inserts.bytes.clear();
+  if (inserts.bytes.capacity() > 2 * kMostBytes) inserts.bytes.shrink_to_fit();  // after a large content
+}
+
+void DeferredWrites::write(Updates& updates) {
+  sqlite3_stmt* const statement = updates.statement.get();
+  for (const auto& [key, numbers] : updates.by_key) {
+    int at = 0;
+    for (const std::uint64_t number : numbers)
+      check(sqlite3_bind_int64(statement, ++at, static_cast<std::int64_t>(number)));
+    check(sqlite3_bind_text(statement, ++at, key.data(), static_cast<int>(key.size()), SQLITE_STATIC));
+    execute(statement);
+  }
+  updates.by_key.clear();
+}
+
+}  // namespace cc::state

@@ -1,0 +1,129 @@
+#include "store/state/sqlite/inspect_file.h"
+
+#include <fmt/format.h>
+#include <sqlite3.h>
+
+#include "base/async/check_stop.h"
+#include "base/crypto/crypto.h"
+#include "base/system/thread_priority.h"
+#include "model/sealed.h"
+#include "store/state/apply/apply_cursor.h"
+#include "store/state/apply/release_rows.h"
+#include "store/state/sqlite/database.h"
+#include "store/state/sqlite/migrations.h"
+#include "store/state/sqlite/reader_pool.h"
+
+namespace cc::state {
+namespace {
+
+StateSummary count(Database& database) {
+  return {.schema = static_cast<std::int64_t>(database.number("PRAGMA user_version")),
+          .position = read_position(database),
+          .configs = database.number("SELECT count(*) FROM config WHERE deleted = 0"),
+          .releases = database.number("SELECT count(*) FROM release"),
+          .environments = database.number("SELECT count(*) FROM environment"),
+          .applications = database.number("SELECT count(*) FROM application"),
+          .drafts = database.number("SELECT count(*) FROM draft"),
+          .users = database.number("SELECT count(*) FROM user"),
+          .audit_records = database.number("SELECT (SELECT count(*) FROM audit) + (SELECT count(*) FROM attempt)")};
+}
+
+}  // namespace
+
+bool operator==(const StateSummary& a, const StateSummary& b) {
+  return a.position.revision == b.position.revision && a.position.cluster_id == b.position.cluster_id &&
+         a.configs == b.configs && a.releases == b.releases && a.environments == b.environments &&
+         a.applications == b.applications && a.drafts == b.drafts && a.users == b.users &&
+         a.audit_records == b.audit_records;
+}
+
+Result<StateSummary> summarize_state(const Path& file) {
+  return guarded(file, [&]() -> Result<StateSummary> {
+    const auto database = open_reader(file);
+    database->execute("BEGIN");  // all queries see one state; ended by closing the connection
+    TRYV(check_schema(*database, file));
+    return count(*database);
+  });
+}
+
+Result<Position> position_in(const Path& file) {
+  return guarded(file, [&]() -> Result<Position> { return read_position(*open_reader(file)); });
+}
+
+Result<std::string> keyring_in(const Path& file) {
+  return guarded(file, [&]() -> Result<std::string> {
+    Database database(file, Database::Access::write);
+    TRYV(migrate(database, file));
+    Rows rows = database.query("SELECT wrapped FROM keyring");
+    return rows.next() ? rows.text(0) : std::string();
+  });
+}
+
+Result<bool> drop_unused_keyring(const Path& file) {
+  return guarded(file, [&]() -> Result<bool> {
+    Database database(file, Database::Access::write);
+    const std::string magic = to_hex(kSealedMagic);
+    const std::size_t size = kSealedMagic.size();
+    const bool used =
+        database.query("SELECT 1 FROM release WHERE lower(hex(substr(content, 1, ?1))) = ?2 LIMIT 1", size, magic)
+            .next() ||
+        database.query("SELECT 1 FROM draft WHERE lower(hex(substr(content, 1, ?1))) = ?2 LIMIT 1", size, magic)
+            .next() ||
+        database.query("SELECT 1 FROM change_content LIMIT 1").next() ||
+        database.query("SELECT 1 FROM gray_release WHERE lower(hex(substr(content, 1, ?1))) = ?2 LIMIT 1", size, magic)
+            .next() ||
+        database.query("SELECT 1 FROM subscription LIMIT 1").next() ||  // its address is always encrypted
+        database.query("SELECT 1 FROM gray_release WHERE steps GLOB '*\"sealed_guard\":\"[^\"]*' LIMIT 1").next() ||
+        // Single encrypted values: store/sealing/sealed_values_in_text.h.
+        database.query("SELECT 1 FROM release WHERE instr(content, CAST('SEALED(' AS BLOB)) > 0 LIMIT 1").next() ||
+        database.query("SELECT 1 FROM gray_release WHERE instr(content, CAST('SEALED(' AS BLOB)) > 0 LIMIT 1").next();
+    if (used) return false;
+    database.run("UPDATE keyring SET wrapped = x''");
+    return true;
+  });
+}
+
+Result<std::vector<ReleasePtr>> configs_in(const Path& file, const std::string& prefix) {
+  return guarded(file, [&]() -> Result<std::vector<ReleasePtr>> {
+    Database database(file, Database::Access::write);
+    TRYV(migrate(database, file));
+    std::vector<ReleasePtr> found;
+    for (Rows rows =
+             database.query("SELECT c.key, " CC_RELEASE_COLUMNS " FROM config c JOIN release r ON r.id = c.release "
+                            "WHERE c.deleted = 0 AND substr(c.key, 1, length(?1)) = ?1 ORDER BY c.key",
+                            prefix);
+         rows.next();) {
+      found.push_back(read_release(rows, 1, rows.text(0)));
+    }
+    return found;
+  });
+}
+
+Result<StateSummary> verify_state(const Path& file, const std::stop_token& stop) {
+  auto verified = guarded(file, [&]() -> Result<StateSummary> {
+    Database database(file, Database::Access::write);
+    const std::stop_callback end_query(stop, [&database] { sqlite3_interrupt(database.handle()); });
+    TRYV(migrate(database, file));
+    TRYV(check_stop(stop));
+    if (Rows rows = database.query("PRAGMA integrity_check(1)"); !rows.next() || rows.view(0) != "ok")
+      return fail(Code::corruption, "the state's file is damaged: " + rows.text(0));
+    std::uint64_t read = 0;
+    for (Rows rows = database.query("SELECT c.key, " CC_RELEASE_COLUMNS " FROM release r "
+                                    "JOIN config c ON c.number = r.config");
+         rows.next();) {
+      read_release(rows, 1, rows.text(0));  // verifies the checksum of the content
+      ++read;
+      throttle_background_work();
+    }
+    const StateSummary contents = count(database);
+    if (read != contents.releases) {
+      return fail(Code::corruption,
+                  fmt::format("{} of {} releases belong to no config", contents.releases - read, contents.releases));
+    }
+    return contents;
+  });
+  if (!verified) TRYV(check_stop(stop));  // instead of the error of the interrupted query
+  return verified;
+}
+
+}  // namespace cc::state

@@ -1,0 +1,204 @@
+// Access is ended by the handlers of the usual commands, so all that depends on a user or a key ends with it.
+#include "store/state/sqlite/later_access.h"
+
+#include "base/crypto/crypto.h"
+#include "store/proto/command.pb.h"
+#include "store/state/apply/apply_context.h"
+#include "store/state/apply/json_text.h"
+#include "store/state/sqlite/database.h"
+
+namespace cc::state {
+namespace {
+
+std::map<std::string, LaterAccess::Account> accounts_in(Database& database) {
+  std::map<std::string, LaterAccess::Account> all;
+  for (Rows rows = database.query("SELECT name, created, disabled, password_hash FROM user"); rows.next();)
+    all[rows.text(0)] = {.created = rows.integer(1), .disabled = rows.flag(2), .password_hash = rows.text(3)};
+  return all;
+}
+
+std::set<LaterAccess::RoleGrant> role_grants_in(Database& database) {
+  std::set<LaterAccess::RoleGrant> all;
+  for (Rows rows = database.query("SELECT user, role, environment, application, department FROM role_grant");
+       rows.next();) {
+    all.insert(LaterAccess::RoleGrant{.user = rows.text(0),
+                                      .role = rows.text(1),
+                                      .environment = rows.text(2),
+                                      .application = rows.text(3),
+                                      .department = rows.text(4)});
+  }
+  return all;
+}
+
+std::map<std::string, LaterAccess::Key> unrevoked_keys_in(Database& database) {
+  std::map<std::string, LaterAccess::Key> all;
+  for (Rows rows = database.query("SELECT id, sealed, applications FROM access_key WHERE revoked = 0"); rows.next();)
+    all[rows.text(0)] = {.sealed = rows.text(1), .applications = rows.text(2)};
+  return all;
+}
+
+// By the name of the subscription.
+std::map<std::string, std::string> receiver_hashes_in(Database& database) {
+  std::map<std::string, std::string> all;
+  for (Rows rows = database.query("SELECT name, name || '/' || made || '/' || shows_values || '/' || hex(address) || "
+                                  "'/' || hex(secret) FROM subscription");
+       rows.next();) {
+    all[rows.text(0)] = sha256_hex(rows.view(1));
+  }
+  return all;
+}
+
+std::set<std::uint64_t> request_numbers_in(Database& database, const std::string& status) {
+  std::set<std::uint64_t> all;
+  for (Rows rows = database.query("SELECT number FROM change_request WHERE status = ?", status); rows.next();)
+    all.insert(rows.number(0));
+  return all;
+}
+
+std::string wrapped_keyring_in(Database& database) {
+  Rows rows = database.query("SELECT wrapped FROM keyring");
+  return rows.next() ? rows.text(0) : std::string();
+}
+
+LaterAccess::RoleGrant full_admin_grant(const std::string& user) {
+  return {.user = user, .role = "admin"};
+}
+
+// Not by ChangeGrant, which protects the last administrator. keep_an_administrator() does that afterwards.
+void remove_ended_grants(ApplyContext& context, const LaterAccess& later, const std::set<std::string>& deleted_users) {
+  for (const LaterAccess::RoleGrant& grant : role_grants_in(context.db)) {
+    if (later.grants.contains(grant) && !deleted_users.contains(grant.user)) continue;
+    context.db.run(
+        "DELETE FROM role_grant WHERE user = ? AND role = ? AND environment = ? AND application = ? AND department = ?",
+        grant.user, grant.role, grant.environment, grant.application, grant.department);
+    context.db.run("UPDATE user SET revision = ? WHERE name = ?", context.revision(), grant.user);
+    context.audit_change("grant.revoke", grant.user,
+                         json_text({{"role", grant.role},
+                                    {"environment", grant.environment},
+                                    {"application", grant.application},
+                                    {"department", grant.department}}),
+                         "");
+  }
+}
+
+// requires: all users of the state are in `later`
+Result<> keep_an_administrator(ApplyContext& context, const LaterAccess& later) {
+  const auto grants = role_grants_in(context.db);
+  const auto accounts = accounts_in(context.db);
+  for (const auto& [name, account] : accounts) {
+    if (!account.disabled && !later.users.at(name).disabled && grants.contains(full_admin_grant(name))) return {};
+  }
+  bool added = false;
+  for (const auto& [name, account] : later.users) {
+    if (account.disabled || !later.grants.contains(full_admin_grant(name))) continue;
+    if (account.password_hash.empty() && !accounts.contains(name)) continue;  // a user of single sign-on
+    added = true;
+    log::PutUser user;
+    user.set_name(name);
+    user.set_password_hash(account.password_hash);
+    user.set_disabled(false);
+    TRYV(apply(context, user));
+    log::ChangeGrant grant;
+    grant.set_user(name);
+    grant.set_role("admin");
+    TRYV(apply(context, grant));
+  }
+  if (added) return {};
+  return fail(Code::conflict,
+              "no administrator would be left: those of the backup have been removed, and the current ones have no "
+              "password. Create an administrator with a password, and restore again");
+}
+
+Result<> limit_users_to(ApplyContext& context, const LaterAccess& later) {
+  std::set<std::string> deleted;
+  for (const auto& [name, account] : accounts_in(context.db)) {
+    const auto found = later.users.find(name);
+    if (found == later.users.end() || found->second.created != account.created) deleted.insert(name);
+  }
+  remove_ended_grants(context, later, deleted);
+  for (const std::string& name : deleted) {
+    log::DeleteUser what;
+    what.set_name(name);
+    TRYV(apply(context, what));
+  }
+  TRYV(keep_an_administrator(context, later));
+  for (const auto& [name, account] : accounts_in(context.db)) {
+    const LaterAccess::Account& newer = later.users.at(name);
+    log::PutUser what;
+    what.set_name(name);
+    if (newer.password_hash != account.password_hash) what.set_password_hash(newer.password_hash);
+    if (newer.disabled && !account.disabled) what.set_disabled(true);
+    if (!what.password_hash().empty() || what.has_disabled()) TRYV(apply(context, what));
+  }
+  return {};
+}
+
+Result<> limit_keys_to(ApplyContext& context, const LaterAccess& later) {
+  for (const auto& [id, key] : unrevoked_keys_in(context.db)) {
+    const auto found = later.keys.find(id);
+    if (found == later.keys.end()) {
+      log::RevokeAccessKey what;
+      what.set_id(id);
+      TRYV(apply(context, what));
+    } else if (found->second != key) {
+      // A rotation has encrypted it with another security.encryption_key, or one of its applications was deleted.
+      context.db.run("UPDATE access_key SET sealed = ?, applications = ? WHERE id = ?", Blob{found->second.sealed},
+                     found->second.applications, id);
+    }
+  }
+  return {};
+}
+
+Result<> limit_subscriptions_to(ApplyContext& context, const LaterAccess& later) {
+  for (const auto& [name, hash] : receiver_hashes_in(context.db)) {
+    if (later.subscriptions.contains(hash)) continue;
+    log::DeleteSubscription what;
+    what.set_name(name);
+    TRYV(apply(context, what));
+  }
+  return {};
+}
+
+// Gives the verdict to the change requests that are among `numbers` and have this status.
+Result<> repeat_verdict(ApplyContext& context, const std::string& status, const std::set<std::uint64_t>& numbers,
+                        const std::string& verdict) {
+  for (const std::uint64_t number : request_numbers_in(context.db, status)) {
+    if (!numbers.contains(number)) continue;
+    log::ReviewChangeRequest what;
+    what.set_number(number);
+    what.set_verdict(verdict);
+    what.set_text("as before the restore");
+    TRYV(apply(context, what));
+  }
+  return {};
+}
+
+}  // namespace
+
+LaterAccess read_later_access(Database& database, Revision backup) {
+  LaterAccess later{.users = accounts_in(database),
+                    .grants = role_grants_in(database),
+                    .keys = unrevoked_keys_in(database),
+                    .withdrawn = request_numbers_in(database, "withdrawn"),
+                    .sent_back = request_numbers_in(database, "sent_back"),
+                    .keyring = wrapped_keyring_in(database)};
+  // Not by token_epoch: the restore of an older backup raises it, and that backup has older passwords.
+  for (Rows rows = database.query("SELECT name FROM user WHERE revision <= ?", backup); rows.next();)
+    later.users.at(rows.text(0)).password_hash.clear();
+  for (const auto& [name, hash] : receiver_hashes_in(database))
+    later.subscriptions.insert(hash);
+  return later;
+}
+
+Result<> limit_access_to(ApplyContext& context, const LaterAccess& later) {
+  TRYV(limit_users_to(context, later));
+  TRYV(limit_keys_to(context, later));
+  TRYV(limit_subscriptions_to(context, later));
+  TRYV(repeat_verdict(context, "open", later.sent_back, "send_back"));
+  TRYV(repeat_verdict(context, "open", later.withdrawn, "withdraw"));
+  TRYV(repeat_verdict(context, "sent_back", later.withdrawn, "withdraw"));
+  if (!later.keyring.empty() && later.keyring != wrapped_keyring_in(context.db)) put_keyring(context, later.keyring);
+  return {};
+}
+
+}  // namespace cc::state

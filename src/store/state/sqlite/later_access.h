@@ -1,0 +1,51 @@
+// Access that has ended since a backup does not come back with a restore. The restored state allows only what both the
+// backup and the later state allow.
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+
+#include "base/result.h"
+#include "model/types.h"
+
+namespace cc::state {
+
+class ApplyContext;
+class Database;
+
+// The access that a later state of the cluster allows.
+struct LaterAccess {
+  struct Account {
+    std::int64_t created = 0;  // Unix milliseconds; tells the user from an earlier one with the same name
+    bool disabled = false;
+    std::string password_hash;  // empty: it has not changed since the backup
+  };
+  struct Key {
+    std::string sealed;        // AccessKey::sealed
+    std::string applications;  // one per line
+    bool operator==(const Key&) const = default;
+  };
+  struct RoleGrant {
+    std::string user, role, environment, application, department;
+    auto operator<=>(const RoleGrant&) const = default;
+  };
+  std::map<std::string, Account> users;  // by name
+  std::set<RoleGrant> grants;
+  std::map<std::string, Key> keys;      // those that are not revoked, by id
+  std::set<std::string> subscriptions;  // for each one, a hash of its name and its receiver
+  // Numbers of the change requests whose approvals have ended.
+  std::set<std::uint64_t> withdrawn, sent_back;
+  std::string keyring;  // wrapped (store/sealing/keyring.h); empty: there is none
+};
+
+// `backup`: the revision of the backup.
+LaterAccess read_later_access(Database& database, Revision backup);
+
+// Ends all access that `later` does not allow, with audit records, and takes its passwords and its keyring. Users and
+// roles are added only if no administrator would be left: those of the administrators of `later`.
+Result<> limit_access_to(ApplyContext& context, const LaterAccess& later);
+
+}  // namespace cc::state

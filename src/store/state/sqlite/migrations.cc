@@ -1,0 +1,106 @@
+#include "store/state/sqlite/migrations.h"
+
+#include <array>
+#include <charconv>
+#include <memory>
+
+#include <fmt/format.h>
+#include <sqlite3.h>
+
+#include "embedded/state_migrations.h"
+#include "model/unreleased_format.h"
+#include "store/state/sqlite/schema_version.h"
+
+namespace cc::state {
+namespace {
+
+// In the header of the file. The versions before the first release also numbered their schemas from 1, so only this id
+// tells their files from ours.
+constexpr std::int64_t kApplicationId = 0x43437331;            // "CCs1"
+constexpr std::int64_t kUnreleasedApplicationId = 0x43437374;  // "CCst"
+constexpr int kApplicationIdOffset = 68;
+
+std::int64_t number_of(std::string_view file_name) {
+  std::int64_t number = 0;
+  std::from_chars(file_name.data(), file_name.data() + file_name.size(), number);
+  return number;
+}
+
+}  // namespace
+
+std::span<const Migration> migrations() {
+  return embedded::state_migrations;
+}
+
+std::int64_t newest_schema_version() {
+  return number_of(migrations().back().first);
+}
+
+// A query would create the -wal and -shm files. Closing a descriptor of our own would release the locks that SQLite
+// holds in this process. So the header is read through SQLite's file object.
+FileOrigin origin_of(const Path& file) {
+  sqlite3* handle = nullptr;
+  const int opened = sqlite3_open_v2(file.c_str(), &handle, SQLITE_OPEN_READONLY, nullptr);
+  const std::unique_ptr<sqlite3, decltype(&sqlite3_close)> closer(handle, &sqlite3_close);
+  sqlite3_file* raw = nullptr;
+  std::array<unsigned char, 4> bytes{};
+  if (opened != SQLITE_OK ||
+      sqlite3_file_control(handle, "main", SQLITE_FCNTL_FILE_POINTER, static_cast<void*>(&raw)) != SQLITE_OK ||
+      raw->pMethods == nullptr ||
+      raw->pMethods->xRead(raw, bytes.data(), bytes.size(), kApplicationIdOffset) != SQLITE_OK)
+    return FileOrigin::unknown;
+  std::int64_t id = 0;
+  for (const unsigned char byte : bytes)
+    id = id << 8 | byte;
+  if (id == kApplicationId) return FileOrigin::released;
+  return id == kUnreleasedApplicationId ? FileOrigin::unreleased : FileOrigin::unknown;
+}
+
+Result<> check_schema(Database& database, const Path& file, std::span<const Migration> steps) {
+  const auto application = static_cast<std::int64_t>(database.number("PRAGMA application_id"));
+  const auto version = static_cast<std::int64_t>(database.number("PRAGMA user_version"));
+  const bool empty = database.number("SELECT count(*) FROM sqlite_master") == 0;
+  if (application == kUnreleasedApplicationId)
+    return fail(Code::corruption, unreleased_format(file.string(), "a node with an empty data_dir"));
+  if (empty ? application != 0 || version != 0 : application != kApplicationId) {
+    return fail(Code::corruption, fmt::format("{} is not a state of config-center: move it away, or set DATA_DIR to "
+                                              "another folder",
+                                              file.string()));
+  }
+  if (const std::int64_t newest = number_of(steps.back().first); version > newest) {
+    return fail(Code::corruption,
+                fmt::format("{} has schema {}, written by a newer version of config-center (this one knows {}): run "
+                            "that version or a newer one, or restore a backup made by this one",
+                            file.string(), version, newest));
+  }
+  return {};
+}
+
+Result<> migrate(Database& database, const Path& file, std::uint32_t known_version, std::span<const Migration> steps) {
+  TRYV(check_schema(database, file, steps));
+  const auto version = static_cast<std::int64_t>(database.number("PRAGMA user_version"));
+  for (const auto& [name, sql] : steps) {
+    const std::int64_t number = number_of(name);
+    if (number <= version) continue;
+    database.execute("BEGIN IMMEDIATE");
+    try {
+      database.execute(std::string(sql));
+      database.execute(
+          fmt::format("PRAGMA application_id = {}; PRAGMA user_version = {}; COMMIT", kApplicationId, number));
+    } catch (const SQLite::Exception&) {
+      database.roll_back();
+      throw;
+    }
+  }
+  // A release can apply commands differently although it has the same schema.
+  if (const std::uint64_t used = database.number("SELECT version FROM position"); used > known_version) {
+    return fail(
+        Code::corruption,
+        fmt::format("{} uses version {} of the log's commands, written by a newer version of config-center (this one "
+                    "knows {}): run that version or a newer one, or restore a backup made by this one",
+                    file.string(), used, known_version));
+  }
+  return {};
+}
+
+}  // namespace cc::state

@@ -1,0 +1,30 @@
+// The schema of the state file, in numbered steps (sql/state/NNNN_name.sql, embedded).
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+#include <utility>
+
+#include "base/result.h"
+#include "base/system/file.h"
+#include "store/state/command_version.h"
+#include "store/state/sqlite/database.h"
+
+namespace cc::state {
+
+using Migration = std::pair<std::string_view, std::string_view>;  // file name, SQL
+
+// The steps of this version, in order.
+std::span<const Migration> migrations();
+
+// corruption if the file is not a state, or was written by a newer version or before the first release. An empty file
+// is accepted. Changes nothing.
+Result<> check_schema(Database& database, const Path& file, std::span<const Migration> steps = migrations());
+
+// Applies the steps that the file does not have yet, each in its own transaction. Same errors as check_schema(), and
+// corruption if the state uses a version of the commands above `known_version`.
+Result<> migrate(Database& database, const Path& file, std::uint32_t known_version = kNewestVersion,
+                 std::span<const Migration> steps = migrations());
+
+}  // namespace cc::state

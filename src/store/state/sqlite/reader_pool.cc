@@ -1,0 +1,116 @@
+#include "store/state/sqlite/reader_pool.h"
+
+#include <sys/stat.h>
+
+#include <exception>
+#include <utility>
+
+#include <sqlite3.h>
+
+namespace cc::state {
+namespace {
+
+// Identifies the file behind a path: restore() replaces it.
+struct FileIdentity {
+  dev_t device = 0;
+  ino_t inode = 0;
+  bool operator==(const FileIdentity&) const = default;
+};
+
+FileIdentity identity_of(const Path& file) {
+  struct stat status{};
+  if (::stat(file.c_str(), &status) != 0) throw SQLite::Exception("unable to open database file", SQLITE_CANTOPEN);
+  return {.device = status.st_dev, .inode = status.st_ino};
+}
+
+// SQLite instructions between two checks of the clock: about ten microseconds.
+constexpr int kInstructionsPerLook = 1000;
+
+int must_end(void* until) {
+  return static_cast<const Deadline*>(until)->passed() ? 1 : 0;
+}
+
+}  // namespace
+
+std::shared_mutex& state_file_mutex() {
+  static std::shared_mutex mutex;
+  return mutex;
+}
+
+std::unique_ptr<Database> open_reader(const Path& file) {
+  const std::shared_lock in_place(state_file_mutex());
+  auto database = std::make_unique<Database>(file, Database::Access::read);
+  // SQLite opens the -wal at the first query: run it while the lock is held.
+  static_cast<void>(database->query("SELECT revision FROM position").next());
+  return database;
+}
+
+struct ReaderPool::Connection {
+  FileIdentity identity;
+  std::unique_ptr<Database> database;
+};
+
+ReaderPool::ReaderPool(Path file, std::size_t at_most) : file_(std::move(file)), at_most_(at_most == 0 ? 1 : at_most) {}
+
+ReaderPool::~ReaderPool() = default;
+
+std::unique_ptr<ReaderPool::Connection> ReaderPool::open() const {
+  auto connection = std::make_unique<Connection>();
+  // Before opening: if the file is replaced in between, the connection is only opened once more.
+  connection->identity = identity_of(file_);
+  connection->database = open_reader(file_);
+  return connection;
+}
+
+ReaderPool::Lease ReaderPool::take(const Deadline& until) {
+  std::unique_ptr<Connection> connection;
+  {
+    std::unique_lock lock(mutex_);
+    if (!given_back_.wait_for(lock, until.left(), [&] { return taken_ < at_most_; }))
+      throw SQLite::Exception("interrupted", SQLITE_INTERRUPT);
+    ++taken_;
+    if (!idle_.empty()) {
+      connection = std::move(idle_.back());
+      idle_.pop_back();
+    }
+  }
+  try {
+    if (connection && connection->identity != identity_of(file_)) connection.reset();
+    if (!connection) connection = open();
+    connection->database->execute("BEGIN");
+    return {*this, std::move(connection), until};
+  } catch (...) {
+    give_back(nullptr);
+    throw;
+  }
+}
+
+void ReaderPool::give_back(std::unique_ptr<Connection> connection) {
+  {
+    const std::lock_guard lock(mutex_);
+    --taken_;
+    if (connection) idle_.push_back(std::move(connection));
+  }
+  given_back_.notify_one();
+}
+
+ReaderPool::Lease::Lease(ReaderPool& owner, std::unique_ptr<Connection> connection, const Deadline& until)
+    : owner_(owner), connection_(std::move(connection)), until_(until) {
+  sqlite3_progress_handler(connection_->database->handle(), kInstructionsPerLook, must_end, &until_);
+}
+
+ReaderPool::Lease::~Lease() {
+  sqlite3_progress_handler(connection_->database->handle(), 0, nullptr, nullptr);
+  try {
+    connection_->database->execute("COMMIT");
+  } catch (const SQLite::Exception&) {
+    connection_.reset();  // the next use opens a new one
+  }
+  owner_.give_back(std::move(connection_));
+}
+
+Database& ReaderPool::Lease::operator*() const {
+  return *connection_->database;
+}
+
+}  // namespace cc::state

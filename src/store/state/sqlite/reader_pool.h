@@ -1,0 +1,67 @@
+// Read-only connections to a state file. They work while the log thread writes it, and across restore(), which replaces
+// the file.
+#pragma once
+
+#include <condition_variable>
+#include <memory>
+#include <mutex>
+#include <shared_mutex>
+#include <vector>
+
+#include "base/async/deadline.h"
+#include "base/system/file.h"
+#include "store/state/sqlite/database.h"
+
+namespace cc::state {
+
+// Locked shared while a connection is opened, and exclusively while a restored file is moved into place: in between,
+// the old file exists without its -wal, and must not be opened. One lock for all state files of the process.
+std::shared_mutex& state_file_mutex();
+
+// Throws SQLite::Exception.
+std::unique_ptr<Database> open_reader(const Path& file);
+
+// A small pool of read-only connections. Thread-safe.
+class ReaderPool {
+ public:
+  ReaderPool(Path file, std::size_t at_most);
+  ~ReaderPool();
+
+  const Path& file() const { return file_; }
+
+  // Takes one connection, in a read transaction that sees one committed state; waits until one is free. The destructor
+  // of the lease ends the transaction and returns the connection. Throws SQLITE_INTERRUPT when the deadline passes
+  // while waiting or during a query.
+  class Lease;
+  Lease take(const Deadline& until);
+
+ private:
+  struct Connection;
+
+  std::unique_ptr<Connection> open() const;
+  void give_back(std::unique_ptr<Connection> connection);
+
+  Path file_;
+  std::size_t at_most_;
+  std::mutex mutex_;
+  std::condition_variable given_back_;
+  std::vector<std::unique_ptr<Connection>> idle_;  // guarded by mutex_
+  std::size_t taken_ = 0;                          // guarded by mutex_
+};
+
+class ReaderPool::Lease {
+ public:
+  Lease(ReaderPool& owner, std::unique_ptr<Connection> connection, const Deadline& until);
+  Lease(const Lease&) = delete;
+  Lease& operator=(const Lease&) = delete;
+  ~Lease();
+  Database& operator*() const;
+  Database* operator->() const { return &**this; }
+
+ private:
+  ReaderPool& owner_;
+  std::unique_ptr<Connection> connection_;
+  Deadline until_;
+};
+
+}  // namespace cc::state

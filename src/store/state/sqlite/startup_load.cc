@@ -1,0 +1,154 @@
+#include "store/state/sqlite/startup_load.h"
+
+#include <algorithm>
+#include <future>
+#include <unordered_map>
+#include <utility>
+
+#include "base/text/text.h"
+#include "store/state/apply/release_rows.h"
+#include "store/state/gray/gray_rows.h"
+#include "store/state/queries/read_access_keys.h"
+#include "store/state/queries/read_environments.h"
+#include "store/state/queries/read_grants.h"
+#include "store/state/sqlite/reader_pool.h"
+
+namespace cc::state {
+namespace {
+
+Result<std::vector<User>> load_users(Database& database) {
+  std::vector<User> users;
+  std::unordered_map<std::string, std::size_t> place;
+  Rows rows = database.query(
+      "SELECT name, display_name, password_hash, disabled, created, token_epoch, revision, sso_account FROM user "
+      "ORDER BY name");
+  while (rows.next()) {
+    place.emplace(rows.text(0), users.size());
+    users.push_back({.name = rows.text(0),
+                     .display_name = rows.text(1),
+                     .password_hash = rows.text(2),
+                     .disabled = rows.flag(3),
+                     .created = rows.time(4),
+                     .token_epoch = rows.number(5),
+                     .revision = rows.number(6),
+                     .sso_account = rows.text(7)});
+  }
+  Rows grants = database.query(
+      "SELECT user, role, environment, application, department FROM role_grant "
+      "ORDER BY user, role, environment, application, department");
+  while (grants.next()) {
+    const auto user = place.find(grants.text(0));
+    if (user == place.end()) continue;
+    TRY(const Role role, parse_role(grants.view(1)));
+    users[user->second].grants.push_back({role, {grants.text(2), grants.text(3), grants.text(4)}});
+  }
+  return users;
+}
+
+std::vector<AccessKey> load_keys(Database& database) {
+  std::vector<AccessKey> keys;
+  Rows rows = database.query(
+      "SELECT id, secret_hash, description, applications, environment, addresses, expires, revoked, created_by, "
+      "created, "
+      "revision, sealed, role, secrets FROM access_key ORDER BY id");
+  while (rows.next()) {
+    AccessKey& key = keys.emplace_back();
+    key.id = rows.text(0);
+    key.secret_hash = rows.text(1);
+    key.description = rows.text(2);
+    key.applications = items_of_key_column(rows.view(3));
+    key.environment = rows.text(4);
+    key.addresses = items_of_key_column(rows.view(5));
+    if (!rows.null(6)) key.expires = rows.time(6);
+    key.revoked = rows.flag(7);
+    key.created_by = rows.text(8);
+    key.created = rows.time(9);
+    key.revision = rows.number(10);
+    key.sealed = rows.text(11);
+    key.role = parse_role(rows.view(12)).value_or(Role::viewer);
+    key.secrets = rows.flag(13);
+    const auto creator_lacks = [&](const Scope& scope) {
+      return lacks_permission(database, key.created_by, Permission::manage_keys, scope.environment, scope.application);
+    };
+    key.paused = key.role != Role::viewer && !key.revoked &&
+                 std::ranges::any_of(scopes_of_key(key.environment, key.applications), creator_lacks);
+  }
+  return keys;
+}
+
+// A range of configs in order of key.
+struct Part {
+  std::string first;
+  std::uint64_t count = 0;
+};
+
+std::vector<Part> divide(Database& database, std::size_t parts) {
+  constexpr std::uint64_t kWorthAThread = 5000;
+  const std::uint64_t configs = database.number("SELECT count(*) FROM config");
+  const std::uint64_t count = std::clamp<std::uint64_t>(configs / kWorthAThread, 1, std::max<std::size_t>(parts, 1));
+  std::vector<Part> all(count);
+  for (std::uint64_t i = 0; i < count; ++i) {
+    const std::uint64_t begin = configs * i / count;
+    all[i].count = configs * (i + 1) / count - begin;
+    if (i == 0) continue;  // no key is before ""
+    Rows rows = database.query("SELECT key FROM config ORDER BY key LIMIT 1 OFFSET ?", begin);
+    if (rows.next()) all[i].first = rows.text(0);
+  }
+  return all;
+}
+
+Result<> load_part(const Path& file, const Part& part, std::size_t number, const State::EachRelease& each) {
+  return guarded(file, [&]() -> Result<> {
+    const auto database = open_reader(file);
+    const bool any_gray = database->query("SELECT 1 FROM gray_history LIMIT 1").next();
+    Release release;
+    Rows rows = database->query("SELECT " CC_RELEASE_COLUMNS
+                                ", c.key, c.created, c.flags FROM config c JOIN release r ON r.id = c.release "
+                                "WHERE c.key >= ? ORDER BY c.key LIMIT ?",
+                                part.first, part.count);
+    while (rows.next()) {
+      read_release(rows, 0, rows.view(kReleaseColumns), release);
+      release.created = rows.number(kReleaseColumns + 1);
+      release.flags = rows.number(kReleaseColumns + 2);
+      release.gray = any_gray ? load_gray_releases(*database, release) : nullptr;
+      TRYV(each(number, release));
+    }
+    return {};
+  });
+}
+
+}  // namespace
+
+Result<> load_all_releases(const Path& file, std::size_t parts, const State::EachRelease& each) {
+  std::vector<Part> all;
+  TRYV(guarded(file, [&]() -> Result<> {
+    all = divide(*open_reader(file), parts);
+    return {};
+  }));
+  std::vector<std::future<Result<>>> others;
+  for (std::size_t i = 1; i < all.size(); ++i)
+    others.push_back(std::async(std::launch::async, [&, i] { return load_part(file, all[i], i, each); }));
+  Result<> loaded = load_part(file, all.front(), 0, each);
+  for (auto& other : others) {
+    if (Result<> how = other.get(); loaded) loaded = std::move(how);
+  }
+  return loaded;
+}
+
+Result<Identity> load_all_identity(Database& database) {
+  Identity identity;
+  TRY(identity.users, load_users(database));
+  identity.keys = load_keys(database);
+  Rows tokens = database.query("SELECT id, expires FROM revoked_token ORDER BY id");
+  while (tokens.next())
+    identity.revoked_tokens.push_back({tokens.text(0), tokens.time(1)});
+  Rows applications = database.query("SELECT " CC_APPLICATION_COLUMNS " FROM application ORDER BY name");
+  while (applications.next())
+    identity.applications.push_back(read_application(applications));
+  Rows environments = database.query("SELECT " CC_ENVIRONMENT_COLUMNS " FROM environment ORDER BY name");
+  while (environments.next())
+    identity.environments.push_back(read_environment(environments));
+  return identity;
+}
+
+}  // namespace cc::state

@@ -1,0 +1,13 @@
+// Loads the data that a node keeps in memory, at its start.
+#pragma once
+
+#include "store/state/sqlite/database.h"
+#include "store/state/state.h"
+
+namespace cc::state {
+
+// See State::load_releases().
+Result<> load_all_releases(const Path& file, std::size_t parts, const State::EachRelease& each);
+Result<Identity> load_all_identity(Database& database);
+
+}  // namespace cc::state

@@ -1,0 +1,168 @@
+// The state: one SQLite file for each node. Only committed commands change it, in order.
+//
+// One thread, the log thread, applies commands, and only it may call the members under "apply". Any thread may run the
+// queries of queries.h, on separate connections. Applying is deterministic: two nodes that have applied the same log
+// have the same checksum().
+//
+// Commands are applied inside one open transaction until commit(). The applied index is stored in the same transaction,
+// so the file always has the correct position. The log makes commands durable, so a transaction may span many batches,
+// each of which is delivered (take_changes) before the transaction ends.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <stop_token>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/clock.h"
+#include "base/result.h"
+#include "base/system/file.h"
+#include "model/event.h"
+#include "model/name_mappings.h"
+#include "model/roles.h"
+#include "model/types.h"
+#include "store/state/command_version.h"
+#include "store/state/queries/login_address.h"
+#include "store/state/schemas/schema_rows.h"
+
+namespace cc::log {
+class Command;
+class Outcome;
+}  // namespace cc::log
+
+namespace cc::state {
+
+using Index = std::uint64_t;
+
+struct RevokedToken {
+  std::string id;
+  Wall expires;
+};
+
+// The changes of a batch of commands.
+struct Changes {
+  std::vector<Event> events;  // in order of revision
+  bool keyring = false;       // the keyring has changed: State::keyring()
+  bool schemas = false;       // schemas have changed: State::schemas()
+  bool mappings = false;      // mappings of names have changed: State::mappings()
+  bool identity = false;      // users, grants, keys, applications or environments have changed: reload Identity
+  std::vector<RevokedToken> revoked_tokens;  // new revoked tokens, which are also in Identity
+  std::vector<LoginAddress> logins;          // successful logins that the nodes have recorded
+  // Users with a new password, and users who were enabled or unlocked: their earlier failed logins no longer count.
+  std::vector<std::string> unlocked_users;
+  std::vector<std::string> probes;  // ids of log::WriteProbe
+  Revision revision = 0;            // newest revision after the batch
+  std::uint32_t version = 0;        // command version that the group may use from now on
+};
+
+struct Position {
+  Index applied = 0;              // Raft index of the newest command in the file
+  std::uint32_t applied_crc = 0;  // CRC-32 of that command's bytes: detects a state of another log
+  Revision revision = 0;
+  std::string cluster_id;          // empty before InitializeCluster
+  std::uint32_t version = 0;       // command version that the group may use
+  std::uint64_t running_hash = 0;  // State::running_hash()
+};
+
+// Everything that is needed to check permissions; completely reloaded after a change.
+struct Identity {
+  std::vector<User> users;
+  std::vector<AccessKey> keys;
+  std::vector<RevokedToken> revoked_tokens;
+  std::vector<Application> applications;  // needed for grants by department; include their parsers
+  std::vector<Environment> environments;  // needed for the warnings that they refuse
+};
+
+struct Options {
+  // The newest version of the commands that this node knows. States, snapshots and commands of a newer one are refused.
+  std::uint32_t known_version = kNewestVersion;
+
+  // The limits below affect the state, so they must be equal on all nodes.
+
+  // Outcomes of requests are kept for this time, by a clock that does not jump (store/state/apply/idempotency_keys.h) …
+  std::chrono::milliseconds remember_requests = std::chrono::hours(24);
+  // … and up to this number, but each at least for this time.
+  std::size_t remember_requests_at_most = 100'000;
+  std::chrono::milliseconds remember_requests_at_least{60'000};
+  std::uint64_t keep_versions = 100'000;  // for each config; older releases are deleted
+  // Audit records of changes, and of attempts that changed nothing.
+  std::uint64_t keep_audited_changes = 1'000'000;
+  std::uint64_t keep_audited_attempts = 100'000;  // and as many logins and reveals
+  std::uint64_t keep_audited_anonymous = 50'000;  // attempts without a login
+  std::uint64_t revoked_tokens_per_user = 1000;   // not expired; above this, all tokens of the user are revoked
+};
+
+class State {
+ public:
+  // Opens or creates `file` (SQLite, WAL), and migrates its schema. corruption when it is damaged or of a newer product
+  // version; the message says what to do. Damage is also reported to DamageWatch, now and later. Once `stop` is
+  // requested, restore() ends early, with `unavailable`.
+  static Result<std::unique_ptr<State>> open(const Path& file, Options options = {}, const std::stop_token& stop = {});
+  ~State();
+
+  Position position() const;
+  std::uint32_t known_version() const;  // Options::known_version
+
+  // --- apply: log thread only ---
+
+  // Applies one command in the open transaction, and returns the encoded log::Outcome. A refusal (conflict, not_found,
+  // …) is an outcome, not an error, and is committed, too. After an error (disk full, I/O) the open transaction is
+  // invalid: call roll_back().
+  Result<std::string> apply(Index index, std::string_view command);
+
+  // A hash of the results of all commands, including those of the open transaction. It is equal on all nodes at the
+  // same applied index. After one different result, it stays different.
+  std::uint64_t running_hash() const;
+
+  // The changes since the last call. After a crash the log is applied again, with the same changes.
+  Changes take_changes();
+
+  // The current data, including uncommitted changes.
+  Result<Identity> identity();
+  // See PutKeyring; empty if there is none.
+  Result<std::string> keyring();
+  Result<Schemas> schemas();
+  Result<NameMappings> mappings();
+
+  // Ends the open transaction, if any.
+  Result<> commit();
+  void roll_back();
+
+  // The state at the last commit(), held until it is written or discarded. Starting a snapshot is cheap. It may be
+  // written on another thread while commands are applied.
+  class Snapshot {
+   public:
+    virtual ~Snapshot() = default;
+    virtual const Position& position() const = 0;
+    virtual std::uint64_t bytes() const = 0;       // of the file
+    virtual Result<> write(const Path& file) = 0;  // may be called once; creates a SQLite database
+    // Alternative to write(): ensures that after a power failure the state's own file has this position or a later one.
+    virtual Result<> secure() = 0;
+  };
+  Result<std::unique_ptr<Snapshot>> begin_snapshot();
+
+  // Replaces the state by a copy of `snapshot`, atomically: a crash leaves the old state or the new one. corruption
+  // when it is not a valid state. requires: no open transaction. Query connections notice this and reopen the file.
+  Result<> restore(const Path& snapshot);
+
+  // --- reading committed data; any thread ---
+
+  // Calls `each` for every published config and every tombstone, until it returns an error. The state is read in
+  // `parts`, each on its own thread: in order of key within a part, and all keys of a part are before those of the
+  // next. `release` is the same object each time; `each` may move its members. requires: nothing is committed at the
+  // same time
+  using EachRelease = std::function<Result<>(std::size_t part, Release& release)>;
+  Result<> load_releases(std::size_t parts, const EachRelease& each) const;
+
+  // SHA-256 over the replicated content of all tables (README.md): equal on all nodes at the same applied index.
+  Result<std::string> checksum() const;
+
+ private:
+  struct Impl;
+  explicit State(std::unique_ptr<Impl> impl);
+  std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace cc::state

@@ -1,0 +1,46 @@
+// Queries for subscriptions and their deliveries.
+#include <limits>
+
+#include <fmt/format.h>
+
+#include "store/state/queries/page.h"
+#include "store/state/queries/queries_impl.h"
+#include "store/state/subscriptions/read_subscriptions.h"
+
+namespace cc::state {
+namespace {
+
+constexpr char kByDelivery = 'm';
+
+}  // namespace
+
+Result<std::vector<Subscription>> Queries::subscriptions() const {
+  return query([](Database& db) -> Result<std::vector<Subscription>> {
+    std::vector<Subscription> found;
+    Rows rows = db.query("SELECT " CC_SUBSCRIPTION_COLUMNS " FROM subscription WHERE until = 0 ORDER BY name");
+    while (rows.next())
+      found.push_back(read_subscription(db, rows));
+    return found;
+  });
+}
+
+Result<Page<Delivery>> Queries::deliveries(const std::string& subscription, std::optional<Delivery::State> state,
+                                           const PageRequest& page) const {
+  TRY(const std::uint64_t before, decode_numbered_cursor(page, kByDelivery, std::numeric_limits<std::int64_t>::max()));
+  const std::string wanted(state ? to_string(*state) : "");
+  return query([&](Database& db) -> Result<Page<Delivery>> {
+    if (!db.query("SELECT 1 FROM subscription WHERE name = ? AND until = 0", subscription).next())
+      return fail(Code::not_found, fmt::format("there is no subscription {}", subscription));
+    Page<Delivery> found;
+    Rows rows = db.query("SELECT " CC_DELIVERY_COLUMNS
+                         " FROM delivery WHERE subscription = ?1 AND first < ?2 AND (?3 = '' OR state = ?3) ORDER BY "
+                         "first DESC",
+                         subscription, before, wanted);
+    const auto name = [](const Delivery& delivery) { return std::to_string(delivery.first); };
+    while (rows.next() && add_to_page(found, page.limit, kByDelivery, read_delivery(rows), name)) {
+    }
+    return found;
+  });
+}
+
+}  // namespace cc::state

@@ -1,0 +1,117 @@
+#include "store/view/packed_release.h"
+
+#include <memory>
+#include <string>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "base/crypto/crypto.h"
+
+namespace cc::view {
+namespace {
+
+Release published(std::string content) {
+  Release release{.key = {.environment = "prod", .application = "shop", .cluster = "default", .name = "a/b.yaml"},
+                  .key_text = "prod/shop/default/a/b.yaml",
+                  .revision = 77,
+                  .version = 12,
+                  .format = Format::yaml,
+                  .secret = true,
+                  .content = std::move(content),
+                  .md5 = {},
+                  .sha256 = {},
+                  .etag = "\"77\"",
+                  .author = "wang",
+                  .comment = "a comment",
+                  .time = Wall(std::chrono::milliseconds(1'798'078'230'561)),
+                  .rolled_back_from = "3",
+                  .created = 5,
+                  .flags = 42};
+  release.md5 = md5_hex(release.content);
+  release.sha256 = sha256_hex(release.content);
+  return release;
+}
+
+void expect_equal(const Release& a, const Release& b) {
+  EXPECT_EQ(a.key, b.key);
+  EXPECT_EQ(a.key_text, b.key_text);
+  EXPECT_EQ(a.revision, b.revision);
+  EXPECT_EQ(a.version, b.version);
+  EXPECT_EQ(a.deleted, b.deleted);
+  EXPECT_EQ(a.format, b.format);
+  EXPECT_EQ(a.secret, b.secret);
+  EXPECT_EQ(a.content, b.content);
+  EXPECT_EQ(a.md5, b.md5);
+  EXPECT_EQ(a.sha256, b.sha256);
+  EXPECT_EQ(a.etag, b.etag);
+  EXPECT_EQ(a.author, b.author);
+  EXPECT_EQ(a.comment, b.comment);
+  EXPECT_EQ(a.time, b.time);
+  EXPECT_EQ(a.rolled_back_from, b.rolled_back_from);
+  EXPECT_EQ(a.created, b.created);
+  EXPECT_EQ(a.flags, b.flags);
+  EXPECT_EQ(a.with_values, b.with_values);
+  EXPECT_EQ(a.shows_values, b.shows_values);
+}
+
+TEST(PackedRelease, RoundTripsAnySize) {
+  for (const std::size_t size : {0, 1, 256, 512, 513, 4096, 4097, 100'000}) {
+    SCOPED_TRACE(size);
+    const Release release = published(std::string(size, 'x'));
+    const PackedPtr packed = PackedRelease::pack(Release(release));
+    EXPECT_EQ(packed->key(), release.key_text);
+    EXPECT_EQ(packed->revision(), 77u);
+    EXPECT_FALSE(packed->deleted());
+    EXPECT_TRUE(packed->secret());
+    EXPECT_EQ(packed->format(), Format::yaml);
+    EXPECT_EQ(packed->created(), 5u);
+    EXPECT_EQ(packed->content_size(), size);
+    expect_equal(*packed->unpack(), release);
+    expect_equal(*PackedRelease::pack(std::make_shared<const Release>(release))->unpack(), release);
+  }
+}
+
+TEST(PackedRelease, CanBeATombstone) {
+  Release tombstone = published("");
+  tombstone.deleted = true;
+  tombstone.md5 = tombstone.sha256 = "";
+  const PackedPtr packed = PackedRelease::pack(Release(tombstone));
+  EXPECT_TRUE(packed->deleted());
+  expect_equal(*packed->unpack(), tombstone);
+}
+
+TEST(PackedRelease, KeepsTheAppearanceOfARelease) {
+  Release masked = published("******");
+  masked.etag = "\"77-masked\"";
+  masked.md5 = masked.sha256 = "";
+  expect_equal(*PackedRelease::pack(Release(masked))->unpack(), masked);
+
+  Release with_values = published("password: x");
+  with_values.etag = "\"77-values\"";
+  with_values.shows_values = true;
+  const PackedPtr packed = PackedRelease::pack(Release(with_values));
+  EXPECT_FALSE(packed->has_values());
+  expect_equal(*packed->unpack(), with_values);
+
+  Release sealed = published("password: SEALED(x)");
+  sealed.with_values = std::make_shared<const Release>(with_values);
+  EXPECT_TRUE(PackedRelease::pack(Release(sealed))->has_values());
+  expect_equal(*PackedRelease::pack(Release(sealed))->unpack(), sealed);
+}
+
+// Large configs are not copied for each I/O thread that reads them.
+TEST(PackedRelease, SharesLargeContent) {
+  const auto large = std::make_shared<const Release>(published(std::string(100'000, 'x')));
+  EXPECT_EQ(PackedRelease::pack(large)->unpack(), large);
+}
+
+TEST(PackedRelease, ReusesTheMemoryOfASmallRelease) {
+  Release release = published(std::string(256, 'x'));
+  const char* const memory = release.content.data();
+  PackedRelease::pack(std::move(release));
+  EXPECT_EQ(release.content.data(), memory);  // NOLINT(bugprone-use-after-move): pack() promises to keep the memory
+}
+
+}  // namespace
+}  // namespace cc::view
