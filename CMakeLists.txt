@@ -20,6 +20,7 @@ include(Warnings)
 include(Console)
 include(Documentation)
 include(Embed)
+include(Errors)
 include(Library)
 
 find_package(Threads REQUIRED)

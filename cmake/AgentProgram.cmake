@@ -2,7 +2,7 @@
 #
 # Its files are compiled once more: each function gets a section of its own, so that the linker drops what is not used
 # with the libraries that it would need. fmt and spdlog are header-only here, since Debian has them as shared libraries only.
-set(names_base asio_impl async/deadline clock crypto/certificate crypto/crypto log result system/file system/host_port
+set(names_base asio_impl async/deadline clock crypto/certificate crypto/crypto error log system/file system/host_port
   text/table text/text)
 set(names_model quote types)
 set(names_documents formats/format_check formats/format_yaml formats/yaml_cpp_workarounds keys/flat_json keys/flat_keys

@@ -1,4 +1,4 @@
-// Errors as values. The whole product uses this one error type.
+// Errors as values.
 //
 // Functions that can fail return Result<T>. The folder that wraps a library catches its exceptions. Context is added
 // once, where an error crosses a layer; it is logged once, where it is handled.
@@ -6,51 +6,33 @@
 
 #include <expected>
 #include <string>
-#include <string_view>
 #include <utility>
 
+#include "base/error.h"
+
 namespace cc {
-
-// Error codes. Each protocol maps them to its own codes in one place.
-enum class Code {
-  invalid_argument,
-  not_found,
-  already_exists,
-  conflict,  // the writer has not seen the newest version (If-Match)
-  unauthenticated,
-  permission_denied,
-  unavailable,  // nothing was done, or the result is unknown: retry with the same idempotency key
-  timeout,
-  exhausted,  // a limit was reached: size, number or rate
-  corruption,
-  internal,
-};
-
-// "invalid_argument", "not_found", ... as in the API.
-std::string_view to_string(Code code) noexcept;
-
-// The reverse; `internal` for an unknown name.
-Code code_of(std::string_view name) noexcept;
-
-struct Error {
-  Code code = Code::internal;
-  std::string message;       // for users: what failed, why, and what to do
-  std::string details = {};  // for programs: a JSON object as text, or empty
-  bool repeated = false;     // the error of an earlier request with the same idempotency key
-
-  // "open /data/state.db: <message>", same code.
-  [[nodiscard]] Error with_context(std::string_view doing) &&;
-};
 
 template <class T = void>
 using Result = std::expected<T, Error>;
 
-// return fail(Code::not_found, "no environment \"pord\"; there are: dev, prod");
-[[nodiscard]] inline std::unexpected<Error> fail(Code code, std::string message, std::string details = {}) {
-  return std::unexpected<Error>(Error{code, std::move(message), std::move(details)});
-}
+// return fail(errors::NoEnvironment{.name = name, .names = names});
 [[nodiscard]] inline std::unexpected<Error> fail(Error error) {
   return std::unexpected<Error>(std::move(error));
+}
+// With details for programs: a JSON object as text.
+[[nodiscard]] inline std::unexpected<Error> fail(Error error, std::string details) {
+  error.details = std::move(details);
+  return std::unexpected<Error>(std::move(error));
+}
+// With another code than that of its reason.
+[[nodiscard]] inline std::unexpected<Error> fail(Code code, Error error) {
+  error.code = code;
+  return std::unexpected<Error>(std::move(error));
+}
+// Without a reason: for a text that is finished already, because the command line has translated it or a library has
+// written it, and for Code::internal.
+[[nodiscard]] inline std::unexpected<Error> fail(Code code, std::string message, std::string details = {}) {
+  return std::unexpected<Error>(Error{code, std::move(message), std::move(details)});
 }
 
 }  // namespace cc

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <set>
 
+#include <boost/json/serialize.hpp>
 #include <fmt/format.h>
 
 #include "base/text/text.h"
@@ -303,6 +304,12 @@ Response Response::error(unsigned status, const Error& error, std::string_view r
   body += to_string(error.code);
   body += R"(","message":)";
   append_json_string(body, error.message);
+  if (!error.reason.empty()) {
+    body += R"(,"reason":)";
+    append_json_string(body, error.reason);
+    body += R"(,"values":)";
+    body += boost::json::serialize(error.values);
+  }
   if (!error.details.empty()) {
     body += R"(,"details":)";
     body += error.details;

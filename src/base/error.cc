@@ -1,0 +1,195 @@
+#include "base/error.h"
+
+#include <algorithm>
+#include <array>
+#include <optional>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "base/errors.h"
+#include "base/text/text.h"
+
+namespace cc {
+namespace {
+
+constexpr std::array<std::string_view, 11> kCodeNames = {
+    "invalid_argument", "not_found", "already_exists", "conflict",   "unauthenticated", "permission_denied",
+    "unavailable",      "timeout",   "exhausted",      "corruption", "internal"};
+
+constexpr std::string_view kContextValue = "context", kAdviceValue = "advice";
+constexpr std::size_t kLongestQuoted = 80;
+
+struct CatalogEntry {
+  std::string_view reason;
+  Code code;
+  std::string_view fields;  // separated by spaces
+  std::string_view english, chinese;
+};
+
+// Sorted by reason.
+constexpr CatalogEntry kErrorCatalog[] = {
+#include "base/error_catalog.inc"
+};
+
+const CatalogEntry* find_reason(std::string_view reason) {
+  const auto* const found = std::ranges::lower_bound(kErrorCatalog, reason, {}, &CatalogEntry::reason);
+  return found != std::end(kErrorCatalog) && found->reason == reason ? found : nullptr;
+}
+
+std::optional<std::string> fill_sentence(std::string_view reason, const boost::json::object& values,
+                                         ErrorLanguage language);
+
+std::optional<std::string> value_text(const boost::json::value& value, ErrorLanguage language, bool quoted = false) {
+  const bool english = language == ErrorLanguage::english;
+  if (const auto* const list = value.if_array()) {
+    std::string out;
+    for (const boost::json::value& item : *list) {
+      const auto text = value_text(item, language, quoted);
+      if (!text) return std::nullopt;
+      if (&item != list->begin()) out += english ? ", " : "、";
+      out += *text;
+    }
+    return out;
+  }
+  if (const auto* const nested = value.if_object()) {
+    const auto *const reason = nested->if_contains("reason"), *const values = nested->if_contains("values");
+    if (reason == nullptr || !reason->is_string() || values == nullptr || !values->is_object()) return std::nullopt;
+    return fill_sentence(reason->get_string(), values->get_object(), language);
+  }
+  std::string text = value.is_string() ? std::string(value.get_string()) : boost::json::serialize(value);
+  if (!quoted) return text;
+  return english ? '"' + text + '"' : "“" + text + "”";
+}
+
+// `field`: the text between the braces.
+std::optional<std::string> field_text(std::string_view field, const boost::json::value& value, ErrorLanguage language) {
+  if (!field.contains('|')) return value_text(value, language, field.ends_with(":q"));
+  const auto words = split(field, '|');
+  return std::string(words.at(value == 1 ? 1 : 2));
+}
+
+// nullopt: the reason is unknown or a value is missing, since they come from another release.
+std::optional<std::string> fill_sentence(std::string_view reason, const boost::json::object& values,
+                                         ErrorLanguage language) {
+  const CatalogEntry* const entry = find_reason(reason);
+  if (entry == nullptr) return std::nullopt;
+  const bool english = language == ErrorLanguage::english;
+  const auto fields = split(entry->fields, ' ');
+  std::string_view rest = english ? entry->english : entry->chinese;
+  std::string out;
+  for (std::size_t open = rest.find('{'); open != std::string_view::npos; open = rest.find('{')) {
+    out += rest.substr(0, open);
+    rest.remove_prefix(open + 1);
+    const std::string_view field = rest.substr(0, rest.find('}'));
+    const std::string_view name = field.substr(0, field.find_first_of(":|"));
+    if (name.empty() || field.size() == rest.size() || std::ranges::find(fields, name) == fields.end()) {
+      out += '{';
+      continue;
+    }
+    const boost::json::value* const value = values.if_contains(name);
+    const auto text = value != nullptr ? field_text(field, *value, language) : std::nullopt;
+    if (!text) return std::nullopt;
+    out += *text;
+    rest.remove_prefix(field.size() + 1);
+  }
+  out += rest;
+  for (const std::string_view added : {kContextValue, kAdviceValue}) {
+    const boost::json::value* const list = values.if_contains(added);
+    if (list == nullptr || !list->is_array()) continue;
+    for (const boost::json::value& item : list->get_array()) {
+      const auto text = value_text(item, language);
+      if (!text) return std::nullopt;
+      out.insert(added == kAdviceValue ? out.size() : 0,
+                 added == kAdviceValue ? *text : *text + (english ? ": " : "："));
+    }
+  }
+  return out;
+}
+
+void make_quotable(boost::json::value& value) {
+  if (value.is_string()) value = printable(value.get_string(), kLongestQuoted, "\"\\");
+  if (value.is_array()) std::ranges::for_each(value.get_array(), make_quotable);
+}
+
+// An error without a reason gets one, so that what is added to it can be translated.
+void add_value(Error& error, std::string_view name, const ErrorValue& value) {
+  if (error.reason.empty()) {
+    error.reason = errors::Other::kReason;
+    error.values = {{"text", ErrorValue(error.message).json()}};
+  }
+  boost::json::value& list = error.values[name];
+  if (!list.is_array()) list.emplace_array();
+  list.get_array().push_back(value.json());
+}
+
+}  // namespace
+
+std::string_view to_string(Code code) noexcept {
+  return kCodeNames.at(static_cast<std::size_t>(code));
+}
+
+Code code_of(std::string_view name) noexcept {
+  for (std::size_t i = 0; i < kCodeNames.size(); ++i) {
+    if (kCodeNames.at(i) == name) return static_cast<Code>(i);
+  }
+  return Code::internal;
+}
+
+Error Error::with_context(const ErrorValue& context) && {
+  add_value(*this, kContextValue, context);
+  message.insert(0, sentence_of(context, ErrorLanguage::english) + ": ");
+  return std::move(*this);
+}
+
+Error Error::with_advice(const ErrorValue& advice) && {
+  add_value(*this, kAdviceValue, advice);
+  message += sentence_of(advice, ErrorLanguage::english);
+  return std::move(*this);
+}
+
+ErrorValue::ErrorValue(std::string_view text)
+    : json_(find_invalid_utf8(text) == std::string_view::npos ? boost::json::string(text)
+                                                              : boost::json::string(printable(text))) {}
+
+ErrorValue::ErrorValue(const Phrase& phrase)
+    : json_(boost::json::object{{"reason", phrase.reason}, {"values", phrase.values}}) {}
+
+ErrorValue::ErrorValue(const Error& cause)
+    : ErrorValue(cause.reason.empty() ? ErrorValue(cause.message) : ErrorValue(Phrase{cause.reason, cause.values})) {}
+
+std::string sentence_of(const Error& error, ErrorLanguage language) {
+  return fill_sentence(error.reason, error.values, language).value_or(error.message);
+}
+
+std::string sentence_of(const ErrorValue& value, ErrorLanguage language) {
+  return value_text(value.json(), language).value_or(boost::json::serialize(value.json()));
+}
+
+Error restore_error(Code code, std::string_view reason, boost::json::object values, std::string message) {
+  if (message.empty()) {
+    message = fill_sentence(reason, values, ErrorLanguage::english)
+                  .value_or(fmt::format("{} {}", reason, boost::json::serialize(values)));
+  }
+  const CatalogEntry* const entry = find_reason(reason);
+  if (entry == nullptr) return {.code = code, .message = std::move(message)};
+  return {.code = code, .message = std::move(message), .reason = entry->reason, .values = std::move(values)};
+}
+
+Phrase make_phrase(std::string_view reason, std::initializer_list<const ErrorValue*> values) {
+  const CatalogEntry& entry = *find_reason(reason);
+  Phrase phrase{.reason = entry.reason, .values = {}};
+  const auto fields = split(entry.fields, ' ');
+  for (std::size_t index = 0; const ErrorValue* const value : values) {
+    const std::string_view name = fields.at(index++);
+    boost::json::value& stored = phrase.values[name] = value->json();
+    if (entry.english.contains(fmt::format("{{{}:q}}", name))) make_quotable(stored);
+  }
+  return phrase;
+}
+
+Error make_error(std::string_view reason, std::initializer_list<const ErrorValue*> values) {
+  return restore_error(find_reason(reason)->code, reason, make_phrase(reason, values).values);
+}
+
+}  // namespace cc

@@ -1,0 +1,49 @@
+#include "base/error.h"
+
+#include <vector>
+
+#include <gtest/gtest.h>
+
+#include "base/errors.h"
+
+namespace cc {
+namespace {
+
+TEST(Error, KeepsItsReasonWhenContextAndAdviceAreAdded) {
+  const Error error =
+      Error(errors::Other{.text = "x"}).with_context("a.yaml").with_advice(errors::DidYouMean{.name = "y"});
+  EXPECT_TRUE(error.is<errors::Other>());
+  EXPECT_EQ(error.message, "a.yaml: x; did you mean \"y\"?");
+  EXPECT_EQ(sentence_of(error, ErrorLanguage::english), error.message);
+  EXPECT_EQ(sentence_of(error, ErrorLanguage::chinese), "a.yaml：x；是不是想写“y”？");
+}
+
+TEST(Error, WritesListsAndCausesInTheSameLanguage) {
+  const Error cause = errors::Other{.text = std::vector{1, 2}};
+  const Error error = errors::Other{.text = cause};
+  EXPECT_EQ(error.message, "1, 2");
+  EXPECT_EQ(sentence_of(error, ErrorLanguage::chinese), "1、2");
+}
+
+TEST(Error, MakesTheTextOfAUserPrintableAndShort) {
+  EXPECT_EQ(sentence_of(errors::DidYouMean{.name = "a\"\n"}, ErrorLanguage::english), R"(; did you mean "a\"\x0A"?)");
+  EXPECT_LT(sentence_of(errors::DidYouMean{.name = std::string(1000, 'a')}, ErrorLanguage::english).size(), 110U);
+}
+
+TEST(Error, AValueIsNeverReadAsAField) {
+  EXPECT_EQ(Error(errors::Other{.text = "{text} {"}).message, "{text} {");
+}
+
+TEST(Error, ShowsTheMessageOfAReleaseWithOtherReasonsOrValues) {
+  const Error newer = restore_error(Code::conflict, "of_a_newer_release", {{"text", "x"}}, "its message");
+  EXPECT_EQ(sentence_of(newer, ErrorLanguage::chinese), "its message");
+  const Error other = restore_error(Code::conflict, "other", {{"renamed", "x"}}, "its message");
+  EXPECT_EQ(sentence_of(other, ErrorLanguage::chinese), "its message");
+}
+
+TEST(Error, AStoredErrorGetsTheSentenceOfThisRelease) {
+  EXPECT_EQ(restore_error(Code::conflict, "other", {{"text", "x"}}).message, "x");
+}
+
+}  // namespace
+}  // namespace cc
