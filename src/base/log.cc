@@ -11,6 +11,7 @@
 #include <spdlog/spdlog.h>
 
 #include "base/clock.h"
+#include "base/errors.h"
 #include "base/text/text.h"
 
 namespace cc {
@@ -79,8 +80,7 @@ Result<LogLevel> parse_log_level(std::string_view text) {
   for (std::size_t i = 0; i < kLevelNames.size(); ++i) {
     if (kLevelNames.at(i) == text) return static_cast<LogLevel>(i);
   }
-  return fail(Code::invalid_argument,
-              fmt::format("\"{}\" is not a log level; there are: trace, debug, info, warn, error, off", text));
+  return fail(errors::UnknownLogLevel{.text = text});
 }
 
 void set_log_level(LogLevel level) {

@@ -3,6 +3,7 @@
 
 #include <stop_token>
 
+#include "base/async/errors.h"
 #include "base/result.h"
 
 namespace cc {
@@ -10,7 +11,7 @@ namespace cc {
 // unavailable once a stop is requested.
 inline Result<> check_stop(const std::stop_token& stop) {
   if (!stop.stop_requested()) return {};
-  return fail(Code::unavailable, "it was asked to stop");
+  return fail(errors::StopRequested{});
 }
 
 }  // namespace cc

@@ -7,10 +7,10 @@
 #include <ctime>
 #include <memory>
 
-#include <fmt/format.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
+#include "base/crypto/errors.h"
 #include "base/text/text.h"
 
 namespace cc {
@@ -27,11 +27,11 @@ const X509* certificate_of(const ssl_ctx_st* context) {
 }
 
 // Why the certificate is not valid at that time; "" if it is valid.
-std::string invalid_since(const X509* certificate, Wall now) {
+Result<> check_valid_at(const X509* certificate, Wall now) {
   const auto from = wall_of(X509_get0_notBefore(certificate)), until = wall_of(X509_get0_notAfter(certificate));
-  if (until && *until <= now) return fmt::format("it expired at {}", format_time(*until));
-  if (from && *from > now) return fmt::format("it is not valid before {}", format_time(*from));
-  return "";
+  if (until && *until <= now) return fail(errors::NewCertificateExpired{.time = format_time(*until)});
+  if (from && *from > now) return fail(errors::NewCertificateNotYetValid{.time = format_time(*from)});
+  return {};
 }
 
 }  // namespace
@@ -84,9 +84,7 @@ std::optional<Wall> expiry_of(const ssl_ctx_st* context) {
 Result<> check_renewed(std::optional<Wall> in_use_expires, const ssl_ctx_st* next, Wall now) {
   const X509* certificate = certificate_of(next);
   if (certificate == nullptr || !in_use_expires || *in_use_expires <= now) return {};
-  const std::string why = invalid_since(certificate, now);
-  if (why.empty()) return {};
-  return fail(Code::invalid_argument, fmt::format("the new certificate is not valid: {}", why));
+  return check_valid_at(certificate, now);
 }
 
 Result<> check_names(const CertificateInfo& in_use, const CertificateInfo& next,
@@ -96,10 +94,9 @@ Result<> check_names(const CertificateInfo& in_use, const CertificateInfo& next,
   };
   const auto is_kept = [&](const std::string& name) { return std::ranges::find(next.names, name) != next.names.end(); };
   if (!is_for_one(in_use) || is_for_one(next) || std::ranges::any_of(in_use.names, is_kept)) return {};
-  return fail(Code::invalid_argument,
-              fmt::format("the new certificate is for other names: {}; the one in use is for {}",
-                          next.names.empty() ? "none" : fmt::format("{}", fmt::join(next.names, ", ")),
-                          fmt::join(in_use.names, ", ")));
+  return fail(errors::NewCertificateHasOtherNames{
+      .names = next.names.empty() ? ErrorValue(errors::CertificateNamesNone{}) : ErrorValue(next.names),
+      .names_in_use = in_use.names});
 }
 
 }  // namespace cc

@@ -14,6 +14,8 @@
 #include <openssl/rand.h>
 #include <openssl/x509v3.h>
 
+#include "base/crypto/errors.h"
+
 namespace cc {
 namespace {
 
@@ -155,7 +157,7 @@ Result<KeyPair> issue_certificate(const KeyPair& authority, const std::vector<st
 
 Result<CertificateInfo> read_certificate(std::string_view pem) {
   const CertificatePointer certificate = certificate_in(pem);
-  if (!certificate) return fail(Code::invalid_argument, "no certificate in PEM format");
+  if (!certificate) return fail(errors::NoPemCertificate{});
   return certificate_info(certificate.get());
 }
 

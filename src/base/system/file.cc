@@ -12,24 +12,24 @@
 #include <cstring>
 #include <vector>
 
-#include <fmt/format.h>
-
 #include "base/async/check_stop.h"
 #include "base/crypto/crypto.h"
 #include "base/system/descriptor.h"
+#include "base/system/errors.h"
 
 namespace cc {
 namespace {
 
 // Converts the error of a system call on `path` to an Error.
-std::unexpected<Error> system_failure(std::string_view doing, const Path& path, int error) {
+template <class Reason>
+std::unexpected<Error> system_failure(const Path& path, int error) {
   Code code = Code::internal;
   if (error == ENOENT) code = Code::not_found;
   if (error == EEXIST) code = Code::already_exists;
   if (error == EACCES || error == EPERM || error == EROFS || error == ENOSPC || error == EDQUOT || error == EIO) {
     code = Code::unavailable;
   }
-  return fail(code, fmt::format("{} {}: {}", doing, path.string(), std::system_category().message(error)));
+  return fail(code, Reason{.path = path.string(), .cause = std::system_category().message(error)});
 }
 
 // Returns 0, or the errno of the failed write.
@@ -48,7 +48,7 @@ constexpr std::size_t kWrittenOutAtOnce = 1u << 20;
 Result<> write_back(const Path& path, int fd) {
   if (::sync_file_range(fd, 0, 0, SYNC_FILE_RANGE_WRITE_AND_WAIT) == 0) return {};
   if (errno == ENOSYS || errno == EINVAL) return {};  // not supported by this file system
-  return system_failure("write", path, errno);
+  return system_failure<errors::FileWriteFailed>(path, errno);
 }
 
 Path folder_of(const Path& path) {
@@ -110,7 +110,7 @@ Result<> read_chunks(const Path& path, const std::function<void(std::string_view
 
 Result<OpenFile> OpenFile::open(const Path& path) {
   const int fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (fd < 0) return system_failure("read", path, errno);
+  if (fd < 0) return system_failure<errors::FileReadFailed>(path, errno);
   return OpenFile(path, fd);
 }
 
@@ -122,13 +122,13 @@ Result<std::size_t> OpenFile::read(char* to, std::size_t size) {
   for (;;) {
     const ssize_t got = ::read(fd_, to, size);
     if (got >= 0) return static_cast<std::size_t>(got);
-    if (errno != EINTR) return system_failure("read", path_, errno);
+    if (errno != EINTR) return system_failure<errors::FileReadFailed>(path_, errno);
   }
 }
 
 Result<NewFile> NewFile::create(const Path& path, unsigned mode) {
   const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
-  if (fd < 0) return system_failure("write", path, errno);
+  if (fd < 0) return system_failure<errors::FileWriteFailed>(path, errno);
   return NewFile(path, fd);
 }
 
@@ -139,7 +139,7 @@ NewFile::~NewFile() {
 }
 
 Result<> NewFile::write(std::string_view bytes) {
-  if (const int error = write_all(fd_, bytes); error != 0) return system_failure("write", path_, error);
+  if (const int error = write_all(fd_, bytes); error != 0) return system_failure<errors::FileWriteFailed>(path_, error);
   not_written_back_ += bytes.size();
   if (not_written_back_ < kWrittenOutAtOnce) return {};
   not_written_back_ = 0;
@@ -147,7 +147,7 @@ Result<> NewFile::write(std::string_view bytes) {
 }
 
 Result<> NewFile::finish() {
-  if (::fsync(fd_) != 0) return system_failure("write", path_, errno);
+  if (::fsync(fd_) != 0) return system_failure<errors::FileWriteFailed>(path_, errno);
   ::close(std::exchange(fd_, -1));
   auto synced = sync_directory(folder_of(path_));
   if (!synced) ::unlink(path_.c_str());
@@ -158,11 +158,11 @@ Result<> write_file(const Path& path, std::string_view content, unsigned mode) {
   const Path beside = new_name_beside(path);
   const auto give_up = [&](int error) {
     ::unlink(beside.c_str());
-    return system_failure("write", path, error);
+    return system_failure<errors::FileWriteFailed>(path, error);
   };
   {
     const Descriptor file(::open(beside.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode));
-    if (file.get() < 0) return system_failure("write", path, errno);
+    if (file.get() < 0) return system_failure<errors::FileWriteFailed>(path, errno);
     if (::fchmod(file.get(), mode) != 0) return give_up(errno);
     if (const int error = write_all(file.get(), content); error != 0) return give_up(error);
     if (::fsync(file.get()) != 0) return give_up(errno);
@@ -176,14 +176,14 @@ Result<OutputFile> OutputFile::open(const Path& named, unsigned mode) {
   Path beside = new_name_beside(path);
   struct stat there{};
   if (::stat(path.c_str(), &there) != 0) {
-    if (errno != ENOENT) return system_failure("write", named, errno);
+    if (errno != ENOENT) return system_failure<errors::FileWriteFailed>(named, errno);
     const int fd = ::open(beside.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
-    if (fd < 0) return system_failure("write", named, errno);
+    if (fd < 0) return system_failure<errors::FileWriteFailed>(named, errno);
     return OutputFile(path, std::move(beside), fd);
   }
   if (const int fd = open_twin(beside, path, there); fd >= 0) return OutputFile(path, std::move(beside), fd);
   const int fd = ::open(path.c_str(), O_WRONLY | O_TRUNC | O_NOCTTY | O_CLOEXEC);
-  if (fd < 0) return system_failure("write", named, errno);
+  if (fd < 0) return system_failure<errors::FileWriteFailed>(named, errno);
   return OutputFile(path, {}, fd);
 }
 
@@ -196,25 +196,26 @@ OutputFile::~OutputFile() {
 }
 
 Result<> OutputFile::write(std::string_view bytes) {
-  if (const int error = write_all(fd_, bytes); error != 0) return system_failure("write", path_, error);
+  if (const int error = write_all(fd_, bytes); error != 0) return system_failure<errors::FileWriteFailed>(path_, error);
   return {};
 }
 
 Result<> OutputFile::finish() {
   const bool synced = ::fsync(fd_) == 0 || errno == EINVAL || errno == EROFS;  // devices and pipes cannot be synced
-  if (!synced || ::close(std::exchange(fd_, -1)) != 0) return system_failure("write", path_, errno);
+  if (!synced || ::close(std::exchange(fd_, -1)) != 0) return system_failure<errors::FileWriteFailed>(path_, errno);
   if (beside_.empty()) return {};
   if (::rename(beside_.c_str(), path_.c_str()) == 0) {
     beside_.clear();
     return sync_directory(folder_of(path_));
   }
-  if (errno != EBUSY) return system_failure("write", path_, errno);
+  if (errno != EBUSY) return system_failure<errors::FileWriteFailed>(path_, errno);
   // A bind-mounted file, as in a container, cannot be replaced: overwrite it.
   TRY(const std::string content, read_file(beside_));
   const Descriptor file(::open(path_.c_str(), O_WRONLY | O_TRUNC | O_CLOEXEC));
-  if (file.get() < 0) return system_failure("write", path_, errno);
-  if (const int error = write_all(file.get(), content); error != 0) return system_failure("write", path_, error);
-  if (::fsync(file.get()) != 0) return system_failure("write", path_, errno);
+  if (file.get() < 0) return system_failure<errors::FileWriteFailed>(path_, errno);
+  if (const int error = write_all(file.get(), content); error != 0)
+    return system_failure<errors::FileWriteFailed>(path_, error);
+  if (::fsync(file.get()) != 0) return system_failure<errors::FileWriteFailed>(path_, errno);
   return {};
 }
 
@@ -239,25 +240,25 @@ Result<> copy_file(const Path& from, const Path& to, unsigned mode, const std::s
 
 Result<> sync_file(const Path& path) {
   const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (file.get() < 0 || ::fsync(file.get()) != 0) return system_failure("sync", path, errno);
+  if (file.get() < 0 || ::fsync(file.get()) != 0) return system_failure<errors::FileSyncFailed>(path, errno);
   return {};
 }
 
 Result<> write_back(const Path& path) {
   const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (file.get() < 0) return system_failure("write", path, errno);
+  if (file.get() < 0) return system_failure<errors::FileWriteFailed>(path, errno);
   return write_back(path, file.get());
 }
 
 Result<> move_file(const Path& from, const Path& to) {
-  if (::rename(from.c_str(), to.c_str()) != 0) return system_failure("rename", from, errno);
+  if (::rename(from.c_str(), to.c_str()) != 0) return system_failure<errors::FileRenameFailed>(from, errno);
   return sync_directory(folder_of(to));
 }
 
 Result<> remove_tree(const Path& path) {
   std::error_code error;
   std::filesystem::remove_all(path, error);
-  if (error) return fail(Code::unavailable, fmt::format("cannot remove {}: {}", path.string(), error.message()));
+  if (error) return fail(errors::FileRemoveFailed{.path = path.string(), .cause = error.message()});
   return {};
 }
 
@@ -265,21 +266,22 @@ Result<> make_directories(const Path& path, unsigned mode) {
   std::error_code error;
   if (std::filesystem::is_directory(path, error)) return {};
   if (path.has_parent_path() && path.parent_path() != path) TRYV(make_directories(path.parent_path(), mode));
-  if (::mkdir(path.c_str(), mode) != 0 && errno != EEXIST) return system_failure("create folder", path, errno);
-  if (!std::filesystem::is_directory(path, error)) return system_failure("create folder", path, ENOTDIR);
+  if (::mkdir(path.c_str(), mode) != 0 && errno != EEXIST)
+    return system_failure<errors::FolderCreateFailed>(path, errno);
+  if (!std::filesystem::is_directory(path, error)) return system_failure<errors::FolderCreateFailed>(path, ENOTDIR);
   return sync_directory(folder_of(path));
 }
 
 Result<> sync_directory(const Path& path) {
   const Descriptor folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (folder.get() < 0) return system_failure("open folder", path, errno);
-  if (::fsync(folder.get()) != 0) return system_failure("sync folder", path, errno);
+  if (folder.get() < 0) return system_failure<errors::FolderOpenFailed>(path, errno);
+  if (::fsync(folder.get()) != 0) return system_failure<errors::FolderSyncFailed>(path, errno);
   return {};
 }
 
 Result<std::uint64_t> free_space(const Path& path) {
   struct statvfs info{};
-  if (::statvfs(path.c_str(), &info) != 0) return system_failure("get the free disk space of", path, errno);
+  if (::statvfs(path.c_str(), &info) != 0) return system_failure<errors::FreeDiskSpaceUnknown>(path, errno);
   return static_cast<std::uint64_t>(info.f_bavail) * info.f_frsize;
 }
 
@@ -302,7 +304,7 @@ std::uint64_t directory_size(const Path& path) noexcept {
 Result<TempDirectory> TempDirectory::make() {
   const char* folder = std::getenv("TMPDIR");
   std::string pattern = Path(folder != nullptr && *folder != '\0' ? folder : "/tmp") / "config-center-XXXXXX";
-  if (::mkdtemp(pattern.data()) == nullptr) return system_failure("create folder", pattern, errno);
+  if (::mkdtemp(pattern.data()) == nullptr) return system_failure<errors::FolderCreateFailed>(pattern, errno);
   return TempDirectory(Path(pattern));
 }
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/system/errors.h"
 #include "base/text/text.h"
 
 namespace cc {
@@ -13,7 +14,7 @@ Result<HostAndPort> parse_host_and_port(std::string_view text) {
   if (bracketed) host = host.substr(1, host.size() - 2);
   const auto port = parse_uint(text.substr(colon == std::string_view::npos ? text.size() : colon + 1), "");
   if (host.empty() || (!bracketed && host.contains(':')) || !port || *port > 65535) {
-    return fail(Code::invalid_argument, fmt::format("\"{}\" is not host:port", printable(text, 200)));
+    return fail(errors::NotHostAndPort{.text = printable(text, 200)});
   }
   return HostAndPort{std::string(host), static_cast<std::uint16_t>(*port)};
 }

@@ -15,6 +15,8 @@
 #include <net/if.h>
 #include <netdb.h>
 
+#include "base/system/errors.h"
+
 namespace cc {
 namespace {
 
@@ -80,8 +82,8 @@ Result<bool> is_local_address(const IpAddress& address) {
   if (fd >= 0) ::close(fd);
   if (error == 0) return true;
   if (std::ranges::find(kNotLocal, error) != kNotLocal.end()) return false;
-  return fail(Code::unavailable, "cannot check whether " + to_string(address) +
-                                     " is an address of this machine: " + std::generic_category().message(error));
+  return fail(
+      errors::LocalAddressCheckFailed{.address = to_string(address), .cause = std::generic_category().message(error)});
 }
 
 std::vector<std::string> resolve_host(const std::string& name) {

@@ -14,9 +14,9 @@
 #include <chrono>
 #include <utility>
 
-#include <fmt/format.h>
 #include <spawn.h>
 
+#include "base/system/errors.h"
 #include "base/system/exec_arguments.h"
 
 namespace cc {
@@ -50,14 +50,14 @@ struct Pipe {
   static Result<Pipe> make() {
     std::array<int, 2> ends{};
     if (::pipe2(ends.data(), O_CLOEXEC) != 0)
-      return fail(Code::exhausted, fmt::format("make a pipe: {}", std::system_category().message(errno)));
+      return fail(errors::PipeCreateFailed{.cause = std::system_category().message(errno)});
     return Pipe{.read = End(ends[0]), .write = End(ends[1])};
   }
   // A socket pair, because writing to a closed pipe would raise SIGPIPE.
   static Result<Pipe> make_for_input() {
     std::array<int, 2> ends{};
     if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
-      return fail(Code::exhausted, fmt::format("make a pipe: {}", std::system_category().message(errno)));
+      return fail(errors::PipeCreateFailed{.cause = std::system_category().message(errno)});
     return Pipe{.read = End(ends[0]), .write = End(ends[1])};
   }
 };
@@ -123,8 +123,9 @@ Result<pid_t> start(const std::vector<std::string>& arguments, const ProcessVari
   posix_spawnattr_destroy(&attributes);
   posix_spawn_file_actions_destroy(&actions);
   if (error != 0) {
-    return fail(error == ENOENT ? Code::not_found : Code::internal,
-                fmt::format("run {}: {}", arguments.front(), std::system_category().message(error)));
+    return fail(
+        error == ENOENT ? Code::not_found : Code::internal,
+        errors::ProcessStartFailed{.program = arguments.front(), .cause = std::system_category().message(error)});
   }
   return child;
 }
@@ -156,7 +157,7 @@ Result<ProcessResult> run_process(const std::vector<std::string>& arguments, std
     if (until.passed()) {
       ::kill(-child, SIGKILL);
       wait_for(child);
-      return fail(Code::timeout, fmt::format("{} exceeded its time limit and was stopped", arguments.front()));
+      return fail(errors::ProcessTimedOut{.program = arguments.front()});
     }
     // poll() ignores entries with fd -1, which are closed.
     std::array<pollfd, 3> ends{{{.fd = out.read.fd(), .events = POLLIN, .revents = 0},

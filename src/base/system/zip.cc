@@ -6,9 +6,9 @@
 
 #include <archive.h>
 #include <archive_entry.h>
-#include <fmt/format.h>
 #include <locale.h>
 
+#include "base/system/errors.h"
 #include "base/text/text.h"
 
 namespace cc {
@@ -32,8 +32,8 @@ class Utf8Locale {
   locale_t mine_, before_;
 };
 
-std::unexpected<Error> bad_zip(std::string_view reason) {
-  return fail(Code::invalid_argument, fmt::format("this is not a zip archive that can be read: {}", reason));
+std::unexpected<Error> bad_zip(const ErrorValue& reason) {
+  return fail(errors::ZipUnreadable{.cause = reason});
 }
 
 std::string reason_of(archive* a) {
@@ -91,11 +91,7 @@ ZipWriter::~ZipWriter() = default;
 
 Result<> ZipWriter::add(const std::string& name, std::string_view content) {
   if (name.contains('\\') && !name.contains('/')) {
-    return fail(
-        Code::invalid_argument,
-        fmt::format(
-            "a zip cannot contain \"{}\": other programs treat a backslash in a file name as a folder separator",
-            printable(name, 80)));
+    return fail(errors::ZipNameHasBackslash{.name = printable(name, 80)});
   }
   const Utf8Locale locale;
   TRYV(impl_->open());
@@ -152,18 +148,18 @@ Result<std::vector<ZipEntry>> read_zip(std::string_view bytes, std::uint64_t lim
     if (archive_entry_filetype(entry) == AE_IFDIR) continue;
     const char* utf8 = archive_entry_pathname_utf8(entry);
     const char* name = utf8 != nullptr ? utf8 : archive_entry_pathname(entry);
-    if (name == nullptr) return bad_zip("an entry's name is not UTF-8");
+    if (name == nullptr) return bad_zip(errors::ZipEntryNameNotUtf8{});
     ZipEntry each{.name = name, .content = {}};
     if (archive_entry_filetype(entry) != AE_IFREG || !is_safe(each.name)) {
-      return bad_zip(fmt::format("entry \"{}\" is not a plain relative file name", each.name));
+      return bad_zip(errors::ZipEntryNameNotRelative{.name = each.name});
     }
     for (;;) {
       const la_ssize_t got = archive_read_data(zip.get(), piece.data(), piece.size());
-      if (got < 0) return bad_zip(fmt::format("entry \"{}\": {}", each.name, reason_of(zip.get())));
+      if (got < 0) return bad_zip(errors::ZipEntryUnreadable{.name = each.name, .cause = reason_of(zip.get())});
       if (got == 0) break;
       total += static_cast<std::uint64_t>(got);
       if (total > limit) {
-        return fail(Code::exhausted, fmt::format("the zip archive unpacks to more than {} bytes", limit));
+        return fail(errors::ZipUnpacksTooLarge{.limit = limit});
       }
       each.content.append(piece.data(), static_cast<std::size_t>(got));
     }

@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "base/text/errors.h"
 #include "base/text/utf8.h"
 
 namespace cc {
@@ -64,13 +65,12 @@ Result<milliseconds> parse_duration(std::string_view text) {
     for (const Unit& unit : kDurations) {
       if (parsed->second != unit.suffix) continue;
       if (parsed->first > kLongestDuration / unit.factor) {
-        return fail(Code::invalid_argument, fmt::format("\"{}\" is longer than a hundred years", text));
+        return fail(errors::DurationOverHundredYears{.text = text});
       }
       return milliseconds(static_cast<std::int64_t>(parsed->first * unit.factor));
     }
   }
-  return fail(Code::invalid_argument,
-              fmt::format("\"{}\" is not a duration; write a number and a unit: 250ms, 30s, 5m, 24h, 7d", text));
+  return fail(errors::NotADuration{.text = text});
 }
 
 std::string format_duration(milliseconds duration) {
@@ -91,7 +91,7 @@ Result<std::uint64_t> parse_size(std::string_view text) {
       if (parsed->second == unit.suffix && parsed->first <= kMost / unit.factor) return parsed->first * unit.factor;
     }
   }
-  return fail(Code::invalid_argument, fmt::format("\"{}\" is not a size; write 512, 64KiB, 1MiB or 2GiB", text));
+  return fail(errors::NotASize{.text = text});
 }
 
 std::string format_size(std::uint64_t bytes) {
@@ -118,10 +118,7 @@ std::string format_time(Wall time) {
 }
 
 Result<Wall> parse_time(std::string_view text) {
-  const auto bad = [&] {
-    return fail(Code::invalid_argument,
-                fmt::format("\"{}\" is not a time; write it in UTC: 2026-01-02T03:04:05Z, or 2026-01-02", text));
-  };
+  const auto bad = [&] { return fail(errors::NotATime{.text = text}); };
   const auto digits = [&](std::size_t at, std::size_t count) -> int {
     if (at + count > text.size()) return -1;
     int value = 0;
@@ -154,10 +151,14 @@ Result<Wall> parse_time(std::string_view text) {
          milliseconds(fraction);
 }
 
+std::unexpected<Error> not_a_whole_number(std::string_view text, const ErrorValue& what) {
+  return fail(errors::NotAWholeNumber{.what = what, .text = text});
+}
+
 Result<std::uint64_t> parse_uint(std::string_view text, std::string_view what) {
   const auto parsed = number_and_rest(text);
   if (!parsed || !parsed->second.empty()) {
-    return fail(Code::invalid_argument, fmt::format("{} is \"{}\"; it must be a whole number", what, text));
+    return not_a_whole_number(text, what);
   }
   return parsed->first;
 }
@@ -249,8 +250,7 @@ Result<std::string> percent_decode(std::string_view text) {
     const int high = complete ? hex_value(text[i + 1]) : -1;
     const int low = complete ? hex_value(text[i + 2]) : -1;
     if (high < 0 || low < 0) {
-      return fail(Code::invalid_argument,
-                  "a % in the address is not followed by two hexadecimal digits; write it as %25");
+      return fail(errors::BadPercentEncoding{});
     }
     out.push_back(static_cast<char>(high * 16 + low));
     i += 2;

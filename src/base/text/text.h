@@ -26,6 +26,14 @@ Result<Wall> parse_time(std::string_view text);
 
 // A decimal number without other characters. `what` names it in the error.
 Result<std::uint64_t> parse_uint(std::string_view text, std::string_view what);
+// The error of parse_uint().
+std::unexpected<Error> not_a_whole_number(std::string_view text, const ErrorValue& what);
+// The same as above, where `what` is a phrase of the catalog rather than a name.
+template <std::convertible_to<Phrase> What>
+Result<std::uint64_t> parse_uint(std::string_view text, const What& what) {
+  if (const auto number = parse_uint(text, "")) return *number;
+  return not_a_whole_number(text, what);
+}
 
 // Some editors write it at the beginning of UTF-8 files.
 constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
