@@ -7,6 +7,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/error_json.h"
 #include "base/errors.h"
 #include "base/text/text.h"
 
@@ -123,6 +124,34 @@ void add_value(Error& error, std::string_view name, const ErrorValue& value) {
   list.get_array().push_back(value.json());
 }
 
+// A field can occur twice in a sentence, so each level of causes could double its length.
+bool fits_sentence(const boost::json::value& value, std::size_t& room, std::size_t depth = 0) {
+  constexpr std::size_t kDeepest = 20;
+  const std::size_t size = 1 + (value.is_string() ? value.get_string().size() : 0);
+  if (depth > kDeepest || size > room) return false;
+  room -= size;
+  const auto fits = [&](const boost::json::value& inner) { return fits_sentence(inner, room, depth + 1); };
+  if (value.is_array()) return std::ranges::all_of(value.get_array(), fits);
+  return !value.is_object() ||
+         std::ranges::all_of(value.get_object(), [&](const auto& member) { return fits(member.value()); });
+}
+
+const boost::json::value& member_or_null(const boost::json::value& object, std::string_view name) {
+  static const boost::json::value kNull;
+  const boost::json::value* const member = object.is_object() ? object.get_object().if_contains(name) : nullptr;
+  return member != nullptr ? *member : kNull;
+}
+
+// `sentence`: {"reason","values"}, not trusted.
+Error received_error(Code code, const boost::json::value& message, const boost::json::value& sentence) {
+  std::string text = message.is_string() ? std::string(message.get_string()) : std::string();
+  const boost::json::value &reason = member_or_null(sentence, "reason"), &values = member_or_null(sentence, "values");
+  std::size_t room = 64u << 10;
+  if (!reason.is_string() || !values.is_object() || !fits_sentence(values, room))
+    return {.code = code, .message = std::move(text)};
+  return restore_error(code, reason.get_string(), values.get_object(), std::move(text));
+}
+
 }  // namespace
 
 std::string_view to_string(Code code) noexcept {
@@ -174,6 +203,45 @@ Error restore_error(Code code, std::string_view reason, boost::json::object valu
   const CatalogEntry* const entry = find_reason(reason);
   if (entry == nullptr) return {.code = code, .message = std::move(message)};
   return {.code = code, .message = std::move(message), .reason = entry->reason, .values = std::move(values)};
+}
+
+boost::json::object details_of(const Error& error) {
+  if (error.details.empty()) return {};
+  boost::system::error_code broken;
+  boost::json::value details = boost::json::parse(error.details, broken);
+  return details.is_object() ? std::move(details.get_object()) : boost::json::object();
+}
+
+boost::json::object error_json(const Error& error) {
+  boost::json::object out{{"code", to_string(error.code)}, {"message", error.message}};
+  if (!error.reason.empty()) {
+    out["reason"] = error.reason;
+    out["values"] = error.values;
+  }
+  if (boost::json::object details = details_of(error); !details.empty()) out["details"] = std::move(details);
+  return out;
+}
+
+std::optional<Error> error_from_json(const boost::json::value& json) {
+  const boost::json::value &code = member_or_null(json, "code"), &message = member_or_null(json, "message");
+  if (!code.is_string() || !message.is_string()) return std::nullopt;
+  Error error = received_error(code_of(code.get_string()), message, json);
+  if (const boost::json::value& details = member_or_null(json, "details"); !details.is_null())
+    error.details = boost::json::serialize(details);
+  return error;
+}
+
+boost::json::object problem_json(const Error& error) {
+  boost::json::object problem{{"message", error.message}};
+  if (!error.reason.empty()) problem["sentence"] = ErrorValue(error).json();
+  for (const auto& member : details_of(error))
+    problem[member.key()] = member.value();
+  return problem;
+}
+
+Error error_from_problem(const boost::json::value& problem) {
+  return received_error(Code::invalid_argument, member_or_null(problem, "message"),
+                        member_or_null(problem, "sentence"));
 }
 
 Phrase make_phrase(std::string_view reason, std::initializer_list<const ErrorValue*> values) {

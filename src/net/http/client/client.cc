@@ -30,6 +30,7 @@
 #include "base/clock.h"
 #include "base/crypto/certificate.h"
 #include "base/crypto/certificate_authority.h"
+#include "base/error_json.h"
 #include "base/text/text.h"
 #include "net/http/client/url.h"
 #include "net/http/message/response_head.h"
@@ -434,14 +435,7 @@ Error error_of(const ClientResponse& response) {
   const auto body = boost::json::parse(response.body, broken);
   const boost::json::object* const object = broken ? nullptr : body.if_object();
   const boost::json::value* const member = object != nullptr ? object->if_contains("error") : nullptr;
-  const boost::json::object* const error = member != nullptr ? member->if_object() : nullptr;
-  const boost::json::value* const code = error != nullptr ? error->if_contains("code") : nullptr;
-  const boost::json::value* const message = error != nullptr ? error->if_contains("message") : nullptr;
-  if (code != nullptr && code->is_string() && message != nullptr && message->is_string()) {
-    const boost::json::value* const details = error->if_contains("details");
-    return {code_of(std::string_view(code->as_string())), std::string(message->as_string()),
-            details != nullptr && !details->is_null() ? boost::json::serialize(*details) : std::string{}};
-  }
+  if (auto error = member != nullptr ? error_from_json(*member) : std::nullopt) return *std::move(error);
   return {code_of_status(response.status),
           fmt::format("the response {} {} does not come from config-center; check the url", response.status,
                       reason_of(response.status))};

@@ -85,24 +85,6 @@ http::Response no_content_answer(const http::Request& request, std::string_view 
   return response;
 }
 
-json::object problem_json(const Error& error) {
-  json::object problem{{"message", error.message}};
-  boost::system::error_code none;
-  if (const json::value details = json::parse(error.details, none); !none && details.is_object()) {
-    for (const auto& member : details.get_object())
-      problem[member.key()] = member.value();
-  }
-  return problem;
-}
-
-json::object refusal_json(const Error& error) {
-  json::object out{{"code", to_string(error.code)}, {"message", error.message}};
-  boost::system::error_code none;
-  if (json::value details = json::parse(error.details, none); !none && details.is_object())
-    out["details"] = std::move(details);
-  return out;
-}
-
 void add_warnings(json::object& to, const std::vector<lint::Problem>& warnings) {
   if (warnings.empty()) return;
   json::array all;

@@ -37,10 +37,6 @@ json::object info_json(const ReleaseInfo& info);   // an entry of a history
 json::object change_json(const Release& release);  // the format of changes in watches
 std::uint64_t shown_size(const Release& release);  // size of the content; 0 if it is masked
 json::object published_json(const service::Published& published);
-// The reason why a draft cannot be published: {"message"}, and its position: {"line","column","reason"}.
-json::object problem_json(const Error& error);
-// "refused" in the response to a dry run: the error of the change itself, {"code","message","details"}.
-json::object refusal_json(const Error& error);
 // Adds {"warnings"}, unless the list is empty.
 void add_warnings(json::object& to, const std::vector<lint::Problem>& warnings);
 

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "base/error_json.h"
 #include "base/text/text.h"
 #include "net/http/message/etag.h"
 #include "server/api/native/body_check.h"

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/error_json.h"
 #include "base/text/text.h"
 #include "server/api/native/change_requests/change_request_json.h"
 #include "server/api/native/handler.h"
@@ -96,7 +97,7 @@ json::object promotion_json(const service::Promotion& promotion) {
                    {"revision", promotion.revision},
                    {"missing", std::move(missing)},
                    {"configs", std::move(configs)}};
-  if (promotion.refusal) out["refused"] = refusal_json(*promotion.refusal);
+  if (promotion.refusal) out["refused"] = error_json(*promotion.refusal);
   return out;
 }
 

@@ -1,5 +1,6 @@
 #include <utility>
 
+#include "base/error_json.h"
 #include "base/text/text.h"
 #include "net/http/message/chunked_response.h"
 #include "server/api/native/body_check.h"
@@ -72,7 +73,7 @@ Task<Result<http::Response>> receive(service::Context& context, service::Call ca
                     {"deleted", names_json(imported.deleted)}, {"left_out", names_json(imported.left_out)},
                     {"as_text", names_json(imported.as_text)}, {"compared", imported.compared}};
   if (migration.value_or(false)) body["kept"] = names_json(imported.kept);
-  if (imported.refusal) body["refused"] = refusal_json(*imported.refusal);
+  if (imported.refusal) body["refused"] = error_json(*imported.refusal);
   mark_emergency(body, imported);
   http::Response response = json_response(200, body);
   mark_repeated(response, imported.repeated);

@@ -1,5 +1,6 @@
 #include <memory>
 
+#include "base/error_json.h"
 #include "base/text/text.h"
 #include "server/api/native/handler.h"
 #include "server/api/native/routes.h"
@@ -62,7 +63,7 @@ Task<> write_all(std::shared_ptr<Export> all, http::StreamWriter& writer) {
     if (all->page.next.empty()) co_return;
     auto next = co_await next_records(*all);
     if (!next) {
-      const json::object line{{"error", {{"code", to_string(next.error().code)}, {"message", next.error().message}}}};
+      const json::object line{{"error", error_json(next.error())}};
       co_await writer.write(json::serialize(line) + "\n");
       co_return;
     }

@@ -1,0 +1,28 @@
+// Errors as JSON, as the API sends them and as nodes pass them on.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include <boost/json/value.hpp>
+
+#include "base/error.h"
+
+namespace cc {
+
+// The members of Error::details; none if it is no JSON object.
+boost::json::object details_of(const Error& error);
+
+// {"code","message","reason","values","details"}; the last three only if the error has them.
+boost::json::object error_json(const Error& error);
+// The reverse, for JSON of another process. nullopt without code and message. Of an error whose values are too large
+// or too deep for a sentence, only the message is kept.
+std::optional<Error> error_from_json(const boost::json::value& json);
+
+// An error as a problem of a file or a draft: {"message","sentence":{"reason","values"}} and the members of its
+// details. These have a "reason" of their own, which is the message without name and position.
+boost::json::object problem_json(const Error& error);
+// The reverse, without code and details.
+Error error_from_problem(const boost::json::value& problem);
+
+}  // namespace cc
