@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "store/consensus/errors.h"
 #include "store/consensus/extract_if.h"
 #include "store/consensus/logger.h"
 
@@ -91,25 +92,23 @@ void Pipeline::begin() {
   flushed_.store(applied_, std::memory_order_release);
 }
 
-std::unexpected<Error> Pipeline::log_mismatch(std::string_view what, Index index) const {
-  return fail(
-      Code::corruption,
-      fmt::format(
-          "the state has applied a command at entry {}, where the {} in {} has {}: it is the state of another log. "
-          "Restore the state that belongs to this log, or move the state away: it is then rebuilt from the log",
-          recovered_.index, index == recovered_.index ? what : "log", folder_.string(),
-          index == recovered_.index ? "another" : "none"));
+std::unexpected<Error> Pipeline::log_mismatch(const Phrase& what, Index index) const {
+  return fail(errors::StateOfAnotherLog{
+      .applied = recovered_.index,
+      .place = index == recovered_.index ? what : Phrase(errors::RaftPlaceLog{}),
+      .folder = folder_.string(),
+      .found = index == recovered_.index ? Phrase(errors::RaftAnotherCommand{}) : Phrase(errors::RaftNoCommand{})});
 }
 
 Result<> Pipeline::committed(Index index, std::string_view command) {
   if (index < recovered_.index) return {};
   if (index == recovered_.index) {
     log_matches_ = crc32(command) == recovered_.crc;
-    if (!log_matches_) return log_mismatch("log", index);
+    if (!log_matches_) return log_mismatch(errors::RaftPlaceLog{}, index);
     return {};
   }
   // Must be checked before anything is applied: afterwards the state would seem to belong to this log.
-  if (!log_matches_) return log_mismatch("log", index);
+  if (!log_matches_) return log_mismatch(errors::RaftPlaceLog{}, index);
   // The commands before this one were acknowledged, and must not be rolled back with it again.
   if (index == failed_index_) TRYV(commit());
   Committed& one = committed_.emplace_back(index, std::string(command), std::nullopt);
@@ -128,15 +127,14 @@ Result<> Pipeline::restore(const SnapshotReference& reference, bool verified) {
   if (now.index > reference.applied.index) return {};
   if (now.index == reference.applied.index) {
     log_matches_ = now.crc == reference.applied.crc;
-    if (!log_matches_) return log_mismatch("snapshot", now.index);
+    if (!log_matches_) return log_mismatch(errors::RaftPlaceSnapshot{}, now.index);
     return {};
   }
   if (!verified) TRYV(snapshots_.verify(snapshots_.file(reference), reference));
   TRYV(unless_failed(machine_.restore(snapshots_.file(reference))));
   begin();
   if (recovered_.index != reference.applied.index || recovered_.crc != reference.applied.crc) {
-    return fail(Code::corruption, fmt::format("the snapshot {} does not match the log: restore a backup",
-                                              snapshots_.file(reference).string()));
+    return fail(errors::SnapshotDoesNotMatchLog{.file = snapshots_.file(reference).string()});
   }
   log_matches_ = true;
   log.info("restored the state from a snapshot", {{"from", now.index}, {"to", recovered_.index}});
@@ -156,13 +154,9 @@ Result<std::unique_ptr<StateMachine::Snapshot>> Pipeline::begin_snapshot() {
 
 Result<> Pipeline::belongs_to_log(Index snapshot, Index last, bool all) const {
   if (recovered_.index > last) {
-    return fail(Code::corruption,
-                fmt::format("the state has applied entry {} but the log in {} ends at {}: they do not belong together. "
-                            "Copy both away first. Then put back the folder that belongs to the state, or restore both "
-                            "from one backup",
-                            recovered_.index, folder_.string(), last));
+    return fail(errors::StateAheadOfLog{.applied = recovered_.index, .folder = folder_.string(), .last = last});
   }
-  if (all && recovered_.index > snapshot && !log_matches_) return log_mismatch("log", last);
+  if (all && recovered_.index > snapshot && !log_matches_) return log_mismatch(errors::RaftPlaceLog{}, last);
   return {};
 }
 
@@ -204,9 +198,7 @@ void Pipeline::when_delivered(Index index, Mono until, Log::Then then) {
 
 void Pipeline::expire(Mono now) {
   for (Awaiting& each : extract_if(awaiting_, [now](const Awaiting& one) { return one.until <= now; }))
-    each.then(fail(Code::unavailable,
-                   fmt::format("this node is behind: it has log entry {}, but needs {}. Try again, or use another node",
-                               applied_, each.index)));
+    each.then(fail(errors::NodeBehindLog{.applied = applied_, .needed = each.index}));
 }
 
 Result<> Pipeline::deliver() {
@@ -250,7 +242,7 @@ Result<> Pipeline::deliver() {
     std::ranges::move(for_peers, std::back_inserter(told->answers));
     proposals_.failed(told->answers.size());
     for (Answered& each : told->answers)
-      each.proposal.answer(fail(Code::unavailable, delivered.error().message), 0);
+      each.proposal.answer(fail(unavailable_because(delivered.error())), 0);
     awaiting_.insert(awaiting_.end(), std::move_iterator(told->awaiting.begin()),
                      std::move_iterator(told->awaiting.end()));
     return delivered;

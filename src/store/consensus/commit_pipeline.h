@@ -105,7 +105,7 @@ class Pipeline {
 
   Result<> apply();
   Result<> unless_failed(Result<> outcome);
-  std::unexpected<Error> log_mismatch(std::string_view what, Index index) const;
+  std::unexpected<Error> log_mismatch(const Phrase& what, Index index) const;
 
   const Path folder_;
   const SnapshotStore& snapshots_;

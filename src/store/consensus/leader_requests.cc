@@ -4,6 +4,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/little_endian.h"
+#include "store/consensus/errors.h"
 #include "store/consensus/extract_if.h"
 #include "store/consensus/storage/entry_frame.h"
 
@@ -20,7 +21,7 @@ constexpr std::size_t kMostInFlight = 4096;                  // commands in the 
 constexpr std::size_t kMostBytesAsked = 8u << 20;
 
 Error no_leader() {
-  return {Code::unavailable, "the group has no leader that this node can reach: try again, or ask another node"};
+  return errors::NoReachableLeader{};
 }
 
 bool is_of_leadership(const Change& change) {
@@ -29,7 +30,7 @@ bool is_of_leadership(const Change& change) {
 
 // Not `unavailable`: that would mean that nothing was done, and the caller would repeat the change.
 Error unknown_change() {
-  return {Code::timeout, "the leader has changed: the change may or may not be done. Check the cluster status"};
+  return errors::LeaderChangedDuringChange{};
 }
 
 }  // namespace
@@ -159,8 +160,7 @@ std::optional<Result<Index>> LeaderRequests::outcome_of(const RaftNode& raft, Ch
   if (other_than_before) changing.index = 0;  // a third node leads now: it gets the request
   if (leads && changing.index != 0 && !raft.transferring()) {
     // On a busy machine the other node may need longer than one election timeout.
-    if (++changing.attempts == kHandovers)
-      return fail(Code::timeout, "the other node did not become leader in time, and this one still leads: try again");
+    if (++changing.attempts == kHandovers) return fail(errors::LeadershipTransferTimedOut{});
     changing.index = 0;
   }
   return std::nullopt;
@@ -233,7 +233,7 @@ void LeaderRequests::handle_reply(Reply reply, Mono now) {
       pause_ = std::clamp(2 * pause_, kPause, kLongestPause);
       not_before_ = now + pause_;
     }
-    why_not_ = Error{Code::unavailable, reply.outcome.error().message};
+    why_not_ = unavailable_because(reply.outcome.error());
   } else {
     pause_ = {};
   }
@@ -326,12 +326,11 @@ void LeaderRequests::reject_all(const Error& why) {
 
 Error LeaderRequests::not_in_time(const Changing& changing) const {
   if (changing.index != 0) {
-    return {Code::timeout, is_of_leadership(changing.change)
-                               ? "no new leader is known yet: check the cluster status"
-                               : "the change is in the log, but not committed yet: check the cluster status"};
+    return is_of_leadership(changing.change) ? Error(errors::NewLeaderNotKnownYet{})
+                                             : Error(errors::MembershipChangeNotCommittedYet{});
   }
   const Error why = changing.why_not.value_or(why_not_.value_or(no_leader()));
-  return {Code::timeout, "the change was not started in time: " + why.message};
+  return errors::MembershipChangeNotStarted{.cause = why};
 }
 
 void LeaderRequests::expire(Mono now) {

@@ -4,9 +4,8 @@
 #include <future>
 #include <mutex>
 
-#include <fmt/format.h>
-
 #include "base/text/text.h"
+#include "store/consensus/errors.h"
 #include "store/consensus/log_thread.h"
 #include "store/consensus/logger.h"
 
@@ -41,15 +40,13 @@ std::string_view to_string(Membership membership) noexcept {
 Log::Log(std::unique_ptr<LogThread> thread) : thread_(std::move(thread)) {}
 
 Result<std::unique_ptr<Log>> Log::open(Options options, StateMachine& machine, Observer observer) {
-  if (options.node_id.empty()) return fail(Code::invalid_argument, "raft.node_id is not set: give the node a name");
+  if (options.node_id.empty()) return fail(errors::RaftNodeIdNotSet{});
   if (options.heartbeat_interval.count() < 1 || options.heartbeat_interval >= options.election_timeout) {
-    return fail(Code::invalid_argument,
-                fmt::format("raft.heartbeat_interval ({}) must be shorter than raft.election_timeout ({})",
-                            format_duration(options.heartbeat_interval), format_duration(options.election_timeout)));
+    return fail(errors::RaftHeartbeatTooLong{.interval = format_duration(options.heartbeat_interval),
+                                             .timeout = format_duration(options.election_timeout)});
   }
   if (!options.peers.empty() && std::ranges::find(options.peers, options.node_id, &Peer::id) == options.peers.end()) {
-    return fail(Code::invalid_argument,
-                fmt::format("raft.peers does not name this node, {}: name all nodes of the group", options.node_id));
+    return fail(errors::RaftPeersLackThisNode{.node = options.node_id.text()});
   }
   cc_raft_set_panic_hook([](const char* what) { log.error("raft-rs failed", {{"reason", what}}); });
   TRY(LogFolder folder, LogFolder::open(options.directory, options.node_id));
@@ -89,9 +86,7 @@ bool Log::stale() const noexcept {
 void Log::change(Change change, Timeout timeout, Then then) {
   const bool adds = change.kind == Change::Kind::add || change.kind == Change::Kind::add_observer;
   if (adds && thread_->options.secret.empty()) {
-    return then(fail(Code::invalid_argument,
-                     "this node has no raft.secret, so it cannot connect to other nodes: set the same secret on all "
-                     "nodes, restart this node, and then add the other node"));
+    return then(fail(errors::RaftSecretNeededToAddNode{}));
   }
   thread_->leader_requests.change(std::move(change), std::chrono::steady_clock::now() + timeout, std::move(then));
   thread_->wake();
@@ -108,8 +103,7 @@ Result<> Log::flush(std::chrono::milliseconds timeout) {
   auto outcome = flushed->get_future();
   flush([flushed](Result<> how) { flushed->set_value(std::move(how)); });
   if (outcome.wait_for(timeout) != std::future_status::ready) {
-    return fail(Code::timeout, fmt::format("the state was not written to disk within {}: check the disk load",
-                                           format_duration(timeout)));
+    return fail(errors::StateFlushTimedOut{.timeout = format_duration(timeout)});
   }
   return outcome.get();
 }

@@ -1,6 +1,6 @@
 // Log::create_from_snapshot(): a node of a new group that continues from a backup.
-#include <fmt/format.h>
 
+#include "store/consensus/errors.h"
 #include "store/consensus/log.h"
 #include "store/consensus/membership/bootstrap.h"
 #include "store/consensus/membership/duplicate_restores.h"
@@ -29,15 +29,12 @@ class Written final : public StateMachine::Snapshot {
 
 Result<> Log::create_from_snapshot(const Options& options, const Path& snapshot, const LastEntry& end) {
   const Members founders = initial_members_from_backup(options, end);
-  if (founders.empty())
-    return fail(Code::invalid_argument, "a node that joins a group gets its state from the group, not from a backup");
+  if (founders.empty()) return fail(errors::RestoreOnJoiningNode{});
   const Member* const self = founders.find_node(options.node_id);
   TRY(const LogFolder folder, LogFolder::open(options.directory, options.node_id, self == nullptr ? 0 : self->id));
   TRY(const bool exists, folder.prepare());
   if (exists) {
-    return fail(
-        Code::already_exists,
-        fmt::format("there is already a log in {}: a restored state needs an empty folder", folder.path().string()));
+    return fail(errors::RestoreOverExistingLog{.folder = folder.path().string()});
   }
   TRYV(DuplicateRestores(folder.path()).begin(folder.member()));
   const SnapshotFiles snapshots(folder.path(), 0, options.stop);

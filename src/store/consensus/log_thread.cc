@@ -6,9 +6,8 @@
 #include <algorithm>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "base/text/text.h"
+#include "store/consensus/errors.h"
 #include "store/consensus/logger.h"
 #include "store/consensus/membership/bootstrap.h"
 
@@ -16,7 +15,7 @@ namespace cc::consensus {
 namespace {
 
 Error shut_down() {
-  return {Code::unavailable, "the node is shutting down: try another one, or this one again in a moment"};
+  return errors::RaftLogShuttingDown{};
 }
 
 std::vector<NodeId> nodes_of(const Members& members) {
@@ -33,7 +32,7 @@ std::vector<NodeId> nodes_of(const Members& members) {
 
 Result<> LogThread::start() {
   if (const int error = uv_loop_init(&loop_); error != 0) {
-    return fail(Code::unavailable, fmt::format("cannot start the log: {}", uv_strerror(error)));
+    return fail(errors::RaftLogStartFailed{.cause = uv_strerror(error)});
   }
   loop_.data = this;
   uv_async_init(&loop_, &woken, [](uv_async_t*) {});
@@ -43,7 +42,7 @@ Result<> LogThread::start() {
   uv_timer_init(&loop_, &ticking_);
   uv_prepare_init(&loop_, &before_waiting_);
   uv_check_init(&loop_, &after_waiting_);
-  proposals.close({Code::unavailable, "the log is being opened: try again in a moment"});
+  proposals.close(errors::RaftLogOpening{});
   auto opened = opened_.get_future();
   thread_ = std::thread([this] { run(); });
   return opened.get();
@@ -145,7 +144,7 @@ void LogThread::turn() {
     uv_timer_stop(&committing_);
     pipeline.notify_flushed({});
   } else if (phase_ != Phase::open) {
-    pipeline.notify_flushed(fail(Code::unavailable, trouble_));
+    pipeline.notify_flushed(fail(trouble_));
   } else if (uv_is_active(reinterpret_cast<uv_handle_t*>(&committing_)) == 0) {
     const auto often = static_cast<std::uint64_t>(Pipeline::kQuiet.count());
     uv_timer_start(
@@ -207,7 +206,7 @@ Result<> LogThread::open_raft() {
   TRYV(pipeline.commit());
   failures_ = 0;
   phase_ = Phase::open;
-  trouble_.clear();
+  trouble_ = {};
   proposals.open();
   check_role();
   check_disk();
@@ -218,9 +217,7 @@ Result<> LogThread::open_raft() {
 Result<> LogThread::check_members() const {
   const Members& members = raft_->members();
   if (members.all.size() > 1 && options.secret.empty()) {
-    return fail(Code::invalid_argument, fmt::format("this node is a member of a group ({}), but has no raft.secret, so "
-                                                    "it cannot connect to the others: set the same secret on all nodes",
-                                                    names_of(members)));
+    return fail(errors::RaftSecretNeededByMember{.members = names_of(members)});
   }
   for (const Peer& peer : options.peers) {
     if (members.empty() || members.find_node(peer.id) != nullptr) continue;
@@ -237,12 +234,12 @@ void LogThread::begin_close(Error why) {
   ++failures_;
   uv_timer_stop(&reopening_);
   // Any other code would claim that nothing was done, but that is unknown.
-  const Error unknown{Code::unavailable, why.message};
+  const Error unknown = unavailable_because(why);
   proposals.close(unknown);
   if (role_ == Role::leader) observer.leads(false, raft_->term());
   role_ = Role::unavailable;
   disk_full_ = refuses_ = takes_essential_ = false;
-  trouble_ = why.message;
+  trouble_ = unknown;
   leader_requests.reject_all(unknown);
   const std::size_t lost = pipeline.roll_back(unknown) + proposals.reject_waiting(unknown);
   if (opened_once_ && !stopping) {
@@ -370,9 +367,7 @@ void LogThread::check_role() {
     ++elections_;
     observer.leads(true, now.term);
   } else if (before == Role::leader) {
-    leader_requests.stopped_leading(
-        {Code::unavailable, "the node stopped leading before the change was committed: it may or may not be done"},
-        raft_->commit());
+    leader_requests.stopped_leading(errors::LeadershipLostBeforeCommit{}, raft_->commit());
     observer.leads(false, now.term);
   }
 }
@@ -393,11 +388,11 @@ void LogThread::check_disk() {
   if (full != disk_full_) {
     disk_full_ = full;
     if (full) {
-      trouble_ = fmt::format("only {} are free on the disk of {}; changes are refused below {}: make room",
-                             format_size(*room), folder.path().string(), format_size(options.min_free_disk));
+      trouble_ = errors::DiskNearlyFull{
+          .free = format_size(*room), .folder = folder.path().string(), .least = format_size(options.min_free_disk)};
       log.error("the disk is nearly full; changes are refused", {{"folder", folder.path().string()}, {"free", *room}});
     } else {
-      trouble_.clear();
+      trouble_ = {};
       log.info("the disk has enough space again; changes are accepted");
     }
   }
@@ -410,9 +405,9 @@ void LogThread::check_disk() {
   takes_essential_ = takes_essential;
   if (as_before) return;
   if (!refuse) return proposals.open();
-  if (takes_essential) return proposals.close_except_essential({Code::unavailable, trouble_});
-  proposals.close({Code::unavailable, trouble_});
-  proposals.reject_waiting({Code::unavailable, trouble_});
+  if (takes_essential) return proposals.close_except_essential(trouble_);
+  proposals.close(trouble_);
+  proposals.reject_waiting(trouble_);
 }
 
 void LogThread::transfer_for_disk_space() {
@@ -507,7 +502,8 @@ void LogThread::publish() {
   status.snapshot_bytes = snapshot_bytes_;
   status.elections = elections_;
   status.snapshots_taken = snapshots_taken_;
-  const std::string_view trouble = trouble_.empty() && phase_ == Phase::open ? raft_->trouble() : trouble_;
+  const std::string_view trouble =
+      trouble_.message.empty() && phase_ == Phase::open ? raft_->trouble() : trouble_.message;
   if (status.trouble != trouble) status.trouble = trouble;
 }
 

@@ -171,7 +171,7 @@ class LogThread final : public RaftNode::Owner, public Network::Receiver {
   bool closed_ = false;          // RaftNode::close() has finished
   std::optional<Error> broken_;  // why the group must be closed
   unsigned failures_ = 0;        // since the log was last open
-  std::string trouble_;
+  Error trouble_;                // why changes are refused; its message is empty if they are not
   Role role_ = Role::unavailable;
   bool only_voter_ = false;      // this node was the only voter when the group was last open
   Index published_members_ = 0;  // log index of the members in `status`

@@ -2,8 +2,7 @@
 #include <memory>
 #include <string>
 
-#include <fmt/format.h>
-
+#include "store/consensus/errors.h"
 #include "store/consensus/log.h"
 #include "store/consensus/membership/member_list.h"
 #include "store/consensus/storage/log_folder.h"
@@ -16,9 +15,7 @@ Result<LogFolder> open_existing(const Options& options) {
   TRY(LogFolder folder, LogFolder::open(options.directory, options.node_id));
   TRY(const bool exists, folder.prepare());
   if (exists) return folder;
-  return fail(Code::not_found, fmt::format("there is no log in {}: name the data folder of a node that was a member "
-                                           "of the group",
-                                           folder.path().string()));
+  return fail(errors::RaftLogNotFound{.folder = folder.path().string()});
 }
 
 Log::LastEntry end_of(const LogFiles::Stored& stored) {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "store/consensus/binary_encoding.h"
+#include "store/consensus/errors.h"
 
 namespace cc::consensus {
 namespace {
@@ -67,7 +68,7 @@ Result<HashReport> decode_hash_report(BinaryReader in) {
 }  // namespace
 
 std::unexpected<Error> not_understood() {
-  return fail(Code::corruption, "unknown message from another node: do both run the same version?");
+  return fail(errors::PeerMessageUnknown{});
 }
 
 std::string encode(const cc_message& message) {

@@ -1,8 +1,7 @@
 #include "store/consensus/proposals.h"
 
-#include <fmt/format.h>
-
 #include "base/text/text.h"
+#include "store/consensus/errors.h"
 #include "store/consensus/extract_if.h"
 #include "store/consensus/storage/entry_frame.h"
 
@@ -19,6 +18,10 @@ bool nothing_was_done(const Error& error) {
   return error.details == kNothingChanged;
 }
 
+Error unavailable_because(const Error& why) {
+  return restore_error(Code::unavailable, why.reason, why.values, why.message);
+}
+
 Error with_outcome(Error why, bool in_doubt) {
   why.details = in_doubt ? "" : kNothingChanged;
   return why;
@@ -27,8 +30,8 @@ Error with_outcome(Error why, bool in_doubt) {
 bool Proposals::add(std::string_view command, Mono until, bool from_peer, Proposal::Answer answer) {
   std::optional<Error> refusal;
   if (command.size() > kLargestCommand) {
-    refusal = Error{Code::exhausted, fmt::format("a change of {} exceeds the limit of {}: split it",
-                                                 format_size(command.size()), format_size(kLargestCommand))};
+    refusal =
+        Error(errors::CommandTooLarge{.size = format_size(command.size()), .limit = format_size(kLargestCommand)});
   } else {
     Entry entry = entry_of(command);  // not under the lock
     const bool essential = takes_essential_ && is_essential_(command);
@@ -36,9 +39,8 @@ bool Proposals::add(std::string_view command, Mono until, bool from_peer, Propos
     if (closed_ && !(takes_essential_ && essential)) {
       refusal = *closed_;
     } else if (bytes_ + command.size() > most_bytes_) {
-      refusal = Error{Code::exhausted,
-                      fmt::format("{} of changes are waiting to be committed, and {} more would exceed {}: try again",
-                                  format_size(bytes_), format_size(command.size()), format_size(most_bytes_))};
+      refusal = Error(errors::TooManyUncommittedChanges{
+          .waiting = format_size(bytes_), .size = format_size(command.size()), .limit = format_size(most_bytes_)});
     } else {
       const bool first = waiting_.empty();
       bytes_ += command.size();

@@ -35,6 +35,9 @@ struct Proposal {
 // `why`, with details that say whether nothing was done: see nothing_was_done().
 Error with_outcome(Error why, bool in_doubt);
 
+// The same sentence with the code `unavailable`, and without details.
+Error unavailable_because(const Error& why);
+
 // Thread-safe. Bytes count from add() until done().
 class Proposals {
  public:

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/clock.h"
+#include "store/consensus/errors.h"
 #include "store/consensus/logger.h"
 #include "store/consensus/raft_entry.h"
 #include "store/consensus/storage/entry_frame.h"
@@ -41,10 +42,7 @@ Result<> RaftNode::open(Index applied) {
   TRY(const bool exists, storage_.prepare());
   TRYV(snapshots_.prepare());
   if (!exists && applied > 0) {
-    return fail(Code::corruption,
-                fmt::format("there is a state but no log in {}: they belong together. Put the folder back, or move the "
-                            "state away too and restore a backup, or let the node join its group again",
-                            storage_.path().string()));
+    return fail(errors::StateWithoutLog{.folder = storage_.path().string()});
   }
   return load(applied);
 }
@@ -86,11 +84,8 @@ Result<> RaftNode::load(Index applied) {
   members_index_ = start.members_index;
   if (lacks_state_) {
     if (only_voter()) {
-      return fail(
-          Code::corruption,
-          fmt::format("the log in {} begins after entry {}, and the state has applied {}: its file was lost, or "
-                      "is an old one, and this node is the only voter. Put the file back, or restore a backup",
-                      storage_.path().string(), reference.applied.index, applied));
+      return fail(errors::StateBehindLogStart{
+          .folder = storage_.path().string(), .first = reference.applied.index, .applied = applied});
     }
     log.error("the state is missing, or older than the beginning of the log; requesting it from another node",
               {{"applied", applied}, {"needed", reference.applied.index}});
@@ -117,9 +112,7 @@ Result<> RaftNode::load(Index applied) {
   raft_.reset(cc_raft_new(&with, loaded.stored.term, loaded.stored.vote, start.committed, &from, start.entries.data(),
                           start.entries.size()));
   if (raft_ == nullptr) {
-    return fail(Code::corruption, fmt::format("the log in {} lacks entries: restore a backup, or let the node join its "
-                                              "group again",
-                                              storage_.path().string()));
+    return fail(errors::RaftLogLacksEntries{.folder = storage_.path().string()});
   }
   // For nodes that lack the beginning of the log: until the first snapshot, this is the list of the initial members.
   if (point.index == 0 && loaded.stored.first == 1 && !loaded.stored.entries.empty()) {

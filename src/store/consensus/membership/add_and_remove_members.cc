@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "store/consensus/membership/errors.h"
 #include "store/consensus/raft_entry.h"
 #include "store/consensus/raft_node.h"
 #include "store/consensus/storage/entry_frame.h"
@@ -17,9 +18,7 @@ Result<Index> RaftNode::change(const Change& change) {
   TRY(const Members next, members_.changed(change, id));
   const auto can_serve = [this](const Member& one) { return one.membership == Membership::voter && has_state(one.id); };
   if (std::ranges::any_of(members_.all, can_serve) && std::ranges::none_of(next.all, can_serve)) {
-    return fail(
-        Code::unavailable,
-        fmt::format("node {} is the only voter with a state: wait until another one has fetched it", change.node));
+    return fail(errors::OnlyVoterWithState{.node = change.node.text()});
   }
   return propose_members(next);
 }
@@ -35,7 +34,7 @@ Result<> RaftNode::replace_folder(const NodeId& node, MemberId by) {
 // raft-rs changes one member at a time: the removal first, then correct_voters() makes the other change.
 Result<Index> RaftNode::propose_members(const Members& next) {
   if (role() != Role::leader || change_pending()) {
-    return fail(Code::unavailable, "another membership change is in progress: try again in a moment");
+    return fail(errors::MembershipChangeInProgress{});
   }
   const std::vector<cc_change> changes = difference(members_, next);
   const std::string list = next.encode();
@@ -47,7 +46,7 @@ Result<Index> RaftNode::propose_members(const Members& next) {
   } else {
     index = cc_raft_change(raft_.get(), changes.data(), 1, view_of(list));
   }
-  if (index == 0) return fail(Code::unavailable, "the members cannot be changed now: try again in a moment");
+  if (index == 0) return fail(errors::MembershipChangeNotPossibleNow{});
   change_ = index;
   process_ready();
   return index;
@@ -61,21 +60,17 @@ Result<Index> RaftNode::propose_members(const Members& next) {
 // and continued with other voters. So that change is applied first.
 Result<> RaftNode::continue_as_only_voter(const Members& next) {
   if (writing_ > 0 || !unwritten_.empty() || storage_.writing() || storage_.putting())
-    return fail(Code::unavailable, "the log is being written");
+    return fail(errors::RaftLogBeingWritten{});
   if (!changes_.empty()) {
     TRYV(storage_.set_committed(*changes_.begin()));
-    const Error why{
-        Code::unavailable,
-        "the other of two voters lost its data folder during a membership change; this node applies the change first"};
+    const Error why = errors::OtherVoterLostDataDuringChange{};
     require(std::unexpected(why));
     return std::unexpected(why);
   }
   const Term term = status_.term + 1;  // no other node can lead in it
   TRYV(storage_.store(term, self_));
   const auto list = std::make_shared<const std::string>(next.encode());
-  after_writing_ = Error{
-      Code::unavailable,
-      "the other of two voters lost its data folder; this node has all acknowledged changes, and continues alone"};
+  after_writing_ = Error(errors::OtherVoterLostData{});
   storage_.append({{.term = term, .kind = EntryKind::members, .bytes = *list, .owner = list}});
   return {};
 }
@@ -98,25 +93,22 @@ std::vector<NodeId> RaftNode::transfer_candidates() const {
 }
 
 Result<> RaftNode::transfer(const NodeId& to) {
-  if (transferring()) return fail(Code::unavailable, "a leadership transfer is in progress: try again in a moment");
+  if (transferring()) return fail(errors::LeadershipTransferInProgress{});
   const Member* member = members_.find_node(to);
   if (to.empty()) {
     if (only_voter()) {
-      return fail(
-          Code::invalid_argument,
-          fmt::format("node {} is the only voter, and no other can lead: add or promote one first", options_.node_id));
+      return fail(errors::OnlyVoterCannotStepDown{.node = options_.node_id.text()});
     }
     const std::vector<NodeId> all = transfer_candidates();
-    if (all.empty()) return fail(Code::unavailable, "no other voter is reachable and has a state");
+    if (all.empty()) return fail(errors::NoOtherVoterCanLead{});
     member = members_.find_node(all.front());
   }
-  if (member == nullptr) return fail(Code::not_found, fmt::format("node {} is not in the group", to));
-  if (member->id == self_) return fail(Code::already_exists, fmt::format("node {} leads already", to));
+  if (member == nullptr) return fail(errors::NodeNotInGroup{.node = to.text()});
+  if (member->id == self_) return fail(errors::NodeAlreadyLeads{.node = to.text()});
   if (member->membership != Membership::voter) {
-    return fail(Code::invalid_argument, fmt::format("node {} has no vote, and cannot lead: promote it first", to));
+    return fail(errors::NodeWithoutVoteCannotLead{.node = to.text()});
   }
-  if (!has_state(member->id))
-    return fail(Code::unavailable, fmt::format("node {} has lost its state: wait until it has fetched one", to));
+  if (!has_state(member->id)) return fail(errors::NodeWithoutStateCannotLead{.node = to.text()});
   require(cc_raft_transfer(raft_.get(), member->id));
   process_ready();
   return {};

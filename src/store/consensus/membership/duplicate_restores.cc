@@ -7,6 +7,7 @@
 #include "base/crypto/crypto.h"
 #include "base/little_endian.h"
 #include "base/text/text.h"
+#include "store/consensus/membership/errors.h"
 
 namespace cc::consensus {
 
@@ -27,10 +28,7 @@ Result<> DuplicateRestores::meet(const NodeInfo& member) {
   const auto found = numbers_.find(member.member);
   if (found == numbers_.end()) return add(member.member, member.restored);
   if (found->second == member.restored) return {};
-  return fail(Code::conflict,
-              fmt::format("node {} was restored from a backup alone, while the group continued: stop it, remove its "
-                          "data folder, and start it again; it then gets its data from the others",
-                          member.node));
+  return fail(errors::NodeRestoredAlone{.node = member.node.text()});
 }
 
 // Lines of "MEMBER NUMBER".
@@ -43,7 +41,7 @@ Result<> DuplicateRestores::load() {
     if (line.empty()) continue;
     const auto parts = split(line, ' ');
     if (parts.size() != 2)
-      return fail(Code::corruption, fmt::format("{} is damaged: \"{}\"", file_.string(), printable(line, 80)));
+      return fail(errors::RecordOfRestoresDamaged{.file = file_.string(), .line = printable(line, 80)});
     TRY(const MemberId member, parse_uint(parts[0], file_.string()));
     TRY(numbers[member], parse_uint(parts[1], file_.string()));
   }

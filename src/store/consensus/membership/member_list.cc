@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "base/little_endian.h"
+#include "store/consensus/membership/errors.h"
 
 namespace cc::consensus {
 namespace {
@@ -53,19 +54,18 @@ Result<Members> Members::changed(const Change& change, MemberId id) const {
     case Change::Kind::add:
     case Change::Kind::add_observer:
       if (found != next.all.end()) {
-        return fail(Code::already_exists, fmt::format("node {} is in the group already, at {}, as {}", found->node,
-                                                      found->address, to_string(found->membership)));
+        return fail(errors::NodeAlreadyInGroup{
+            .node = found->node.text(), .address = found->address, .membership = to_string(found->membership)});
       }
       break;
     case Change::Kind::transfer:
     case Change::Kind::step_down:
       return fail(Code::internal, "a leadership transfer is not a membership change");
     default:
-      if (found == next.all.end())
-        return fail(Code::not_found, fmt::format("node {} is not in the group", change.node));
+      if (found == next.all.end()) return fail(errors::NodeNotInGroup{.node = change.node.text()});
   }
   if (!change.address.empty() && same_address != all.end()) {
-    return fail(Code::already_exists, fmt::format("{} is the address of node {}", change.address, same_address->node));
+    return fail(errors::NodeAddressTaken{.address = change.address, .node = same_address->node.text()});
   }
   switch (change.kind) {
     case Change::Kind::add:
@@ -77,14 +77,14 @@ Result<Members> Members::changed(const Change& change, MemberId id) const {
       break;
     case Change::Kind::promote:
       if (found->membership != Membership::observer) {
-        return fail(Code::already_exists, fmt::format("node {} is {} already", found->node,
-                                                      found->membership == Membership::voter ? "a voter" : "joining"));
+        return found->membership == Membership::voter ? fail(errors::NodeAlreadyVoter{.node = found->node.text()})
+                                                      : fail(errors::NodeAlreadyJoining{.node = found->node.text()});
       }
       found->membership = Membership::joining;
       break;
     case Change::Kind::demote:
       if (found->membership == Membership::observer) {
-        return fail(Code::already_exists, fmt::format("node {} is an observer already", found->node));
+        return fail(errors::NodeAlreadyObserver{.node = found->node.text()});
       }
       found->membership = Membership::observer;
       break;
@@ -98,19 +98,17 @@ Result<Members> Members::changed(const Change& change, MemberId id) const {
     case Change::Kind::step_down:
       break;
   }
-  if (next.voters() == 0)
-    return fail(Code::invalid_argument, "a group needs a voter: promote or add another node first");
+  if (next.voters() == 0) return fail(errors::GroupNeedsVoter{});
   return next;
 }
 
 Result<Members> Members::with_new_folder(const NodeId& node, MemberId id) const {
   Members next = *this;
   const auto found = std::ranges::find(next.all, node, &Member::node);
-  if (found == next.all.end()) return fail(Code::not_found, fmt::format("node {} is not in the group", node));
+  if (found == next.all.end()) return fail(errors::NodeNotInGroup{.node = node.text()});
   found->id = id;
   if (found->membership == Membership::voter) found->membership = Membership::joining;
-  if (next.voters() == 0)
-    return fail(Code::invalid_argument, fmt::format("node {} was the only voter, and has lost its data", node));
+  if (next.voters() == 0) return fail(errors::OnlyVoterLostData{.node = node.text()});
   return next;
 }
 
@@ -133,7 +131,7 @@ std::string Members::encode() const {
 }
 
 Result<Members> Members::decode(std::string_view bytes) {
-  const auto damaged = [] { return fail(Code::corruption, "the list of members in the log has an unknown format"); };
+  const auto damaged = [] { return fail(errors::MemberListFormatUnknown{}); };
   constexpr std::size_t kNumber = sizeof(std::uint64_t);
   if (bytes.size() < 1 + kNumber || bytes[0] != kFormat) return damaged();
   const auto count = get_little_endian<std::uint64_t>(bytes.substr(1));

@@ -7,6 +7,7 @@
 
 #include "store/consensus/logger.h"
 #include "store/consensus/membership/bootstrap.h"
+#include "store/consensus/membership/errors.h"
 
 namespace cc::consensus {
 
@@ -85,11 +86,7 @@ void PeerDiscovery::refuse_replaced(Network& network, const RaftNode& raft) {
     const Mono since = replaced_.emplace(member.node, now).first->second;
     if (now - since < 2 * options_.election_timeout) continue;
     replaced_.erase(member.node);
-    network.refuse(
-        member.node,
-        {Code::not_found, fmt::format("node {} has joined again with another data folder, and the group has continued "
-                                      "without this one: stop the node, remove its data folder, and start it again",
-                                      member.node)});
+    network.refuse(member.node, errors::NodeReplacedInGroup{.node = member.node.text()});
   }
 }
 

@@ -6,6 +6,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "store/consensus/errors.h"
 #include "store/consensus/logger.h"
 
 namespace cc::consensus {
@@ -45,8 +46,8 @@ bool SnapshotFiles::may_begin(std::uint64_t bytes) {
 Result<> SnapshotFiles::check_free_space(std::uint64_t bytes) const {
   const auto room = free_space(folder_);
   if (!room || *room >= bytes + min_free_disk_) return {};
-  return fail(Code::unavailable, fmt::format("only {} are free on the disk of {}, but a snapshot needs {}: make room",
-                                             format_size(*room), folder_.string(), format_size(bytes)));
+  return fail(
+      errors::NoRoomForSnapshot{.free = format_size(*room), .folder = folder_.string(), .needed = format_size(bytes)});
 }
 
 Result<SnapshotReference> SnapshotFiles::write(StateMachine::Snapshot& snapshot) const {
@@ -121,9 +122,8 @@ Result<> SnapshotFiles::verify(const Path& path, const SnapshotReference& refere
       stop_);
   if (!read && read.error().code != Code::not_found) return read;
   if (read && bytes == reference.bytes && hash.finish() == reference.sha256) return {};
-  return fail(Code::corruption, fmt::format("the snapshot {} is {}: restore a backup, or let the node join its group "
-                                            "again",
-                                            path.string(), read ? "damaged" : "missing"));
+  return read ? fail(errors::SnapshotDamaged{.file = path.string()})
+              : fail(errors::SnapshotMissing{.file = path.string()});
 }
 
 std::uint64_t SnapshotFiles::bytes_on_disk() const noexcept {

@@ -4,6 +4,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/little_endian.h"
+#include "store/consensus/errors.h"
 
 namespace cc::consensus {
 namespace {
@@ -36,9 +37,9 @@ std::string SnapshotReference::encode() const {
 Result<SnapshotReference> SnapshotReference::decode(std::string_view bytes) {
   const bool in_place = bytes.starts_with(kMagicInPlace);
   if (bytes.size() != kShaAt + kSha256 || (!in_place && !bytes.starts_with(kSnapshotMagic)))
-    return fail(Code::corruption, "the snapshot was not created by config-center, or was created by a newer version");
+    return fail(errors::SnapshotFormatUnknown{});
   if (get_little_endian<std::uint32_t>(bytes.substr(kCrcAt)) != checksum_of(std::string(bytes)))
-    return fail(Code::corruption, "the reference to a snapshot is damaged: its checksum does not match");
+    return fail(errors::SnapshotReferenceDamaged{});
   return SnapshotReference{.applied = {.index = get_little_endian<std::uint64_t>(bytes.substr(kIndexAt)),
                                        .crc = get_little_endian<std::uint32_t>(bytes.substr(kCommandCrcAt))},
                            .bytes = get_little_endian<std::uint64_t>(bytes.substr(kBytesAt)),

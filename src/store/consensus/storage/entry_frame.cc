@@ -3,9 +3,8 @@
 #include <cstdint>
 #include <cstring>
 
-#include <fmt/format.h>
-
 #include "base/little_endian.h"
+#include "store/consensus/storage/errors.h"
 
 namespace cc::consensus {
 namespace {
@@ -33,13 +32,11 @@ std::optional<Frame> frame_of(std::string_view entry) {
 
 Result<std::string_view> unframe(std::string_view entry) {
   if (!frame_of(entry)) {
-    return fail(Code::corruption,
-                "an entry of the log was not written by config-center, or was written by a newer version");
+    return fail(errors::LogEntryFormatUnknown{});
   }
   const std::size_t length = get_little_endian<std::uint32_t>(entry);
   if (length > entry.size() - kFrameHeader) {
-    return fail(Code::corruption, fmt::format("an entry of the log should have {} bytes, but has {}", length,
-                                              entry.size() - kFrameHeader));
+    return fail(errors::LogEntrySizeWrong{.expected = length, .found = entry.size() - kFrameHeader});
   }
   return entry.substr(kFrameHeader, length);
 }

@@ -6,9 +6,8 @@
 #include <memory>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "store/consensus/storage/disk_errors.h"
+#include "store/consensus/storage/errors.h"
 
 namespace cc::consensus {
 namespace {
@@ -23,21 +22,20 @@ void run_for_result(LogFiles& files, Work work, Done done) {
 
 }  // namespace
 
-Result<> LogFiles::explained(Result<> how, std::string_view doing) const {
+Result<> LogFiles::explained(Result<> how, const Phrase& doing) const {
   if (how) return how;
-  return fail(Code::unavailable, fmt::format("cannot {} in {}: {}. Check the disk and its free space", doing,
-                                             folder_.path().string(), how.error().message));
+  return fail(errors::RaftLogWriteFailed{.operation = doing, .folder = folder_.path().string(), .cause = how.error()});
 }
 
 Result<> LogFiles::bootstrap(const Members& members) {
   TRY(const auto vote, read_vote(folder_.path()));
   // Term 1 without a vote is left by a crash in this function.
   if (vote && (vote->term > 1 || vote->member != 0))
-    return damaged_log(fmt::format("{} has a term or a vote of a group, but no log", folder_.path().string()));
+    return damaged_log(errors::RaftVoteWithoutLog{.folder = folder_.path().string()});
   TRYV(store(1, 0));
   const std::string list = members.encode();
   return explained(write_first_segment(folder_.path(), {.term = 1, .kind = EntryKind::members, .bytes = list}),
-                   "make the log");
+                   errors::RaftMakeLog{});
 }
 
 Result<LogFiles::Loaded> LogFiles::load() {
@@ -47,7 +45,7 @@ Result<LogFiles::Loaded> LogFiles::load() {
   TRY(StoredEntries log, load_segments(folder_.path(), snapshot.point));
   next_ = log.first + log.entries.size();
   // Without it the node could vote twice in a term.
-  if (!vote && next_ > 1) return damaged_log(fmt::format("the log in {} lacks its vote", folder_.path().string()));
+  if (!vote && next_ > 1) return damaged_log(errors::RaftLogLacksVote{.folder = folder_.path().string()});
   if (vote) TRYV(store(vote->term, vote->member));  // after a failed write, it may be in the page cache only
   return Loaded{.stored = {.term = vote ? vote->term : 0,
                            .vote = vote ? vote->member : 0,
@@ -58,7 +56,7 @@ Result<LogFiles::Loaded> LogFiles::load() {
 }
 
 Result<> LogFiles::store(Term term, MemberId vote) {
-  return explained(write_vote(folder_.path(), {.term = term, .member = vote}), "write term and vote");
+  return explained(write_vote(folder_.path(), {.term = term, .member = vote}), errors::RaftWriteVote{});
 }
 
 void LogFiles::append(std::vector<Entry> entries) {
@@ -166,7 +164,7 @@ void LogFiles::write_entries() {
 void LogFiles::end_append(Result<> how) {
   open_is_busy_ = false;
   entries_.clear();
-  owner().appended(explained(std::move(how), "write to the log"), std::chrono::steady_clock::now() - began_);
+  owner().appended(explained(std::move(how), errors::RaftWriteLog{}), std::chrono::steady_clock::now() - began_);
 }
 
 // Appends continue meanwhile, unless the snapshot replaces the log.
@@ -182,7 +180,7 @@ void LogFiles::write_snapshot() {
   run_for_result(*this, std::move(write), [this](Result<> how) {
     if (keep_ == 0) next_ = snapshot_->point.index + 1;
     snapshot_.reset();
-    owner().snapshot_put(explained(std::move(how), "write a snapshot"));
+    owner().snapshot_put(explained(std::move(how), errors::RaftWriteSnapshot{}));
   });
 }
 

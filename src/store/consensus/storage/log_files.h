@@ -54,7 +54,7 @@ class LogFiles final : public LogStorage {
   void write_entries();
   void end_append(Result<> how);
   void write_snapshot();
-  Result<> explained(Result<> how, std::string_view doing) const;
+  Result<> explained(Result<> how, const Phrase& doing) const;
 
   const LogFolder& folder_;
   DiskIo disk_;

@@ -11,6 +11,7 @@
 #include "base/crypto/crypto.h"
 #include "base/little_endian.h"
 #include "base/text/text.h"
+#include "store/consensus/storage/errors.h"
 #include "store/consensus/storage/metadata_files.h"
 #include "store/consensus/storage/segment_files.h"
 
@@ -51,7 +52,7 @@ std::optional<Owner> owner_in(std::string_view content) {
 
 Result<LogFolder> LogFolder::open(const Path& path, const NodeId& node, MemberId member) {
   if (auto made = make_directories(path, 0700); !made) {
-    return fail(Code::unavailable, std::move(made).error().message + ": correct the path or its permissions");
+    return fail(errors::RaftFolderUnusable{.cause = made.error()});
   }
   const auto content = read_file(path / "node");
   if (!content && content.error().code == Code::not_found) {
@@ -62,15 +63,10 @@ Result<LogFolder> LogFolder::open(const Path& path, const NodeId& node, MemberId
   if (!content) return fail(content.error());
   const auto owner = owner_in(*content);
   if (!owner) {
-    return fail(Code::conflict,
-                fmt::format("{} is not a log that this version can read (see the file \"node\" in it): use the version "
-                            "that wrote it, or another folder",
-                            path.string()));
+    return fail(errors::RaftLogFormatUnknown{.folder = path.string()});
   }
   if (owner->node != node.text()) {
-    return fail(Code::conflict, fmt::format("{} belongs to node {}, and this is node {}: correct raft.node_id, or use "
-                                            "another folder",
-                                            path.string(), owner->node, node));
+    return fail(errors::RaftFolderOfOtherNode{.folder = path.string(), .owner = owner->node, .node = node.text()});
   }
   return LogFolder(path, owner->member);
 }

@@ -9,12 +9,11 @@
 #include <utility>
 #include <vector>
 
-#include <fmt/format.h>
-
 #include "base/crypto/crypto.h"
 #include "base/little_endian.h"
 #include "base/system/descriptor.h"
 #include "store/consensus/storage/disk_errors.h"
+#include "store/consensus/storage/errors.h"
 
 namespace cc::consensus {
 namespace {
@@ -42,7 +41,7 @@ Result<std::optional<Metadata>> read_metadata(const Path& path, std::size_t numb
   if (!file) return fail(file.error());
   const std::string_view bytes = *file;
   if (bytes.size() < 4 + 8 * numbers || get_little_endian<std::uint32_t>(bytes) != crc32(bytes.substr(4)))
-    return damaged_log(fmt::format("{} is damaged", path.string()));
+    return damaged_log(errors::RaftFileDamaged{.file = path.string()});
   Metadata metadata{.bytes = std::string(bytes.substr(4 + 8 * numbers))};
   for (std::size_t i = 0; i < numbers; ++i)
     metadata.numbers.push_back(get_little_endian<std::uint64_t>(bytes.substr(4 + 8 * i)));
@@ -62,9 +61,10 @@ Result<> write_vote(const Path& folder, const Vote& vote) {
   const Path path = folder / kVoteFile;
   const std::string content = encode_metadata({.numbers = {vote.term, vote.member}});
   const Descriptor file(::open(path.c_str(), O_WRONLY | O_DSYNC | O_CLOEXEC));
-  if (file.get() < 0) return errno == ENOENT ? write_file(path, content, 0600) : disk_failure("open", path, errno);
+  if (file.get() < 0)
+    return errno == ENOENT ? write_file(path, content, 0600) : disk_failure(errors::RaftFileOpen{}, path, errno);
   const ssize_t put = ::pwrite(file.get(), content.data(), content.size(), 0);
-  if (put != std::ssize(content)) return disk_failure("write", path, put < 0 ? errno : EIO);
+  if (put != std::ssize(content)) return disk_failure(errors::RaftFileWrite{}, path, put < 0 ? errno : EIO);
   return {};
 }
 

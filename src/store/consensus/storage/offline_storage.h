@@ -6,9 +6,8 @@
 #include <string>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "store/consensus/log.h"
+#include "store/consensus/storage/errors.h"
 #include "store/consensus/storage/log_files.h"
 
 namespace cc::consensus {
@@ -18,7 +17,7 @@ class OfflineStorage final : LogStorage::Owner {
   // requires: folder.prepare() was called
   Result<> open(const LogFolder& folder) {
     if (const int error = uv_loop_init(&loop_); error != 0)
-      return fail(Code::unavailable, fmt::format("cannot open the log: {}", uv_strerror(error)));
+      return fail(errors::RaftLogOpenFailed{.cause = uv_strerror(error)});
     storage_.emplace(loop_, folder).set_owner(*this);
     return {};
   }

@@ -20,6 +20,7 @@
 
 #include "store/consensus/logger.h"
 #include "store/consensus/storage/disk_errors.h"
+#include "store/consensus/storage/errors.h"
 #include "store/consensus/storage/segment_format.h"
 
 namespace cc::consensus {
@@ -56,19 +57,20 @@ Result<SegmentList> list_segments(const Path& folder) {
       found.closed.push_back({first, last});
     }
   }
-  if (error) return disk_failure("read", folder, error.value());
+  if (error) return disk_failure(errors::RaftFileRead{}, folder, error.value());
   std::ranges::sort(found.closed, {}, &ClosedSegment::first);
   return found;
 }
 
 Result<> remove_segment(const Path& path) {
-  if (::unlink(path.c_str()) != 0) return disk_failure("remove", path, errno);
+  if (::unlink(path.c_str()) != 0) return disk_failure(errors::RaftFileRemove{}, path, errno);
   return {};
 }
 
 // The sync is for the entries of a process that was killed while it wrote them.
 Result<> close_segment(const Path& path, int fd, std::size_t end, const ClosedSegment& as) {
-  if (::ftruncate(fd, static_cast<off_t>(end)) != 0 || ::fdatasync(fd) != 0) return disk_failure("close", path, errno);
+  if (::ftruncate(fd, static_cast<off_t>(end)) != 0 || ::fdatasync(fd) != 0)
+    return disk_failure(errors::RaftFileClose{}, path, errno);
   return move_file(path, as.in(path.parent_path()));
 }
 
@@ -80,17 +82,17 @@ Result<OpenSegment> OpenSegment::allocate(const Path& folder, unsigned number) {
   const Path path = folder / fmt::format("open-{}", number);
   OpenSegment segment(path, Descriptor(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600)));
   const int fd = segment.file_.get();
-  if (fd < 0) return disk_failure("create", path, errno);
+  if (fd < 0) return disk_failure(errors::RaftFileCreate{}, path, errno);
   ::fcntl(fd, F_SETFL, O_DIRECT);  // without support by the file system, writes go through the page cache
   segment.resize_buffer(kUsualBuffer);
   const auto fill = [&]() -> Result<> {
     for (std::size_t size = 0; size < kSegmentSize;) {
       const std::size_t wanted = std::min(kUsualBuffer, kSegmentSize - size);
       const ssize_t put = ::pwrite(fd, segment.buffer_.get(), wanted, static_cast<off_t>(size));
-      if (put < 0 && errno != EINTR) return disk_failure("allocate", path, errno);
+      if (put < 0 && errno != EINTR) return disk_failure(errors::RaftFileAllocate{}, path, errno);
       if (put > 0) size += static_cast<std::size_t>(put);
     }
-    if (::fdatasync(fd) != 0) return disk_failure("allocate", path, errno);
+    if (::fdatasync(fd) != 0) return disk_failure(errors::RaftFileAllocate{}, path, errno);
     return sync_directory(folder);
   };
   if (auto filled = fill(); !filled) {
@@ -148,8 +150,8 @@ Result<bool> close_open_segments(const Path& folder) {
     SegmentContent each = decode_segment(std::move(bytes));
     if (each.entries.empty() && each.rest == 0) continue;
     const bool follows = list.closed.empty() || each.entries.empty() || each.first == list.closed.back().last + 1;
-    if (used || !follows) return damaged_log(fmt::format("{} does not continue the segment before it", path.string()));
-    if (each.damaged) return damaged_log(fmt::format("{} is damaged at offset {}", path.string(), each.end));
+    if (used || !follows) return damaged_log(errors::RaftSegmentDoesNotContinue{.file = path.string()});
+    if (each.damaged) return damaged_log(errors::RaftSegmentDamaged{.file = path.string(), .offset = each.end});
     used = path;
     content = std::move(each);
   }
@@ -165,7 +167,7 @@ Result<bool> close_open_segments(const Path& folder) {
     return !list.closed.empty();
   }
   const Descriptor file(::open(used->c_str(), O_WRONLY | O_CLOEXEC));
-  if (file.get() < 0) return disk_failure("open", *used, errno);
+  if (file.get() < 0) return disk_failure(errors::RaftFileOpen{}, *used, errno);
   TRYV(close_segment(*used, file.get(), content.end, {content.first, content.first + content.entries.size() - 1}));
   return true;
 }
@@ -180,8 +182,9 @@ Result<StoredEntries> load_segments(const Path& folder, const SnapshotPoint& sna
     --begin;
   if (begin->first > snapshot.index + 1) {
     const bool lacks_beginning = begin == list.closed.begin();
-    return damaged_log(fmt::format("the log in {} lacks {} before entry {}", folder.string(),
-                                   lacks_beginning ? "its beginning" : "a segment", begin->first));
+    return lacks_beginning
+               ? damaged_log(errors::RaftLogLacksBeginning{.folder = folder.string(), .entry = begin->first})
+               : damaged_log(errors::RaftLogLacksSegment{.folder = folder.string(), .entry = begin->first});
   }
   StoredEntries stored{.first = begin->first};
   for (const ClosedSegment& segment : std::ranges::subrange(begin, list.closed.end())) {
@@ -189,7 +192,7 @@ Result<StoredEntries> load_segments(const Path& folder, const SnapshotPoint& sna
     SegmentContent content = decode_segment(std::move(bytes));
     const std::size_t count = segment.last - segment.first + 1;
     if (content.first != segment.first || content.entries.size() < count)
-      return damaged_log(fmt::format("{} is damaged at offset {}", segment.in(folder).string(), content.end));
+      return damaged_log(errors::RaftSegmentDamaged{.file = segment.in(folder).string(), .offset = content.end});
     content.entries.resize(count);
     std::ranges::move(content.entries, std::back_inserter(stored.entries));
   }

@@ -4,10 +4,10 @@
 #include <utility>
 
 #include <boost/asio/redirect_error.hpp>
-#include <fmt/format.h>
 
 #include "base/system/host_port.h"
 #include "base/text/text.h"
+#include "store/consensus/transport/errors.h"
 
 namespace cc::consensus {
 namespace {
@@ -21,8 +21,8 @@ constexpr std::chrono::seconds kHandshake{2};
 
 }  // namespace
 
-std::string name_of(const Peer& peer) {
-  return fmt::format("node {} at {}", peer.id, printable(peer.address, 200));
+Phrase phrase_of(const Peer& peer) {
+  return errors::PeerAtAddress{.node = peer.id.text(), .address = printable(peer.address, 200)};
 }
 
 void DialTarget::cancel_dial() {
@@ -49,8 +49,7 @@ Task<Result<tcp::endpoint>> Dialer::look_up(DialTarget& whom) {
                                                              asio::redirect_error(asio::use_awaitable, error));
   whom.looking_up.reset();
   if (!error && !found.empty()) whom.endpoints.assign(found.begin(), found.end());
-  if (whom.endpoints.empty())
-    co_return fail(Code::unavailable, fmt::format("cannot resolve its name: {}", error.message()));
+  if (whom.endpoints.empty()) co_return fail(errors::PeerNameNotResolved{.cause = error.message()});
   whom.next = 1;
   co_return whom.endpoints.front();
 }
@@ -74,7 +73,7 @@ Task<Channel> Dialer::try_to(DialTarget& whom, Purpose purpose, Hello self) {
 Task<Channel> Dialer::dial(DialTarget& whom, Purpose purpose, Hello self) {
   auto channel = co_await try_to(whom, purpose, std::move(self));
   whom.node_socket = nullptr;
-  if (!channel) co_return fail(std::move(channel).error().with_context(name_of(whom.peer)));
+  if (!channel) co_return fail(std::move(channel).error().with_context(phrase_of(whom.peer)));
   co_return channel;
 }
 

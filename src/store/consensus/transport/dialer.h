@@ -47,6 +47,6 @@ class Dialer {
 };
 
 // "node 2 at 10.0.0.2:7848"
-std::string name_of(const Peer& peer);
+Phrase phrase_of(const Peer& peer);
 
 }  // namespace cc::consensus

@@ -4,10 +4,10 @@
 #include <utility>
 
 #include <boost/json.hpp>
-#include <fmt/format.h>
 
 #include "base/little_endian.h"
 #include "base/text/text.h"
+#include "store/consensus/transport/errors.h"
 
 namespace cc::consensus {
 namespace {
@@ -21,8 +21,8 @@ std::size_t limit_of(RecordType type) {
   return type == RecordType::chunk ? kLargestChunk : kLargestControl;
 }
 
-std::unexpected<Error> not_understood(std::string_view what) {
-  return fail(Code::corruption, fmt::format("the other node sent {} in an unknown format", what));
+std::unexpected<Error> not_understood(const Phrase& what) {
+  return fail(errors::PeerDataFormatUnknown{.what = what});
 }
 
 json::object to_json(const Error& error) {
@@ -57,11 +57,10 @@ Result<std::optional<Record>> RecordReader::next() {
       return std::nullopt;
     }
     const auto type = static_cast<RecordType>(rest[0]);
-    if (type < RecordType::hello || type > RecordType::end) return not_understood("a record");
+    if (type < RecordType::hello || type > RecordType::end) return not_understood(errors::PeerRecord{});
     missing_ = get_little_endian<std::uint32_t>(rest.substr(1));
     if (missing_ > limit_of(type)) {
-      return fail(Code::corruption,
-                  fmt::format("the other node sent a record of {} bytes; the limit is {}", missing_, limit_of(type)));
+      return fail(errors::PeerRecordTooLarge{.size = missing_, .limit = limit_of(type)});
     }
     record_.emplace(type);
     record_->content.reserve(missing_);
@@ -123,7 +122,7 @@ Result<Hello> decode_hello(std::string_view text) try {
   if (const auto* refusal = value.as_object().if_contains("refusal")) hello.refusal = error_from(*refusal);
   return hello;
 } catch (const std::exception&) {
-  return not_understood("a hello");
+  return not_understood(errors::PeerHello{});
 }
 
 std::string encode(const Error& error) {
@@ -133,7 +132,7 @@ std::string encode(const Error& error) {
 Result<Error> decode_error(std::string_view text) try {
   return error_from(json::parse(text));
 } catch (const std::exception&) {
-  return not_understood("a refusal");
+  return not_understood(errors::PeerRefusal{});
 }
 
 }  // namespace cc::consensus

@@ -8,7 +8,8 @@
 
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/ssl/error.hpp>
-#include <fmt/format.h>
+
+#include "store/consensus/transport/errors.h"
 
 namespace cc::consensus {
 namespace {
@@ -41,8 +42,7 @@ bool is_other_protocol(const error_code& error) {
 }
 
 Error other_protocol() {
-  return {Code::invalid_argument,
-          "it uses another version of the protocol between nodes: run the same release of config-center on both"};
+  return errors::PeerProtocolDiffers{};
 }
 
 }  // namespace
@@ -113,34 +113,31 @@ void NodeSocket::set_tcp_timeout(std::chrono::milliseconds after) {
 }
 
 Error NodeSocket::failure(const error_code& error) {
-  if (expired_) return {Code::timeout, "it did not answer in time"};
+  if (expired_) return errors::PeerTimedOut{};
   if (error.category() == asio::error::get_ssl_category()) {
     if (is_other_protocol(error)) return other_protocol();
     if (!handshake_done_ && !has_certificate(*context_)) {
-      return {Code::permission_denied,
-              "it has another raft.secret, or certificates where this node has none. Use the same on all nodes"};
+      return errors::PeerSecretOrCertificatesDiffer{};
     }
-    if (handshake_done_ && !is_alert(error)) return {Code::corruption, "the received data was altered"};
+    if (handshake_done_ && !is_alert(error)) return errors::PeerDataAltered{};
   }
   if (const long verified = SSL_get_verify_result(tls_.native_handle());
       verified != X509_V_OK && has_certificate(*context_)) {
-    return {Code::permission_denied,
-            fmt::format("its certificate is not trusted: {}", X509_verify_cert_error_string(verified))};
+    return errors::PeerCertificateNotTrusted{.cause = X509_verify_cert_error_string(verified)};
   }
   if (is_refused_certificate(error)) {
-    return {Code::permission_denied,
-            fmt::format("it does not trust the certificate of this node ({})", error.message())};
+    return errors::PeerDistrustsCertificate{.cause = error.message()};
   }
   if (error == asio::error::operation_aborted || error == asio::error::bad_descriptor)
-    return {Code::unavailable, "this node closed the connection"};
+    return errors::PeerConnectionClosedHere{};
   if (error == asio::error::eof || error == ssl::error::stream_truncated) {
-    return {Code::unavailable, "it closed the connection"};
+    return errors::PeerClosedConnection{};
   }
   return {Code::unavailable, error.message()};
 }
 
 Task<Result<>> NodeSocket::connect(asio::ip::tcp::endpoint to) {
-  if (all_.closed_) co_return fail(Code::unavailable, "the node is shutting down");
+  if (all_.closed_) co_return fail(errors::PeerNetworkShuttingDown{});
   const Operation operation(*this);
   error_code error;
   co_await socket_.async_connect(to, into(error));

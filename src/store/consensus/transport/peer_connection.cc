@@ -5,6 +5,8 @@
 
 #include <boost/asio/redirect_error.hpp>
 
+#include "store/consensus/transport/errors.h"
+
 namespace cc::consensus {
 namespace {
 
@@ -44,7 +46,7 @@ Result<> PeerConnection::take(Record record) {
     case RecordType::hello: {
       TRY(Hello other, decode_hello(record.content));
       if (other.info.node != node() || other.instance != this->other().instance)
-        return fail(Code::corruption, "it now identifies as another node");
+        return fail(errors::PeerIdentityChanged{});
       channel_->other() = std::move(other);
       if (auto fine = owner_.hello_changed(*this); !fine) refuse(fine.error());
       return {};
@@ -62,7 +64,7 @@ Result<> PeerConnection::take(Record record) {
       if (clock_ != nullptr) clock_->pong_received(node(), record.content);
       return {};
     default:
-      return fail(Code::corruption, "unexpected data on a connection for messages");
+      return fail(errors::PeerSentUnexpectedData{});
   }
 }
 
@@ -155,7 +157,7 @@ void PeerConnection::end() {
 
 void PeerConnection::end_if_silent_for(std::chrono::milliseconds longest, Mono now) {
   const bool silent = now - heard() >= longest;
-  if (silent && silent_) end({Code::timeout, "no data was received from it"});
+  if (silent && silent_) end(errors::PeerSilent{});
   silent_ = silent;
 }
 

@@ -4,11 +4,11 @@
 #include <utility>
 
 #include <boost/asio/redirect_error.hpp>
-#include <fmt/format.h>
 
 #include "base/clock.h"
 #include "base/crypto/crypto.h"
 #include "store/consensus/logger.h"
+#include "store/consensus/transport/errors.h"
 
 namespace cc::consensus {
 namespace {
@@ -30,18 +30,15 @@ Task<> wait_for(asio::steady_timer& timer) {
 
 // The reason why `refuses` rejects `refused`.
 Error group_mismatch(const NodeInfo& refuses, const NodeInfo& refused) {
-  return {
-      Code::conflict,
-      fmt::format("node {} at {} belongs to another group ({}) than node {} ({}): correct raft.peers; or, to make node "
-                  "{} a member of that group, start it with an empty data folder",
-                  refuses.node, refuses.address, refuses.group, refused.node, refused.group, refused.node)};
+  return errors::PeerOfOtherGroup{.peer = refuses.node.text(),
+                                  .address = refuses.address,
+                                  .peer_group = refuses.group,
+                                  .node = refused.node.text(),
+                                  .group = refused.group};
 }
 
 Error too_old(const NodeInfo& node, const StateMachine::Versions& group) {
-  return {Code::invalid_argument,
-          fmt::format("the group uses version {} of the log's commands, and node {} knows only version {}: install the "
-                      "release that the other nodes run",
-                      group.used, node.node, node.versions.known)};
+  return errors::NodeTooOldForGroup{.used = group.used, .node = node.node.text(), .known = node.versions.known};
 }
 
 }  // namespace
@@ -173,19 +170,12 @@ Hello PeerConnections::hello_to(const NodeId& node) const {
 }
 
 Result<> PeerConnections::accepts(const Hello& other) const {
-  const std::string us = name_of({self_.node, self_.address});
+  const Phrase us = phrase_of({self_.node, self_.address});
   if (other.instance == instance_) {
-    return fail(
-        Code::conflict,
-        fmt::format("{} has connected to itself at the address of another node: correct the addresses in raft.peers",
-                    us));
+    return fail(errors::NodeConnectedToItself{.node = us});
   }
   if (other.info.node == self_.node) {
-    return fail(
-        Code::conflict,
-        fmt::format(
-            "{} is already running, and this node has the same raft.node_id: give each node of a group its own ID",
-            us));
+    return fail(errors::NodeIdAlreadyRunning{.node = us});
   }
   if (is_group_mismatch(other.info)) return fail(group_mismatch(self_, other.info));
   if (other.info.versions.known < self_.versions.used) return fail(too_old(other.info, self_.versions));
@@ -225,12 +215,11 @@ Error PeerConnections::node_id_taken(const Hello& other) {
   const auto in = incoming_.find(node);
   const auto out = outgoing_.find(node);
   const PeerConnection* const one = in != incoming_.end() ? in->second.get() : nullptr;
-  const std::string where = one != nullptr           ? in->second->other().info.address
-                            : out != outgoing_.end() ? out->second->dialed.peer.address
-                                                     : "another address";
-  return {Code::conflict, fmt::format("raft.node_id {} is taken by the node at {}, which is connected to {}; give each "
-                                      "node of a group its own ID, or stop one of the two",
-                                      node, where, name_of({self_.node, self_.address}))};
+  const ErrorValue where = one != nullptr           ? ErrorValue(in->second->other().info.address)
+                           : out != outgoing_.end() ? ErrorValue(out->second->dialed.peer.address)
+                                                    : ErrorValue(errors::PeerAnotherAddress{});
+  return errors::NodeIdTaken{
+      .node = node.text(), .address = where, .connected_to = phrase_of({self_.node, self_.address})};
 }
 
 // Either node may have the wrong settings, so both report it.
@@ -344,9 +333,8 @@ Task<bool> PeerConnections::run_connection(std::shared_ptr<Outgoing> out, std::u
     co_return true;
   }
   if (other.info.node != peer.id) {
-    receiver_.refused(peer, {Code::not_found,
-                             fmt::format("the node at {} is node {}, not node {}: correct the addresses of the nodes",
-                                         peer.address, other.info.node, peer.id)});
+    receiver_.refused(peer, errors::OtherNodeAtAddress{
+                                .address = peer.address, .found = other.info.node.text(), .expected = peer.id.text()});
     co_return true;
   }
   auto fine = accepts(other);

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/crypto/crypto.h"
+#include "store/consensus/transport/errors.h"
 
 namespace cc::consensus {
 namespace {
@@ -17,12 +18,11 @@ constexpr std::chrono::milliseconds kShortCloseTimeout{500};
 constexpr std::size_t kProof = 32;
 
 Error secret_mismatch() {
-  return {Code::permission_denied,
-          "it rejects the authentication of this node: it has another raft.secret. Set the same secret on all nodes"};
+  return errors::PeerRejectsSecret{};
 }
 
 Error unproven() {
-  return {Code::permission_denied, "authentication failed: it has another raft.secret, or none"};
+  return errors::PeerAuthenticationFailed{};
 }
 
 }  // namespace
@@ -54,7 +54,7 @@ Task<Channel> SecureChannel::dial(std::unique_ptr<NodeSocket> node_socket, std::
 
 Task<Channel> SecureChannel::accept(std::unique_ptr<NodeSocket> node_socket, std::string secret) {
   CO_TRY(const bool tls, co_await node_socket->is_tls());
-  if (!tls) co_return fail(Code::permission_denied, "it is not a config-center node");
+  if (!tls) co_return fail(errors::PeerIsNoNode{});
   if (auto shaken = co_await node_socket->handshake(Side::acceptor); !shaken) {
     const Code code = shaken.error().code;
     if (code == Code::permission_denied || code == Code::invalid_argument)
@@ -80,7 +80,7 @@ Task<Result<>> SecureChannel::answer(const Hello& self) {
 
 Task<Result<>> SecureChannel::take_hello() {
   CO_TRY(const Record first, co_await next());
-  if (first.type != RecordType::hello) co_return fail(Code::unavailable, "it did not send a hello");
+  if (first.type != RecordType::hello) co_return fail(errors::PeerSentNoHello{});
   CO_TRY(other_, decode_hello(first.content));
   co_return Result<>{};
 }

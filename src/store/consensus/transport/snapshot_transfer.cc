@@ -4,9 +4,8 @@
 #include <optional>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "base/little_endian.h"
+#include "store/consensus/transport/errors.h"
 
 namespace cc::consensus {
 namespace {
@@ -15,7 +14,7 @@ Result<OpenFile> open_offered(const Path& folder, std::string_view name) {
   const Path path = folder / name;
   std::error_code error;
   if (!is_offered_name(name) || !std::filesystem::is_regular_file(std::filesystem::symlink_status(path, error)))
-    return fail(Code::not_found, "it has no such file");
+    return fail(errors::PeerLacksFile{});
   return OpenFile::open(path);
 }
 
@@ -69,12 +68,11 @@ class Receiving {
         TRY(Error why, decode_error(record->content));
         return fail(std::move(why));
       } else if (record->type == RecordType::end && record->content.size() == sizeof total_) {
-        if (get_little_endian<std::uint64_t>(record->content) != total_)
-          return fail(Code::corruption, "the received file has a wrong size");
+        if (get_little_endian<std::uint64_t>(record->content) != total_) return fail(errors::PeerFileSizeWrong{});
         TRYV(file_.finish());
         return true;
       } else {
-        return fail(Code::corruption, "unexpected data instead of a file");
+        return fail(errors::PeerSentNoFile{});
       }
     }
   }
@@ -93,7 +91,7 @@ bool is_offered_name(std::string_view name) {
 
 Task<Result<>> offer_file(SecureChannel& channel, const Path& folder, asio::thread_pool& workers) {
   CO_TRY(const Record wanted, co_await channel.next());
-  if (wanted.type != RecordType::name) co_return fail(Code::corruption, "unexpected request instead of a file name");
+  if (wanted.type != RecordType::name) co_return fail(errors::PeerSentNoFileName{});
   auto file = co_await offload(workers, [&] { return open_offered(folder, wanted.content); });
   std::optional<Error> trouble;
   if (file) {

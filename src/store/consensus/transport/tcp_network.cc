@@ -19,6 +19,7 @@
 #include "base/text/text.h"
 #include "store/consensus/logger.h"
 #include "store/consensus/transport/dialer.h"
+#include "store/consensus/transport/errors.h"
 #include "store/consensus/transport/network.h"
 #include "store/consensus/transport/peer_connections.h"
 #include "store/consensus/transport/send_queues.h"
@@ -147,11 +148,11 @@ Result<> TcpNetwork::listen() {
   if (!error) acceptor_.bind(endpoint, error);
   if (!error) acceptor_.listen(Acceptor::max_listen_connections, error);
   if (!error) return {};
-  return fail(Code::unavailable,
-              fmt::format("cannot listen on {} for the other nodes: {}; {}", options_.listen, error.message(),
-                          error == asio::error::address_in_use
-                              ? "does another node run there? Choose another port in raft.address"
-                              : "raft.address must be one of this machine"));
+  return fail(errors::RaftListenFailed{.address = options_.listen,
+                                       .cause = error.message(),
+                                       .remedy = error == asio::error::address_in_use
+                                                     ? Phrase(errors::RaftChooseOtherPort{})
+                                                     : Phrase(errors::RaftUseLocalAddress{})});
 }
 
 void TcpNetwork::start() {
@@ -270,23 +271,23 @@ Task<> TcpNetwork::serve_file(std::unique_ptr<SecureChannel> channel) {
 
 Task<> TcpNetwork::fetch_and_tell(Peer from, std::string name, Path into, Then then) {
   auto done = co_await fetch_from(from, name, std::move(into));
-  if (!done) done = fail(std::move(done).error().with_context(fmt::format("fetch file {}", printable(name, 40))));
+  if (!done) done = fail(std::move(done).error().with_context(errors::PeerFetchFile{.name = printable(name, 40)}));
   then(std::move(done));
 }
 
 Task<Result<>> TcpNetwork::fetch_from(Peer from, std::string name, Path into) {
-  if (!is_offered_name(name)) co_return fail(Code::invalid_argument, "invalid file name: only digits are allowed");
+  if (!is_offered_name(name)) co_return fail(errors::PeerFileNameInvalid{});
   DialTarget dialed(from);
   CO_TRY(const auto channel, co_await dialer_.dial(dialed, Purpose::file, connections_.hello_to(from.id)));
   const Hello& other = channel->other();
   if (other.refusal) co_return std::unexpected(*other.refusal);
   CO_TRYV(connections_.accepts(other));
   if (other.info.node != from.id) {
-    co_return fail(Code::conflict, fmt::format("at {} is node {}", from.address, other.info.node));
+    co_return fail(errors::FileSourceIsOtherNode{.address = from.address, .node = other.info.node.text()});
   }
   channel->node_socket().set_stall_timeout(kStall * options_.timeout);
   auto done = co_await fetch_file(*channel, name, into, workers());
-  if (!done) co_return fail(std::move(done).error().with_context(name_of(from)));
+  if (!done) co_return fail(std::move(done).error().with_context(phrase_of(from)));
   co_return done;
 }
 
@@ -294,7 +295,7 @@ Task<Result<>> TcpNetwork::fetch_from(Peer from, std::string name, Path into) {
 
 Result<std::unique_ptr<Network>> listen_on_tcp(NetworkOptions options, NodeInfo self, Network::Receiver& receiver) {
   if (options.secret.empty()) {
-    return fail(Code::invalid_argument, "the nodes of a group need a common raft.secret");
+    return fail(errors::RaftSecretNeeded{});
   }
   TRY(auto tls, tls_of(options));
   auto network = std::make_unique<TcpNetwork>(std::move(options), std::move(tls), std::move(self), receiver);

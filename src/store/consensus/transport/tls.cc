@@ -2,10 +2,10 @@
 
 #include <array>
 
-#include <fmt/format.h>
 #include <openssl/ssl.h>
 
 #include "base/crypto/crypto.h"
+#include "store/consensus/transport/errors.h"
 
 namespace cc::consensus {
 namespace {
@@ -19,10 +19,8 @@ constexpr std::string_view kMessages = "cc-messages/1", kFile = "cc-file/1";
 constexpr const char* kCiphers = "TLS_AES_128_GCM_SHA256:TLS_CHACHA20_POLY1305_SHA256";
 constexpr std::array<unsigned char, 2> kAes128GcmSha256{0x13, 0x01};
 
-std::unexpected<Error> useless(std::string_view what, const Path& file, const error_code& error) {
-  return fail(Code::invalid_argument,
-              fmt::format("read the {} {} for the connections between nodes: {}; it must be a readable PEM file", what,
-                          file.string(), error.message()));
+std::unexpected<Error> useless(const Phrase& what, const Path& file, const error_code& error) {
+  return fail(errors::RaftTlsFileUnreadable{.kind = what, .file = file.string(), .cause = error.message()});
 }
 
 const unsigned char* data_of(std::string_view text) {
@@ -119,17 +117,15 @@ Result<TlsContextPtr> load_tls(const Path& certificate_file, const Path& key_fil
     return context;
   }
   if (certificate_file.empty() || key_file.empty() || ca_file.empty()) {
-    return fail(Code::invalid_argument,
-                "certificates between nodes need three files: the certificate, its key, and the CA that signs those of "
-                "all nodes; give all of them or none");
+    return fail(errors::RaftTlsFilesIncomplete{});
   }
   error_code error;
   context->use_certificate_chain_file(certificate_file.string(), error);
-  if (error) return useless("certificate", certificate_file, error);
+  if (error) return useless(errors::RaftTlsCertificate{}, certificate_file, error);
   context->use_private_key_file(key_file.string(), TlsContext::pem, error);
-  if (error) return useless("key", key_file, error);
+  if (error) return useless(errors::RaftTlsKey{}, key_file, error);
   context->load_verify_file(ca_file.string(), error);
-  if (error) return useless("CA", ca_file, error);
+  if (error) return useless(errors::RaftTlsCa{}, ca_file, error);
   context->set_verify_mode(asio::ssl::verify_peer | asio::ssl::verify_fail_if_no_peer_cert);
   return context;
 }
