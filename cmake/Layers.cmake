@@ -48,7 +48,7 @@ set(CC_LAYER_cli base model documents lint schema http monitor identity backup n
 
 set(CC_EXTERNAL_base spdlog/ sodium openssl/ boost/asio/ssl archive.h archive_entry.h boost/process zlib unicode/)
 set(CC_EXTERNAL_model absl/)
-set(CC_EXTERNAL_documents yaml-cpp/ toml++/ pugixml)
+set(CC_EXTERNAL_documents yaml-cpp/ toml++/ expat.h)
 set(CC_EXTERNAL_schema re2/)
 set(CC_EXTERNAL_http boost/beast openssl/ boost/asio/ssl zlib zstd)
 set(CC_EXTERNAL_grpc nghttp2/ openssl/)

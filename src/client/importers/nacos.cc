@@ -63,7 +63,7 @@ void place_entries(std::vector<Entry> entries, const NameMappings& mappings, con
   std::set<std::string> problems;
   for (Entry& each : entries) {
     auto [key, problem] = place_nacos_config(mappings, target, each.group, each.name);
-    if (!problem.empty()) problems.insert(std::move(problem));
+    if (problem) problems.insert(std::move(problem->message));
     std::string source = fmt::format("{}/{}", each.group, each.name);
     if (!is_valid_in_format(each)) {
       found.notes.push_back(

@@ -7,9 +7,9 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "documents/formats/errors.h"
 #include "documents/formats/format_check.h"
 #include "documents/formats/yaml_visitor.h"
-#include "model/quote.h"
 
 namespace cc {
 namespace {
@@ -53,15 +53,15 @@ Result<> check_content(Format format, std::string_view content, YamlVisitor* nod
   const std::string_view body = content.substr(mark);
   SyntaxResult verdict;
   if (const std::size_t at = find_invalid_utf8(body); at != std::string_view::npos) {
-    verdict = SyntaxError{at, fmt::format("not valid UTF-8: byte 0x{:02X} at offset {}; save the file as UTF-8",
-                                          static_cast<unsigned>(static_cast<unsigned char>(body[at])), mark + at)};
+    const std::string byte = fmt::format("{:02X}", static_cast<unsigned char>(body[at]));
+    verdict = SyntaxError{at, errors::SyntaxNotUtf8{.byte = byte, .offset = mark + at}};
   } else {
     verdict = check(format, body, nodes);
   }
   if (!verdict) return {};
   const Position position = position_of(body, verdict->offset);
-  const std::string reason = printable(verdict->reason);
-  return fail(Code::invalid_argument, fmt::format("line {}, column {}: {}", position.line, position.column, reason),
+  const std::string reason = sentence_of(verdict->problem, ErrorLanguage::english);
+  return fail(errors::SyntaxError{.line = position.line, .column = position.column, .problem = verdict->problem},
               boost::json::serialize(
                   boost::json::object{{"line", position.line}, {"column", position.column}, {"reason", reason}}));
 }

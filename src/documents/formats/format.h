@@ -20,7 +20,7 @@
 
 namespace cc {
 
-// invalid_argument with message `line 3, column 5: duplicate key "port" (first on line 1)` and details
+// errors::SyntaxError with message `line 3, column 5: duplicate key "port" (first on line 1)` and details
 // {"line":3,"column":5,"reason":"duplicate key …"}; lines and columns count from 1, columns in code points without the
 // byte order mark. The caller adds the config's name as context.
 Result<> check_format(Format format, std::string_view content);

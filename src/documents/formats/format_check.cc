@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "model/quote.h"
+#include "documents/formats/errors.h"
 
 namespace cc {
 
@@ -23,12 +23,19 @@ Position position_of(std::string_view content, std::size_t offset) {
   return position;
 }
 
-std::string duplicate_key(std::string_view content, std::string_view key, std::size_t first_offset) {
-  return fmt::format("duplicate key {} (first on line {})", quote(key), position_of(content, first_offset).line);
+std::string_view character_at(std::string_view content, std::size_t offset) {
+  std::size_t end = std::min(offset + 1, content.size());
+  while (end < content.size() && (static_cast<unsigned char>(content[end]) & 0xC0) == 0x80)
+    ++end;
+  return content.substr(offset, end - offset);
 }
 
-std::string too_deep() {
-  return fmt::format("deeper than {} levels of nesting", kDeepest);
+Phrase duplicate_key(std::string_view content, std::string_view key, std::size_t first_offset) {
+  return errors::SyntaxDuplicateKey{.key = key, .first_line = position_of(content, first_offset).line};
+}
+
+Phrase too_deep() {
+  return errors::SyntaxTooDeep{.limit = kDeepest};
 }
 
 std::size_t find_control_character(std::string_view content) {
@@ -39,8 +46,8 @@ std::size_t find_control_character(std::string_view content) {
   return found == content.end() ? std::string_view::npos : static_cast<std::size_t>(found - content.begin());
 }
 
-std::string control_character(char c) {
-  return fmt::format("control character U+{:04X}", static_cast<unsigned>(static_cast<unsigned char>(c)));
+Phrase control_character(char c) {
+  return errors::SyntaxControlCharacter{.code_point = fmt::format("{:04X}", static_cast<unsigned char>(c))};
 }
 
 }  // namespace cc

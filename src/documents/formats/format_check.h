@@ -5,8 +5,9 @@
 
 #include <cstddef>
 #include <optional>
-#include <string>
 #include <string_view>
+
+#include "base/error.h"
 
 namespace cc {
 
@@ -16,7 +17,7 @@ inline constexpr std::size_t kDeepest = 100;  // levels of nesting
 
 struct SyntaxError {
   std::size_t offset = 0;  // in bytes; content.size() means "at the end"
-  std::string reason;
+  Phrase problem;
 };
 using SyntaxResult = std::optional<SyntaxError>;
 
@@ -32,14 +33,17 @@ struct Position {
 };
 Position position_of(std::string_view content, std::size_t offset);
 
+// All bytes of the character that begins at `offset`; empty at the end.
+std::string_view character_at(std::string_view content, std::size_t offset);
+
 // `duplicate key "port" (first on line 1)`
-std::string duplicate_key(std::string_view content, std::string_view key, std::size_t first_offset);
+Phrase duplicate_key(std::string_view content, std::string_view key, std::size_t first_offset);
 
 // "deeper than 100 levels of nesting"
-std::string too_deep();
+Phrase too_deep();
 
 // Offset of the first control character except tab, \n and \r; npos if there is none.
 std::size_t find_control_character(std::string_view content);
-std::string control_character(char c);
+Phrase control_character(char c);
 
 }  // namespace cc

@@ -5,10 +5,9 @@
 #include <vector>
 
 #include <boost/json/basic_parser_impl.hpp>
-#include <fmt/format.h>
 
+#include "documents/formats/errors.h"
 #include "documents/formats/format_check.h"
-#include "model/quote.h"
 
 namespace cc {
 namespace {
@@ -89,30 +88,28 @@ std::size_t offset_of_key(std::string_view content, std::size_t number) {
   return content.size();
 }
 
-std::string reason(std::string_view content, std::size_t at, const json::error_code& error) {
+Phrase json_problem(std::string_view content, std::size_t at, const json::error_code& error) {
   const char found = at < content.size() ? content[at] : '\0';
   const std::size_t before = content.substr(0, at).find_last_not_of(" \t\r\n");
   if (error == json::error::too_deep) return too_deep();
-  if (error == json::error::incomplete) return "unexpected end of the document";
-  if (error == json::error::extra_data) return "text after the end of the document";
+  if (error == json::error::incomplete) return errors::JsonIncomplete{};
+  if (error == json::error::extra_data) return errors::JsonTextAfterEnd{};
   if (error == json::error::syntax) {
     if ((found == '}' || found == ']') && before != std::string_view::npos && content[before] == ',') {
-      return "trailing comma";
+      return errors::JsonTrailingComma{};
     }
-    if (found == '/' || found == '#') return "comments are not JSON";
-    if (found == '\'') return "strings must be in double quotation marks";
+    if (found == '/' || found == '#') return errors::JsonComment{};
+    if (found == '\'') return errors::JsonSingleQuotes{};
   }
-  std::size_t end = std::min(at + 1, content.size());
-  while (end < content.size() && (static_cast<unsigned char>(content[end]) & 0xC0) == 0x80)
-    ++end;
-  return fmt::format("{} at {}", error.message(), quote(content.substr(at, end - at)));
+  if (error == json::error::syntax) return errors::JsonUnexpectedCharacter{.found = character_at(content, at)};
+  return errors::JsonInvalidToken{.text = error.message(), .found = character_at(content, at)};
 }
 
 }  // namespace
 
 SyntaxResult check_json(std::string_view content, bool with_comments) {
   if (content.find_first_not_of(" \t\r\n") == std::string_view::npos) {
-    return SyntaxError{content.size(), "empty; the smallest JSON document is null, {} or []"};
+    return SyntaxError{content.size(), errors::JsonEmpty{}};
   }
   json::parse_options options;
   options.max_depth = kDeepest;
@@ -127,7 +124,7 @@ SyntaxResult check_json(std::string_view content, bool with_comments) {
   }
   if (!error && at < content.size()) error = json::error::extra_data;
   if (error == json::error::extra_data) at = content.find_first_not_of(" \t\r\n", at);
-  if (error) return SyntaxError{at, reason(content, at, error)};
+  if (error) return SyntaxError{at, json_problem(content, at, error)};
   return std::nullopt;
 }
 

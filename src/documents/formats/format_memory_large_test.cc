@@ -1,4 +1,4 @@
-// The memory used by a check: this test program counts the allocations of `new` and of pugixml. Not under the thread
+// The memory used by a check: this test program counts the allocations of `new`. Not under the thread
 // sanitizer, because its `new` cannot be replaced.
 #if !__has_feature(thread_sanitizer)
 #include <algorithm>
@@ -9,7 +9,6 @@
 
 #include <gtest/gtest.h>
 #include <malloc.h>
-#include <pugixml.hpp>
 
 #include "documents/formats/format_test.h"
 
@@ -84,13 +83,11 @@ std::vector<Case> cases() {
       {Format::json, "keys", "{" + pieces([&](std::size_t i) { return "\"" + number(i) + "\":1,"; }) + "\"\":1}"},
       {Format::toml, "inline tables", "a=[" + pieces("{a=1},") + "]"},
       {Format::toml, "keys", pieces([&](std::size_t i) { return number(i) + "=1\n"; })},
-      {Format::xml, "elements", "<r>" + pieces("<a/>x") + "</r>"},
       {Format::properties, "keys", pieces([&](std::size_t i) { return number(i) + "=\n"; })},
   };
 }
 
 TEST(FormatMemory, IsLimitedForAnyMebibyteOfText) {
-  pugi::set_memory_management_functions(allocate, release);
   for (const Case& one : cases()) {
     const std::size_t before = allocated;
     peak = before;
@@ -98,7 +95,6 @@ TEST(FormatMemory, IsLimitedForAnyMebibyteOfText) {
     EXPECT_LE(peak - before, 80 * kMebibyte) << to_string(one.format) << ": " << one.name;
     EXPECT_LE(allocated - std::min<std::size_t>(allocated, before), kMebibyte) << "it is given back";
   }
-  pugi::set_memory_management_functions(std::malloc, std::free);
 }
 
 }  // namespace

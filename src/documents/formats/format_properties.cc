@@ -1,6 +1,7 @@
 // The syntax of java.util.Properties accepts almost any text: only a malformed \uXXXX is rejected.
 #include <cctype>
 
+#include "documents/formats/errors.h"
 #include "documents/formats/format_check.h"
 
 namespace cc {
@@ -68,9 +69,7 @@ SyntaxResult check_properties(std::string_view content) {
       line.next();
       for (int digit = 0; digit < 4; ++digit) {
         if (line.done() || std::isxdigit(static_cast<unsigned char>(line.peek())) == 0) {
-          return SyntaxError{start,
-                             "malformed \\uXXXX escape; write four hexadecimal digits after \\u, or \\\\u for a "
-                             "backslash and a u"};
+          return SyntaxError{start, errors::PropertiesMalformedEscape{}};
         }
         line.next();
       }

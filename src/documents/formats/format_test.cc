@@ -89,6 +89,12 @@ TEST(CheckFormat, ReturnsLineColumnAndReason) {
             (boost::json::value{{"line", 3}, {"column", 3}, {"reason", "duplicate key \"a\" (first on line 2)"}}));
 }
 
+TEST(CheckFormat, TranslatesPositionAndProblem) {
+  const Result<> checked = check_format(Format::yaml, "a: 1\na: 2\n");
+  ASSERT_FALSE(checked);
+  EXPECT_EQ(sentence_of(checked.error(), ErrorLanguage::chinese), "第 2 行第 1 列：重复的键“a”（首次出现在第 1 行）");
+}
+
 TEST(CheckFormat, CountsColumnsInCodePointsAndLinesByAnyLineEnd) {
   EXPECT_EQ(verdict(Format::json, "[\"中文\", x]"), "line 1, column 8: syntax error at \"x\"");
   EXPECT_EQ(verdict(Format::json, "[\n\r\n\rx]"), "line 4, column 1: syntax error at \"x\"");

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <vector>
 
-#include <fmt/format.h>
-
+#include "base/text/text.h"
+#include "documents/formats/errors.h"
 #include "documents/formats/format_check.h"
 #include "documents/formats/toml.h"
 
@@ -67,14 +67,14 @@ SyntaxResult measure(std::string_view content) {
       continue;
     }
     if (static_cast<unsigned char>(c) >= 0x80) {
-      return SyntaxError{at, "only ASCII may stand outside of quotation marks; quote the key or the value"};
+      return SyntaxError{at, errors::TomlNotAscii{}};
     }
     // toml++ accepts more than TOML 1.1.
-    if (c == '+' && !in_value) return SyntaxError{at, "\"+\" in a key; quote the key"};
+    if (c == '+' && !in_value) return SyntaxError{at, errors::TomlPlusInKey{}};
     if (c == 'x' && in_value && content[at - 1] == '0') {
       const std::size_t end = std::min(content.find_first_not_of("0123456789abcdefABCDEF_", at + 1), content.size());
       if (end < content.size() && std::string_view(".pP").contains(content[end]))
-        return SyntaxError{end, "hexadecimal number with a fraction; write it in decimal"};
+        return SyntaxError{end, errors::TomlHexadecimalFraction{}};
     }
     const bool opens_header = c == '[' && open.empty() && (at_line_start || (in_header && content[at - 1] == '['));
     if (c == '\n' && open.empty()) {
@@ -108,7 +108,7 @@ SyntaxResult measure(std::string_view content) {
     }
     if (header + inside + key - 1 > kDeepest) return SyntaxError{at, too_deep()};
     if (tables > kMostTables) {
-      return SyntaxError{at, fmt::format("more than {} tables and dotted keys; divide the document", kMostTables)};
+      return SyntaxError{at, errors::TomlTooManyTables{.limit = kMostTables}};
     }
     if (c != ' ' && c != '\t' && c != '\n' && c != '\r') at_line_start = false;
     ++at;
@@ -124,7 +124,8 @@ SyntaxResult check_toml(std::string_view content) {
   if (parsed) return std::nullopt;
   std::string_view reason = parsed.error().description();
   if (reason.starts_with("Error while parsing ")) reason.remove_prefix(reason.find(": ") + 2);
-  return SyntaxError{offset_of(content, parsed.error().source().begin), std::string(reason)};
+  return SyntaxError{offset_of(content, parsed.error().source().begin),
+                     errors::SyntaxByParser{.text = printable(reason)}};
 }
 
 }  // namespace cc

@@ -1,338 +1,174 @@
-// pugixml parses the document, but accepts much that XML 1.0 forbids. This file then checks the remaining rules: names,
-// attributes, references, characters, one root. Entities are never resolved.
+// Expat checks that the document is well-formed. This file adds our own rules (depth, entities, encoding), and says
+// what to do where Expat only says "invalid token". No entity can be declared, so none is ever expanded or loaded.
 #include <algorithm>
-#include <cctype>
-#include <set>
-#include <tuple>
+#include <array>
+#include <memory>
+#include <new>
+#include <utility>
 #include <vector>
 
-#include <fmt/format.h>
-#include <pugixml.hpp>
+#include <expat.h>
 
 #include "base/text/text.h"
+#include "documents/formats/errors.h"
 #include "documents/formats/format_check.h"
-#include "model/quote.h"
 
 namespace cc {
 namespace {
 
-constexpr std::string_view kBlanks = " \t\r\n";
-
-bool is_xml_blank(char c) {
-  return kBlanks.find(c) != std::string_view::npos;
-}
-
-// All characters beyond ASCII are accepted: this does not contain the tables of letters.
-bool starts_name(char c) {
-  const auto byte = static_cast<unsigned char>(c);
-  return byte >= 0x80 || std::isalpha(byte) != 0 || c == '_' || c == ':';
-}
-bool continues_name(char c) {
-  return starts_name(c) || (c >= '0' && c <= '9') || c == '-' || c == '.';
-}
-
-// Removes the next name="value" of an XML declaration from `text` and returns it; the name is empty if there is none.
-std::pair<std::string_view, std::string_view> take_declared(std::string_view& text) {
-  std::string_view rest = text;
-  const auto skip_blanks = [&] { rest.remove_prefix(std::min(rest.find_first_not_of(kBlanks), rest.size())); };
-  skip_blanks();
-  if (rest.size() == text.size()) return {};
-  const std::string_view name = rest.substr(0, rest.find_first_of(" \t\r\n="));
-  rest.remove_prefix(name.size());
-  skip_blanks();
-  if (!rest.starts_with('=')) return {};
-  rest.remove_prefix(1);
-  skip_blanks();
-  if (!rest.starts_with('"') && !rest.starts_with('\'')) return {};
-  const std::size_t close = rest.find(rest.front(), 1);
-  if (close == std::string_view::npos) return {};
-  text = rest.substr(close + 1);
-  return {name, rest.substr(1, close - 1)};
-}
-
-// `text` is between "<?xml" and "?>". Returns the encoding, or "" if none is declared; nullopt if the declaration is
-// malformed.
-std::optional<std::string_view> declared_encoding(std::string_view text) {
-  if (const auto [name, value] = take_declared(text); name != "version" || !value.starts_with("1."))
-    return std::nullopt;
-  std::string_view encoding;
-  auto [name, value] = take_declared(text);
-  if (name == "encoding") {
-    if (value.empty() || std::isalpha(static_cast<unsigned char>(value.front())) == 0) return std::nullopt;
-    encoding = value;
-    std::tie(name, value) = take_declared(text);
-  }
-  if (!name.empty() && (name != "standalone" || (value != "yes" && value != "no"))) return std::nullopt;
-  if (text.find_first_not_of(kBlanks) != std::string_view::npos) return std::nullopt;
-  return encoding;
-}
-
-// Walks through the document once, from markup to markup.
-class Walk {
+class XmlCheck {
  public:
-  explicit Walk(std::string_view content) : content_(content) {}
+  explicit XmlCheck(std::string_view content) : content_(content) {
+    if (!parser_) throw std::bad_alloc();
+  }
 
-  SyntaxResult check() {
-    while (!refusal_ && at_ < content_.size()) {
-      if (content_[at_] != '<') {
-        text();
-      } else if (rest().starts_with("<!--")) {
-        comment();
-      } else if (rest().starts_with("<![CDATA[")) {
-        if (open_.empty()) refuse(at_, "CDATA outside of the root element");
-        pass_until("]]>", 9, "CDATA section is not closed");
-      } else if (rest().starts_with("<!DOCTYPE")) {
-        document_type();
-      } else if (rest().starts_with("<?")) {
-        instruction();
-      } else if (rest().starts_with("</")) {
-        end_tag();
-      } else {
-        start_tag();
-      }
+  SyntaxResult run() {
+    XML_Parser parser = parser_.get();
+    XML_SetUserData(parser, this);
+    XML_SetXmlDeclHandler(parser, [](void* self, const char* version, const char* encoding, int) {
+      of(self).declaration(version, encoding != nullptr ? encoding : "UTF-8");
+    });
+    XML_SetStartDoctypeDeclHandler(parser, [](void* self, const char*, const char*, const char*, int has_subset) {
+      if (has_subset != 0) of(self).stop(SyntaxError{of(self).offset(), errors::XmlInternalSubset{}});
+    });
+    XML_SetElementHandler(
+        parser, [](void* self, const char*, const char**) { of(self).start_tag(); },
+        [](void* self, const char*) { of(self).open_.pop_back(); });
+    XML_SetSkippedEntityHandler(parser, [](void* self, const char*, int) { of(self).check_entities(); });
+    // Expat counts in int.
+    constexpr std::size_t kLargestPiece = 256 * 1024 * 1024;
+    for (std::string_view rest = content_;;) {
+      const std::string_view piece = rest.substr(0, kLargestPiece);
+      rest.remove_prefix(piece.size());
+      if (XML_Parse(parser, piece.data(), static_cast<int>(piece.size()), rest.empty() ? 1 : 0) != XML_STATUS_OK)
+        return refusal_ ? refusal_ : explain(XML_GetErrorCode(parser), offset());
+      if (rest.empty()) return refusal_;
     }
-    if (!refusal_ && !open_.empty()) {
-      refuse(open_.back().offset, fmt::format("element {} is not closed", quote(open_.back().name)));
-    }
-    if (!refusal_ && !has_root_) refuse(content_.size(), "no root element");
-    return std::move(refusal_);
   }
 
  private:
-  struct Open {
-    std::string_view name;
-    std::size_t offset;
-  };
+  static XmlCheck& of(void* self) { return *static_cast<XmlCheck*>(self); }
 
-  std::string_view rest() const { return content_.substr(at_); }
-  bool at(char c) const { return at_ < content_.size() && content_[at_] == c; }
-
-  void refuse(std::size_t offset, std::string reason) {
-    if (!refusal_) refusal_ = SyntaxError{offset, std::move(reason)};
+  // Of the current event, or of the error.
+  std::size_t offset() const {
+    const XML_Index at = XML_GetCurrentByteIndex(parser_.get());
+    return std::min(static_cast<std::size_t>(std::max<XML_Index>(at, 0)), content_.size());
   }
 
-  // Moves the position to after `end`, which is searched from `skip` bytes after the position.
-  std::string_view pass_until(std::string_view end, std::size_t skip, std::string_view otherwise) {
-    const std::size_t start = at_ + skip;
-    const std::size_t found = content_.find(end, start);
-    if (found == std::string_view::npos) {
-      refuse(at_, std::string(otherwise));
-      at_ = content_.size();
-      return {};
-    }
-    at_ = found + end.size();
-    return content_.substr(start, found - start);
+  std::string_view name_at(std::size_t at) const {
+    const std::string_view rest = content_.substr(at);
+    return rest.substr(0, rest.find_first_of(" \t\r\n=/>;", rest.starts_with("</") ? 2 : 1));
   }
 
-  bool pass_blanks() {
-    const std::size_t start = at_;
-    while (at_ < content_.size() && is_xml_blank(content_[at_]))
-      ++at_;
-    return at_ != start;
+  void stop(SyntaxResult refusal) {
+    if (!refusal || refusal_) return;
+    refusal_ = std::move(refusal);
+    XML_StopParser(parser_.get(), XML_FALSE);
   }
 
-  std::string_view name(std::string_view of_what) {
-    const std::size_t start = at_;
-    if (at_ == content_.size() || !starts_name(content_[at_])) {
-      refuse(at_, fmt::format("expected the name of {}", of_what));
-      return {};
-    }
-    while (at_ < content_.size() && continues_name(content_[at_]))
-      ++at_;
-    return content_.substr(start, at_ - start);
-  }
-
-  void text() {
-    const std::size_t end = std::min(content_.find('<', at_), content_.size());
-    const std::string_view piece = content_.substr(at_, end - at_);
-    if (open_.empty()) {
-      if (const std::size_t found = piece.find_first_not_of(kBlanks); found != std::string_view::npos) {
-        refuse(at_ + found, "text outside of the root element");
-      }
-    } else if (const std::size_t found = piece.find("]]>"); found != std::string_view::npos) {
-      refuse(at_ + found, "\"]]>\" in text; write \"]]&gt;\"");
-    }
-    references(piece);
-    at_ = end;
-  }
-
-  // requires: `piece` begins at the current position.
-  void references(std::string_view piece) {
-    for (std::size_t i = piece.find('&'); i != std::string_view::npos; i = piece.find('&', i + 1)) {
-      // No reference is longer; without this limit a text full of '&' would be searched repeatedly.
-      const std::string_view near = piece.substr(i + 1, 64);
-      const std::size_t end = near.find(';');
-      const std::string_view reference = near.substr(0, end);
-      if (end == std::string_view::npos || reference.empty()) {
-        return refuse(at_ + i, "\"&\" that begins no reference; write \"&amp;\"");
-      }
-      if (reference.starts_with('#')) {
-        if (!is_character(reference.substr(1))) return refuse(at_ + i, "reference to a character that XML forbids");
-      } else if (reference != "amp" && reference != "lt" && reference != "gt" && reference != "quot" &&
-                 reference != "apos") {
-        return refuse(at_ + i,
-                      fmt::format("entity {} is not known; only amp, lt, gt, quot and apos are, and characters "
-                                  "by number",
-                                  quote(reference)));
-      }
-    }
-  }
-
-  static bool is_character(std::string_view number) {
-    const bool hex = number.starts_with('x');
-    if (hex) number.remove_prefix(1);
-    if (number.empty()) return false;
-    std::uint32_t value = 0;
-    for (const char c : number) {
-      const auto byte = static_cast<unsigned char>(c);
-      if (hex ? std::isxdigit(byte) == 0 : std::isdigit(byte) == 0) return false;
-      const auto digit = static_cast<std::uint32_t>(std::isdigit(byte) != 0 ? c - '0' : std::tolower(byte) - 'a' + 10);
-      value = std::min<std::uint32_t>(value * (hex ? 16 : 10) + digit, 0x110000);
-    }
-    return value == '\t' || value == '\n' || value == '\r' || (value >= 0x20 && value <= 0xD7FF) ||
-           (value >= 0xE000 && value <= 0xFFFD) || (value >= 0x10000 && value <= 0x10FFFF);
-  }
-
-  void comment() {
-    const std::size_t start = at_;
-    const std::string_view inside = pass_until("-->", 4, "comment is not closed");
-    if (const std::size_t found = inside.find("--"); found != std::string_view::npos || inside.ends_with('-')) {
-      refuse(start + 4 + std::min(found, inside.size()), "\"--\" inside a comment");
-    }
-  }
-
-  void document_type() {
-    const std::size_t start = at_;
-    if (has_root_ || has_document_type_) refuse(start, "DOCTYPE is allowed once, before the root element");
-    has_document_type_ = true;
-    at_ += std::string_view("<!DOCTYPE").size();
-    while (at_ < content_.size() && content_[at_] != '>') {
-      if (content_[at_] == '[') {
-        return refuse(at_, "DOCTYPE with declarations of its own; entities are not accepted, write their values");
-      }
-      if (content_[at_] == '"' || content_[at_] == '\'') {
-        pass_until(content_.substr(at_, 1), 1, "quotation mark is not closed");
-      } else {
-        ++at_;
-      }
-    }
-    if (at_ == content_.size()) return refuse(start, "DOCTYPE is not closed");
-    ++at_;
-  }
-
-  void instruction() {
-    const std::size_t start = at_;
-    at_ += 2;
-    const std::string_view target = name("a processing instruction");
-    if (refusal_) return;
-    const bool is_declaration = equal_ignoring_case(target, "xml");
-    if (is_declaration && (start != 0 || target != "xml")) {
-      return refuse(start, "the XML declaration \"<?xml\" must be at the very beginning");
-    }
-    const std::string_view inside = pass_until("?>", 0, "processing instruction is not closed");
-    if (refusal_ || !is_declaration) return;
-    const std::optional<std::string_view> declared = declared_encoding(inside);
-    if (!declared) return refuse(start, "malformed XML declaration; write <?xml version=\"1.0\" encoding=\"UTF-8\"?>");
-    const std::string_view encoding = declared->empty() ? "UTF-8" : *declared;
-    const bool is_ascii = std::ranges::none_of(content_, [](char c) { return static_cast<unsigned char>(c) >= 0x80; });
-    const bool is_unicode = encoding.size() >= 3 && (equal_ignoring_case(encoding.substr(0, 3), "UTF") ||
-                                                     equal_ignoring_case(encoding.substr(0, 3), "UCS"));
+  void declaration(std::string_view version, std::string_view encoding) {
+    if (!version.starts_with("1.")) stop(SyntaxError{0, errors::XmlMalformedDeclaration{}});
+    if (equal_ignoring_case(encoding, "UTF-8")) return;
     // An encoding that extends ASCII reads plain ASCII correctly; with any other, clients would read a different text.
-    if (!equal_ignoring_case(encoding, "UTF-8") && (is_unicode || !is_ascii)) {
-      refuse(start, fmt::format("declares the encoding {}, but content is UTF-8", quote(encoding)));
-    }
-  }
-
-  void end_tag() {
-    const std::size_t start = at_;
-    at_ += 2;
-    const std::string_view closed = name("an element");
-    pass_blanks();
-    if (!refusal_ && !at('>')) refuse(at_, "expected \">\"");
-    if (refusal_) return;
-    ++at_;
-    if (open_.empty()) return refuse(start, fmt::format("end tag {} without a start tag", quote(closed)));
-    if (open_.back().name != closed) {
-      return refuse(start, fmt::format("end tag {} where {} is open (from line {})", quote(closed),
-                                       quote(open_.back().name), position_of(content_, open_.back().offset).line));
-    }
-    open_.pop_back();
+    const std::string_view family = encoding.substr(0, 3);
+    if (equal_ignoring_case(family, "UTF") || equal_ignoring_case(family, "UCS") ||
+        std::ranges::any_of(content_, [](char c) { return static_cast<unsigned char>(c) >= 0x80; }))
+      stop(SyntaxError{0, errors::XmlWrongEncoding{.encoding = encoding}});
   }
 
   void start_tag() {
-    const std::size_t start = at_++;
-    const std::string_view opened = name("an element");
-    if (refusal_) return;
-    if (open_.empty() && has_root_) return refuse(start, "a second root element; a document has one");
-    if (open_.size() == kDeepest) return refuse(start, too_deep());
-    has_root_ = true;
-    attributes();
-    if (refusal_) return;
-    if (at('/')) {
-      ++at_;
-      if (!at('>')) return refuse(at_, "expected \">\"");
-    } else if (at('>')) {
-      open_.push_back({opened, start});
-    } else {
-      return refuse(start, fmt::format("start tag {} is not closed", quote(opened)));
-    }
-    ++at_;
+    open_.push_back(offset());
+    if (open_.size() > kDeepest) stop(SyntaxError{offset(), too_deep()});
+    check_entities();
   }
 
-  void attributes() {
-    std::set<std::string_view> seen;
-    for (;;) {
-      const bool apart = pass_blanks();
-      if (at_ == content_.size() || at('>') || at('/')) return;
-      const std::size_t start = at_;
-      const std::string_view attribute = name("an attribute");
-      if (refusal_) return;
-      if (!apart) return refuse(start, "expected a blank before the attribute");
-      if (!seen.insert(attribute).second) return refuse(start, fmt::format("duplicate attribute {}", quote(attribute)));
-      pass_blanks();
-      if (!at('=')) return refuse(at_, fmt::format("attribute {} has no value", quote(attribute)));
-      ++at_;
-      pass_blanks();
-      if (!at('"') && !at('\'')) return refuse(at_, "the value of an attribute must be in quotation marks");
-      const char mark = content_[at_++];
-      const std::size_t end = content_.find(mark, at_);
-      if (end == std::string_view::npos) return refuse(at_ - 1, "quotation mark is not closed");
-      const std::string_view value = content_.substr(at_, end - at_);
-      if (const std::size_t less = value.find('<'); less != std::string_view::npos) {
-        return refuse(at_ + less, "\"<\" in the value of an attribute; write \"&lt;\"");
-      }
-      references(value);
-      at_ = end + 1;
+  // After a DOCTYPE Expat skips unknown entities, since the DTD may declare them; in an attribute without any event.
+  void check_entities() {
+    stop(find_unknown_entity(offset(), static_cast<std::size_t>(XML_GetCurrentByteCount(parser_.get()))));
+  }
+
+  SyntaxResult find_unknown_entity(std::size_t begin, std::size_t size) const {
+    constexpr std::array<std::string_view, 5> kKnown{"amp", "lt", "gt", "quot", "apos"};
+    const std::string_view text = content_.substr(begin, size);
+    for (std::size_t at = text.find('&'); at != std::string_view::npos; at = text.find('&', at + 1)) {
+      const std::string_view name = name_at(begin + at + 1);
+      if (!name.starts_with('#') && std::ranges::find(kKnown, name) == kKnown.end())
+        return SyntaxError{begin + at, errors::XmlUnknownEntity{.name = name}};
     }
+    return std::nullopt;
+  }
+
+  SyntaxError explain(XML_Error error, std::size_t at) const {
+    switch (error) {
+      case XML_ERROR_NO_ELEMENTS:
+        if (open_.empty()) return {content_.size(), errors::XmlNoRoot{}};
+        return {open_.back(), errors::XmlUnclosedElement{.name = name_at(open_.back() + 1)}};
+      case XML_ERROR_TAG_MISMATCH:
+        return {at - 2, errors::XmlMismatchedEndTag{.name = name_at(at),
+                                                    .open = name_at(open_.back() + 1),
+                                                    .first_line = position_of(content_, open_.back()).line}};
+      case XML_ERROR_UNCLOSED_TOKEN:
+        return {at, errors::XmlUnclosedMarkup{.start = name_at(at)}};
+      case XML_ERROR_UNCLOSED_CDATA_SECTION:
+        return {at, errors::XmlUnclosedCdata{}};
+      case XML_ERROR_JUNK_AFTER_DOC_ELEMENT:
+        return {at, errors::XmlContentAfterRoot{}};
+      case XML_ERROR_DUPLICATE_ATTRIBUTE:
+        return {at, errors::XmlDuplicateAttribute{.name = name_at(at)}};
+      case XML_ERROR_BAD_CHAR_REF:
+        return {at, errors::XmlForbiddenReference{}};
+      case XML_ERROR_XML_DECL:
+        return {0, errors::XmlMalformedDeclaration{}};
+      case XML_ERROR_MISPLACED_XML_PI:
+        return {at, errors::XmlMisplacedDeclaration{}};
+      case XML_ERROR_SYNTAX:
+        return {at, errors::XmlInvalidProlog{.found = name_at(at)}};
+      case XML_ERROR_INVALID_TOKEN:
+        return explain_invalid_token(at);
+      case XML_ERROR_UNDEFINED_ENTITY:
+        if (SyntaxResult unknown = find_unknown_entity(at, std::string_view::npos)) return *unknown;
+        break;
+      default:
+        break;
+    }
+    return {at, errors::SyntaxByParser{.text = XML_ErrorString(error)}};
+  }
+
+  // `at`: the first character that cannot continue the token.
+  SyntaxError explain_invalid_token(std::size_t at) const {
+    const std::string_view before = content_.substr(0, at), found = character_at(content_, at);
+    if (equal_ignoring_case(before.substr(std::min(before.rfind('<'), at)), "<?xml"))
+      return {before.rfind('<'), errors::XmlMisplacedDeclaration{}};
+    if (before.ends_with("--")) return {at - 2, errors::XmlHyphensInComment{}};
+    if (before.ends_with("]]") && found == ">") return {at - 2, errors::XmlCdataEndInText{}};
+    const std::size_t start = before.find_last_of("&;<>\"' \t\r\n");
+    if (start != std::string_view::npos && before[start] == '&') return {start, errors::XmlBareAmpersand{}};
+    return {at, errors::XmlUnexpectedInTag{.found = found}};
   }
 
   std::string_view content_;
-  std::size_t at_ = 0;
-  std::vector<Open> open_;
-  bool has_root_ = false;
-  bool has_document_type_ = false;
+  // With this encoding Expat ignores the declared one.
+  std::unique_ptr<XML_ParserStruct, decltype(&XML_ParserFree)> parser_{XML_ParserCreate("UTF-8"), XML_ParserFree};
+  std::vector<std::size_t> open_;  // offsets of the start tags
   SyntaxResult refusal_;
 };
 
 }  // namespace
 
 SyntaxResult check_xml(std::string_view content) {
-  // Characters that XML forbids. pugixml would treat U+0000 as the end.
+  // These characters are invisible, so they are named. Expat would also take U+0000 for a sign of UTF-16.
   if (const std::size_t at = find_control_character(content); at != std::string_view::npos && content[at] != 0x7F) {
     return SyntaxError{at, control_character(content[at])};
   }
-  for (const std::string_view never : {"\xEF\xBF\xBE", "\xEF\xBF\xBF"}) {
-    if (const std::size_t at = content.find(never); at != std::string_view::npos) {
-      return SyntaxError{at, "character U+FFFE or U+FFFF"};
-    }
+  if (const std::size_t at = std::min(content.find("\xEF\xBF\xBE"), content.find("\xEF\xBF\xBF"));
+      at != std::string_view::npos) {
+    return SyntaxError{at, errors::XmlForbiddenCharacter{}};
   }
-  if (SyntaxResult refusal = Walk(content).check()) return refusal;
-  pugi::xml_document document;
-  const pugi::xml_parse_result parsed =
-      document.load_buffer(content.data(), content.size(), pugi::parse_full, pugi::encoding_utf8);
-  if (!parsed)
-    return SyntaxError{static_cast<std::size_t>(std::max<std::ptrdiff_t>(parsed.offset, 0)), parsed.description()};
-  return std::nullopt;
+  // Also a second byte order mark, which Expat would skip.
+  if (const std::size_t at = content.find_first_not_of(" \t\r\n"); at != std::string_view::npos && content[at] != '<') {
+    return SyntaxError{at, errors::XmlTextBeforeRoot{}};
+  }
+  return XmlCheck(content).run();
 }
 
 }  // namespace cc

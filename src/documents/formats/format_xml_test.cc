@@ -9,6 +9,16 @@ std::string xml(std::string_view content) {
   return verdict(Format::xml, content);
 }
 
+std::string unexpected_in_tag(int column, const std::string& found) {
+  return "line 1, column " + std::to_string(column) + ": unexpected \"" + found +
+         R"("; write a tag as <name attribute="value">, and "<" in a text or value as "&lt;")";
+}
+
+std::string unclosed_markup(int column, const std::string& start) {
+  return "line 1, column " + std::to_string(column) + ": \"" + start +
+         "\" is not closed; check its end and its quotation marks";
+}
+
 TEST(CheckXml, AcceptsWellFormedDocuments) {
   EXPECT_EQ(xml("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
                 "<!-- 注释 -->\n"
@@ -22,39 +32,45 @@ TEST(CheckXml, AcceptsWellFormedDocuments) {
 TEST(CheckXml, RejectsTagsThatDoNotMatch) {
   EXPECT_EQ(xml("<a>\n <b>\n</a>"), "line 3, column 1: end tag \"a\" where \"b\" is open (from line 2)");
   EXPECT_EQ(xml("<a>\n <b/>"), "line 1, column 1: element \"a\" is not closed");
-  EXPECT_EQ(xml("<a/></a>"), "line 1, column 5: end tag \"a\" without a start tag");
-  EXPECT_EQ(xml("<a"), "line 1, column 1: start tag \"a\" is not closed");
-  EXPECT_EQ(xml("<a></a"), "line 1, column 7: expected \">\"");
-  EXPECT_EQ(xml("<"), "line 1, column 2: expected the name of an element");
-  EXPECT_EQ(xml("<a>< b/></a>"), "line 1, column 5: expected the name of an element");
-  EXPECT_EQ(xml("<1/>"), "line 1, column 2: expected the name of an element");
+  EXPECT_EQ(xml("<a/></a>"), unexpected_in_tag(6, "/"));
+  EXPECT_EQ(xml("<a"), unclosed_markup(1, "<a"));
+  EXPECT_EQ(xml("<a></a"), unclosed_markup(4, "</a"));
+  EXPECT_EQ(xml("<"), unclosed_markup(1, "<"));
+  EXPECT_EQ(xml("<a>< b/></a>"), unexpected_in_tag(5, " "));
+  EXPECT_EQ(xml("<名称（1）/>"), unexpected_in_tag(4, "（"));
+  EXPECT_EQ(xml("<1/>"), unexpected_in_tag(2, "1"));
 }
 
 TEST(CheckXml, RequiresExactlyOneRoot) {
-  EXPECT_EQ(xml("<a/>\n<b/>"), "line 2, column 1: a second root element; a document has one");
-  EXPECT_EQ(xml("<a/>\n中"), "line 2, column 1: text outside of the root element");
-  EXPECT_EQ(xml("x<a/>"), "line 1, column 1: text outside of the root element");
-  EXPECT_EQ(xml("<a/><![CDATA[x]]>"), "line 1, column 5: CDATA outside of the root element");
+  const std::string after = "content after the root element; a document has one root, which contains everything";
+  EXPECT_EQ(xml("\uFEFF\uFEFF<a/>"), "line 1, column 1: text before the root element");
+  EXPECT_EQ(xml("<a/>\n<b/>"), "line 2, column 1: " + after);
+  EXPECT_EQ(xml("<a/>\n中"), "line 2, column 1: " + after);
+  EXPECT_EQ(xml("x<a/>"), "line 1, column 1: text before the root element");
+  EXPECT_EQ(xml("<a/><![CDATA[x]]>"), "line 1, column 5: " + after);
   EXPECT_EQ(xml("<!-- only -->"), "line 1, column 14: no root element");
 }
 
 TEST(CheckXml, RejectsInvalidAttributes) {
   EXPECT_EQ(xml("<a b='1' c='2' b='3'/>"), "line 1, column 16: duplicate attribute \"b\"");
-  EXPECT_EQ(xml("<a b=1/>"), "line 1, column 6: the value of an attribute must be in quotation marks");
-  EXPECT_EQ(xml("<a b/>"), "line 1, column 5: attribute \"b\" has no value");
-  EXPECT_EQ(xml("<a b='1'c='2'/>"), "line 1, column 9: expected a blank before the attribute");
-  EXPECT_EQ(xml("<a b='<'/>"), "line 1, column 7: \"<\" in the value of an attribute; write \"&lt;\"");
-  EXPECT_EQ(xml("<a b='1/>"), "line 1, column 6: quotation mark is not closed");
+  EXPECT_EQ(xml("<a b=1/>"), unexpected_in_tag(6, "1"));
+  EXPECT_EQ(xml("<a b/>"), unexpected_in_tag(5, "/"));
+  EXPECT_EQ(xml("<a b='1'c='2'/>"), unexpected_in_tag(9, "c"));
+  EXPECT_EQ(xml("<a b='<'/>"), unexpected_in_tag(7, "<"));
+  EXPECT_EQ(xml("<a b='1/>"), unclosed_markup(1, "<a"));
 }
 
 TEST(CheckXml, NeverResolvesEntities) {
   const std::string unknown = " is not known; only amp, lt, gt, quot and apos are, and characters by number";
   EXPECT_EQ(xml("<a>&nbsp;</a>"), "line 1, column 4: entity \"nbsp\"" + unknown);
   EXPECT_EQ(xml("<a b='&xxe;'/>"), "line 1, column 7: entity \"xxe\"" + unknown);
+  EXPECT_EQ(xml("<!DOCTYPE a SYSTEM 'a.dtd'>\n<a>&nbsp;</a>"), "line 2, column 4: entity \"nbsp\"" + unknown);
+  EXPECT_EQ(xml("<!DOCTYPE a SYSTEM 'a.dtd'>\n<a b='&lt;&x;'/>"), "line 2, column 11: entity \"x\"" + unknown);
   EXPECT_EQ(xml("<a>1 & 2</a>"), "line 1, column 6: \"&\" that begins no reference; write \"&amp;\"");
+  for (const std::string reference : {"&#;", "&#x;", "&#1a;", "&b=2"})
+    EXPECT_EQ(xml("<a b='" + reference + "'/>"), "line 1, column 7: \"&\" that begins no reference; write \"&amp;\"");
   EXPECT_EQ(xml("<a>&;</a>"), "line 1, column 4: \"&\" that begins no reference; write \"&amp;\"");
-  for (const std::string_view number :
-       {"#0", "#x0", "#xD800", "#x110000", "#xFFFE", "#", "#x", "#1a", "#99999999999"}) {
+  for (const std::string_view number : {"#0", "#x0", "#xD800", "#x110000", "#xFFFE", "#99999999999"}) {
     EXPECT_EQ(xml("<a>&" + std::string(number) + ";</a>"),
               "line 1, column 4: reference to a character that XML forbids")
         << number;
@@ -67,9 +83,12 @@ TEST(CheckXml, AcceptsADocumentTypeWithoutDeclarations) {
   const std::string own = "DOCTYPE with declarations of its own; entities are not accepted, write their values";
   EXPECT_EQ(xml("<!DOCTYPE a [<!ENTITY x SYSTEM \"file:///etc/passwd\">]><a>&x;</a>"), "line 1, column 13: " + own);
   EXPECT_EQ(xml("<!DOCTYPE a\n[]><a/>"), "line 2, column 1: " + own);
-  EXPECT_EQ(xml("<a/><!DOCTYPE a>"), "line 1, column 5: DOCTYPE is allowed once, before the root element");
-  EXPECT_EQ(xml("<!DOCTYPE a><!DOCTYPE a><a/>"), "line 1, column 13: DOCTYPE is allowed once, before the root element");
-  EXPECT_EQ(xml("<!DOCTYPE a"), "line 1, column 1: DOCTYPE is not closed");
+  EXPECT_EQ(xml("<a/><!DOCTYPE a>"),
+            "line 1, column 5: content after the root element; a document has one root, which contains everything");
+  EXPECT_EQ(xml("<!DOCTYPE a><!DOCTYPE a><a/>"),
+            "line 1, column 13: unexpected \"<!DOCTYPE\"; before the root element only comments, <?…?> and one "
+            "<!DOCTYPE name SYSTEM \"…\"> may stand");
+  EXPECT_EQ(xml("<!DOCTYPE a"), "line 1, column 12: no root element");
 }
 
 TEST(CheckXml, RejectsADeclaredEncodingOtherThanUtf8) {
@@ -96,11 +115,11 @@ TEST(CheckXml, ChecksTheDeclarationStrictly) {
 
 TEST(CheckXml, RejectsInvalidCommentsInstructionsAndSections) {
   EXPECT_EQ(xml("<a><!-- a -- b --></a>"), "line 1, column 11: \"--\" inside a comment");
-  EXPECT_EQ(xml("<a><!-- a ---></a>"), "line 1, column 12: \"--\" inside a comment");
-  EXPECT_EQ(xml("<a><!-- </a>"), "line 1, column 4: comment is not closed");
-  EXPECT_EQ(xml("<a><![CDATA[ </a>"), "line 1, column 4: CDATA section is not closed");
+  EXPECT_EQ(xml("<a><!-- a ---></a>"), "line 1, column 11: \"--\" inside a comment");
+  EXPECT_EQ(xml("<a><!-- </a>"), unclosed_markup(4, "<!--"));
+  EXPECT_EQ(xml("<a><![CDATA[ </a>"), "line 1, column 18: CDATA section is not closed");
   EXPECT_EQ(xml("<a>]]></a>"), "line 1, column 4: \"]]>\" in text; write \"]]&gt;\"");
-  EXPECT_EQ(xml("<a><?p </a>"), "line 1, column 7: processing instruction is not closed");
+  EXPECT_EQ(xml("<a><?p </a>"), unclosed_markup(4, "<?p"));
   EXPECT_EQ(xml("\n<?xml version='1.0'?><a/>"),
             "line 2, column 1: the XML declaration \"<?xml\" must be at the very beginning");
   EXPECT_EQ(xml("<?XML version='1.0'?><a/>"),

@@ -5,17 +5,17 @@
 #include <streambuf>
 #include <vector>
 
-#include <fmt/format.h>
 #include <yaml-cpp/depthguard.h>
 #include <yaml-cpp/eventhandler.h>
 #include <yaml-cpp/exceptions.h>
 #include <yaml-cpp/mark.h>
 #include <yaml-cpp/parser.h>
 
+#include "base/text/text.h"
+#include "documents/formats/errors.h"
 #include "documents/formats/format_check.h"
 #include "documents/formats/yaml_cpp_workarounds.h"
 #include "documents/formats/yaml_visitor.h"
-#include "model/quote.h"
 
 namespace cc {
 namespace {
@@ -49,13 +49,13 @@ class Checker : public YAML::EventHandler {
       const std::string_view before = line_before(at);
       // The parser would treat the text after a document's only node as another document.
       if (documents_ > 0 && !before.starts_with("...")) {
-        stop(at, "expected the end of the document, or \"---\" before another one");
+        stop(at, errors::YamlExpectedDocumentEnd{});
       }
-      if (before.starts_with('%')) stop(at, "expected \"---\" after the directive");
+      if (before.starts_with('%')) stop(at, errors::YamlDirectiveWithoutDocument{});
     }
     // For a character that begins no node, such as a comma, the parser reports an empty document again and again,
     // without moving on.
-    if (documents_ > 0 && at == document_) stop(at, "character that may not begin a value; quote the text");
+    if (documents_ > 0 && at == document_) stop(at, errors::YamlInvalidStartOfValue{});
     document_ = at;
     ++documents_;
     anchors_.clear();
@@ -83,12 +83,12 @@ class Checker : public YAML::EventHandler {
   void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
     const std::size_t at = offset(mark);
     const auto found = anchors_.find(anchor);
-    if (found == anchors_.end() || !found->second.complete) stop(at, "alias inside its own node");
+    if (found == anchors_.end() || !found->second.complete) stop(at, errors::YamlRecursiveAlias{});
     const Anchored& target = found->second;
     tell(YamlNode::Kind::alias, at);
     added_ = std::min(added_ + target.size, kLargestExpansion + 1);
-    if (added_ > kLargestExpansion) stop(at, "aliases that expand to more than 10 MiB");
-    if (open_.size() + target.depth > kDeepest) stop(at, too_deep() + " when aliases are expanded");
+    if (added_ > kLargestExpansion) stop(at, errors::YamlAliasesTooLarge{.mebibytes = kLargestExpansion >> 20});
+    if (open_.size() + target.depth > kDeepest) stop(at, errors::YamlAliasesTooDeep{.limit = kDeepest});
     if (target.is_scalar) {
       node(at, target.size, 0, target.text, true);
     } else {
@@ -126,7 +126,7 @@ class Checker : public YAML::EventHandler {
         if (!may_follow) break;
       }
     }
-    if (open && (!may_follow || end == content_.size())) stop(*open, "line that begins with %; quote the text");
+    if (open && (!may_follow || end == content_.size())) stop(*open, errors::YamlMisplacedDirective{});
   }
 
   // The parser accepts the end of the text in place of a closing quotation mark. Only the last scalar can lack it.
@@ -169,7 +169,7 @@ class Checker : public YAML::EventHandler {
                   .tag = tag == "?" || tag == "!" ? std::string_view() : tag});
   }
 
-  [[noreturn]] static void stop(std::size_t at, std::string reason) { throw Stop{{at, std::move(reason)}}; }
+  [[noreturn]] static void stop(std::size_t at, Phrase problem) { throw Stop{{at, std::move(problem)}}; }
 
   bool begins_document(std::size_t at) const {
     const std::string_view rest = content_.substr(at);
@@ -194,7 +194,7 @@ class Checker : public YAML::EventHandler {
         ++i;
       }
     }
-    stop(at, "quotation mark is not closed");
+    stop(at, errors::YamlUnclosedQuote{});
   }
 
   // The last line before the line of `at` that contains more than a comment.
@@ -221,16 +221,16 @@ class Checker : public YAML::EventHandler {
       if (before != ' ' && before != '\t') return;
       has_tab = has_tab || before == '\t';
     }
-    if (has_tab) stop(at, "indented by a tab; YAML requires blanks");
+    if (has_tab) stop(at, errors::YamlTabIndentation{});
   }
 
   // Rejects omitted nodes where YAML does not allow them; the parser reports null there.
   void not_forgotten(const Open& around, std::size_t at) const {
     const bool is_value = around.is_map && !around.key_is_next;
     if (around.is_flow) {
-      if (!is_value && at < content_.size() && content_[at] == ',') stop(at, "nothing before the comma");
+      if (!is_value && at < content_.size() && content_[at] == ',') stop(at, errors::YamlNothingBeforeComma{});
     } else if (is_value && around.key_offset == at) {
-      stop(at, "expected \":\" after the key");
+      stop(at, errors::YamlExpectedColon{});
     }
   }
 
@@ -306,7 +306,7 @@ class Feed : public std::streambuf {
       brackets_ -= pieces_[told_].brackets;
     }
     if (items_ > kMostItemsAhead && brackets_ > 0) {
-      throw Stop{{checker_.told(), fmt::format("more than {} items in one […] or {{…}}; divide it", kMostItemsAhead)}};
+      throw Stop{{checker_.told(), errors::YamlTooManyItems{.limit = kMostItemsAhead}}};
     }
     piece_ = content_.substr(at_, kPiece);
     join_halves(piece_, content_, at_);
@@ -351,16 +351,16 @@ std::size_t find_refused_character(std::string_view content) {
 }
 
 // Replaces messages of the parser that are hard to understand.
-std::string clearer(const std::string& reason) {
+Phrase clearer(const std::string& reason) {
   const auto is = [&](std::string_view start) { return reason.starts_with(start); };
-  if (is("end of map not found")) return "expected a key of the mapping, or its end; check the indentation";
-  if (is("end of sequence not found")) return "expected an item of the sequence, or its end; check the indentation";
-  if (is("end of map flow not found")) return "expected \",\" or \"}\"";
-  if (is("end of sequence flow not found")) return "expected \",\" or \"]\"";
-  if (is("illegal map value")) return "\":\" where no mapping may begin; quote the text, or check the indentation";
-  if (is("unknown token")) return "character that may not begin a value; quote the text";
-  if (is("unknown escape character")) return "unknown escape; write \\\\ for a backslash";
-  return reason;
+  if (is("end of map not found")) return errors::YamlExpectedKey{};
+  if (is("end of sequence not found")) return errors::YamlExpectedItem{};
+  if (is("end of map flow not found")) return errors::YamlExpectedComma{.bracket = "}"};
+  if (is("end of sequence flow not found")) return errors::YamlExpectedComma{.bracket = "]"};
+  if (is("illegal map value")) return errors::YamlMisplacedColon{};
+  if (is("unknown token")) return errors::YamlInvalidStartOfValue{};
+  if (is("unknown escape character")) return errors::YamlUnknownEscape{};
+  return errors::SyntaxByParser{.text = printable(reason)};
 }
 
 // `blanks`: see Feed.
@@ -393,7 +393,7 @@ SyntaxResult check_yaml(std::string_view content, YamlVisitor* nodes) {
     return SyntaxError{at, control_character(content[at])};
   }
   if (const std::size_t at = find_refused_character(content); at != std::string_view::npos) {
-    return SyntaxError{at, "character that YAML forbids; remove it, or escape it in double quotation marks"};
+    return SyntaxError{at, errors::YamlForbiddenCharacter{}};
   }
   const std::vector<std::size_t> blanks = blanks_before_block_texts(content);
   if (blanks.empty()) return check_nodes(content, nodes, blanks);

@@ -8,6 +8,7 @@
 
 #include "base/text/text.h"
 #include "base/text/unicode.h"
+#include "documents/import/errors.h"
 
 namespace cc {
 namespace {
@@ -16,10 +17,8 @@ namespace json = boost::json;
 
 constexpr std::string_view kConfigs = "configs", kFrom = "from";
 
-std::unexpected<Error> invalid_manifest(std::string_view reason) {
-  return fail(
-      Code::invalid_argument,
-      fmt::format("{} is not a valid list of an export ({}): remove it, or export again", kManifestFile, reason));
+std::unexpected<Error> invalid_manifest(const ErrorValue& cause) {
+  return fail(errors::ExportManifestInvalid{.file = kManifestFile, .cause = cause});
 }
 
 std::string json_text(std::string_view text) {
@@ -38,22 +37,22 @@ Result<ManifestEntry> read_manifest_entry(const json::value& value) {
   const json::value* const format = object != nullptr ? member("format") : &value;
   const json::value* const secret = member("secret");
   const json::value* const revision = member("revision");
-  if (format == nullptr || !format->is_string()) return fail(Code::invalid_argument, "a format must be a text");
-  if (secret != nullptr && !secret->is_bool()) return fail(Code::invalid_argument, "\"secret\" must be true or false");
+  if (format == nullptr || !format->is_string()) return fail(errors::ManifestFormatNotText{});
+  if (secret != nullptr && !secret->is_bool()) return fail(errors::ManifestMemberNotBoolean{.member = "secret"});
   ManifestEntry listed{.secret = secret != nullptr && secret->get_bool()};
   if (object != nullptr) {
     listed.md5 = string_member(*object, "md5");
     listed.proposed = string_member(*object, "proposed");
   }
   if (const json::value* const removed = member("removed"); removed != nullptr) {
-    if (!removed->is_bool()) return fail(Code::invalid_argument, "\"removed\" must be true or false");
+    if (!removed->is_bool()) return fail(errors::ManifestMemberNotBoolean{.member = "removed"});
     listed.removed = removed->get_bool();
   }
   TRY(listed.format, parse_format(format->get_string()));
   if (revision != nullptr) {
     boost::system::error_code error;
     listed.revision = revision->to_number<Revision>(error);
-    if (error) return fail(Code::invalid_argument, "a revision must be a whole number");
+    if (error) return fail(errors::ManifestRevisionNotNumber{});
   }
   return listed;
 }
@@ -154,7 +153,7 @@ Result<ExportManifest> read_manifest(std::string_view text) {
   const json::object* const object = root.if_object();
   const json::value* const member = object != nullptr ? object->if_contains(kConfigs) : nullptr;
   const json::object* const configs = member != nullptr ? member->if_object() : nullptr;
-  if (configs == nullptr) return invalid_manifest(fmt::format("it has no \"{}\"", kConfigs));
+  if (configs == nullptr) return invalid_manifest(errors::ManifestMemberMissing{.member = kConfigs});
   ExportManifest listing;
   if (const json::value* const from = object->if_contains(kFrom); from != nullptr && from->is_object()) {
     listing.origin = {.cluster_id = string_member(from->get_object(), "cluster_id"),
@@ -162,7 +161,7 @@ Result<ExportManifest> read_manifest(std::string_view text) {
   }
   for (const auto& [name, value] : *configs) {
     auto listed = read_manifest_entry(value);
-    if (!listed) return invalid_manifest(listed.error().message);
+    if (!listed) return invalid_manifest(listed.error());
     listing.configs.emplace(to_nfc(name), *listed);
   }
   return listing;

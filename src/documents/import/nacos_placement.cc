@@ -2,9 +2,8 @@
 
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "base/text/text.h"
+#include "documents/import/errors.h"
 
 namespace cc {
 
@@ -15,17 +14,13 @@ NacosPlacement place_nacos_config(const NameMappings& mappings, const ImportTarg
                 .application = target.application.empty() ? read.application : target.application,
                 .cluster = target.cluster.empty() ? read.cluster : target.cluster,
                 .name = read.name};
-  std::string problem;
+  std::optional<Error> problem;
   if (!check_mapped_name(MappingKind::nacos_group, group) || !check_mapped_name(MappingKind::nacos_data_id, data_id)) {
-    problem = fmt::format("no Nacos client can ask for {}/{}: use only letters, digits and _ - . : in names",
-                          printable(group), printable(data_id));
+    problem = errors::NacosExportNameInvalid{.group = printable(group), .data_id = printable(data_id)};
   } else if (key.cluster != read.cluster) {
-    problem = fmt::format("no Nacos client reads the cluster {}: import into the cluster default", key.cluster);
+    problem = errors::NacosExportClusterNotRead{.cluster = key.cluster};
   } else if (key.application != read.application) {
-    problem = fmt::format(
-        "no Nacos client finds the configs of the group {0} in the application {1}. Run: config-center mapping set "
-        "nacos-group {0} {1}",
-        group, key.application);
+    problem = errors::NacosExportGroupNotMapped{.group = group, .application = key.application};
   }
   return {.key = std::move(key), .problem = std::move(problem)};
 }

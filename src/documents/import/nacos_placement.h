@@ -1,9 +1,10 @@
 // Where an import puts configs of Nacos, so that clients find them by the same names.
 #pragma once
 
-#include <string>
+#include <optional>
 #include <string_view>
 
+#include "base/error.h"
 #include "documents/import/third_party_export.h"
 #include "model/name_mappings.h"
 #include "model/types.h"
@@ -12,9 +13,9 @@ namespace cc {
 
 struct NacosPlacement {
   ConfigKey key;
-  // Empty if a client of the target environment reads `key`. Otherwise a message that says why none does, and what to
+  // Empty if a client of the target environment reads `key`. Otherwise it says why none does, and what to
   // do. It is equal for all configs with the same problem.
-  std::string problem;
+  std::optional<Error> problem;
 };
 
 // The application and the cluster of `target`, if it has them, take precedence over the mappings.

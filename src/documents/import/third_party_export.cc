@@ -13,6 +13,7 @@
 #include "base/text/text.h"
 #include "documents/formats/format.h"
 #include "documents/import/apollo_items.h"
+#include "documents/import/errors.h"
 #include "documents/import/nacos_placement.h"
 
 namespace cc {
@@ -74,13 +75,13 @@ Result<> adopt_nacos(std::vector<ZipEntry>& tree, ExportManifest& listing, const
     if (slash == std::string::npos) continue;
     const auto [key, problem] =
         place_nacos_config(mappings, target, each.name.substr(0, slash), each.name.substr(slash + 1));
-    if (!problem.empty()) return fail(Code::invalid_argument, problem);
+    if (problem) return fail(*problem);
     std::string name = key.name;
     if (target.cluster.empty()) name = fmt::format("{}/{}", key.cluster, name);
     if (target.application.empty()) name = fmt::format("{}/{}", key.application, name);
     if (const auto [other, is_new] = sources.emplace(name, each.name); !is_new) {
-      return fail(Code::invalid_argument, fmt::format("{} and {} are both mapped to {}: change one of the mappings",
-                                                      other->second, each.name, key.to_string()));
+      return fail(
+          errors::NacosExportNameCollision{.first = other->second, .second = each.name, .key = key.to_string()});
     }
     if (const ManifestEntry* const listed = listing.find(each.name)) renamed.configs.emplace(name, *listed);
     each.name = std::move(name);
@@ -110,14 +111,13 @@ std::optional<OfApollo> apollo_name(std::string_view file) {
 }
 
 // The only element, or the one with the requested name.
-Result<std::string> choose(const std::set<std::string_view>& there, const std::string& wanted, std::string_view what) {
+template <class Ambiguous>
+Result<std::string> choose(const std::set<std::string_view>& there, const std::string& wanted) {
   if (there.size() == 1) return std::string(*there.begin());
   const auto found =
       std::ranges::find_if(there, [&](std::string_view each) { return equal_ignoring_case(each, wanted); });
   if (found != there.end()) return std::string(*found);
-  return fail(Code::invalid_argument,
-              fmt::format("this export of Apollo has several {}s ({}), and none has the name {}: export that one alone",
-                          what, printable(fmt::format("{}", fmt::join(there, ", ")), 200), wanted));
+  return fail(Ambiguous{.names = printable(fmt::format("{}", fmt::join(there, ", ")), 200), .name = wanted});
 }
 
 // Lists each public namespace as "shop/TEST.common.properties": its application and the name of its file.
@@ -151,10 +151,10 @@ Result<bool> adopt_apollo(std::vector<ZipEntry>& tree, const ImportTarget& targe
     }
   }
   if (environments.empty()) return false;
-  TRY(const std::string environment, choose(environments, target.environment, "environment"));
+  TRY(const std::string environment, choose<errors::ApolloExportSeveralEnvironments>(environments, target.environment));
   std::string application;
   if (!target.application.empty()) {
-    TRY(application, choose(applications, target.application, "application"));
+    TRY(application, choose<errors::ApolloExportSeveralApplications>(applications, target.application));
   }
   const std::set<std::string> shared = public_namespaces(tree);
   std::vector<ZipEntry> out;

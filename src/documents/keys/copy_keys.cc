@@ -11,13 +11,13 @@
 
 #include "base/text/text.h"
 #include "documents/formats/format.h"
+#include "documents/keys/errors.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/flat_tree.h"
 #include "documents/keys/key_text.h"
 #include "documents/keys/properties_text.h"
 #include "documents/keys/property_pattern.h"
 #include "documents/keys/set_value.h"
-#include "model/quote.h"
 
 namespace cc {
 namespace {
@@ -65,16 +65,13 @@ Result<KeysOfDocuments> wanted_keys(Format format, std::string_view into, std::s
 }
 
 std::unexpected<Error> cannot_be_changed(std::string_view key) {
-  return fail(Code::invalid_argument,
-              fmt::format("{} cannot be changed in this text by itself: write it and the map around it on lines of "
-                          "their own, without aliases",
-                          quote(key)));
+  return fail(errors::KeyNotCopyable{.key = key});
 }
 
 // Refuses changes that would also change another key, because of an anchor or a merge key.
 Result<> check_keys(Format format, const std::string& text, KeysOfDocuments wanted) {
   if (auto valid = check_format(format, text); !valid)
-    return fail(std::move(valid).error().with_context("with the copied keys the text is not valid"));
+    return fail(std::move(valid).error().with_context(errors::InvalidWithCopiedKeys{}));
   TRY(KeysOfDocuments now, keys_of_documents(format, text));
   std::erase_if(now, [](const auto& keys) { return keys.empty(); });
   std::erase_if(wanted, [](const auto& keys) { return keys.empty(); });
@@ -169,8 +166,7 @@ Result<std::string> copy_in_tree(const KeyEditor& editor, Format format, std::st
   }
   std::string content = with_edits(into, edits);
   for (const CopiedKey* one : others) {
-    if (until.passed())
-      return fail(Code::timeout, "the keys could not all be copied within the time limit of the request");
+    if (until.passed()) return fail(errors::CopyingKeysTimedOut{});
     const OutlinedText now{content, editor.outline(content)};
     const std::size_t at = now.find(one->document, one->key);
     std::optional<TextEdit> edit;
@@ -216,9 +212,7 @@ Result<std::string> notation_of_list(const OutlinedText& text, std::size_t list,
   for (const KeyText& item : text.keys) {
     if (item.parent != list) continue;
     if (item.kind != KeyText::Kind::scalar) {
-      return fail(Code::invalid_argument,
-                  fmt::format("{} is a list of maps, which cannot be given as one value: write it in the draft",
-                              quote(text.keys[list].key)));
+      return fail(errors::KeyIsListOfMaps{.key = text.keys[list].key});
     }
     has_numbers = has_numbers && item.value && plain_node(text.raw(*item.value))->kind == TreeKind::value;
   }

@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "documents/keys/errors.h"
 #include "documents/keys/flat_tree.h"
-#include "model/quote.h"
 
 namespace cc {
 namespace {
@@ -36,10 +36,7 @@ std::string java_text(const TreeNode& node) {
 }
 
 Error too_many_flat_keys() {
-  return {.code = Code::exhausted,
-          .message = fmt::format(
-              "the keys and values of this config have more than {} MiB; use shorter keys, or fewer aliases",
-              kLargestFlatKeys >> 20)};
+  return errors::FlatKeysTooLarge{.mebibytes = kLargestFlatKeys >> 20};
 }
 
 ValueType value_type_of(const TreeNode& node) {
@@ -272,9 +269,7 @@ bool is_old_profile_key(std::string_view key) {
 Result<> check_profile_expressions(const FlatDocument& document) {
   for (const std::string& expression : document.on_profile) {
     if (ProfileExpression(expression, {}).evaluate().has_value()) continue;
-    return fail(
-        Code::invalid_argument,
-        fmt::format("{} is not a valid profile expression. Write it like `!dev & (eu | us)`", quote(expression)));
+    return fail(errors::ProfileExpressionInvalid{.expression = expression});
   }
   return {};
 }

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "documents/keys/document_tree.h"
+#include "documents/keys/errors.h"
 #include "documents/keys/nested_keys.h"
 
 namespace cc {
@@ -193,8 +194,7 @@ Result<std::string> merged_document(std::span<const DocumentText> documents, For
   DataMerger merger(keys, resolved);
   for (const DocumentText& document : std::views::reverse(documents))
     merger.add(document, documents.size() == 1);
-  if (merger.is_too_large())
-    return fail(Code::exhausted, "the values are too large with their placeholders replaced: use fewer placeholders");
+  if (merger.is_too_large()) return fail(errors::MergedValuesTooLarge{});
   std::string out;
   if (as == Format::json) {
     append_data_json(out, merger.root());

@@ -10,9 +10,9 @@
 #include <vector>
 
 #include <boost/json.hpp>
-#include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "documents/keys/errors.h"
 #include "documents/keys/flat_tree.h"
 
 namespace cc {
@@ -248,8 +248,7 @@ Result<FlatKeys> resolve_placeholders(const FlatKeys& keys, const FindKey& find)
   for (const FlatKey& one : keys) {
     out.push_back({one.key, resolver.resolve_value(one), one.type});
     if (resolver.is_too_large()) {
-      return fail(Code::exhausted, fmt::format("the values have more than {} MiB with their placeholders replaced",
-                                               kLargestFlatKeys >> 20));
+      return fail(errors::ResolvedValuesTooLarge{.mebibytes = kLargestFlatKeys >> 20});
     }
   }
   return out;
@@ -259,8 +258,7 @@ Result<std::string> resolve_placeholders_in(std::string_view text, const FindKey
   PlaceholderResolver resolver(find, most);
   std::string out = resolver.resolve(text);
   if (!resolver.is_too_large()) return out;
-  return fail(Code::exhausted,
-              fmt::format("the text has more than {} with its placeholders replaced", format_size(most)));
+  return fail(errors::ResolvedTextTooLarge{.limit = format_size(most)});
 }
 
 Result<std::string> resolve_placeholders_in(std::string_view text, const FlatKeys& keys) {

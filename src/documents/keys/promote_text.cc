@@ -6,9 +6,9 @@
 #include <fmt/format.h>
 
 #include "documents/keys/copy_keys.h"
+#include "documents/keys/errors.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/selected_keys.h"
-#include "model/quote.h"
 
 namespace cc {
 namespace {
@@ -65,8 +65,7 @@ class MergedText {
     }
     TRY(out_.content, copy_keys(format_, source, target, copied_, until_));
     for (const NewValue& one : values_) {
-      if (until_.passed())
-        return fail(Code::timeout, "the values could not all be written within the time limit of the request");
+      if (until_.passed()) return fail(errors::WritingValuesTimedOut{});
       TRY(out_.content, set_key(format_, out_.content, one.document, one.key, one.value));
     }
     return std::move(out_);
@@ -132,10 +131,10 @@ class MergedText {
     if (!rules_.chosen.empty()) return {};
     for (const auto& [key, value, type] : document.keys) {
       if (!rules_.stays(key, value)) continue;
-      return fail(Code::invalid_argument,
-                  fmt::format("{} belongs to its environment, and stands there in a document that the source lacks "
-                              "(profile {}): add that document to the source, or promote single keys",
-                              quote(key), document.on_profile.empty() ? "none" : document.on_profile.front()));
+      return fail(errors::EnvironmentKeyInMissingDocument{.key = key,
+                                                          .profile = document.on_profile.empty()
+                                                                         ? ErrorValue(errors::WithoutProfile{})
+                                                                         : ErrorValue(document.on_profile.front())});
     }
     return {};
   }
@@ -164,11 +163,8 @@ Result<std::string> with_chosen_keys(Format format, std::string_view merged, std
     for (const SelectedKeys::Unit& unit : wanted.units()) {
       const SelectedKeys::Unit* const other = now.find(unit.place);
       std::string key = other != nullptr ? other->key : now.key_of(unit);
-      if (document == kNoDocument || key.empty()) {
-        return fail(Code::invalid_argument,
-                    fmt::format("the target lacks the {} around {}: promote all of it",
-                                document == kNoDocument ? "document" : "item of the list", quote(unit.key)));
-      }
+      if (document == kNoDocument) return fail(errors::TargetLacksDocument{.key = unit.key});
+      if (key.empty()) return fail(errors::TargetLacksListItem{.key = unit.key});
       copied.push_back({.document = document, .key = std::move(key), .from_document = i, .from = unit.key});
     }
     for (const SelectedKeys::Unit& unit : now.units()) {
@@ -196,7 +192,7 @@ Result<PromotedText> promote_text(Format format, std::string_view name, std::str
                                   const Deadline& until) {
   if (!has_flat_keys(format)) {
     if (rules.chosen.empty()) return promote_whole(name, source, target, rules);
-    return fail(Code::invalid_argument, fmt::format("{} has no keys that could be promoted", to_string(format)));
+    return fail(errors::FormatHasNoKeysToPromote{.format = to_string(format)});
   }
   const std::string_view nothing = format == Format::json ? "{}" : "";
   TRY(PromotedText merged, MergedText(format, rules, until).merge(source, target.value_or(nothing)));

@@ -3,10 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include <fmt/format.h>
-
 #include "base/text/text.h"
-#include "model/quote.h"
+#include "documents/keys/errors.h"
 
 namespace cc {
 namespace {
@@ -69,16 +67,13 @@ bool PropertyPatterns::select(std::string_view key) const {
 
 Result<> check_key_patterns(std::span<const std::string> patterns) {
   if (patterns.size() > kMostPatterns) {
-    return fail(Code::invalid_argument, fmt::format("there are {} patterns: give at most {}; * matches any text",
-                                                    patterns.size(), kMostPatterns));
+    return fail(errors::TooManyKeyPatterns{.count = patterns.size(), .limit = kMostPatterns});
   }
   for (const std::string_view each : patterns) {
     if (without_case(each.substr(each.starts_with('!') ? 1 : 0)).empty() || each.size() > kLongestPattern ||
         each != trim(each) || find_invalid_utf8(each) != std::string_view::npos ||
         std::ranges::any_of(each, [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7F; })) {
-      return fail(Code::invalid_argument,
-                  fmt::format("{} is not a valid pattern: use one such as *.password, with at most {} bytes",
-                              quote(each), kLongestPattern));
+      return fail(errors::KeyPatternInvalid{.pattern = each, .limit = kLongestPattern});
     }
   }
   return {};

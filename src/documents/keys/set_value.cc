@@ -14,10 +14,10 @@
 #include "documents/formats/format.h"
 #include "documents/formats/toml.h"
 #include "documents/formats/yaml_cpp_workarounds.h"
+#include "documents/keys/errors.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/flat_tree.h"
 #include "documents/keys/properties_text.h"
-#include "model/quote.h"
 
 namespace cc {
 namespace {
@@ -300,8 +300,7 @@ Result<std::string> set_value(Format format, std::string_view content, std::stri
     TRY(const std::string changed, set_value(format, content.substr(kByteOrderMark.size()), key, value, may_add));
     return std::string(kByteOrderMark) + changed;
   }
-  if (!has_flat_keys(format))
-    return fail(Code::invalid_argument, fmt::format("{} has no keys: change it in an editor", to_string(format)));
+  if (!has_flat_keys(format)) return fail(errors::FormatHasNoKeysToSet{.format = to_string(format)});
   TRY(std::vector<FlatKeys> wanted, keys_of(format, content));
   std::vector<FlatKey*> places;
   for (FlatKeys& document : wanted) {
@@ -310,11 +309,9 @@ Result<std::string> set_value(Format format, std::string_view content, std::stri
   }
   if (places.empty()) {
     if (may_add && format == Format::properties) return with_property(content, key, value);
-    return fail(Code::not_found, fmt::format("there is no {}", quote(key)));
+    return fail(errors::KeyNotInDocument{.key = key});
   }
-  const auto by_itself = [&] {
-    return fail(Code::invalid_argument, fmt::format("{} cannot be changed alone: change it in an editor", quote(key)));
-  };
+  const auto by_itself = [&] { return fail(errors::KeyNotChangeableAlone{.key = key}); };
   if (places.size() > 1) return by_itself();  // in several documents
   if (places.front()->value == value) return std::string(content);
   places.front()->value = value;
@@ -351,9 +348,7 @@ Result<std::string> change_texts(Format format, std::string_view content, const 
     }
   });
   if (!several_lines.empty()) {
-    return fail(
-        Code::invalid_argument,
-        fmt::format("the text that begins with {} is on separate lines: write it after its key", quote(several_lines)));
+    return fail(errors::TextOnSeparateLines{.start = several_lines});
   }
   std::string out;
   std::size_t from = 0;

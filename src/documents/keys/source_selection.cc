@@ -13,8 +13,8 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "documents/keys/errors.h"
 #include "documents/keys/nested_keys.h"
-#include "model/quote.h"
 
 namespace cc {
 namespace {
@@ -91,8 +91,7 @@ Result<std::vector<SourceLocation>> locations_of_import(std::string_view locatio
   std::vector<SourceLocation> none;
   if (location.empty() || location.starts_with('/') || location.contains(':')) return none;
   if (location.contains('*')) {
-    return fail(Code::invalid_argument,
-                fmt::format("{} has the wildcard {}. Name each config instead", kImportKey, quote(location)));
+    return fail(errors::SpringImportHasWildcard{.key = kImportKey, .location = location});
   }
   const std::size_t hint = location.ends_with(']') ? location.rfind("[.") : std::string_view::npos;
   std::string name =
@@ -107,11 +106,7 @@ Result<std::vector<SourceLocation>> locations_of_import(std::string_view locatio
     return std::vector<SourceLocation>{{.folders = from.folders, .stem = name, .ending = std::string(ending)}};
   }
   if (is_optional && hint == std::string_view::npos) return none;
-  return fail(
-      Code::invalid_argument,
-      fmt::format("{} names {}, which is not supported. The name must end with .properties, .yml, .yaml, .json, "
-                  ".toml or /",
-                  kImportKey, quote(location)));
+  return fail(errors::SpringImportNotSupported{.key = kImportKey, .location = location});
 }
 
 // Follows the phases of Spring Boot: it reads the configs without a profile and what they import, finds the active
@@ -173,8 +168,7 @@ class SourceSelector {
     if (!value) return fail(error_in(node, std::move(value).error().with_context(one.key)));
     steps_ += value->size();
     if (steps_ > kMostDirectiveSteps) {
-      return fail(error_in(node, {.message = "The included profiles, groups and imports are too large. Use fewer of "
-                                             "them, or fewer placeholders in them"}));
+      return fail(error_in(node, errors::SpringDirectivesTooLarge{}));
     }
     for (const std::string_view name : split(*value, ',')) {
       if (!trim(name).empty()) names.emplace_back(trim(name));
@@ -226,13 +220,11 @@ class SourceSelector {
       pending.pop_back();
       if (!known.insert(profile).second) continue;
       if (known.size() > kMostActiveProfiles) {
-        return fail(Code::invalid_argument, fmt::format("More than {} profiles are active. Use fewer in {} and {}",
-                                                        kMostActiveProfiles, kIncludeKey, kGroupKey));
+        return fail(errors::TooManyActiveProfiles{
+            .limit = kMostActiveProfiles, .include_key = kIncludeKey, .group_key = kGroupKey});
       }
       if (profile.contains("${")) {
-        return fail(Code::invalid_argument,
-                    fmt::format("The profile {} has an unknown placeholder. Give it a default: ${{NAME:default}}",
-                                quote(profile)));
+        return fail(errors::ProfileHasUnknownPlaceholder{.profile = profile});
       }
       if (const auto group = groups.find(profile); group != groups.end())
         pending.insert(pending.end(), group->second.rbegin(), group->second.rend());
@@ -247,21 +239,17 @@ class SourceSelector {
     const FlatDocument& document = *node.selected.document;
     if (auto valid = check_profile_expressions(document); !valid) return fail(error_in(node, std::move(valid).error()));
     if (std::ranges::any_of(document.on_profile, [](const std::string& one) { return one.contains("${"); }))
-      return fail(error_in(node, {.message = "A profile expression has a placeholder. Write the profiles instead"}));
+      return fail(error_in(node, errors::ProfileExpressionHasPlaceholder{}));
     const bool includes = std::ranges::any_of(document.directives,
                                               [](const FlatKey& one) { return without_index(one.key) == kIncludeKey; });
     if (!includes || !(node.for_profile || (!profiles_known_ && !is_active(node)))) return {};
-    return fail(error_in(node, {.message = fmt::format("{} is not allowed in a config or document for some profiles. "
-                                                       "Use {}.PROFILE in a config for all profiles",
-                                                       kIncludeKey, kGroupKey)}));
+    return fail(error_in(node, errors::ProfileIncludeNotAllowed{.include_key = kIncludeKey, .group_key = kGroupKey}));
   }
 
   // Adds the documents of the config `key`, and its place. Returns whether it exists. `hidden`: only adds the place.
   Result<bool> load_config(std::vector<SourceNode>& into, SourceNode place, bool hidden) {
     if (++searches_ > kMostSearchedConfigs) {
-      return fail(Code::invalid_argument, fmt::format("The profiles and imports name more than {} possible configs. "
-                                                      "Use fewer of them",
-                                                      kMostSearchedConfigs));
+      return fail(errors::SpringTooManyPossibleConfigs{.limit = kMostSearchedConfigs});
     }
     if (place.selected.config.size() > Limits{}.key()) return false;
     const auto [known, is_new] = exists_.try_emplace(place.selected.config, false);
@@ -270,8 +258,7 @@ class SourceSelector {
     known->second = documents != nullptr;
     documents_ += documents == nullptr ? 0 : documents->size();
     if (documents_ > kMostSelectedDocuments) {
-      return fail(Code::invalid_argument,
-                  fmt::format("The configs have more than {} documents. Use fewer of them", kMostSelectedDocuments));
+      return fail(errors::SpringTooManyDocuments{.limit = kMostSelectedDocuments});
     }
     for (std::size_t i = documents == nullptr ? 0 : documents->size(); i-- > 0;) {
       SourceNode& node = into.emplace_back(place);
@@ -366,9 +353,7 @@ class SourceSelector {
     std::vector<SourceNode> loaded;
     TRYV(depth == 0 ? load_requested(loaded) : load_imports(loaded, node));
     if (depth > kDeepestImport && !loaded.empty()) {
-      return fail(error_in(node, {.message = fmt::format("Imports are nested more than {} deep. Import this config's "
-                                                         "imports from a higher one",
-                                                         kDeepestImport)}));
+      return fail(error_in(node, errors::SpringImportsTooDeep{.limit = kDeepestImport}));
     }
     std::vector<SourceNode>& children = profiles_known_ ? node.late : node.early;
     if (profiles_known_) children = take_configs_for_profiles(node);

@@ -5,6 +5,7 @@
 #include <boost/json.hpp>
 
 #include "base/text/text.h"
+#include "documents/formats/errors.h"
 #include "documents/formats/format.h"
 #include "documents/lint/format_rules.h"
 
@@ -38,14 +39,13 @@ bool is_indented_by_mark(std::string_view content) {
 
 Problem problem_of(const Error& error) {
   Problem problem{.severity = Severity::error, .code = kSyntax, .message = error.message};
-  boost::system::error_code none;
-  const boost::json::value details = boost::json::parse(error.details.empty() ? "{}" : error.details, none);
-  const boost::json::object* const object = none ? nullptr : details.if_object();
-  if (object != nullptr && object->contains("reason")) {
-    problem.line = object->at("line").to_number<std::size_t>();
-    problem.column = object->at("column").to_number<std::size_t>();
-    problem.message = std::string(object->at("reason").as_string());
-  }
+  if (!error.is<errors::SyntaxError>()) return problem;
+  problem.line = error.values.at("line").to_number<std::size_t>();
+  problem.column = error.values.at("column").to_number<std::size_t>();
+  const boost::json::value& named = error.values.at("problem");
+  Error cause = restore_error(error.code, named.at("reason").as_string(), named.at("values").as_object());
+  problem.message = std::move(cause.message);
+  problem.phrase = Phrase{.reason = cause.reason, .values = std::move(cause.values)};
   return problem;
 }
 

@@ -4,10 +4,7 @@
 #include <charconv>
 #include <set>
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
-#include "model/quote.h"
+#include "documents/lint/errors.h"
 
 namespace cc::lint {
 namespace {
@@ -71,8 +68,7 @@ Result<ClientParser> client_parser(std::string_view text) {
     if (reader.name == name) newest = &reader;
   }
   if (newest == nullptr) {
-    return fail(Code::invalid_argument,
-                fmt::format("unknown reader {}; known are {}", quote(name), fmt::join(names, ", ")));
+    return fail(errors::ReaderUnknown{.name = name, .names = names});
   }
   ClientParser reader = *newest;
   reader.is_named = true;
@@ -84,8 +80,7 @@ Result<ClientParser> client_parser(std::string_view text) {
   if (dot != std::string_view::npos)
     minor = version_number(version.substr(dot + 1, version.find('.', dot + 1) - dot - 1));
   if (!major || (dot != std::string_view::npos && !minor)) {
-    return fail(Code::invalid_argument,
-                fmt::format("version {} of reader {} is invalid: use the form 3.5", quote(version), name));
+    return fail(errors::ReaderVersionInvalid{.version = version, .name = name});
   }
   for (const ClientParser& each : known_parsers()) {
     if (each.name == name && each.version.major == *major) {

@@ -9,6 +9,8 @@
 
 #include <boost/json/object.hpp>
 
+#include "base/error.h"
+
 namespace cc::lint {
 
 enum class Severity { note, warning, error };  // a note does not change the verdict; an error refuses the document
@@ -34,6 +36,7 @@ struct Problem {
   std::optional<Replacement> fix{};  // the same as a text change, if there is only one way
   std::size_t line = 1, column = 1;  // from 1, columns in code points
   std::string text{};                // the line; shortened to the part around the column
+  std::optional<Phrase> phrase{};    // the message in any language; only syntax errors have it
 };
 
 // Code of a syntax error.
@@ -41,6 +44,12 @@ inline constexpr std::string_view kSyntax = "syntax";
 
 // The message, what each parser reads, and what to do.
 std::string sentence(const Problem& problem);
+
+// The same as a value of an error. It has a translation if the problem has a phrase.
+ErrorValue description(const Problem& problem);
+
+// "<message> (<remark>)"
+void add_remark(Problem& problem, const Phrase& remark);
 
 // {"severity","code","line","column","text","message","readings":[{"readers","reads"}],"write","fixable"}
 boost::json::object to_json(const Problem& problem);

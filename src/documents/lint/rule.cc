@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "base/text/text.h"
+#include "documents/lint/errors.h"
 
 namespace cc::lint {
 namespace {
@@ -40,6 +41,15 @@ std::string sentence(const Problem& problem) {
   std::string advice = problem.write;
   if (advice[0] >= 'a' && advice[0] <= 'z') advice[0] = static_cast<char>(advice[0] - 'a' + 'A');
   return text + ". " + advice;
+}
+
+ErrorValue description(const Problem& problem) {
+  return problem.phrase ? ErrorValue(*problem.phrase) : ErrorValue(sentence(problem));
+}
+
+void add_remark(Problem& problem, const Phrase& remark) {
+  problem.message += fmt::format(" ({})", sentence_of(remark, ErrorLanguage::english));
+  if (problem.phrase) problem.phrase = errors::ProblemWithRemark{.problem = *problem.phrase, .remark = remark};
 }
 
 boost::json::object to_json(const Problem& problem) {

@@ -9,9 +9,9 @@
 #include "base/text/text.h"
 #include "documents/formats/format.h"
 #include "documents/schema/canonical.h"
+#include "documents/schema/errors.h"
 #include "documents/schema/references.h"
 #include "documents/schema/subschema.h"
-#include "model/quote.h"
 
 namespace cc::schema {
 namespace {
@@ -23,14 +23,18 @@ constexpr std::size_t kMostPatterns = 100;
 constexpr unsigned kMostInARow = 100;  // nested schemas that are applied to the same value
 
 // Unsupported keywords that restrict documents. If they were ignored, a schema would allow too much.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 7> kNotSupported{{
-    {"unevaluatedProperties", "use additionalProperties"},
-    {"unevaluatedItems", "use items"},
-    {"$dynamicRef", "use $ref"},
-    {"$recursiveRef", "use $ref"},
-    {"extends", "it is of draft 3: use allOf"},
-    {"disallow", "it is of draft 3: use not"},
-    {"divisibleBy", "it is of draft 3: use multipleOf"},
+struct UnsupportedKeyword {
+  std::string_view keyword, instead;
+  bool is_of_draft_3 = false;
+};
+constexpr std::array<UnsupportedKeyword, 7> kNotSupported{{
+    {"unevaluatedProperties", "additionalProperties"},
+    {"unevaluatedItems", "items"},
+    {"$dynamicRef", "$ref"},
+    {"$recursiveRef", "$ref"},
+    {"extends", "allOf", true},
+    {"disallow", "not", true},
+    {"divisibleBy", "multipleOf", true},
 }};
 
 // Up to draft 7, other keywords next to $ref are ignored.
@@ -45,10 +49,7 @@ Result<bool> ref_stands_alone(const json::value& root) {
   }
   if (draft.contains("json-schema.org/draft/2019-09/") || draft.contains("json-schema.org/draft/2020-12/"))
     return false;
-  return fail(Code::invalid_argument,
-              fmt::format("$schema is {}; known are the drafts 4, 6, 7, 2019-09 and 2020-12 of JSON Schema, such as "
-                          "\"https://json-schema.org/draft/2020-12/schema\"",
-                          quote(draft)));
+  return fail(errors::SchemaDraftUnknown{.draft = draft});
 }
 
 std::uint8_t type_named(std::string_view name) {
@@ -71,21 +72,16 @@ class Compiler {
       const Todo next = std::move(todo_.back());
       todo_.pop_back();
       if (out_.size() > kMostSubschemas || patterns_ > kMostPatterns) {
-        return fail(Code::exhausted, fmt::format("the schema is too large: it may have {} schemas and {} patterns",
-                                                 kMostSubschemas, kMostPatterns));
+        return fail(errors::SchemaHasTooManyParts{.schemas = kMostSubschemas, .patterns = kMostPatterns});
       }
       if (auto done = fill(next); !done) {
-        Error error = std::move(done).error();
-        if (!next.place.empty()) error.message = fmt::format("at {}: {}", printable(next.place, 200), error.message);
-        return fail(std::move(error));
+        if (next.place.empty()) return fail(std::move(done).error());
+        return fail(
+            std::move(done).error().with_context(errors::AtSchemaPointer{.pointer = printable(next.place, 200)}));
       }
     }
     if (!std::ranges::all_of(out_, [&](const Subschema& each) { return ends(each, 0); })) {
-      return fail(
-          Code::invalid_argument,
-          fmt::format("the schema has no end: one of its schemas applies itself to the same value, or more than "
-                      "{} in a row",
-                      kMostInARow));
+      return fail(errors::SchemaEndless{.limit = kMostInARow});
     }
     return std::move(out_);
   }
@@ -97,8 +93,8 @@ class Compiler {
     std::string place;  // JSON pointer, for messages
   };
 
-  static std::unexpected<Error> wrong(std::string_view keyword, std::string_view what) {
-    return fail(Code::invalid_argument, fmt::format("{} must be {}", keyword, what));
+  static std::unexpected<Error> wrong(std::string_view keyword, const Phrase& expected) {
+    return fail(errors::SchemaKeywordInvalid{.keyword = keyword, .expected = expected});
   }
 
   const Subschema* schema_at(Part part, std::string place) {
@@ -122,14 +118,14 @@ class Compiler {
   Result<> read(std::string_view keyword, const Subschema*& into) {
     const json::value* const value = member(keyword);
     if (value == nullptr) return {};
-    if (!value->is_object() && !value->is_bool()) return wrong(keyword, "a schema");
+    if (!value->is_object() && !value->is_bool()) return wrong(keyword, errors::KeywordTakesSchema{});
     into = child(*value, keyword);
     return {};
   }
   Result<> read(std::string_view keyword, std::vector<const Subschema*>& into) {
     const json::value* const value = member(keyword);
     if (value == nullptr) return {};
-    if (!value->is_array()) return wrong(keyword, "a list of schemas");
+    if (!value->is_array()) return wrong(keyword, errors::KeywordTakesSchemas{});
     for (std::size_t i = 0; i < value->get_array().size(); ++i)
       into.push_back(child(value->get_array()[i], keyword, std::to_string(i)));
     return {};
@@ -138,30 +134,30 @@ class Compiler {
     const json::value* const value = member(keyword);
     if (value == nullptr) return {};
     const double number = value->is_number() ? value->to_number<double>() : -1;
-    if (number < 0 || number > 1e15 || std::trunc(number) != number) return wrong(keyword, "a whole number from 0");
+    if (number < 0 || number > 1e15 || std::trunc(number) != number) return wrong(keyword, errors::KeywordTakesCount{});
     into = static_cast<std::uint64_t>(number);
     return {};
   }
   Result<> read(std::string_view keyword, std::optional<double>& into) const {
     const json::value* const value = member(keyword);
     if (value == nullptr) return {};
-    if (!value->is_number()) return wrong(keyword, "a number");
+    if (!value->is_number()) return wrong(keyword, errors::KeywordTakesNumber{});
     into = value->to_number<double>();
     return {};
   }
   Result<> read(std::string_view keyword, bool& into) const {
     const json::value* const value = member(keyword);
     if (value == nullptr) return {};
-    if (!value->is_bool()) return wrong(keyword, "true or false");
+    if (!value->is_bool()) return wrong(keyword, errors::KeywordTakesBoolean{});
     into = value->get_bool();
     return {};
   }
   static Result<std::vector<std::string>> names_in(std::string_view keyword, const json::value& value) {
     std::vector<std::string> names;
     const json::array* const array = value.if_array();
-    if (array == nullptr) return wrong(keyword, "a list of names");
+    if (array == nullptr) return wrong(keyword, errors::KeywordTakesNames{});
     for (const json::value& name : *array) {
-      if (!name.is_string()) return wrong(keyword, "a list of names");
+      if (!name.is_string()) return wrong(keyword, errors::KeywordTakesNames{});
       names.emplace_back(name.get_string());
     }
     return names;
@@ -170,7 +166,7 @@ class Compiler {
     static const json::object kNone;
     const json::value* const value = member(keyword);
     if (value == nullptr) return &kNone;
-    if (!value->is_object()) return wrong(keyword, "an object");
+    if (!value->is_object()) return wrong(keyword, errors::KeywordTakesObject{});
     return &value->get_object();
   }
 
@@ -182,18 +178,19 @@ class Compiler {
       return {};
     }
     object_ = next.part.value->if_object();
-    if (object_ == nullptr) return fail(Code::invalid_argument, "a schema is an object, true or false");
+    if (object_ == nullptr) return fail(errors::SchemaNotObject{});
     at_ = &next;
     Subschema& into = *next.into;
     if (const json::value* const ref = member("$ref")) {
-      if (!ref->is_string()) return wrong("$ref", "a text");
+      if (!ref->is_string()) return wrong("$ref", errors::KeywordTakesText{});
       TRY(const Part target, references_.find(ref->get_string(), *next.part.resource));
       into.ref = schema_at(target, next.place + "/$ref");
       if (ref_is_alone_) return {};
     }
-    for (const auto& [keyword, instead] : kNotSupported) {
-      if (member(keyword) != nullptr)
-        return fail(Code::invalid_argument, fmt::format("{} is not supported; {}", keyword, instead));
+    for (const auto& [keyword, instead, is_of_draft_3] : kNotSupported) {
+      if (member(keyword) == nullptr) continue;
+      if (is_of_draft_3) return fail(errors::SchemaKeywordOfDraft3{.keyword = keyword, .instead = instead});
+      return fail(errors::SchemaKeywordNotSupported{.keyword = keyword, .instead = instead});
     }
     TRYV(fill_values(into));
     TRYV(fill_numbers(into));
@@ -214,13 +211,13 @@ class Compiler {
       for (const json::value& name : type->is_array() ? type->get_array() : one) {
         const std::uint8_t known = name.is_string() ? type_named(name.get_string()) : 0;
         if (known == 0) {
-          return wrong("type", "null, boolean, integer, number, string, array, object, or a list of some of these");
+          return wrong("type", errors::KeywordTakesTypes{});
         }
         into.types |= known;
       }
     }
     if (const json::value* const values = member("enum")) {
-      if (!values->is_array()) return wrong("enum", "a list of values");
+      if (!values->is_array()) return wrong("enum", errors::KeywordTakesValues{});
       add_values(into, values->get_array());
     }
     if (const json::value* const value = member("const")) {
@@ -234,7 +231,7 @@ class Compiler {
     TRYV(read("minLength", into.min_length));
     TRYV(read("maxLength", into.max_length));
     if (const json::value* const pattern = member("pattern")) {
-      if (!pattern->is_string()) return wrong("pattern", "a text");
+      if (!pattern->is_string()) return wrong("pattern", errors::KeywordTakesText{});
       ++patterns_;
       TRY(into.pattern, Pattern::parse(pattern->get_string()));
     }
@@ -263,7 +260,7 @@ class Compiler {
     TRYV(read_exclusive("exclusiveMinimum", into.minimum, into.above));
     TRYV(read_exclusive("exclusiveMaximum", into.maximum, into.below));
     TRYV(read("multipleOf", into.multiple_of));
-    if (into.multiple_of && *into.multiple_of <= 0) return wrong("multipleOf", "more than 0");
+    if (into.multiple_of && *into.multiple_of <= 0) return wrong("multipleOf", errors::KeywordTakesPositive{});
     return {};
   }
 
@@ -357,7 +354,7 @@ Result<Subschemas> compile(std::string_view text) {
   options.max_depth = 200;
   json::error_code error;
   const json::value root = json::parse(text, error, {}, options);
-  if (error) return fail(Code::invalid_argument, "the schema is not JSON: " + error.message());
+  if (error) return fail(errors::SchemaNotJson{.text = error.message()});
   TRY(const bool ref_is_alone, ref_stands_alone(root));
   return Compiler(root, ref_is_alone).run();
 }

@@ -7,12 +7,12 @@
 #include <vector>
 
 #include <boost/json.hpp>
-#include <fmt/format.h>
 
 #include "base/text/text.h"
 #include "documents/keys/document_tree.h"
 #include "documents/schema/canonical.h"
 #include "documents/schema/describe.h"
+#include "documents/schema/errors.h"
 #include "documents/schema/readings.h"
 #include "documents/schema/schema.h"
 #include "documents/schema/subschema.h"
@@ -165,18 +165,14 @@ Result<std::string> propose(std::span<const Sample> samples) {
     });
   }
   if (shape.objects == 0) {
-    return fail(Code::invalid_argument, "these configs have no keys: use configs in YAML, JSON, TOML or properties");
+    return fail(errors::SchemaSamplesHaveNoKeys{});
   }
   json::object out{{"$schema", "https://json-schema.org/draft/2020-12/schema"}};
   for (auto& member : Proposal::json_of(shape, ""))
     out[member.key()] = std::move(member.value());
   std::string text = json::serialize(out);
   if (!proposal.is_too_large() && Schema::parse(text)) return text;
-  return fail(
-      Code::exhausted,
-      fmt::format(
-          "the configs are nested too deeply, or have too many keys for a schema, which can have {} with {} in total",
-          kMostKeys, format_size(kLargestSchema)));
+  return fail(errors::SchemaSamplesTooLarge{.keys = kMostKeys, .size = format_size(kLargestSchema)});
 }
 
 }  // namespace cc::schema

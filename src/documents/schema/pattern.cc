@@ -2,10 +2,9 @@
 
 #include <utility>
 
-#include <fmt/format.h>
 #include <re2/re2.h>
 
-#include "model/quote.h"
+#include "documents/schema/errors.h"
 
 namespace cc::schema {
 namespace {
@@ -59,10 +58,7 @@ Result<Pattern> Pattern::parse(std::string_view text) {
   options.set_max_mem(kMostMemory);
   auto expression = std::make_unique<re2::RE2>(as_re2(text), options);
   if (expression->ok()) return Pattern(std::string(text), std::move(expression));
-  return fail(Code::invalid_argument,
-              fmt::format("the pattern {} cannot be used: {}. Look-ahead, look-behind and back references are not "
-                          "supported",
-                          quote(text), expression->error()));
+  return fail(errors::SchemaPatternInvalid{.pattern = text, .text = expression->error()});
 }
 
 std::size_t Pattern::program_size() const {

@@ -3,10 +3,9 @@
 #include <algorithm>
 
 #include <boost/json.hpp>
-#include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "model/quote.h"
+#include "documents/schema/errors.h"
 
 namespace cc::schema {
 namespace {
@@ -94,9 +93,7 @@ Result<Part> References::find(std::string_view reference, const json::value& res
   const std::string fragment = percent_decode(reference.substr(std::min(hash + 1, reference.size()))).value_or("");
   const auto target = resources_.find(address);
   if (target == resources_.end()) {
-    return fail(Code::invalid_argument,
-                fmt::format("refers to {}, which is not in this document. Nothing is fetched: copy it into $defs",
-                            quote(reference)));
+    return fail(errors::SchemaReferenceExternal{.reference = reference});
   }
   Part found{target->second, target->second};
   if (fragment.starts_with('/')) {
@@ -105,8 +102,7 @@ Result<Part> References::find(std::string_view reference, const json::value& res
     const auto anchor = anchors_.find({target->second, fragment});
     found = anchor == anchors_.end() ? Part() : anchor->second;
   }
-  if (found.value == nullptr)
-    return fail(Code::invalid_argument, fmt::format("refers to {}, which does not exist", quote(reference)));
+  if (found.value == nullptr) return fail(errors::SchemaReferenceNotFound{.reference = reference});
   return found;
 }
 

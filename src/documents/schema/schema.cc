@@ -8,6 +8,7 @@
 
 #include "base/text/text.h"
 #include "documents/lint/check.h"
+#include "documents/schema/errors.h"
 #include "documents/schema/evaluate.h"
 #include "documents/schema/readings.h"
 
@@ -88,10 +89,8 @@ Schema::Schema(Subschemas all) : all_(std::make_shared<const Subschemas>(std::mo
 
 Result<Schema> Schema::parse(std::string_view text) {
   if (text.size() > kLargestSchema) {
-    return fail(
-        Code::exhausted,
-        fmt::format("the schema has {}; the limit is {}", format_size(text.size()), format_size(kLargestSchema)),
-        fmt::format(R"({{"size_bytes":{},"limit_bytes":{}}})", text.size(), kLargestSchema));
+    return fail(errors::SchemaTooLarge{.size = format_size(text.size()), .limit = format_size(kLargestSchema)},
+                fmt::format(R"({{"size_bytes":{},"limit_bytes":{}}})", text.size(), kLargestSchema));
   }
   TRY(Subschemas all, compile(text));
   return Schema(std::move(all));
