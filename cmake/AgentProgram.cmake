@@ -4,7 +4,7 @@
 # with the libraries that it would need. fmt and spdlog are header-only here, since Debian has them as shared libraries only.
 set(names_base asio_impl async/deadline clock crypto/certificate crypto/crypto error log system/file system/host_port
   text/table text/text)
-set(names_model quote types)
+set(names_model noun quote types)
 set(names_documents formats/format_check formats/format_yaml formats/yaml_cpp_workarounds keys/flat_json keys/flat_keys
   keys/flat_properties keys/flat_scalar keys/flat_toml keys/flat_yaml keys/nested_keys keys/properties_text
   keys/document_tree keys/merged_document keys/source_selection)

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "model/quote.h"
+#include "model/errors.h"
 
 namespace cc {
 namespace {
@@ -60,8 +60,7 @@ Result<WeeklyRange> parse_weekly(std::string_view text) {
   const auto from = minute_of_week(trim(text.substr(0, dash)));
   const auto until = dash == std::string_view::npos ? std::nullopt : minute_of_week(trim(text.substr(dash + 1)));
   if (!from || !until || *from == *until) {
-    return fail(Code::invalid_argument,
-                fmt::format("{} is not a weekly time: use the form Fri 16:00-Mon 08:00", quote(text)));
+    return fail(errors::InvalidWeeklyTime{.text = text});
   }
   return WeeklyRange{.from = *from, .until = *until, .zone = {}};
 }

@@ -12,7 +12,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
-#include "model/quote.h"
+#include "model/errors.h"
 #include "model/sealed.h"
 
 namespace cc {
@@ -155,7 +155,7 @@ auto read_kept(std::string_view text, const Read& read) -> Result<decltype(read(
   try {
     return read(json::parse(json::string_view(text.data(), text.size())));
   } catch (const std::exception&) {
-    return fail(Code::corruption, "what the state has of a gray release is damaged");
+    return fail(errors::GrayReleaseDamaged{});
   }
 }
 
@@ -205,21 +205,16 @@ std::uint32_t GrayRule::share() const {
 
 Result<> check_rule(const GrayRule& rule) {
   if (rule.labels.size() + rule.addresses.size() > kMostInRule)
-    return fail(Code::invalid_argument, fmt::format("Give at most {} labels and addresses", kMostInRule));
+    return fail(errors::GrayRuleTooLarge{.limit = kMostInRule});
   for (const std::string& label : rule.labels) {
     if (label.empty() || label.size() > kLongestLabel || label.contains(',') || trim(label) != label ||
         find_invalid_utf8(label) != std::string_view::npos) {
-      return fail(Code::invalid_argument,
-                  fmt::format("{} is no label: write blue or zone=a, without commas, at most {} bytes", quote(label),
-                              kLongestLabel));
+      return fail(errors::InvalidGrayLabel{.label = label, .limit = kLongestLabel});
     }
   }
   for (const std::string& address : rule.addresses) {
     if (!parse_span(address)) {
-      return fail(Code::invalid_argument,
-                  fmt::format("{} is no address or range: write 10.0.0.7, 10.0.0.0/24 (the first address of it) or "
-                              "10.0.0.10-10.0.0.20",
-                              quote(address)));
+      return fail(errors::InvalidGrayAddress{.address = address});
     }
   }
   return {};
@@ -256,10 +251,7 @@ Result<> allot(GrayRule& rule, std::uint32_t share, std::span<const GrayRule> ot
       if (slots.at(slot) == kind) take(slot);
   }
   if (count < share) {
-    return fail(Code::conflict,
-                fmt::format("{} % of the instances cannot be had: other gray releases of the config leave {} %. Take "
-                            "less, or change those",
-                            percent_text(share), percent_text(count)),
+    return fail(errors::GrayPercentUnavailable{.percent = percent_text(share), .left = percent_text(count)},
                 fmt::format(R"({{"left":{}}})", percent_text(count)));
   }
   rule.slots = std::move(kept);

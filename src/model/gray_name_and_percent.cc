@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "model/errors.h"
 #include "model/gray.h"
-#include "model/quote.h"
 
 namespace cc {
 
@@ -20,7 +20,7 @@ std::string percent_text(std::uint32_t slots) {
 Result<std::uint32_t> slots_of_percent(double percent) {
   const double slots = std::round(percent * 100);
   if (!(slots >= 1 && slots <= kSlots) || std::abs(percent * 100 - slots) > 1e-6)
-    return fail(Code::invalid_argument, "percent must be 0.01 to 100, with at most two decimals");
+    return fail(errors::InvalidGrayPercent{});
   return static_cast<std::uint32_t>(slots);
 }
 
@@ -31,11 +31,7 @@ Result<> check_gray_name(std::string_view name) {
            c == '-';
   });
   if (!name.empty() && name.size() <= kLongest && plain && name != "main") return {};
-  return fail(
-      Code::invalid_argument,
-      fmt::format("{} cannot name a gray release: use 1 to {} letters, digits, '.', '_' and '-'; main is what is "
-                  "published",
-                  quote(name), kLongest));
+  return fail(errors::InvalidGrayName{.name = name, .limit = kLongest});
 }
 
 }  // namespace cc

@@ -1,18 +1,14 @@
 #include "model/name_check.h"
 
-#include <fmt/format.h>
-
 #include "base/text/unicode.h"
-#include "model/quote.h"
+#include "model/errors.h"
+#include "model/noun.h"
 
 namespace cc {
 
 Result<> check_nfc(std::string_view name, std::string_view what) {
   if (is_nfc(name)) return {};
-  return fail(Code::invalid_argument,
-              fmt::format("{} {} has letters with separate marks, as macOS writes them; write it in Unicode's composed "
-                          "form (NFC), which looks the same: {}",
-                          what, quote(name), quote(to_nfc(name))));
+  return fail(errors::NameNotComposed{.what = noun(what), .name = name, .composed = to_nfc(name)});
 }
 
 Result<> check_new_name(std::string_view name, std::string_view what, std::size_t limit) {

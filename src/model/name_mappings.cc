@@ -5,11 +5,9 @@
 #include <set>
 #include <utility>
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include "base/text/text.h"
-#include "model/quote.h"
+#include "model/errors.h"
+#include "model/noun.h"
 
 namespace cc {
 namespace {
@@ -38,8 +36,7 @@ Result<> check_mapping_target(const Mapping& mapping) {
       break;
   }
   if (mapping.target == kLocalDatacenter) return {};
-  return fail(Code::invalid_argument,
-              fmt::format("the target of a data center must be {}: requests are not forwarded", kLocalDatacenter));
+  return fail(errors::DatacenterTargetNotLocal{.target = kLocalDatacenter});
 }
 
 }  // namespace
@@ -51,20 +48,18 @@ std::string_view to_string(MappingKind kind) noexcept {
 Result<MappingKind> parse_mapping_kind(std::string_view text) {
   const auto* const at = std::ranges::find(kMappingKinds, text);
   if (at != kMappingKinds.end()) return static_cast<MappingKind>(at - kMappingKinds.begin());
-  return fail(Code::invalid_argument,
-              fmt::format("{} is not a kind of mapping: use one of {}", quote(text), fmt::join(kMappingKinds, ", ")));
+  return fail(errors::UnknownMappingKind{.kind = text, .kinds = kMappingKinds});
 }
 
 Result<> check_mapped_name(MappingKind kind, std::string_view name) {
   const std::string_view what = kMappedNames[std::to_underlying(kind)];
-  if (name.empty()) return fail(Code::invalid_argument, fmt::format("{} is missing", what));
+  if (name.empty()) return fail(errors::MappedNameMissing{.what = noun(what)});
   if (name.size() > Limits{}.config_name)
-    return fail(Code::invalid_argument, fmt::format("{} is longer than {} bytes", what, Limits{}.config_name));
+    return fail(errors::MappedNameTooLong{.what = noun(what), .limit = Limits{}.config_name});
   if (kind == MappingKind::consul_datacenter) return check_name(name, what);
   if (kind == MappingKind::spring_label) return check_label(name, what);  // a branch of Git may contain '/'
   if (std::ranges::all_of(name, is_allowed_in_nacos)) return {};
-  return fail(Code::invalid_argument,
-              fmt::format("{} {} is invalid: letters, digits and _ - . : are allowed", what, quote(name)));
+  return fail(errors::InvalidMappedName{.what = noun(what), .name = name});
 }
 
 Result<> check(const Mapping& mapping) {
@@ -81,11 +76,9 @@ Result<std::vector<Mapping>> parse_mappings(MappingKind kind, std::string_view t
     const std::string_view name = trim(one.substr(0, equals));
     const std::string_view target = equals == std::string_view::npos ? "" : trim(one.substr(equals + 1));
     if (name.empty() || target.empty()) {
-      return fail(Code::invalid_argument,
-                  fmt::format("{} is invalid; write the name in Nacos, '=' and the name here, such as public=dev",
-                              quote(trim(one))));
+      return fail(errors::InvalidMapping{.text = trim(one)});
     }
-    if (!names.insert(name).second) return fail(Code::invalid_argument, fmt::format("{} is there twice", quote(name)));
+    if (!names.insert(name).second) return fail(errors::DuplicateMapping{.name = name});
     mappings.push_back({.kind = kind, .name = std::string(name), .target = std::string(target)});
     TRYV(check(mappings.back()));
   }

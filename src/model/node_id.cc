@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "base/text/text.h"
+#include "model/errors.h"
+#include "model/noun.h"
 
 namespace cc {
 namespace {
@@ -23,17 +25,13 @@ Result<NodeId> NodeId::parse(std::string_view text, std::string_view what) {
   if (!text.empty() && std::ranges::all_of(text, is_digit)) {
     TRY(const std::uint64_t number, parse_uint(text, what));
     if (number >= 1 && number <= kLastNumber) return of(std::to_string(number));
-    return fail(Code::invalid_argument,
-                fmt::format("{} is {}: a number is between 1 and {}", what, number, kLastNumber));
+    return fail(errors::NodeIdOutOfRange{.what = noun(what), .number = number, .last = kLastNumber});
   }
   const bool valid =
       !text.empty() && text.size() <= kLongestName && is_letter(text.front()) && text.back() != '.' &&
       std::ranges::all_of(text, [](char c) { return is_letter(c) || is_digit(c) || c == '-' || c == '_' || c == '.'; });
   if (valid) return of(std::string(text));
-  return fail(Code::invalid_argument,
-              fmt::format("{} is \"{}\": use a name such as node-a (a letter, then letters, digits, \"-\", \"_\" or "
-                          "\".\"; at most {} characters) or a number",
-                          what, printable(text, kLongestName), kLongestName));
+  return fail(errors::InvalidNodeId{.what = noun(what), .text = printable(text, kLongestName), .limit = kLongestName});
 }
 
 NodeId NodeId::of(std::string text) {

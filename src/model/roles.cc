@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "model/quote.h"
+#include "model/errors.h"
 
 namespace cc {
 namespace {
@@ -30,9 +30,7 @@ Result<Role> parse_role(std::string_view text) {
   for (const auto& [role, name] : kRoles) {
     if (name == text) return role;
   }
-  return fail(
-      Code::invalid_argument,
-      fmt::format("no role {}; there are: admin, developer, publisher, operator, viewer, emergency", quote(text)));
+  return fail(errors::UnknownRole{.role = text});
 }
 
 std::string_view to_string(Permission permission) noexcept {

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 #include <utility>
 
-#include <fmt/format.h>
-
-#include "model/quote.h"
+#include "model/errors.h"
+#include "model/noun.h"
 
 namespace cc {
 namespace {
@@ -41,10 +41,8 @@ template <class T, std::size_t N>
 Result<T> value_in(const std::array<Named<T>, N>& all, std::string_view text, std::string_view what) {
   const auto found = std::ranges::find(all, text, &Named<T>::name);
   if (found != all.end()) return found->value;
-  std::string names;
-  for (const Named<T>& each : all)
-    names += (names.empty() ? "" : ", ") + std::string(each.name);
-  return fail(Code::invalid_argument, fmt::format("there is no {} {}; there are: {}", what, quote(text), names));
+  const auto names = all | std::views::transform(&Named<T>::name);
+  return fail(errors::UnknownSubscriptionOption{.what = noun(what), .text = text, .names = names});
 }
 
 }  // namespace

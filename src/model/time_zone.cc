@@ -1,9 +1,8 @@
 #include "model/time_zone.h"
 
 #include <absl/time/time.h>
-#include <fmt/format.h>
 
-#include "model/quote.h"
+#include "model/errors.h"
 
 namespace cc {
 
@@ -11,10 +10,7 @@ Result<std::vector<UtcOffset>> utc_offsets(const std::string& zone, Wall since) 
   constexpr auto kKnownFor = absl::Hours(20 * 366 * 24);
   absl::TimeZone known;
   if (zone.empty() || !absl::LoadTimeZone(zone, &known)) {
-    return fail(Code::invalid_argument,
-                fmt::format("the time zone {} is unknown on this node: use one of /usr/share/zoneinfo, "
-                            "such as Europe/Berlin or UTC (package tzdata)",
-                            quote(zone)));
+    return fail(errors::TimeZoneUnknownOnNode{.zone = zone});
   }
   const absl::Time begin = absl::FromUnixMillis(since.time_since_epoch().count());
   const auto offset_at = [&](absl::Time time) {

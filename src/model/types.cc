@@ -5,11 +5,11 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "base/text/text.h"
 #include "base/text/utf8.h"
-#include "model/quote.h"
+#include "model/errors.h"
+#include "model/noun.h"
 
 namespace cc {
 namespace {
@@ -48,8 +48,7 @@ Result<Format> parse_format(std::string_view text) {
   for (const auto& [format, name] : kFormats) {
     if (name == text) return format;
   }
-  return fail(Code::invalid_argument,
-              fmt::format("no format {}; there are: properties, yaml, json, toml, xml, text", quote(text)));
+  return fail(errors::UnknownConfigFormat{.format = text});
 }
 
 Format format_of_name(std::string_view config_name) noexcept {
@@ -83,14 +82,17 @@ std::string_view media_type(Format format) noexcept {
 
 Result<> check_label(std::string_view text, std::string_view what) {
   if (const std::size_t at = find_invalid_utf8(text); at != std::string_view::npos) {
-    return fail(Code::invalid_argument, fmt::format("{} {} is not valid UTF-8 at byte {}", what, quote(text), at + 1));
+    return fail(errors::NameNotUtf8{.what = noun(what), .name = text, .byte = at + 1});
   }
   for (std::size_t at = 0; at < text.size();) {
     const auto [c, bytes] = first_character(text.substr(at));
     if (is_control(c) || is_invisible(c)) {
-      return fail(Code::invalid_argument,
-                  fmt::format("{} {} holds the {} character U+{:04X} at byte {}; remove it", what, quote(text),
-                              is_control(c) ? "control" : "invisible", static_cast<std::uint32_t>(c), at + 1));
+      const std::string character = fmt::format("U+{:04X}", static_cast<std::uint32_t>(c));
+      if (is_control(c))
+        return fail(
+            errors::NameHasControlCharacter{.what = noun(what), .name = text, .character = character, .byte = at + 1});
+      return fail(
+          errors::NameHasInvisibleCharacter{.what = noun(what), .name = text, .character = character, .byte = at + 1});
     }
     at += bytes;
   }
@@ -98,46 +100,41 @@ Result<> check_label(std::string_view text, std::string_view what) {
 }
 
 Result<> check_name(std::string_view name, std::string_view what, std::size_t limit) {
-  if (name.empty()) return fail(Code::invalid_argument, fmt::format("{} is empty; give it a name", what));
+  if (name.empty()) return fail(errors::NameEmpty{.what = noun(what)});
   if (name.size() > limit) {
-    return fail(Code::invalid_argument,
-                fmt::format("{} {} is {} bytes long; at most {} are allowed", what, quote(name), name.size(), limit));
+    return fail(errors::NameTooLong{.what = noun(what), .name = name, .size = name.size(), .limit = limit});
   }
   if (name == "." || name == "..") {
-    return fail(Code::invalid_argument, fmt::format("{} may not be {}", what, quote(name)));
+    return fail(errors::NameOnlyDots{.what = noun(what), .name = name});
   }
   TRYV(check_label(name, what));
   char32_t last = 0;
   for (std::size_t at = 0; at < name.size();) {
     const auto [c, bytes] = first_character(name.substr(at));
-    if (c == '/') return fail(Code::invalid_argument, fmt::format("{} {} must not contain '/'", what, quote(name)));
+    if (c == '/') return fail(errors::NameHasSlash{.what = noun(what), .name = name});
     if (at == 0 && is_blank_character(c)) {
-      return fail(Code::invalid_argument, fmt::format("{} {} begins with a blank; remove it", what, quote(name)));
+      return fail(errors::NameBeginsWithBlank{.what = noun(what), .name = name});
     }
     last = c;
     at += bytes;
   }
   if (is_blank_character(last)) {
-    return fail(Code::invalid_argument, fmt::format("{} {} ends with a blank; remove it", what, quote(name)));
+    return fail(errors::NameEndsWithBlank{.what = noun(what), .name = name});
   }
   return {};
 }
 
 Result<> check_config_name(std::string_view name) {
-  if (name.empty()) return fail(Code::invalid_argument, "config name is empty; give it one, such as application.yaml");
+  if (name.empty()) return fail(errors::ConfigNameEmpty{});
   if (const std::size_t limit = Limits{}.config_name; name.size() > limit) {
-    return fail(Code::invalid_argument, fmt::format("config name {} is {} bytes long; at most {} are allowed",
-                                                    quote(name), name.size(), limit));
+    return fail(errors::ConfigNameTooLong{.name = name, .size = name.size(), .limit = limit});
   }
   for (std::size_t from = 0; from <= name.size();) {
     const std::size_t to = std::min(name.find('/', from), name.size());
     const std::string_view segment = name.substr(from, to - from);
     from = to + 1;
     if (segment.empty()) {
-      return fail(
-          Code::invalid_argument,
-          fmt::format("config name {} has an empty segment; write one '/' between segments and none at the ends",
-                      quote(name)));
+      return fail(errors::ConfigNameEmptySegment{.name = name});
     }
     TRYV(check_name(segment, "segment of the config name", kLongestSegment));
   }
@@ -165,10 +162,7 @@ KeyParts parts_of(std::string_view key) noexcept {
 
 Result<ConfigKey> ConfigKey::parse(std::string_view text) {
   if (std::ranges::count(text, '/') < 3) {
-    return fail(Code::invalid_argument,
-                fmt::format("{} is not a config key; write environment/application/cluster/name, such as "
-                            "prod/order-service/default/application.yaml",
-                            quote(text)));
+    return fail(errors::InvalidConfigKey{.text = text});
   }
   ConfigKey key = of(parts_of(text));
   TRYV(check(key));

@@ -5,12 +5,10 @@
 #include <charconv>
 #include <optional>
 
-#include <fmt/format.h>
-
 #include "base/crypto/crypto.h"
 #include "base/system/ip_address.h"
 #include "base/text/text.h"
-#include "model/quote.h"
+#include "server/identity/errors.h"
 
 namespace cc::identity {
 namespace {
@@ -73,15 +71,11 @@ bool is_within(const Address& address, const Range& range) noexcept {
 Result<> check_address_range(std::string_view range) {
   const auto parsed = parse_range(range);
   if (!parsed) {
-    return fail(Code::invalid_argument,
-                fmt::format("{} is not an address or range; write 192.168.1.7, 10.0.0.0/8 or fd00::/8", quote(range)));
+    return fail(errors::InvalidAddressRange{.range = range});
   }
   for (unsigned i = parsed->prefix; i < 128; ++i) {
     if (bit(parsed->base, i)) {
-      return fail(Code::invalid_argument,
-                  fmt::format("\"{}\" has bits set behind its prefix length; write the first address of the range, or "
-                              "the single address without /{}",
-                              range, range.substr(range.find('/') + 1)));
+      return fail(errors::AddressRangeHasHostBits{.range = range, .length = range.substr(range.find('/') + 1)});
     }
   }
   return {};

@@ -2,11 +2,9 @@
 
 #include <algorithm>
 
-#include <fmt/format.h>
-
 #include "base/text/text.h"
-#include "model/quote.h"
 #include "server/identity/address.h"
+#include "server/identity/errors.h"
 
 namespace cc::identity {
 namespace {
@@ -51,9 +49,7 @@ Result<std::vector<std::string>> parse_allowed_hosts(std::string_view list) {
   for (const std::string_view each : split(list, ',')) {
     const std::string_view name = trim(each);
     if (!is_host_name(name)) {
-      return fail(Code::invalid_argument,
-                  fmt::format("{} is not a host name: write config.example.com, or .example.com for all names below it",
-                              quote(name)));
+      return fail(errors::InvalidAllowedHost{.name = name});
     }
     names.emplace_back(name);
   }

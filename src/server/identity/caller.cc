@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include <fmt/format.h>
+#include "server/identity/errors.h"
 
 namespace cc::identity {
 namespace {
@@ -29,34 +29,34 @@ bool may_hold(std::string_view wanted, std::string_view given) {
   return wanted.empty() || given.empty() || wanted == given;
 }
 
-std::string_view phrase(Permission permission) {
+ErrorValue phrase(Permission permission) {
   switch (permission) {
     case Permission::read:
-      return "read";
+      return errors::ActionRead{};
     case Permission::reveal:
-      return "see the content of secret configs";
+      return errors::ActionReveal{};
     case Permission::read_draft:
-      return "read drafts";
+      return errors::ActionReadDraft{};
     case Permission::edit_draft:
-      return "edit drafts";
+      return errors::ActionEditDraft{};
     case Permission::publish:
-      return "publish";
+      return errors::ActionPublish{};
     case Permission::remove:
-      return "delete configs";
+      return errors::ActionRemove{};
     case Permission::manage_applications:
-      return "manage applications and clusters";
+      return errors::ActionManageApplications{};
     case Permission::manage_environments:
-      return "manage environments";
+      return errors::ActionManageEnvironments{};
     case Permission::manage_users:
-      return "manage users and roles";
+      return errors::ActionManageUsers{};
     case Permission::manage_keys:
-      return "manage access keys";
+      return errors::ActionManageKeys{};
     case Permission::read_audit:
-      return "read the audit records";
+      return errors::ActionReadAudit{};
     case Permission::operate:
-      return "operate the cluster";
+      return errors::ActionOperate{};
     case Permission::emergency:
-      return "publish in an emergency, past approvals and freeze times";
+      return errors::ActionEmergency{};
   }
   return to_string(permission);
 }
@@ -74,20 +74,19 @@ Permission needed_by(const Caller& caller, Permission permission) {
 }
 
 // Why an access key lacks a permission, and which credential has it.
-std::string advice_for_key(const Caller& key, Permission permission) {
+Phrase advice_for_key(const Caller& key, Permission permission) {
   if (!key.grants.empty() && key.grants.front().role != Role::viewer) {
     const Role role = key.grants.front().role;
     const auto others = std::ranges::count(key.grants, role, &Grant::role) - 1;
-    return fmt::format("it has the role {} in {}{}", to_string(role), key.grants.front().scope.to_string(),
-                       others == 0 ? "" : fmt::format(" and {} more", others));
+    const std::string scope = key.grants.front().scope.to_string();
+    if (others == 0) return errors::KeyHasRole{.role = to_string(role), .scope = scope};
+    return errors::KeyHasRoleInSeveral{.role = to_string(role), .scope = scope, .count = others};
   }
-  if (permission == Permission::reveal && !key.reveals_what_it_reads)
-    return "it was created with --no-secrets; create a key without this option";
+  if (permission == Permission::reveal && !key.reveals_what_it_reads) return errors::KeyWithoutSecrets{};
   if (permission == Permission::read || permission == Permission::reveal) {
-    return "a key reads the applications it was made for, and the shared one; create one for several applications (key "
-           "create APP APP), or for a whole environment (key create --environment ENV --role viewer)";
+    return errors::KeyForOtherApplications{};
   }
-  return "it can only read and watch; create a key with a role (key create --role) for a pipeline, or log in as a user";
+  return errors::KeyOnlyReads{};
 }
 
 }  // namespace
@@ -124,20 +123,21 @@ bool Caller::may_throughout(Permission permission, const Scope& scope) const {
 Result<> Caller::require(Permission permission, std::string_view environment, std::string_view application) const {
   if (may(permission, environment, application)) return {};
   const Scope scope{.environment = std::string(environment), .application = std::string(application), .department = {}};
-  const std::string place = scope == Scope{} ? "" : " in " + scope.to_string();
+  const bool everywhere = scope == Scope{};
+  const ErrorValue action = phrase(permission);
   if (kind == Kind::anonymous) {
-    return fail(Code::unauthenticated,
-                fmt::format("login required to {}: log in, or send an access key as \"Authorization: Bearer ck_…\"",
-                            phrase(permission)));
+    return fail(errors::LoginRequired{.action = action});
   }
   if (kind == Kind::access_key) {
-    return fail(Code::permission_denied,
-                fmt::format("the access key {} may not {}{}: {}", std::string_view(name).substr(name.find(':') + 1),
-                            phrase(permission), place, advice_for_key(*this, permission)));
+    return fail(errors::AccessKeyLacksPermission{
+        .name = std::string_view(name).substr(name.find(':') + 1),
+        .action = everywhere ? action : errors::ActionInScope{.action = action, .scope = scope.to_string()},
+        .why = advice_for_key(*this, permission)});
   }
-  return fail(Code::permission_denied,
-              fmt::format("{} may not {}{}; an administrator can grant the role {}{}", name, phrase(permission), place,
-                          to_string(least_role(permission)), place.empty() ? "" : " there"));
+  const std::string_view role = to_string(least_role(permission));
+  if (everywhere) return fail(errors::UserLacksPermission{.name = name, .action = action, .role = role});
+  return fail(
+      errors::UserLacksPermissionInScope{.name = name, .action = action, .scope = scope.to_string(), .role = role});
 }
 
 }  // namespace cc::identity

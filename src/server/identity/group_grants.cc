@@ -1,11 +1,11 @@
 #include "server/identity/group_grants.h"
 
 #include <boost/json/value.hpp>
-#include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "model/quote.h"
+#include "model/noun.h"
 #include "model/types.h"
+#include "server/identity/errors.h"
 
 namespace cc::identity {
 namespace {
@@ -13,8 +13,7 @@ namespace {
 // An empty part is usually a variable of a template that was not set. It must not widen the grant.
 Result<std::string> parse_scope_part(std::string_view part, std::string_view what, std::string_view grant) {
   if (part.empty()) {
-    return fail(Code::invalid_argument,
-                fmt::format("the {} in {} is empty: give its name, or * for all", what, quote(grant)));
+    return fail(errors::GroupGrantScopeEmpty{.what = noun(what), .grant = grant});
   }
   if (part == "*") return std::string();
   TRYV(check_name(part, what, Limits{}.name));
@@ -46,16 +45,13 @@ Result<GroupGrants> parse_group_grants(std::string_view text) {
     const std::size_t equals = one.rfind('=');  // group names may contain '=', as in LDAP
     const std::string_view group = unquoted_group(trim(one.substr(0, equals)));
     if (equals == std::string_view::npos || group.empty()) {
-      return fail(Code::invalid_argument,
-                  fmt::format("{} is not GROUP=ROLE, GROUP=ROLE@ENVIRONMENT or GROUP=ROLE@ENVIRONMENT/APPLICATION",
-                              quote(one)));
+      return fail(errors::InvalidGroupGrant{.grant = one});
     }
     const std::string_view given = trim(one.substr(equals + 1));
     const std::size_t at = given.find('@');
     const Result<Role> role = parse_role(given.substr(0, at));
     if (!role) {
-      return fail(Code::invalid_argument,
-                  role.error().message + R"(. Put a group with commas in quotation marks: "CN=ops,OU=groups"=admin)");
+      return fail(Error(role.error()).with_advice(errors::QuoteGroupWithCommas{}));
     }
     Grant grant;
     grant.role = *role;
@@ -89,9 +85,7 @@ Result<> check_groups_given(const boost::json::object& claims, std::string_view 
   if (claims.contains(name) || elsewhere == nullptr || !elsewhere->is_object() ||
       !elsewhere->get_object().contains(name))
     return {};
-  return fail(Code::invalid_argument,
-              "the provider does not return the groups of the user, who is in too many: configure it to return only "
-              "groups that are assigned to this application");
+  return fail(errors::SsoTooManyGroups{});
 }
 
 }  // namespace cc::identity

@@ -6,10 +6,10 @@
 #include <vector>
 
 #include <cjose/cjose.h>
-#include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "server/identity/errors.h"
 
 namespace cc::identity {
 namespace {
@@ -28,8 +28,8 @@ struct ReleaseSigned {
 using Key = std::unique_ptr<cjose_jwk_t, ReleaseKey>;
 using Signed = std::unique_ptr<cjose_jws_t, ReleaseSigned>;
 
-std::unexpected<Error> untrusted(std::string_view why) {
-  return fail(Code::unauthenticated, fmt::format("the provider's ID token is not accepted: {}", why));
+std::unexpected<Error> untrusted(const Phrase& why) {
+  return fail(errors::IdTokenRejected{.why = why});
 }
 
 std::string claim_text(const json::object& of, std::string_view name) {
@@ -40,13 +40,13 @@ std::string claim_text(const json::object& of, std::string_view name) {
 Result<json::object> parsed_object(std::string_view text) {
   boost::system::error_code broken;
   json::value value = json::parse(text, broken);
-  if (broken || !value.is_object()) return untrusted("it is not a JSON object");
+  if (broken || !value.is_object()) return untrusted(errors::IdTokenNotObject{});
   return std::move(value.get_object());
 }
 
 Result<json::object> header_of_id_token(std::string_view token) {
   const auto header = from_base64url(token.substr(0, token.find('.')));
-  if (!header) return untrusted("it is not a JSON Web Token");
+  if (!header) return untrusted(errors::IdTokenNotJwt{});
   return parsed_object(*header);
 }
 
@@ -100,26 +100,24 @@ Result<Wall> claim_time(const json::object& claims, std::string_view name) {
   const json::value* const value = claims.if_contains(name);
   const double seconds = value != nullptr && value->is_number() ? value->to_number<double>() : -1;
   constexpr double kMost = 253'402'300'799;  // the year 9999
-  if (!(seconds >= 0 && seconds <= kMost)) return untrusted(fmt::format("it has no {}", name));
+  if (!(seconds >= 0 && seconds <= kMost)) return untrusted(errors::IdTokenLacksClaim{.claim = name});
   return Wall(std::chrono::milliseconds(static_cast<std::int64_t>(seconds * 1000)));
 }
 
 Result<> check_claims(const json::object& claims, const ExpectedIdToken& expected) {
   if (claim_text(claims, "iss") != expected.issuer)
     return untrusted(
-        fmt::format("it is from \"{}\", not from {}", printable(claim_text(claims, "iss"), 200), expected.issuer));
-  if (!is_for(claims.if_contains("aud"), expected.client_id)) return untrusted("it is for another client");
+        errors::IdTokenOtherIssuer{.issuer = printable(claim_text(claims, "iss"), 200), .expected = expected.issuer});
+  if (!is_for(claims.if_contains("aud"), expected.client_id)) return untrusted(errors::IdTokenOtherAudience{});
   const json::value* const party = claims.if_contains("azp");
   if (party != nullptr && claim_text(claims, "azp") != expected.client_id)
-    return untrusted("it was issued to another client");
-  if (claim_text(claims, "nonce") != expected.nonce) return untrusted("it belongs to another login");
-  if (claim_text(claims, "sub").empty()) return untrusted("it has no sub");
+    return untrusted(errors::IdTokenOtherParty{});
+  if (claim_text(claims, "nonce") != expected.nonce) return untrusted(errors::IdTokenOtherLogin{});
+  if (claim_text(claims, "sub").empty()) return untrusted(errors::IdTokenLacksClaim{.claim = "sub"});
   TRY(const Wall expires, claim_time(claims, "exp"));
   TRY(const Wall issued, claim_time(claims, "iat"));
-  if (expires + kClocksDiffer <= expected.now)
-    return untrusted("it has expired; compare the clocks of the two servers");
-  if (issued - kClocksDiffer > expected.now)
-    return untrusted("it is not valid yet; compare the clocks of the two servers");
+  if (expires + kClocksDiffer <= expected.now) return untrusted(errors::IdTokenExpired{});
+  if (issued - kClocksDiffer > expected.now) return untrusted(errors::IdTokenNotValidYet{});
   return {};
 }
 
@@ -129,9 +127,9 @@ Result<json::object> verify_id_token(std::string_view token, std::string_view ke
   TRY(const json::object header, header_of_id_token(token));
   const std::string algorithm = claim_text(header, "alg");
   const std::string_view type = key_type(algorithm);
-  if (type.empty()) return untrusted(fmt::format("its signature is \"{}\"", printable(algorithm, 20)));
+  if (type.empty()) return untrusted(errors::IdTokenOtherAlgorithm{.algorithm = printable(algorithm, 20)});
   TRY(const std::vector<Key> candidates, keys_for(header, type, keys));
-  if (candidates.empty()) return fail(Code::not_found, "the provider publishes no matching key for its ID token");
+  if (candidates.empty()) return fail(errors::IdTokenKeyNotFound{});
   for (const Key& key : candidates) {
     const std::string content = verified_content(token, key);
     if (content.empty()) continue;
@@ -139,7 +137,7 @@ Result<json::object> verify_id_token(std::string_view token, std::string_view ke
     TRYV(check_claims(claims, expected));
     return claims;
   }
-  return untrusted("its signature is wrong");
+  return untrusted(errors::IdTokenWrongSignature{});
 }
 
 }  // namespace cc::identity

@@ -7,6 +7,7 @@
 
 #include "base/crypto/crypto.h"
 #include "server/identity/address.h"
+#include "server/identity/errors.h"
 
 namespace cc::identity {
 namespace {
@@ -25,13 +26,13 @@ std::string of_network(std::string_view address) {
   return sha256_hex(fmt::format("network {}", network_of(address)));
 }
 
-std::unexpected<Error> come_back(std::string_view why, std::chrono::seconds after) {
-  return fail(Code::exhausted, fmt::format("{}; try again in {} seconds", why, after.count()),
-              fmt::format(R"({{"retry_after_seconds":{}}})", after.count()));
+template <class Reason>
+std::unexpected<Error> come_back(std::chrono::seconds after) {
+  return fail(Reason{.seconds = after.count()}, fmt::format(R"({{"retry_after_seconds":{}}})", after.count()));
 }
 
 std::unexpected<Error> too_many_at_once() {
-  return come_back("too many logins at the same time", std::chrono::seconds(1));
+  return come_back<errors::TooManyConcurrentLogins>(std::chrono::seconds(1));
 }
 
 }  // namespace
@@ -88,7 +89,7 @@ Result<> Lockout::check_one(const std::string& who) {
   if (entry == nullptr) return {};
   const auto left = entry->locked_until - clock_.now();
   if (left <= Mono::duration::zero()) return {};
-  return come_back("too many failed logins", std::chrono::ceil<std::chrono::seconds>(left));
+  return come_back<errors::TooManyFailedLogins>(std::chrono::ceil<std::chrono::seconds>(left));
 }
 
 Result<Lockout::Slot> Lockout::acquire_slot(std::string_view user, std::string_view address) {

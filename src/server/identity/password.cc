@@ -6,6 +6,7 @@
 #include <zxcvbn.h>
 
 #include "base/text/text.h"
+#include "server/identity/errors.h"
 
 namespace cc::identity {
 namespace {
@@ -36,12 +37,12 @@ bool sodium_ready() {
 
 Result<> check_password(std::string_view password, std::string_view user) {
   if (password.size() < kShortest || password.size() > kLongest) {
-    return fail(Code::invalid_argument, "use at least 8 characters, and at most 256 bytes");
+    return fail(errors::PasswordLengthInvalid{});
   }
   if (find_invalid_utf8(password) != std::string_view::npos || password.find('\0') != std::string_view::npos)
-    return fail(Code::invalid_argument, "the password is not valid UTF-8");
+    return fail(errors::PasswordNotUtf8{});
   if (is_tried_first(password, user)) {
-    return fail(Code::invalid_argument, "this password is easy to guess; use several words, or a random one");
+    return fail(errors::PasswordTooWeak{});
   }
   return {};
 }
@@ -55,7 +56,7 @@ Result<std::string> hash_password(std::string_view password) {
   std::array<char, crypto_pwhash_STRBYTES> out{};
   if (!sodium_ready() || crypto_pwhash_str_alg(out.data(), password.data(), password.size(), kPasses, kMemory,
                                                crypto_pwhash_ALG_ARGON2ID13) != 0) {
-    return fail(Code::unavailable, "not enough memory to hash a password; try again");
+    return fail(errors::PasswordHashOutOfMemory{});
   }
   return std::string(out.data());
 }

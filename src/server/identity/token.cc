@@ -8,6 +8,7 @@
 #include <sodium.h>
 
 #include "base/crypto/crypto.h"
+#include "server/identity/errors.h"
 
 namespace cc::identity {
 namespace {
@@ -99,7 +100,7 @@ std::string issue_token(const Claims& claims, std::string_view secret) {
 }
 
 Result<Claims> verify_token(std::string_view token, std::string_view secret, Wall now) {
-  const auto refused = fail(Code::unauthenticated, "the token is not valid or has expired; log in again");
+  const auto refused = fail(errors::TokenInvalid{});
   const std::size_t second_dot = token.rfind('.');
   if (secret.empty() || token.size() > kLongestToken || second_dot == std::string_view::npos) return refused;
   const std::string_view signed_part = token.substr(0, second_dot);
@@ -130,7 +131,7 @@ Result<std::string> prove_secret(std::string_view claims, std::string_view secre
   const std::size_t dot = claims.find('.');
   if (secret.empty() || claims.size() > kLongestToken || dot == std::string_view::npos ||
       !object_in(claims.substr(0, dot)) || !object_in(claims.substr(dot + 1))) {
-    return fail(Code::invalid_argument, "claims are the first two parts of a token, with the point between them");
+    return fail(errors::InvalidTokenClaims{});
   }
   return proof(signature_of(claims, secret), challenge);
 }

@@ -5,6 +5,7 @@
 
 #include "base/text/text.h"
 #include "server/identity/address.h"
+#include "server/identity/errors.h"
 #include "server/identity/token.h"
 
 namespace cc::identity {
@@ -13,7 +14,7 @@ namespace {
 constexpr std::size_t kLongestAuthorization = 8192;
 
 std::unexpected<Error> not_authenticated() {
-  return fail(Code::unauthenticated, "the token or access key is not valid here or has expired; log in again");
+  return fail(errors::CredentialNotAccepted{});
 }
 
 bool is_valid(const AccessKey& key, Wall now) {

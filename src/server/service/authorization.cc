@@ -26,9 +26,9 @@ Result<> authorise_somewhere(Context& context, const Call& call, Permission perm
   return authorise(context, call, permission, action, environment, environment, application);
 }
 
-Result<> hide_refusal(const Result<>& allowed, std::string missing) {
+Result<> hide_refusal(const Result<>& allowed, Error missing) {
   if (allowed) return {};
-  return fail(Code::not_found, std::move(missing));
+  return fail(std::move(missing));
 }
 
 }  // namespace cc::service

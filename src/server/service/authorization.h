@@ -19,6 +19,6 @@ Result<> authorise_somewhere(Context& context, const Call& call, Permission perm
                              std::string_view environment = {}, std::string_view application = {});
 // For an object whose scope is known only after it was looked up: turns a refusal into the error for a missing object,
 // which has the message `missing`. The refusal would show that the object exists, and name its application.
-Result<> hide_refusal(const Result<>& allowed, std::string missing);
+Result<> hide_refusal(const Result<>& allowed, Error missing);
 
 }  // namespace cc::service

@@ -8,6 +8,7 @@
 #include <boost/asio/deferred.hpp>
 
 #include "server/service/context.h"
+#include "server/service/errors.h"
 
 namespace cc::service {
 
@@ -40,11 +41,11 @@ Task<Result<std::string>> await_log(Context& context, Mono deadline, AskLog ask)
       });
   const auto [ended] = co_await pending->timer.async_wait(asio::as_tuple(asio::deferred));
   if (pending->answer) co_return *std::move(pending->answer);
-  if (ended) co_return fail(Code::unavailable, "the request was cancelled");
+  if (ended) co_return fail(errors::RequestCancelledWhileWaiting{});
   if (!takes_changes(context.group->status())) {
-    co_return fail(Code::unavailable, "there was no leader within the time limit of the request");
+    co_return fail(errors::NoLeaderInTime{});
   }
-  co_return fail(Code::timeout, "the log did not respond within the time limit of the request");
+  co_return fail(errors::LogNotAnsweredInTime{});
 }
 
 }  // namespace cc::service

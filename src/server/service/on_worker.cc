@@ -7,6 +7,8 @@
 #include <boost/asio/cancellation_state.hpp>
 #include <boost/asio/this_coro.hpp>
 
+#include "server/service/errors.h"
+
 namespace cc::service {
 namespace {
 
@@ -23,10 +25,6 @@ std::string owner_of_work(const Call& call) {
   return is_known ? call.caller->name : "address/" + call.address;
 }
 
-Error deadline_expired() {
-  return {Code::timeout, "the time limit of the request expired before it was started; nothing was done: try again"};
-}
-
 }  // namespace
 
 Result<WorkerSlot> WorkerSlot::take(Context& context, Work kind, const std::string& caller) {
@@ -38,12 +36,11 @@ Result<WorkerSlot> WorkerSlot::take(Context& context, Work kind, const std::stri
 
 Result<WorkerSlot> WorkerSlot::take(unsigned& taken, unsigned most) {
   if (taken < most) return WorkerSlot(taken);
-  return fail(Code::exhausted, "the node has too many requests of this kind; nothing was done: try again in a second",
-              R"({"retry_after_seconds":1})");
+  return fail(errors::WorkerQueueFull{}, R"({"retry_after_seconds":1})");
 }
 
 Error out_of_memory() {
-  return {Code::exhausted, "not enough memory for this; nothing was done: try again later, or with less"};
+  return errors::RequestOutOfMemory{};
 }
 
 Task<Result<>> run_on_worker(Context& context, const Call& call, Work kind, std::function<void(const Deadline&)> job) {
@@ -56,7 +53,7 @@ Task<Result<>> run_on_worker(Context& context, const Call& call, Work kind, std:
   Result<> done;
   co_await context.workers.run(kind, caller, [&] {
     if (until.passed()) {
-      done = fail(deadline_expired());
+      done = fail(errors::ExpiredBeforeStart{});
       return;
     }
     try {

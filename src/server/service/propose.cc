@@ -5,9 +5,11 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "model/noun.h"
 #include "server/service/await_log.h"
 #include "server/service/change_requests/emergency.h"
 #include "server/service/cluster/read_consistency.h"
+#include "server/service/errors.h"
 #include "server/service/on_worker.h"
 #include "store/proto/command.pb.h"
 
@@ -16,15 +18,8 @@ namespace {
 
 // Adds whether the change may have been made.
 Error not_answered(Error error, std::string_view idempotency_key) {
-  if (consensus::nothing_was_done(error)) {
-    error.message += "; nothing was changed";
-  } else {
-    error.message += fmt::format(
-        "; the change may have been made: repeat the request with \"Idempotency-Key: {}\", so that it is made only "
-        "once",
-        idempotency_key);
-  }
-  return error;
+  if (consensus::nothing_was_done(error)) return std::move(error).with_advice(errors::NothingWasChanged{});
+  return std::move(error).with_advice(errors::ChangeMayHaveBeenMade{.key = idempotency_key});
 }
 
 Result<log::Outcome> outcome_of(Result<std::string> answer, std::string_view idempotency_key) {
@@ -35,7 +30,7 @@ Result<log::Outcome> outcome_of(Result<std::string> answer, std::string_view ide
   }
   log::Outcome outcome;
   if (!outcome.ParseFromString(*answer)) {
-    return fail(Code::corruption, "unexpected response from the log: check that all nodes have the same version");
+    return fail(errors::UnexpectedLogResponse{});
   }
   if (outcome.code() != 0) {
     return fail({.code = static_cast<Code>(outcome.code() - 1),
@@ -72,8 +67,7 @@ log::Outcome outcome_of_dry_run(const Context& context, const log::Command& comm
 Task<Result<log::Outcome>> propose(Context& context, const Call& call, log::Command command) {
   const Mono now = context.clock.now();
   if (now >= call.deadline) {
-    co_return fail(Code::timeout,
-                   "the time limit of the request expired before it was processed; nothing was changed: try again");
+    co_return fail(errors::ExpiredBeforeProposal{});
   }
   if (!call.emergency.empty()) CO_TRYV(put_emergency(context, call, command));
   command.set_request_id(call.request_id);
@@ -111,10 +105,7 @@ Task<bool> ProposalRetry::must_retry(Context& context, const Call& call, const R
 
 Result<> needs_version(const Context& context, std::uint32_t version, std::string_view what) {
   if (context.version >= version) return {};
-  return fail(Code::unavailable,
-              fmt::format("some nodes of the cluster still run an older release, which does not know {}: upgrade them, "
-                          "then try again",
-                          what));
+  return fail(errors::FeatureNeedsUpgrade{.what = noun(what)});
 }
 
 }  // namespace cc::service

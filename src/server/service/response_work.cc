@@ -6,6 +6,7 @@
 #include <boost/asio/deferred.hpp>
 
 #include "server/service/context.h"
+#include "server/service/errors.h"
 #include "server/service/on_worker.h"
 
 namespace cc::service {
@@ -51,9 +52,7 @@ Task<Result<>> run_response_work(Context& context, const Call& call, std::uint64
     co_await place.timer().async_wait(asio::as_tuple(asio::deferred));
   }
   if (!place.is_first()) {
-    co_return fail(Code::timeout,
-                   "the time limit of the request expired while it waited for other large responses to the same user "
-                   "or access key: try again, with fewer requests at a time");
+    co_return fail(errors::LargeResponseQueueTimeout{});
   }
   co_return co_await offload(context.workers.for_responses(), [&]() -> Result<> {
     try {

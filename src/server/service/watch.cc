@@ -3,10 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include <fmt/format.h>
-
-#include "model/quote.h"
 #include "server/service/authorization.h"
+#include "server/service/errors.h"
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::service {
@@ -21,8 +19,8 @@ Result<> check_interest(const view::Interest& interest, const Limits& limits) {
   if (!interest.prefix) {
     TRYV(ConfigKey::parse(interest.text));
   } else if (interest.text.size() > limits.key()) {
-    return fail(Code::invalid_argument, fmt::format("the prefix {} is {} bytes long; no config key is longer than {}",
-                                                    quote(interest.text), interest.text.size(), limits.key()));
+    return fail(
+        errors::WatchPrefixTooLong{.prefix = interest.text, .size = interest.text.size(), .limit = limits.key()});
   }
   return {};
 }
@@ -30,11 +28,9 @@ Result<> check_interest(const view::Interest& interest, const Limits& limits) {
 }  // namespace
 
 Result<> authorise_watch(Context& context, const Call& call, std::span<const view::Interest> interests) {
-  if (interests.empty()) return fail(Code::invalid_argument, "nothing to watch: give keys or prefixes");
+  if (interests.empty()) return fail(errors::NothingToWatch{});
   if (interests.size() > kMostInterests) {
-    return fail(Code::invalid_argument,
-                fmt::format("{} items are too many for one watch; give at most {}, or a prefix instead of many keys",
-                            interests.size(), kMostInterests));
+    return fail(errors::WatchTooManyItems{.count = interests.size(), .limit = kMostInterests});
   }
   for (const view::Interest& interest : interests) {
     TRYV(check_interest(interest, context.limits));

@@ -8,6 +8,7 @@
 
 #include "base/result.h"
 #include "base/system/memory_size.h"
+#include "server/service/errors.h"
 
 namespace cc::service {
 
@@ -26,9 +27,7 @@ struct WatchMemory {
   // unavailable if a client that needs `bytes` in total cannot have `more` of them.
   Result<> check(std::size_t bytes, std::size_t more) const {
     if (bytes <= kUsual || used + more <= most) return {};
-    return fail(Code::unavailable,
-                "the node has reached its memory limit for waiting clients: watch a prefix instead of many keys, or "
-                "try again in a moment");
+    return fail(errors::WatchMemoryExhausted{});
   }
 };
 

@@ -9,6 +9,7 @@
 #include "base/crypto/crypto.h"
 #include "base/little_endian.h"
 #include "model/gray.h"
+#include "store/sealing/errors.h"
 #include "store/sealing/sealed_values_in_text.h"
 
 namespace cc::sealing {
@@ -95,8 +96,8 @@ std::optional<std::vector<Wrap>> wraps_in(std::string_view wrapped) {
   return wraps;
 }
 
-std::unexpected<Error> cannot_be_opened(std::string_view config, std::string_view why) {
-  return fail(Code::corruption, fmt::format("cannot decrypt the content of {}: {}", config, why));
+std::unexpected<Error> cannot_be_opened(std::string_view config, const Phrase& why) {
+  return fail(errors::ContentNotDecryptable{.config = config, .why = why});
 }
 
 }  // namespace
@@ -157,23 +158,19 @@ std::string Keyring::wrap(std::span<const std::string> encryption_keys) const {
 
 Result<Keyring> Keyring::unwrap(std::string_view wrapped, std::span<const std::string> encryption_keys) {
   const auto wraps = wraps_in(wrapped);
-  if (!wraps) return fail(Code::corruption, "the keyring in the state is damaged");
+  if (!wraps) return fail(errors::KeyringDamaged{});
   for (const std::string& encryption_key : encryption_keys) {
     const std::string id = id_of(encryption_key);
     const auto wrap = std::ranges::find(*wraps, std::string_view(id), &Wrap::id);
     if (wrap == wraps->end()) continue;
     const auto plain = decrypt(wrapping_key(encryption_key), wrap->nonce, kRingMagic, wrap->sealed);
-    if (!plain || plain->empty() || plain->size() % kKey != 0)
-      return fail(Code::corruption, "the keyring in the state is damaged");
+    if (!plain || plain->empty() || plain->size() % kKey != 0) return fail(errors::KeyringDamaged{});
     std::vector<std::string> keys;
     for (std::size_t at = 0; at < plain->size(); at += kKey)
       keys.push_back(plain->substr(at, kKey));
     return Keyring(std::move(keys));
   }
-  return fail(Code::invalid_argument,
-              "secret configs are encrypted with another key: restore the previous value of security.encryption_key, "
-              "or set that key as security.previous_encryption_key. If it was never set, that key is raft.secret, or "
-              "the one in secrets/encryption_key of the data folder. No data is lost");
+  return fail(errors::WrongEncryptionKey{});
 }
 
 std::string Keyring::seal(std::string_view config, std::string_view content) const {
@@ -190,14 +187,14 @@ std::string Keyring::seal(std::string_view config, std::string_view content) con
 }
 
 Result<Opened> Keyring::open(std::string_view config, std::string_view sealed) const {
-  if (!is_sealed(sealed) || sealed.size() < kHead) return cannot_be_opened(config, "it is damaged");
+  if (!is_sealed(sealed) || sealed.size() < kHead) return cannot_be_opened(config, errors::CiphertextDamaged{});
   const std::string* key = find_key(sealed.substr(kSealedMagic.size(), kNumber));
-  if (key == nullptr) return cannot_be_opened(config, "its key is missing");
+  if (key == nullptr) return cannot_be_opened(config, errors::CiphertextKeyMissing{});
   const std::string_view nonce = sealed.substr(kSealedMagic.size() + kNumber, kNonce);
   auto plain = decrypt(*key, nonce, config, sealed.substr(kHead));
-  if (!plain || plain->size() < kNumber + kSums) return cannot_be_opened(config, "it was changed");
+  if (!plain || plain->size() < kNumber + kSums) return cannot_be_opened(config, errors::CiphertextChanged{});
   const std::size_t size = get_little_endian<std::uint32_t>(*plain);
-  if (size > plain->size() - kNumber - kSums) return cannot_be_opened(config, "it is damaged");
+  if (size > plain->size() - kNumber - kSums) return cannot_be_opened(config, errors::CiphertextDamaged{});
   Opened opened{.content = {},
                 .md5 = to_hex(std::string_view(*plain).substr(kNumber, kMd5)),
                 .sha256 = to_hex(std::string_view(*plain).substr(kNumber + kMd5, kSha256))};
@@ -239,7 +236,7 @@ std::size_t count_wraps(std::string_view wrapped) {
 namespace {
 
 Result<Opened> open(const Keyring* keyring, std::string_view config, std::string_view sealed) {
-  if (keyring == nullptr) return cannot_be_opened(config, "this node has no keyring");
+  if (keyring == nullptr) return cannot_be_opened(config, errors::CiphertextNoKeyring{});
   return keyring->open(config, sealed);
 }
 

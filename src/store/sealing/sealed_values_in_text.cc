@@ -14,7 +14,7 @@
 #include "documents/formats/format.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/set_value.h"
-#include "model/quote.h"
+#include "store/sealing/errors.h"
 
 namespace cc::sealing {
 namespace {
@@ -120,8 +120,9 @@ std::size_t line_of(std::string_view content, std::string_view part) {
          static_cast<std::size_t>(std::count(content.begin(), content.begin() + (part.data() - content.data()), '\n'));
 }
 
-std::unexpected<Error> wrong(std::size_t line, std::string_view what) {
-  return fail(Code::invalid_argument, fmt::format("line {}: {}", line, what), fmt::format(R"({{"line":{}}})", line));
+// Repeats the line of the error in its details.
+std::unexpected<Error> wrong(const auto& error) {
+  return fail(error, fmt::format(R"({{"line":{}}})", error.line.json().template to_number<std::size_t>()));
 }
 
 // The keys and values as a client reads them; the content passes check_format().
@@ -135,29 +136,26 @@ FlatKeys keys_of(Format format, std::string_view content) {
   return keys;
 }
 
-constexpr std::string_view kElsewhere =
-    "a sealed value must be a text, or a part of one, behind its key: not a key, nor on lines of its own";
-
 // Whether a value can be written at these positions, independent of the actual values.
 Result<> check_places(Format format, std::string_view content) {
   if (format == Format::text) return {};
   if (format == Format::xml) {
     for (const std::string_view one : values_in(content)) {
       if (is_within(content, static_cast<std::size_t>(one.data() - content.data()), "<![CDATA[", "]]>"))
-        return wrong(line_of(content, one), "a sealed value cannot be in CDATA");
+        return wrong(errors::SealedValueInCdata{.line = line_of(content, one)});
     }
     return {};
   }
   const auto in_clear = [](std::string_view) { return std::optional<std::string>("x: \"#'"); };
   const auto opened =
       change_texts(format, content, [&](std::string_view text) { return replace_values(text, in_clear); });
-  if (!opened) return fail(Code::invalid_argument, std::string(kElsewhere));
+  if (!opened) return fail(errors::SealedValueMisplaced{});
   FlatKeys wanted = keys_of(format, content);
   for (FlatKey& one : wanted) {
-    if (!find_value(one.key, 0).empty()) return fail(Code::invalid_argument, std::string(kElsewhere));
+    if (!find_value(one.key, 0).empty()) return fail(errors::SealedValueMisplaced{});
     if (auto now = replace_values(one.value, in_clear)) one.value = *std::move(now);
   }
-  if (keys_of(format, *opened) != wanted) return fail(Code::invalid_argument, std::string(kElsewhere));
+  if (keys_of(format, *opened) != wanted) return fail(errors::SealedValueMisplaced{});
   return {};
 }
 
@@ -254,18 +252,13 @@ std::string open_values(const Keyring& keyring, const ConfigKey& place, Format f
 Result<> check_values(const Keyring& keyring, const ConfigKey& place, Format format, std::string_view content) {
   const auto all = values_in(content);
   if (all.size() > kMostValues) {
-    return fail(Code::invalid_argument,
-                fmt::format("there are {} sealed values; the maximum in a config is {}: make all of "
-                            "the config secret",
-                            all.size(), kMostValues));
+    return fail(errors::TooManySealedValues{.count = all.size(), .limit = kMostValues});
   }
   if (const std::string_view part = find_cut_off(content); !part.empty())
-    return wrong(line_of(content, part), "a sealed value is incomplete: it must be on one line and end with a bracket");
+    return wrong(errors::SealedValueIncomplete{.line = line_of(content, part)});
   for (const std::string_view one : all) {
     if (open_value(keyring, place, one)) continue;
-    return wrong(
-        line_of(content, one),
-        fmt::format("the sealed value is not valid in {0}: create it with config-center seal {0}", scope_of(place)));
+    return wrong(errors::SealedValueOutOfScope{.line = line_of(content, one), .scope = scope_of(place)});
   }
   return check_places(format, content);
 }
@@ -302,12 +295,7 @@ Result<> check_still_sealed(const ConfigKey& place, Document before, Document no
     // Values can also move to other keys, for example in a list with a new item.
     if (std::ranges::all_of(sealed, [&](std::string_view one) { return count(current, one) >= count(old, one); }))
       continue;
-    return fail(
-        Code::invalid_argument,
-        fmt::format(
-            "{} was sealed, but the new value is in plain text: create a sealed value with config-center seal {}; "
-            "to publish it in plain text, use force",
-            quote(each.key), scope_of(place)));
+    return fail(errors::SealedValueReplacedByPlain{.key = each.key, .scope = scope_of(place)});
   }
   return {};
 }

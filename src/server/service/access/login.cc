@@ -2,12 +2,11 @@
 
 #include <algorithm>
 
-#include <fmt/format.h>
-
 #include "base/crypto/crypto.h"
 #include "server/identity/device_token.h"
 #include "server/identity/password.h"
 #include "server/identity/token.h"
+#include "server/service/access/errors.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
 #include "server/service/cluster/audit_writer.h"
@@ -72,7 +71,7 @@ Task<Result<Login>> log_in(Context& context, const Call& call, std::string user,
   auto right = co_await verify(context, call, user.substr(0, context.limits.name + 1), device.value_or(call.address),
                                hash, std::move(password));
   if (right && *right && hash_of(context, user) != hash) right = false;  // the password was changed meanwhile
-  if (right && !*right) right = fail(Code::unauthenticated, "the user name or the password is wrong");
+  if (right && !*right) right = fail(errors::WrongUserOrPassword{});
   if (!right) {
     record_audit(context, call, "anonymous", "login", target, &right.error());
     co_return fail(std::move(right).error());
@@ -89,17 +88,13 @@ Login begin_login(Context& context, const Call& call, const std::string& user, s
 
 Result<Login> renew_login(Context& context, const Call& call) {
   TRYV(require_login(context, call, "login.renew"));
-  if (call.caller->token_id.empty())
-    return fail(Code::invalid_argument, "an access key cannot be renewed: it is valid until it expires");
+  if (call.caller->token_id.empty()) return fail(errors::AccessKeyNotRenewable{});
   return issue(context, call.caller->name, call.caller->token_id, call.caller->renewable_until);
 }
 
 Result<> require_login(Context& context, const Call& call, std::string_view action) {
   if (call.caller->kind != identity::Caller::Kind::anonymous) return {};
-  Error error{.code = Code::unauthenticated,
-              .message =
-                  "not logged in: send a token as \"Authorization: Bearer …\"; POST /v1/login or config-center login "
-                  "returns one"};
+  Error error = errors::NotLoggedIn{};
   record_audit(context, call, "anonymous", action, "", &error);
   return fail(std::move(error));
 }
@@ -107,8 +102,7 @@ Result<> require_login(Context& context, const Call& call, std::string_view acti
 Task<Result<CommitResult>> log_out(Context& context, const Call& call) {
   CO_TRYV(require_login(context, call, "logout"));
   if (call.caller->token_id.empty()) {
-    co_return fail(Code::invalid_argument,
-                   "an access key cannot log out; revoke it: DELETE /v1/keys/{id}, or config-center key revoke");
+    co_return fail(errors::AccessKeyCannotLogOut{.id = "{id}"});
   }
   log::Command command;
   auto& what = *command.mutable_revoke_token();
@@ -123,11 +117,10 @@ Task<Result<CommitResult>> log_out(Context& context, const Call& call) {
 Task<Result<CommitResult>> set_password(Context& context, const Call& call, std::string user, std::string password,
                                         std::optional<std::string> current) {
   const bool oneself = call.caller->kind == identity::Caller::Kind::user && call.caller->name == user;
-  if (oneself && !current)
-    co_return fail(Code::invalid_argument, "to change your password, also give the current one as current_password");
+  if (oneself && !current) co_return fail(errors::CurrentPasswordMissing{});
   if (!oneself) CO_TRYV(authorise(context, call, Permission::manage_users, "user.password", user));
   const User* found = context.directory->find_user(user);
-  if (found == nullptr) co_return fail(Code::not_found, fmt::format("there is no user {}", user));
+  if (found == nullptr) co_return fail(errors::PasswordUserNotFound{.name = user});
   CO_TRYV(identity::check_password(password, user));
   log::Command command;
   log::SetPassword& setting = *command.mutable_set_password();
@@ -136,7 +129,7 @@ Task<Result<CommitResult>> set_password(Context& context, const Call& call, std:
     setting.set_epoch(found->token_epoch);
     const std::string hash = hash_of(context, user);
     auto right = co_await verify(context, call, user, call.address, hash, *std::move(current));
-    if (right && !*right) right = fail(Code::permission_denied, "the current password is wrong");
+    if (right && !*right) right = fail(errors::WrongCurrentPassword{});
     if (!right) {
       record_audit(context, call, user, "user.password", user, &right.error());
       co_return fail(std::move(right).error());

@@ -2,13 +2,11 @@
 
 #include <algorithm>
 
-#include <fmt/format.h>
-
 #include "base/crypto/crypto.h"
 #include "model/name_check.h"
-#include "model/quote.h"
 #include "server/identity/address.h"
 #include "server/identity/token.h"
+#include "server/service/access/errors.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
@@ -34,30 +32,23 @@ bool may_manage_key(const identity::Caller& caller, const AccessKey& key) {
 }
 
 Result<> check(const KeyRequest& request, const Limits& limits, Wall now) {
-  if (request.role == Role::admin)
-    return fail(Code::invalid_argument, "an access key cannot have the role admin: log in as a user instead");
-  if (request.role == Role::emergency)
-    return fail(Code::invalid_argument,
-                "an access key cannot have the role emergency: only users can make emergency changes");
+  if (request.role == Role::admin) return fail(errors::AccessKeyRoleAdmin{});
+  if (request.role == Role::emergency) return fail(errors::AccessKeyRoleEmergency{});
   if (request.role != Role::viewer && request.secrets.value_or(false))
-    return fail(Code::invalid_argument, "only a key with the role viewer can read secret configs: omit secrets");
-  if (request.applications.empty() && request.environment.empty())
-    return fail(Code::invalid_argument, "give the scope of the role: an environment, an application, or both");
+    return fail(errors::AccessKeySecretsNeedViewer{});
+  if (request.applications.empty() && request.environment.empty()) return fail(errors::AccessKeyScopeMissing{});
   if (request.applications.size() > kMostKeyApplications) {
-    return fail(Code::invalid_argument,
-                fmt::format("a key is for at most {} applications; create one for the whole environment instead",
-                            kMostKeyApplications));
+    return fail(errors::AccessKeyTooManyApplications{.limit = kMostKeyApplications});
   }
   for (const std::string& application : request.applications)
     TRYV(check_new_name(application, "application", limits.name));
   if (!request.environment.empty()) TRYV(check_new_name(request.environment, "environment", limits.name));
   TRYV(check_text(limits, request.description, "description"));
   if (request.addresses.size() > kMostAddresses)
-    return fail(Code::invalid_argument, fmt::format("a key holds at most {} address ranges", kMostAddresses));
+    return fail(errors::AccessKeyTooManyAddresses{.limit = kMostAddresses});
   for (const std::string& range : request.addresses)
     TRYV(identity::check_address_range(range));
-  if (request.expires && *request.expires <= now)
-    return fail(Code::invalid_argument, "expires_at is in the past; give a later time, or omit it");
+  if (request.expires && *request.expires <= now) return fail(errors::AccessKeyExpiryInPast{});
   return {};
 }
 
@@ -66,9 +57,7 @@ Result<> authorise_role(Context& context, const Call& call, Role role, const Sco
   for (const Permission permission : kPermissions) {
     if (!allows(role, permission) || call.caller->may_throughout(permission, scope)) continue;
     TRYV(authorise(context, call, permission, "key.create", scope.application, scope.environment, scope.application));
-    return fail(Code::permission_denied,
-                fmt::format("a key with the role {} in {} can only be created by a user who has this role there",
-                            to_string(role), scope.to_string()));
+    return fail(errors::AccessKeyRoleNotHeld{.role = to_string(role), .scope = scope.to_string()});
   }
   return {};
 }
@@ -118,9 +107,8 @@ Task<Result<CreatedKey>> create_key(Context& context, const Call& call, KeyReque
   auto text =
       key != nullptr ? identity::text_of_access_key(context.directory->policy().key_secrets, *key) : std::nullopt;
   if (!text) {
-    co_return fail(Code::conflict, fmt::format("an earlier request had the Idempotency-Key {}, and its access key "
-                                               "cannot be shown again; create another one with a new Idempotency-Key",
-                                               call.idempotency_key.empty() ? call.request_id : call.idempotency_key));
+    co_return fail(
+        errors::AccessKeyAlreadyShown{.key = call.idempotency_key.empty() ? call.request_id : call.idempotency_key});
   }
   co_return CreatedKey{.key = *key, .text = *std::move(text), .repeated = outcome.repeated_request()};
 }
@@ -131,8 +119,7 @@ Task<Result<RevokedKey>> revoke_key(Context& context, const Call& call, std::str
   if (key == nullptr || !may_manage_key(*call.caller, *key))
     CO_TRYV(authorise(context, call, Permission::manage_keys, "key.revoke", id));
   if (key == nullptr) {
-    co_return fail(Code::not_found,
-                   fmt::format("there is no access key {}; see GET /v1/keys, or config-center key list", quote(id)));
+    co_return fail(errors::UnknownAccessKey{.id = id});
   }
   AccessKey revoked = *key;
   log::Command command;

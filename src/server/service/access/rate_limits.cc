@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "server/identity/address.h"
+#include "server/service/access/errors.h"
 
 namespace cc::service {
 namespace {
@@ -28,9 +29,7 @@ Result<> RateLimiter::admit(Mono now) {
     then = std::max(done, at) + interval();
     if (then - at > kAtOnce) {
       const std::int64_t seconds = (then - at - kAtOnce + kSecond - 1) / kSecond;
-      return fail(Code::exhausted,
-                  fmt::format("too many requests: {} a second are allowed ({}); try again in {} s", per_second_,
-                              setting_, seconds),
+      return fail(errors::RateLimitExceeded{.limit = per_second_, .setting = setting_, .seconds = seconds},
                   fmt::format(R"({{"retry_after_seconds":{}}})", seconds));
     }
   } while (!done_at_.compare_exchange_weak(done, then, std::memory_order_relaxed));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "server/service/access/errors.h"
 #include "server/service/cluster/instances.h"
 
 namespace cc::service {
@@ -63,7 +64,7 @@ std::size_t Sessions::HashShown::operator()(const Shown& shown) const noexcept {
 Result<SessionPtr> Sessions::open(const identity::UserDirectoryPtr& directory, std::string_view authorization,
                                   std::string_view address, Wall now) {
   // A line break begins the names of the sessions below. Nacos takes credentials from a query, which can contain one.
-  if (authorization.starts_with('\n')) return fail(Code::unauthenticated, "the credential is invalid; log in again");
+  if (authorization.starts_with('\n')) return fail(errors::CredentialInvalid{});
   return open(directory, authorization, std::nullopt, address, now);
 }
 

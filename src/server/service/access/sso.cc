@@ -5,10 +5,8 @@
 #include <set>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "base/crypto/crypto.h"
-#include "model/quote.h"
+#include "server/service/access/errors.h"
 #include "server/service/access/user_names.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/checks/content_check.h"
@@ -42,10 +40,9 @@ const User* find_sso_user(const Context& context, const std::string& account) {
 // While a login waits for the log, the user can be deleted or disabled.
 Result<User> require_sso_user(const Context& context, const std::string& account) {
   const User* const found = find_sso_user(context, account);
-  if (found == nullptr) return fail(Code::conflict, "the user was deleted during the login: log in again");
+  if (found == nullptr) return fail(errors::SsoUserDeleted{});
   if (found->disabled) {
-    return fail(Code::permission_denied,
-                fmt::format("the user {} is disabled; an administrator can enable it", quote(found->name)));
+    return fail(errors::SsoUserDisabled{.name = found->name});
   }
   return *found;
 }
@@ -53,10 +50,7 @@ Result<User> require_sso_user(const Context& context, const std::string& account
 Task<Result<>> create_sso_user(Context& context, const Call& call, const SsoIdentity& identity,
                                const std::string& account) {
   if (context.directory->find_user(identity.name) != nullptr) {
-    co_return fail(Code::permission_denied,
-                   fmt::format("there is another user {} here: an administrator can delete that one, or change the "
-                               "setting sso.user_claim",
-                               quote(identity.name)));
+    co_return fail(errors::SsoUserNameTaken{.name = identity.name});
   }
   CO_TRYV(check_new_user_name(identity.name, context.directory->users(), context.limits));
   log::Command command;

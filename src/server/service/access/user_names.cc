@@ -4,11 +4,9 @@
 #include <array>
 #include <string_view>
 
-#include <fmt/format.h>
-
 #include "base/text/unicode.h"
 #include "model/name_check.h"
-#include "model/quote.h"
+#include "server/service/access/errors.h"
 #include "server/service/checks/content_check.h"
 
 namespace cc::service {
@@ -31,21 +29,18 @@ Result<> check_user_name(const std::string& name, const Limits& limits) {
   const bool is_reserved = name.starts_with(kReservedUserPrefix) ||
                            std::ranges::find(kReservedUserNames, std::string_view(name)) != kReservedUserNames.end();
   if (!is_reserved) return {};
-  return fail(Code::invalid_argument, fmt::format("a user cannot be named {}: the name is reserved", quote(name)));
+  return fail(errors::UserNameReserved{.name = name});
 }
 
 Result<> check_new_user_name(const std::string& name, const std::vector<User>& users, const Limits& limits) {
   TRYV(check_user_name(name, limits));
   TRYV(check_nfc(name, "user name"));
   if (looks_reserved(name)) {
-    return fail(Code::invalid_argument,
-                fmt::format("a user cannot be named {}: it looks like a reserved name; use another name", quote(name)));
+    return fail(errors::UserNameResemblesReserved{.name = name});
   }
   const auto other = std::ranges::find_if(users, [&](const User& user) { return look_alike(name, user.name); });
   if (other == users.end()) return {};
-  return fail(Code::invalid_argument,
-              fmt::format("a user cannot be named {}: it looks like the user {}; use another name", quote(name),
-                          quote(other->name)));
+  return fail(errors::UserNameResemblesUser{.name = name, .other = other->name});
 }
 
 }  // namespace cc::service

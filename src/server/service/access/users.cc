@@ -1,10 +1,8 @@
 #include "server/service/access/users.h"
 
-#include <fmt/format.h>
-
 #include "model/name_check.h"
-#include "model/quote.h"
 #include "server/identity/password.h"
+#include "server/service/access/errors.h"
 #include "server/service/access/user_names.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
@@ -34,7 +32,7 @@ Result<User> read_user(Context& context, const Call& call, const std::string& na
   const bool oneself = call.caller->kind == identity::Caller::Kind::user && call.caller->name == name;
   if (!oneself) TRYV(authorise_seeing(context, call, "user.read", name));
   if (const User* user = context.directory->find_user(name)) return *user;
-  return fail(Code::not_found, fmt::format("there is no user {}", quote(name)));
+  return fail(errors::UnknownUser{.name = name});
 }
 
 Task<Result<CommitResult>> put_user(Context& context, const Call& call, UserChange change) {
@@ -47,13 +45,10 @@ Task<Result<CommitResult>> put_user(Context& context, const Call& call, UserChan
   if (change.display_name) CO_TRYV(check_label(*change.display_name, "display name"));
   if (change.password) CO_TRYV(identity::check_password(*change.password, change.name));
   if (change.password && call.caller->kind == identity::Caller::Kind::user && call.caller->name == change.name) {
-    co_return fail(Code::invalid_argument,
-                   "to change your own password, give the current one, too: PUT /v1/users/{name}/password or "
-                   "config-center user password");
+    co_return fail(errors::OwnPasswordNeedsCurrent{.name = "{name}"});
   }
   if (there == nullptr && !change.password) {
-    co_return fail(Code::invalid_argument,
-                   fmt::format("there is no user {}; to create it, give a password", quote(change.name)));
+    co_return fail(errors::NewUserNeedsPassword{.name = change.name});
   }
   log::Command command;
   auto& what = *command.mutable_put_user();
@@ -99,7 +94,7 @@ Task<Result<CommitResult>> change_grant(Context& context, const Call& call, std:
     CO_TRYV(revoke ? check_name(*name, what, context.limits.name) : check_new_name(*name, what, context.limits.name));
   }
   if (!scope.department.empty() && !scope.application.empty()) {
-    co_return fail(Code::invalid_argument, "a grant is for an application or for a department; give only one of them");
+    co_return fail(errors::GrantApplicationAndDepartment{});
   }
   log::Command command;
   auto& what = *command.mutable_change_grant();

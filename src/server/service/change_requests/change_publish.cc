@@ -8,6 +8,7 @@
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
 #include "server/service/change_requests/change_requests.h"
+#include "server/service/change_requests/errors.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/command_conversion.h"
@@ -68,7 +69,7 @@ Task<Result<log::PublishConfigs::One>> one_of(Context& context, const Call& call
     co_return one;
   }
   auto content = open_text(context.keyring.get(), name, config.content);
-  if (!content) co_return fail(Code::corruption, fmt::format("the content of {} cannot be decrypted", name));
+  if (!content) co_return fail(errors::ProposedContentNotDecryptable{.name = name});
   const bool secret = config.secret.value_or(is_secret(context, key));
   // Reviewed content may contain secrets in clear.
   CO_TRY(CheckedContent sums, co_await check_and_seal(context, call, content_policy(context, key, secret), name,
@@ -119,13 +120,11 @@ Task<Result<log::Outcome>> propose_publishing(Context& context, const Call& call
 Task<Result<>> publish_as_scheduled(Context& context, const ChangeRequest& request, Wall due) {
   const Wall now = context.clock.wall();
   if (now - due > kPublishedLate) {
-    co_return fail(Code::conflict, fmt::format("it was scheduled for {}, but no leader could publish it within {}",
-                                               format_time(due), format_duration(kPublishedLate)));
+    co_return fail(errors::ScheduleMissed{.time = format_time(due), .delay = format_duration(kPublishedLate)});
   }
   identity::CallerPtr caller = context.directory->find_by_name(request.scheduled_by, now);
   if (!caller) {
-    co_return fail(Code::permission_denied,
-                   fmt::format("{}, who scheduled it, cannot log in any more", request.scheduled_by));
+    co_return fail(errors::SchedulerCannotLogIn{.user = request.scheduled_by});
   }
   Call call = system_call(context);
   call.caller = std::move(caller);
@@ -155,12 +154,10 @@ Task<Result<ChangeRequestDone>> start_gray_change_request(Context& context, cons
 
 Task<Result<ChangeRequestDone>> schedule_change_request(Context& context, const Call& call, std::uint64_t number,
                                                         std::optional<Wall> at, std::optional<Revision> revision) {
-  if (!call.emergency.empty())
-    co_return fail(Code::invalid_argument, "an emergency change cannot be scheduled: publish it now, without a time");
+  if (!call.emergency.empty()) co_return fail(errors::EmergencyCannotBeScheduled{});
   const Wall now = context.clock.wall();
   if (at && *at <= now) {
-    co_return fail(Code::invalid_argument,
-                   fmt::format("{} is in the past: give a later time, or none to publish now", format_time(*at)));
+    co_return fail(errors::ScheduleInPast{.time = format_time(*at)});
   }
   CO_TRY(const ChangeRequest request, co_await request_to_publish(context, call, number, revision));
   log::Command command;

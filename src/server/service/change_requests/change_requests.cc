@@ -9,10 +9,11 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "documents/diff/diff.h"
-#include "model/quote.h"
 #include "server/service/authorization.h"
+#include "server/service/change_requests/errors.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/configs/command_conversion.h"
+#include "server/service/errors.h"
 #include "server/service/on_worker.h"
 #include "server/service/propose.h"
 #include "server/service/secrets/content_encryption.h"
@@ -25,11 +26,9 @@ constexpr std::size_t kLongestTitle = 200;  // bytes
 constexpr std::size_t kMostProposed = 1000;
 
 Result<> check_title(const std::string& title) {
-  if (trim(title).empty()) return fail(Code::invalid_argument, "a change request needs a title");
+  if (trim(title).empty()) return fail(errors::ChangeRequestTitleMissing{});
   if (title.size() > kLongestTitle) {
-    return fail(Code::invalid_argument, fmt::format("the title has {} bytes; give at most {}, and the rest as the "
-                                                    "description",
-                                                    title.size(), kLongestTitle));
+    return fail(errors::ChangeRequestTitleTooLong{.size = title.size(), .limit = kLongestTitle});
   }
   return check_label(title, "title");
 }
@@ -61,9 +60,7 @@ Task<Result<>> take_draft(Context& context, const Call& call, WantedConfig& want
   CO_TRY(Draft draft, co_await query_state(context, call, Work::query,
                                            [&](const state::Queries& queries) { return queries.draft(wanted.key); }));
   if (draft.revision != *wanted.draft) {
-    co_return fail(Code::conflict, fmt::format("{} saved the draft of {} again, at revision {}: look at it, then open "
-                                               "the change request for that revision",
-                                               draft.author, draft.key, draft.revision));
+    co_return fail(errors::DraftSavedAgain{.author = draft.author, .key = draft.key, .revision = draft.revision});
   }
   // A secret draft becomes a secret config, also with a change request.
   if (draft.secret && !wanted.secret.value_or(true))
@@ -96,8 +93,7 @@ Task<Result<log::ChangeItem>> item_of(Context& context, const Call& call, Wanted
     item.set_draft(*wanted.draft);
   }
   const bool secret = wanted.secret.value_or(is_secret(context, key));
-  if (secret && !context.keyring)
-    co_return fail(Code::unavailable, "secrets are not encrypted yet: try again in a moment");
+  if (secret && !context.keyring) co_return fail(errors::SecretsNotEncryptedYet{});
   CO_TRYV(check_size(context.limits, wanted.content, key.name));
   CO_TRYV(check_new_key(context, key));
   if (!wanted.may_be_empty && !wanted.draft) CO_TRYV(check_not_emptied(context, key, wanted.content));
@@ -106,8 +102,7 @@ Task<Result<log::ChangeItem>> item_of(Context& context, const Call& call, Wanted
   const auto checked = co_await check_and_seal(context, call, content_policy(context, key, secret), name, format,
                                                wanted.content, in_clear(false));
   if (!checked && hidden) {
-    co_return fail(checked.error().code,
-                   fmt::format("the draft of {} is invalid: contact {}, who saved it", name, author));
+    co_return fail(checked.error().code, errors::HiddenDraftInvalid{.name = name, .author = author});
   }
   CO_TRYV(checked);
   item.set_format(std::string(to_string(format)));
@@ -120,7 +115,7 @@ Task<Result<log::ChangeItem>> item_of(Context& context, const Call& call, Wanted
 
 Result<> check_wanted(Context& context, const Call& call, const ChangeRequestChange& change, std::string_view action) {
   if (change.configs.size() > kMostProposed) {
-    return fail(Code::invalid_argument, fmt::format("a change request has at most {} configs", kMostProposed));
+    return fail(errors::ChangeRequestTooManyConfigs{.limit = kMostProposed});
   }
   for (const WantedConfig& wanted : change.configs) {
     TRYV(authorise(context, call, Permission::edit_draft, action, wanted.key));
@@ -147,9 +142,7 @@ Task<Result<>> put_items(Context& context, const Call& call, const std::vector<W
     CO_TRY(log::ChangeItem item, co_await item_of(context, call, wanted));
     total += item.content().size();
     if (total > context.limits.transfer) {
-      co_return fail(Code::exhausted,
-                     fmt::format("the contents have more than {} in all: open several change requests",
-                                 format_size(context.limits.transfer)),
+      co_return fail(errors::ChangeRequestTooLarge{.limit = format_size(context.limits.transfer)},
                      fmt::format(R"({{"limit_bytes":{}}})", context.limits.transfer));
     }
     *into.add_items() = std::move(item);
@@ -183,8 +176,7 @@ Result<> check_commented_line(const Context& context, const Call& call, const Ch
     if (!content || request.is_closed()) continue;
     const auto lines = static_cast<std::size_t>(std::ranges::count(*content, '\n')) + 1;
     if (review.line > lines) {
-      return fail(Code::invalid_argument,
-                  fmt::format("the new content of {} has no line {}: give 1 to {}", review.key, review.line, lines));
+      return fail(errors::ReviewLineOutOfRange{.key = review.key, .line = review.line, .last = lines});
     }
   }
   return {};
@@ -236,18 +228,18 @@ std::uint32_t needed_in(const std::vector<Environment>& environments, const std:
 
 Result<> require_visible(Context& context, const Call& call, std::string_view action, const ChangeRequest& request) {
   return hide_refusal(authorise_all(context, call, Permission::read_draft, action, request),
-                      fmt::format("there is no change request {}", request.number));
+                      errors::UnknownChangeRequest{.number = request.number});
 }
 
 Task<Result<ChangeRequestDone>> put_change_request(Context& context, const Call& call, ChangeRequestChange change) {
   const bool is_new = change.number == 0;
   const std::string_view action = is_new ? "change_request.open" : "change_request.update";
-  if (is_new && change.configs.empty()) co_return fail(Code::invalid_argument, "a change request needs a config");
+  if (is_new && change.configs.empty()) co_return fail(errors::ChangeRequestWithoutConfigs{});
   if (is_new || change.title) CO_TRYV(check_title(change.title.value_or("")));
   if (change.description) CO_TRYV(check_text(context.limits, *change.description, "description"));
   CO_TRYV(check_wanted(context, call, change, action));
   if (is_new && std::ranges::any_of(change.configs, &WantedConfig::keep))
-    co_return fail(Code::invalid_argument, "a new change request has no configs that could be kept");
+    co_return fail(errors::ChangeRequestNothingToKeep{});
   std::uint64_t kept = 0;
   if (!is_new) {
     CO_TRY(const ChangeRequest there, co_await find_request(context, call, change.number));
@@ -279,20 +271,17 @@ Task<Result<ChangeRequestDone>> review_change_request(Context& context, const Ca
   if (review.verdict == "approve" || review.verdict == "send_back" || (review.verdict == "withdraw" && !own)) {
     CO_TRYV(authorise_all(context, call, Permission::publish, action, request));
   } else if (review.verdict != "comment" && review.verdict != "withdraw") {
-    co_return fail(
-        Code::invalid_argument,
-        fmt::format("the verdict is {}: give comment, approve, send_back or withdraw", quote(review.verdict)));
+    co_return fail(errors::UnknownReviewVerdict{.verdict = review.verdict});
   }
   CO_TRYV(check_text(context.limits, review.text, "comment"));
   if (trim(review.text).empty() && (review.verdict == "comment" || review.verdict == "send_back"))
-    co_return fail(Code::invalid_argument, "the text is missing: describe the required changes");
+    co_return fail(errors::ReviewTextMissing{});
   if (review.verdict == "approve" && !review.revision) {
-    co_return fail(Code::invalid_argument,
-                   "the revision is missing: give the revision of the contents that you have reviewed");
+    co_return fail(errors::ReviewRevisionMissing{});
   }
   const auto is_meant = [&](const ProposedConfig& config) { return config.key.to_string() == review.key; };
   if (!review.key.empty() && std::ranges::none_of(request.configs, is_meant))
-    co_return fail(Code::invalid_argument, fmt::format("{} is not in change request {}", quote(review.key), number));
+    co_return fail(errors::ReviewConfigNotInRequest{.key = review.key, .number = number});
   CO_TRYV(check_commented_line(context, call, request, review));
   log::Command command;
   log::ReviewChangeRequest& what = *command.mutable_review_change_request();

@@ -7,6 +7,7 @@
 
 #include "base/text/text.h"
 #include "server/service/authorization.h"
+#include "server/service/change_requests/errors.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/propose.h"
 
@@ -67,7 +68,7 @@ Result<> put_emergency(Context& context, const Call& call, log::Command& command
   // A change request that is closed, or has other contents than the user has seen, has no configs here. The log refuses
   // it, or recognises a repeated request, which includes the reason.
   if (places.empty() && !command.has_publish_change_request()) return {};
-  if (trim(call.emergency).empty()) return fail(Code::invalid_argument, "the reason of the emergency is missing");
+  if (trim(call.emergency).empty()) return fail(errors::EmergencyReasonMissing{});
   TRYV(check_text(context.limits, call.emergency, "reason of the emergency"));
   for (const auto& [environment, application] : places) {
     TRYV(authorise(context, call, Permission::emergency, "config.emergency", environment + "/" + application,

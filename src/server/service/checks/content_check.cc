@@ -6,6 +6,8 @@
 #include "base/text/text.h"
 #include "documents/formats/format.h"
 #include "model/name_check.h"
+#include "model/noun.h"
+#include "server/service/checks/errors.h"
 #include "server/service/on_worker.h"
 
 namespace cc::service {
@@ -18,19 +20,17 @@ constexpr std::size_t kLarge = 32 * 1024;
 
 Result<> check_size(const Limits& limits, std::string_view content, std::string_view name) {
   if (content.size() <= limits.content) return {};
-  return fail(Code::exhausted,
-              fmt::format("{} has {}; the limit is {} (setting server.max_content)", name, format_size(content.size()),
-                          format_size(limits.content)),
-              fmt::format(R"({{"size_bytes":{},"limit_bytes":{}}})", content.size(), limits.content));
+  return fail(
+      errors::ContentTooLarge{.name = name, .size = format_size(content.size()), .limit = format_size(limits.content)},
+      fmt::format(R"({{"size_bytes":{},"limit_bytes":{}}})", content.size(), limits.content));
 }
 
 Result<> check_text(const Limits& limits, std::string_view text, std::string_view what) {
   if (text.size() > limits.comment) {
-    return fail(Code::invalid_argument,
-                fmt::format("the {} has {} bytes; give at most {}", what, text.size(), limits.comment));
+    return fail(errors::TextTooLong{.what = noun(what), .size = text.size(), .limit = limits.comment});
   }
   if (const auto at = find_invalid_utf8(text); at != std::string_view::npos) {
-    return fail(Code::invalid_argument, fmt::format("the {} is not UTF-8: see its byte {}", what, at));
+    return fail(errors::TextNotUtf8{.what = noun(what), .byte = at});
   }
   return {};
 }
@@ -50,19 +50,11 @@ Result<> check_new_key(const Context& context, const ConfigKey& key) {
   return composed;
 }
 
-Error emptied_content_error(std::string_view what) {
-  return {
-      .code = Code::invalid_argument,
-      .message = fmt::format(
-          "the content is empty and would replace {}; to publish it anyway, send empty=true (config-center: --empty)",
-          what)};
-}
-
 Result<> check_not_emptied(const Context& context, const ConfigKey& key, std::string_view content) {
   if (!is_blank_text(content)) return {};
   const ReleasePtr published = context.view.find(key.to_string());
   if (!published || published->deleted || is_blank_text(published->content)) return {};
-  return fail(emptied_content_error(fmt::format("version {} of {}", published->version, published->key_text)));
+  return fail(errors::EmptyContentReplacesVersion{.version = published->version, .key = published->key_text});
 }
 
 bool is_large(std::string_view content) {

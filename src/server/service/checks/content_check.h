@@ -28,7 +28,6 @@ Result<> check_new_key(const Context& context, const ConfigKey& key);
 
 // Refuses blank content for a config that has content: usually it comes from a script that failed.
 Result<> check_not_emptied(const Context& context, const ConfigKey& key, std::string_view content);
-Error emptied_content_error(std::string_view what);
 
 struct CheckedContent {
   std::string md5, sha256;

@@ -4,13 +4,12 @@
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "documents/formats/format.h"
 #include "documents/keys/config_name_pattern.h"
 #include "documents/lint/warning_codes.h"
 #include "documents/schema/schema.h"
-#include "model/quote.h"
+#include "server/service/checks/errors.h"
 
 namespace cc::service {
 namespace {
@@ -69,22 +68,25 @@ void hide_values(lint::Problem& problem) {
 
 // The error for a content. `problems` has at least one error.
 Error error_of_problems(const std::vector<lint::Problem>& problems) {
-  std::string message;
-  std::size_t errors = 0;
+  Error error;
   boost::json::array all;
   for (const lint::Problem& problem : problems) {
     if (problem.severity != lint::Severity::error) continue;
     const std::string reason = sentence(problem);
-    if (errors++ < kMostInMessage) {
-      message +=
-          fmt::format("{}line {}, column {}: {}", message.empty() ? "" : "; ", problem.line, problem.column, reason);
+    if (all.empty()) {
+      error = errors::ContentRefused{.line = problem.line, .column = problem.column, .problem = reason};
+    } else if (all.size() < kMostInMessage) {
+      error = std::move(error).with_advice(
+          errors::FurtherContentProblem{.line = problem.line, .column = problem.column, .problem = reason});
     }
     all.push_back(boost::json::object{{"line", problem.line}, {"column", problem.column}, {"reason", reason}});
   }
   boost::json::object details = all.front().get_object();
-  if (errors > kMostInMessage) message += fmt::format(" (and {} more)", errors - kMostInMessage);
-  if (errors > 1) details["problems"] = std::move(all);
-  return {.code = Code::invalid_argument, .message = std::move(message), .details = boost::json::serialize(details)};
+  if (all.size() > kMostInMessage)
+    error = std::move(error).with_advice(errors::MoreContentProblems{.count = all.size() - kMostInMessage});
+  if (all.size() > 1) details["problems"] = std::move(all);
+  error.details = boost::json::serialize(details);
+  return error;
 }
 
 // The format in which applications read the config, whatever format its author declares; text: unknown.
@@ -227,9 +229,7 @@ std::vector<lint::Problem> problems_in(const ContentPolicy& policy, Format forma
 
 Result<> check_in_time(const Deadline& until) {
   if (!until.passed()) return {};
-  return fail(Code::timeout,
-              "the content could not be checked within the time limit of the request (setting server.timeout); nothing "
-              "was done: try again");
+  return fail(errors::ContentCheckTimeout{});
 }
 
 Result<> check_schemas(const ContentPolicy& policy, Format format, std::string_view content, std::string_view name,
@@ -264,8 +264,7 @@ Result<> check_refused_warnings(const std::vector<std::string>& codes) {
   for (const std::string& code : codes) {
     if (code == kAll && codes.size() == 1) continue;
     if (std::ranges::find(lint::warning_codes(), code) != lint::warning_codes().end()) continue;
-    return fail(Code::invalid_argument, fmt::format("{} is not the code of a warning: give all, or some of {}",
-                                                    quote(code), fmt::join(lint::warning_codes(), ", ")));
+    return fail(errors::UnknownWarningCode{.code = code, .codes = lint::warning_codes()});
   }
   return {};
 }

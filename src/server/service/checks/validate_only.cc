@@ -8,6 +8,7 @@
 
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
+#include "server/service/checks/errors.h"
 #include "server/service/on_worker.h"
 
 namespace cc::service {
@@ -76,8 +77,7 @@ Task<Result<Checked>> check_config(Context& context, const Call& call, ContentTo
   }
   CO_TRY(const bool has_environment, co_await has_place(context, call, key));
   if (!has_environment) {
-    checked.problems.push_back(
-        problem_of({.code = Code::not_found, .message = fmt::format("there is no environment {}", key.environment)}));
+    checked.problems.push_back(problem_of(errors::ValidatedEnvironmentNotFound{.name = key.environment}));
   }
   if (auto name = check_new_key(context, key); !name) checked.problems.push_back(problem_of(std::move(name).error()));
   // Only a warning, because empty=true allows publishing.

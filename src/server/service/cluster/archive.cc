@@ -3,6 +3,7 @@
 #include "server/service/access/login.h"
 #include "server/service/authorization.h"
 #include "server/service/cluster/audit_writer.h"
+#include "server/service/cluster/errors.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/on_worker.h"
 
@@ -11,8 +12,7 @@ namespace {
 
 Result<> require_archive(const Context& context) {
   if (context.archive != nullptr) return {};
-  return fail(Code::not_found,
-              "this node has no archive: set database.host and the related settings (docs/archive.md)");
+  return fail(errors::ArchiveNotConfigured{});
 }
 
 }  // namespace

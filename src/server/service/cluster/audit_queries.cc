@@ -3,6 +3,7 @@
 #include <boost/json.hpp>
 
 #include "server/service/authorization.h"
+#include "server/service/cluster/errors.h"
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::service {
@@ -41,8 +42,7 @@ Task<Result<Answer<state::Page<AuditRecord>>>> audit_records(Context& context, c
     auto allowed = authorise(context, call, Permission::read_audit, "audit.read", filter.target, place.environment,
                              place.application);
     if (!allowed && place.application.empty() && call.caller->may_somewhere(Permission::publish)) {
-      allowed.error().message +=
-          "; you may read the records of applications in which you may publish: give target as environment/application";
+      co_return fail(std::move(allowed).error().with_advice(errors::AuditOfOwnApplications{}));
     }
     CO_TRYV(allowed);
   }

@@ -11,6 +11,7 @@
 #include "base/log.h"
 #include "base/text/text.h"
 #include "server/identity/address.h"
+#include "server/service/cluster/errors.h"
 #include "server/service/context.h"
 #include "store/proto/command.pb.h"
 
@@ -198,7 +199,7 @@ Result<> AuditWriter::propose(const std::string& command) {
   auto answered = answer->get_future();
   log_.propose(command, kPatience, [answer](Result<std::string> result) { answer->set_value(std::move(result)); });
   if (answered.wait_for(kPatience) != std::future_status::ready) {
-    return fail(Code::timeout, "the log does not respond");
+    return fail(errors::AuditLogTimeout{});
   }
   TRY(const std::string bytes, answered.get());
   log::Outcome outcome;

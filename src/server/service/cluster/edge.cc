@@ -2,14 +2,14 @@
 
 #include "server/redis/edge_copy.h"
 #include "server/service/access/login.h"
+#include "server/service/cluster/errors.h"
 
 namespace cc::service {
 
 Result<ProjectionStatus> edge_status(Context& context, const Call& call) {
   TRYV(require_login(context, call, "edge.status"));
   if (context.edge == nullptr) {
-    return fail(Code::not_found,
-                "this node has no edge copy: set cache.host or cache.sentinels to keep one in Redis (docs/edge.md)");
+    return fail(errors::EdgeCopyNotConfigured{});
   }
   return context.edge->status();
 }

@@ -7,9 +7,9 @@
 #include <fmt/format.h>
 
 #include "base/system/host_port.h"
-#include "model/quote.h"
 #include "server/service/authorization.h"
 #include "server/service/cluster/audit_writer.h"
+#include "server/service/cluster/errors.h"
 
 namespace cc::service {
 namespace {
@@ -46,14 +46,11 @@ std::string target_of(const GroupChange& change) {
 
 Result<> check(const GroupChange& change) {
   if (change.node.empty() && change.kind != Kind::transfer) {
-    return fail(Code::invalid_argument, "give the node: its raft.node_id");
+    return fail(errors::MemberNodeMissing{});
   }
   if (change.kind != Kind::add && change.kind != Kind::add_observer) return {};
   if (const auto address = parse_host_and_port(change.address); address && address->port != 0) return {};
-  return fail(
-      Code::invalid_argument,
-      fmt::format("the address {} is not host:port: give the node's raft.address, at which the other nodes reach it",
-                  quote(change.address)));
+  return fail(errors::InvalidMemberAddress{.address = change.address});
 }
 
 // Whether the group is already in the requested state.
@@ -83,13 +80,9 @@ Task<Result<>> ask_group(Context& context, const Call& call, const GroupChange& 
   });
   if (done) co_return Result<>{};
   Error error = std::move(done).error();
-  if (error.code == Code::unavailable || error.code == Code::timeout) {
-    error.message +=
-        "; the change may still complete: check with GET /v1/cluster or config-center cluster status, and repeat it if "
-        "it did not";
-  } else if (is_so(context.group->status(), change)) {
-    co_return Result<>{};
-  }
+  if (error.code == Code::unavailable || error.code == Code::timeout)
+    co_return fail(std::move(error).with_advice(errors::MembershipChangeMayComplete{}));
+  if (is_so(context.group->status(), change)) co_return Result<>{};
   co_return fail(std::move(error));
 }
 

@@ -7,6 +7,7 @@
 #include "server/archive/archive.h"
 #include "server/identity/probe_signature.h"
 #include "server/redis/edge_copy.h"
+#include "server/service/cluster/errors.h"
 #include "server/service/context.h"
 #include "server/service/propose.h"
 #include "server/service/watch.h"
@@ -39,7 +40,7 @@ void RecentProbes::wake_all() {
 
 Result<> authorise_probe(const Context& context, std::string_view id, std::string_view signature) {
   if (equal_in_constant_time(signature, identity::probe_signature(context.jwt_secret, id))) return {};
-  return fail(Code::unauthenticated, "the probe is not signed with the security.jwt_secret of this node");
+  return fail(errors::ProbeNotSigned{});
 }
 
 Task<Result<>> write_probe(Context& context, const Call& call, std::string id) {

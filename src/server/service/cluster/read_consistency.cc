@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "server/service/cluster/errors.h"
 
 namespace cc::service {
 namespace {
@@ -36,15 +37,15 @@ Task<Result<>> await_revision(Context& context, SessionPtr session, Mono deadlin
   const Woken woken(std::move(session), [&timer] { timer.cancel(); });
   view::Waiter waiter;
   while (context.view.revision() < wanted) {
-    if (context.stopping) co_return fail(Code::unavailable, "the node is stopping: use another one");
+    if (context.stopping) co_return fail(errors::NodeStoppingUseAnother{});
     const Mono now = context.clock.now();
     if (now >= until) {
       const Revision has = context.view.revision();
-      co_return fail(
-          Code::timeout,
-          fmt::format("this node has revision {} and did not reach {} within {}: try again, or use another node", has,
-                      wanted, format_duration(std::chrono::ceil<std::chrono::milliseconds>(now - began))),
-          fmt::format(R"({{"revision":{},"retry_after_seconds":1}})", has));
+      co_return fail(errors::RevisionNotReached{.revision = has,
+                                                .wanted = wanted,
+                                                .waited = format_duration(
+                                                    std::chrono::ceil<std::chrono::milliseconds>(now - began))},
+                     fmt::format(R"({{"revision":{},"retry_after_seconds":1}})", has));
     }
     timer.expires_after(until - now);
     if (!waiter.waiting()) context.view.wait_for(waiter, wanted, woken.wake());
@@ -67,9 +68,7 @@ Task<Result<>> await_what_is_acknowledged(Context& context, Mono deadline) {
 Task<Result<>> await_consistency(Context& context, SessionPtr session, Mono deadline, ReadConsistency wanted) {
   if (wanted.strong) {
     if (auto reached = co_await await_what_is_acknowledged(context, deadline); !reached) {
-      Error error = std::move(reached).error();
-      error.message += "; without consistency=strong this node returns its current data";
-      co_return fail(std::move(error));
+      co_return fail(std::move(reached).error().with_advice(errors::ReadWithoutStrongConsistency{}));
     }
   }
   if (context.view.revision() >= wanted.min_revision) co_return Result<>{};

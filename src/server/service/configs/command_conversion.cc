@@ -2,8 +2,7 @@
 
 #include <utility>
 
-#include <fmt/format.h>
-
+#include "server/service/configs/errors.h"
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::service {
@@ -78,9 +77,7 @@ Result<> take_as_published(const Context& context, const Call& call, const Confi
   const ReleasePtr seen = context.view.find(published->key(), call.instance);
   if (seen->revision != expected->revision) return {};
   if (!seen->gray_name.empty()) {
-    return fail(Code::conflict, fmt::format("this instance has the gray release {} of {}, not the main release: change "
-                                            "the gray release with config-center gray change",
-                                            seen->gray_name, seen->key_text));
+    return fail(errors::InstanceHasGrayRelease{.name = seen->gray_name, .key = seen->key_text});
   }
   expected->revision = published->revision();
   return {};

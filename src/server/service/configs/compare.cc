@@ -5,11 +5,9 @@
 #include <map>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "documents/keys/changed_keys.h"
-#include "model/quote.h"
 #include "server/service/authorization.h"
+#include "server/service/configs/errors.h"
 #include "server/service/configs/history_source.h"
 #include "server/service/configs/readable_configs.h"
 #include "server/service/response_work.h"
@@ -123,9 +121,7 @@ Result<Comparison> compare_all(const HistorySource& source, const Configs& left,
     names[name].second = &standing;
   Comparison comparison;
   for (const auto& [name, sides] : names) {
-    if (source.until().passed())
-      return fail(Code::timeout,
-                  "too much data to compare within the time limit of a request: compare one application at a time");
+    if (source.until().passed()) return fail(errors::CompareTimeout{});
     const auto& [left_now, right_now] = sides;
     Standing before, after;
     if (left_now != nullptr) {
@@ -168,17 +164,17 @@ Result<> check_place_exists(const state::Queries& queries, const std::string& pl
   const ConfigKey parts = ConfigKey::of(parts_of(is_config(place) ? place : place + '/'));
   TRY(const auto environments, queries.environments());
   if (std::ranges::find(environments, parts.environment, &Environment::name) == environments.end())
-    return fail(Code::not_found, fmt::format("there is no environment {}", quote(parts.environment)));
+    return fail(errors::UnknownEnvironment{.name = parts.environment});
   if (has_configs || parts.application.empty()) return {};
   TRYV(queries.application(parts.application));
   if (other_has_configs || parts.cluster.empty()) return {};
   TRY(const auto clusters, queries.clusters(parts.environment, parts.application));
   if (std::ranges::find(clusters, parts.cluster, &Cluster::name) == clusters.end()) {
-    return fail(Code::not_found,
-                fmt::format("there is no cluster {}/{}/{}", parts.environment, parts.application, parts.cluster));
+    return fail(errors::ComparedClusterNotFound{
+        .environment = parts.environment, .application = parts.application, .cluster = parts.cluster});
   }
   if (parts.name.empty()) return {};
-  return fail(Code::not_found, fmt::format("there is no config {}", place));
+  return fail(errors::ComparedConfigNotFound{.key = place});
 }
 
 }  // namespace
@@ -225,10 +221,7 @@ Task<Result<Comparison>> compare(Context& context, const Call& call, ComparedPla
   }
   const auto depth = [](const ComparedPlace& place) { return std::min<long>(std::ranges::count(place.place, '/'), 3); };
   if (depth(left) != depth(right)) {
-    co_return fail(Code::invalid_argument,
-                   fmt::format("{} and {} are of different kinds: compare two environments, two "
-                               "applications, two clusters or two configs",
-                               quote(left.place), quote(right.place)));
+    co_return fail(errors::CompareDifferentKinds{.left = left.place, .right = right.place});
   }
   const bool in_clear = left.at.index() == 0 && right.at.index() == 0;
   const auto on_left = releases_to_compare(context, call, left.place);

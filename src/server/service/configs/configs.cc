@@ -2,11 +2,10 @@
 
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/configs/command_conversion.h"
+#include "server/service/errors.h"
 #include "server/service/on_worker.h"
 #include "server/service/propose.h"
 #include "server/service/secrets/content_encryption.h"
@@ -116,8 +115,7 @@ Task<Result<>> put_draft(Context& context, const Call& call, const ConfigKey& ke
     auto checked = co_await check_and_seal(context, call, content_policy(context, key, secret), name, format,
                                            draft->content, in_clear(force));
     if (!checked && hidden) {
-      co_return fail(checked.error().code,
-                     fmt::format("the draft of {} is invalid: contact {}, who saved it", name, draft->author));
+      co_return fail(checked.error().code, errors::HiddenDraftInvalid{.name = name, .author = draft->author});
     }
     CO_TRY(sums, std::move(checked));
     put_warnings(secret, sums.warnings, into);

@@ -2,14 +2,13 @@
 
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "documents/formats/format.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/configs/command_conversion.h"
+#include "server/service/configs/errors.h"
 #include "server/service/on_worker.h"
 #include "server/service/propose.h"
 #include "server/service/secrets/content_encryption.h"
@@ -52,10 +51,10 @@ Task<Result<SavedDraft>> save_draft(Context& context, const Call& call, NewDraft
                                        [&](const state::Queries& queries) { return queries.draft(key); });
     if (before) before = sealing::open_draft(context.keyring.get(), *std::move(before));
     if (before && !is_blank_text(before->content))
-      co_return fail(emptied_content_error("the draft of " + key.to_string()));
+      co_return fail(errors::EmptyContentReplacesDraft{.key = key.to_string()});
   }
   if (const auto at = find_invalid_utf8(draft.content); at != std::string::npos) {
-    co_return fail(Code::invalid_argument, fmt::format("{} is not UTF-8: see its byte {}", key.name, at));
+    co_return fail(errors::DraftNotUtf8{.name = key.name, .byte = at});
   }
   const bool format_given = draft.format.has_value();
   const ReleasePtr published = context.view.find(key.to_string());

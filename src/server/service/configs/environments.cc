@@ -8,11 +8,11 @@
 #include "base/text/text.h"
 #include "model/environment_colors.h"
 #include "model/name_check.h"
-#include "model/quote.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/checks/lint_and_schema_policy.h"
+#include "server/service/configs/errors.h"
 #include "server/service/configs/history_source.h"
 #include "server/service/on_worker.h"
 #include "server/service/propose.h"
@@ -38,11 +38,9 @@ std::string place_in_list(const Environment& environment) {
 
 Result<> check_look(const EnvironmentChange& change) {
   if (change.order && *change.order > kLastOrder)
-    return fail(Code::invalid_argument,
-                fmt::format("the order is {}: give 1 to {}, or 0 for none", *change.order, kLastOrder));
+    return fail(errors::InvalidEnvironmentOrder{.order = *change.order, .last = kLastOrder});
   if (change.color && !change.color->empty() && !is_environment_color(*change.color)) {
-    return fail(Code::invalid_argument, fmt::format("the color is {}: give one of {}, or \"\" for none",
-                                                    quote(*change.color), fmt::join(kEnvironmentColors, ", ")));
+    return fail(errors::InvalidEnvironmentColor{.color = *change.color, .colors = kEnvironmentColors});
   }
   return {};
 }
@@ -54,11 +52,9 @@ Result<> put_freeze(Context& context, Freeze freeze, log::Freeze& into) {
   if (freeze.weekly) {
     TRY(freeze.weekly->offsets, utc_offsets(freeze.weekly->zone, now));
   } else if (freeze.until <= freeze.from) {
-    return fail(Code::invalid_argument, fmt::format("a freeze time from {} until {} has no length",
-                                                    format_time(freeze.from), format_time(freeze.until)));
+    return fail(errors::FreezeTimeEmpty{.from = format_time(freeze.from), .until = format_time(freeze.until)});
   } else if (freeze.until <= now) {
-    return fail(Code::invalid_argument,
-                fmt::format("a freeze time until {} is in the past", format_time(freeze.until)));
+    return fail(errors::FreezeTimeInPast{.until = format_time(freeze.until)});
   }
   state::put(freeze, into);
   return {};
@@ -70,8 +66,7 @@ Result<> put_rules(Context& context, const EnvironmentChange& change, log::PutEn
   if (!change.approvals && !change.freezes && change.more_freezes.empty()) return {};
   if (change.approvals) {
     if (*change.approvals > kMostApprovals)
-      return fail(Code::invalid_argument,
-                  fmt::format("approvals is {}: give 0 to {}", *change.approvals, kMostApprovals));
+      return fail(errors::InvalidApprovalCount{.approvals = *change.approvals, .limit = kMostApprovals});
     into.set_approvals(static_cast<std::uint32_t>(*change.approvals));
   }
   if (change.freezes) {
@@ -146,10 +141,7 @@ Task<Result<>> authorise_new_application(Context& context, const Call& call, con
   auto refused =
       authorise(context, call, Permission::manage_applications, "application.put", what.name(), "", what.name());
   if (!was_deleted) co_return refused;
-  co_return fail(Code::permission_denied,
-                 fmt::format("there was another application {}, and its history would become readable: choose another "
-                             "name, or ask an administrator of all applications to create it",
-                             quote(what.name())));
+  co_return fail(errors::ApplicationNameHasHistory{.name = what.name()});
 }
 
 // All applications read the shared one, and the administrators of its department may publish there. So creating it in a
@@ -185,7 +177,7 @@ Task<Result<Environment>> read_environment(Context& context, const Call& call, s
   if (!call.caller->may_somewhere(Permission::read, name))
     CO_TRYV(authorise(context, call, Permission::read, "environment.read", name, name));
   CO_TRY(const auto found, co_await find_environment(context, call, name));
-  if (!found) co_return fail(Code::not_found, fmt::format("there is no environment {}", quote(name)));
+  if (!found) co_return fail(errors::UnknownEnvironment{.name = name});
   co_return *found;
 }
 
@@ -242,7 +234,7 @@ Task<Result<Application>> read_application(Context& context, const Call& call, s
   if (!call.caller->may_somewhere(Permission::read, "", name))
     CO_TRYV(authorise(context, call, Permission::read, "application.read", name, "", name));
   CO_TRY(const auto found, co_await find_application(context, call, name));
-  if (!found) co_return fail(Code::not_found, fmt::format("there is no application {}", quote(name)));
+  if (!found) co_return fail(errors::UnknownApplication{.name = name});
   co_return *found;
 }
 

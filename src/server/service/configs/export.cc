@@ -8,6 +8,7 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "server/service/authorization.h"
+#include "server/service/configs/errors.h"
 #include "server/service/configs/readable_configs.h"
 #include "server/service/configs/transfer_scope.h"
 #include "server/service/on_worker.h"
@@ -37,10 +38,7 @@ Result<> check_total(const Limits& limits, const std::vector<view::PackedPtr>& r
   for (const view::PackedPtr& release : releases)
     total += release->content_size();
   if (total <= limits.transfer) return {};
-  return fail(Code::exhausted,
-              fmt::format("the configs have {} in all; an export holds at most {}, eight times the setting "
-                          "server.max_body: export one application at a time",
-                          format_size(total), format_size(limits.transfer)),
+  return fail(errors::ExportTooLarge{.size = format_size(total), .limit = format_size(limits.transfer)},
               fmt::format(R"({{"size_bytes":{},"limit_bytes":{}}})", total, limits.transfer));
 }
 

@@ -9,6 +9,7 @@
 #include "server/service/checks/content_check.h"
 #include "server/service/checks/lint_and_schema_policy.h"
 #include "server/service/configs/command_conversion.h"
+#include "server/service/configs/errors.h"
 #include "server/service/configs/history_source.h"
 #include "server/service/propose.h"
 #include "server/service/secrets/content_encryption.h"
@@ -66,8 +67,7 @@ Result<Side> Side::parse(std::string_view text) {
   if (text == "published") return Side{.kind = Kind::published};
   const auto version = parse_uint(text, "a version");
   if (!version || *version == 0) {
-    return fail(Code::invalid_argument,
-                fmt::format("\"{}\" cannot be compared: give a version, draft or published", text));
+    return fail(errors::InvalidDiffSide{.text = text});
   }
   return Side{.kind = Kind::version, .version = *version};
 }

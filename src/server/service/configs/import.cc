@@ -18,6 +18,7 @@
 #include "server/service/checks/content_check.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/command_conversion.h"
+#include "server/service/configs/errors.h"
 #include "server/service/configs/transfer_scope.h"
 #include "server/service/on_worker.h"
 #include "server/service/propose.h"
@@ -70,22 +71,22 @@ class Faults {
       for (const auto& member : details.get_object())
         fault[member.key()] = member.value();
     }
-    if (faults_.empty()) first_ = fmt::format("{}: {}", printable(file), error.message);
+    if (faults_.empty()) first_ = Error(error).with_context(printable(file));
     faults_.push_back(std::move(fault));
   }
 
-  // Fails when there are errors. `what` describes them: "are invalid".
-  Result<> verdict(std::size_t files, Code code, std::string_view what, std::string_view advice = "") const {
+  // Fails with this reason when there are errors.
+  template <class Reason>
+  Result<> verdict(std::size_t files) const {
     if (faults_.empty()) return {};
-    return fail(
-        code, fmt::format("nothing was imported: {} of {} files {}{}. First: {}", count_, files, what, advice, first_),
-        json::serialize(json::object{{"count", count_}, {"errors", faults_}}));
+    return fail(Reason{.count = count_, .total = files, .first = first_},
+                json::serialize(json::object{{"count", count_}, {"errors", faults_}}));
   }
 
  private:
   std::size_t count_ = 0;
   json::array faults_;  // the first errors
-  std::string first_;
+  Error first_;
 };
 
 // Converts file names to config keys. Invalid names are errors.
@@ -98,7 +99,7 @@ std::vector<File> files_of(std::vector<ZipEntry> entries, const std::string& pre
     if (!key) {
       faults.add(entry.name, key.error());
     } else if (!seen.insert(*key).second) {
-      faults.add(entry.name, {.code = Code::invalid_argument, .message = "is there twice"});
+      faults.add(entry.name, errors::ImportFileTwice{});
     }
     files.push_back({.key = key ? *std::move(key) : ConfigKey{},
                      .name = std::move(entry.name),
@@ -146,20 +147,22 @@ Revision newest_in(const ExportManifest& listing) {
 // Describes the newest change of a config since the export: "alice published version 3 at 2026-12-21T08:00:00.000Z
 // (hotfix)".
 Error newer_change(const File& file) {
-  if (!file.published) return {.code = Code::conflict, .message = "it no longer exists"};
+  if (!file.published) return errors::ImportConfigGone{};
   const Release& newest = *file.published;
-  const std::string comment =
-      newest.comment.empty() ? "" : fmt::format(" ({})", printable(newest.comment, kQuotedOfComment));
-  const std::string did = newest.deleted ? "deleted it" : fmt::format("published version {}", newest.version);
-  return {.code = Code::conflict,
-          .message = fmt::format("{} {} at {}{}", newest.author, did, format_time(newest.time), comment),
-          .details = json::serialize(json::object{{"key", newest.key_text},
-                                                  {"revision", newest.revision},
-                                                  {"version", newest.version},
-                                                  {"deleted", newest.deleted},
-                                                  {"author", newest.author},
-                                                  {"comment", newest.comment},
-                                                  {"time", format_time(newest.time)}})};
+  const std::string time = format_time(newest.time);
+  Error error = errors::ImportConfigPublished{.author = newest.author, .version = newest.version, .time = time};
+  if (newest.deleted) error = errors::ImportConfigDeleted{.author = newest.author, .time = time};
+  if (!newest.comment.empty())
+    error = std::move(error).with_advice(
+        errors::ImportReleaseComment{.comment = printable(newest.comment, kQuotedOfComment)});
+  error.details = json::serialize(json::object{{"key", newest.key_text},
+                                               {"revision", newest.revision},
+                                               {"version", newest.version},
+                                               {"deleted", newest.deleted},
+                                               {"author", newest.author},
+                                               {"comment", newest.comment},
+                                               {"time", time}});
+  return error;
 }
 
 bool is_hidden_from(const identity::Caller& caller, const File& file) {
@@ -213,9 +216,7 @@ Result<> keep_changes_made_here(const sealing::Keyring* keyring, const identity:
     if (side == ChangedSide::here) kept.push_back(key);
     return side == ChangedSide::here;
   });
-  return conflicts.verdict(count, Code::conflict, "would overwrite changes that were made here",
-                           " (merge them in the source, leave them out with --exclude, or overwrite them with "
-                           "force=true, --force)");
+  return conflicts.verdict<errors::ImportOverwritesLocalChanges>(count);
 }
 
 // --- the checks and the command ---
@@ -227,17 +228,17 @@ Result<> check_losses(const identity::Caller& caller, const std::vector<File>& f
     if (leaves_unchanged(caller, file)) continue;
     if (file.exported_at && *file.exported_at != file.revision()) newer.add(file.name, newer_change(file));
     if (!file.removed && file.exists() && is_blank_text(file.content) && !is_blank_text(file.published->content)) {
-      blank.add(file.name,
-                {.code = Code::invalid_argument,
-                 .message = fmt::format("version {} has {}", file.published->version,
-                                        is_hidden_from(caller, file) ? std::string("content")
-                                                                     : format_size(file.published->content.size()))});
+      const Version version = file.published->version;
+      if (is_hidden_from(caller, file)) {
+        blank.add(file.name, errors::ImportBlankReplacesHidden{.version = version});
+      } else {
+        blank.add(file.name, errors::ImportBlankReplacesSize{.version = version,
+                                                             .size = format_size(file.published->content.size())});
+      }
     }
   }
-  TRYV(newer.verdict(files.size(), Code::conflict, "were changed since they were exported",
-                     " (export again, or overwrite them with force=true, --force)"));
-  return blank.verdict(files.size(), Code::invalid_argument, "are blank and would replace content",
-                       " (to import them anyway: force=true, --force)");
+  TRYV(newer.verdict<errors::ImportChangedSinceExport>(files.size()));
+  return blank.verdict<errors::ImportFilesBlank>(files.size());
 }
 
 // .NET and TypeScript use JSON with comments, which is not valid JSON. New configs of this type become text; existing
@@ -269,9 +270,7 @@ Result<> check_all(const Limits& limits, const sealing::Keyring* keyring, const 
                    std::vector<File>& files, Faults& faults, const Deadline& until) {
   for (File& file : files) {
     if (until.passed()) {
-      return fail(Code::timeout,
-                  "the files could not all be checked within the time limit of the request (setting server.timeout); "
-                  "nothing was imported: import one application at a time");
+      return fail(errors::ImportCheckTimeout{});
     }
     if (file.removed || file.key.name.empty()) continue;  // already reported as an error
     if (auto fits = check_size(limits, file.content, file.key.name); !fits) {
@@ -302,9 +301,11 @@ Result<std::vector<ZipEntry>> unpack(const Limits& limits, std::string_view zip)
   auto entries = read_zip(zip, limits.transfer);
   if (entries) return entries;
   Error error = std::move(entries).error();
-  error.message = printable(error.message);  // the message may contain a file name
+  // The message may contain a file name. If that cannot be printed, the values are dropped with it.
+  if (std::string shown = printable(error.message); shown != error.message)
+    error = {.code = error.code, .message = std::move(shown), .details = std::move(error.details)};
   if (error.code == Code::exhausted) {
-    error.message += ", eight times the setting server.max_body: import one application at a time";
+    error = std::move(error).with_advice(errors::ImportLimitAdvice{});
     error.details = fmt::format(R"({{"limit_bytes":{}}})", limits.transfer);
   }
   return fail(std::move(error));
@@ -430,7 +431,7 @@ Task<Result<Imported>> import_configs(Context& context, const Call& call, Import
          }));
   import.zip = {};
   add_removed(context, prefix, listing, files);
-  if (files.empty()) co_return fail(Code::invalid_argument, "the zip contains no files");
+  if (files.empty()) co_return fail(errors::ImportWithoutFiles{});
   CO_TRYV(authorise_import(context, call, import, files));
   const Origin here{.cluster_id = context.cluster_id, .place = prefix.substr(0, prefix.size() - 1)};
   imported.compared = !here.cluster_id.empty() && listing.origin == here;
@@ -465,7 +466,7 @@ Task<Result<Imported>> import_configs(Context& context, const Call& call, Import
         if (!overwrites && !call.dry_run) return overwrites;
         take_comments_as_text(files, listing, imported.as_text);
         TRYV(check_all(context.limits, keyring.get(), *call.caller, import.force, files, faults, until));
-        TRYV(faults.verdict(files.size(), Code::invalid_argument, "are invalid"));
+        TRYV(faults.verdict<errors::ImportFilesInvalid>(files.size()));
         if (!import.force) losses = check_losses(*call.caller, files);
         return {};
       }));

@@ -4,14 +4,13 @@
 #include <utility>
 
 #include <boost/json.hpp>
-#include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
-#include "model/quote.h"
 #include "server/service/authorization.h"
 #include "server/service/configs/command_conversion.h"
 #include "server/service/configs/environment_keys.h"
+#include "server/service/configs/errors.h"
 #include "server/service/configs/promotion_planner.h"
 #include "server/service/configs/promotion_selection.h"
 #include "server/service/on_worker.h"
@@ -25,13 +24,12 @@ namespace {
 
 Result<> check_promotion(const PlaceToPromote& from, const PromotionRequest& request) {
   if (from.parts.environment == request.to) {
-    return fail(Code::invalid_argument,
-                fmt::format("{} is the environment of the source: give another one", quote(request.to)));
+    return fail(errors::PromotionToSameEnvironment{.environment = request.to});
   }
   TRYV(check_key_patterns(request.keys));
   for (const auto& [key, value] : request.values) {
     if (value && find_invalid_utf8(*value) != std::string_view::npos)
-      return fail(Code::invalid_argument, fmt::format("the value of {} is not UTF-8", quote(key)));
+      return fail(errors::PromotionValueNotUtf8{.key = key});
   }
   return {};
 }
@@ -71,21 +69,19 @@ log::Command command_for(const Context& context, const PromotionRequest& request
 
 Result<> check_complete(const Promotion& promotion, const PromotionRequest& request) {
   boost::json::array missing;
-  std::string first;
+
   for (const PromotedConfig& config : promotion.configs) {
     for (const std::string& key : config.missing) {
-      if (first.empty()) first = fmt::format("{} of {}", quote(key), config.key.to_string());
       missing.push_back({{"config", config.key.to_string()}, {"key", key}});
     }
   }
   if (missing.empty()) return {};
-  const std::size_t count = missing.size();
-  return fail(Code::invalid_argument,
-              fmt::format("{} need{} a value in {}, because {} belong{} to the environment; first: {}. Nothing was "
-                          "changed: send values, or null to omit the key (config-center: --set KEY=VALUE, --unset KEY)",
-                          count == 1 ? "1 key" : fmt::format("{} keys", count), count == 1 ? "s" : "", request.to,
-                          count == 1 ? "it" : "they", count == 1 ? "s" : "", first),
-              boost::json::serialize(boost::json::object{{"missing", std::move(missing)}}));
+  const boost::json::value& first = missing.front();
+  Error error = errors::PromotionValuesMissing{.count = missing.size(),
+                                               .environment = request.to,
+                                               .key = std::string_view(first.at("key").as_string()),
+                                               .config = std::string_view(first.at("config").as_string())};
+  return fail(std::move(error), boost::json::serialize(boost::json::object{{"missing", std::move(missing)}}));
 }
 
 Result<> check_drafts_of_others(const Call& call, const Promotion& promotion) {
@@ -94,14 +90,12 @@ Result<> check_drafts_of_others(const Call& call, const Promotion& promotion) {
         config.result == Promoted::hidden || config.result == Promoted::target_only)
       continue;
     const std::string time = format_time(config.draft->time);
-    return fail(Code::conflict,
-                fmt::format("{} saved a draft of {} at {}; nothing was changed: look at it, then replace it with force "
-                            "(config-center: --force)",
-                            config.draft->author, config.key.to_string(), time),
-                boost::json::serialize(boost::json::object{{"key", config.key.to_string()},
-                                                           {"revision", config.draft->revision},
-                                                           {"author", config.draft->author},
-                                                           {"time", time}}));
+    return fail(
+        errors::PromotionWouldReplaceDraft{.author = config.draft->author, .key = config.key.to_string(), .time = time},
+        boost::json::serialize(boost::json::object{{"key", config.key.to_string()},
+                                                   {"revision", config.draft->revision},
+                                                   {"author", config.draft->author},
+                                                   {"time", time}}));
   }
   return {};
 }
@@ -175,7 +169,7 @@ Task<Result<>> open_change_request(Context& context, Call call, const ChangeRequ
   const auto done = co_await put_change_request(context, call, std::move(change));
   if (!done) {
     Error error = done.error();
-    if (promotion.saved) error.message += "; the drafts were saved";
+    if (promotion.saved) error = std::move(error).with_advice(errors::PromotionDraftsSaved{});
     co_return fail(std::move(error));
   }
   promotion.change_request = done->number;

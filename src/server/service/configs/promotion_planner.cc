@@ -9,8 +9,8 @@
 #include "documents/diff/diff.h"
 #include "documents/formats/format.h"
 #include "documents/keys/flat_keys.h"
-#include "model/quote.h"
 #include "server/service/checks/content_check.h"
+#include "server/service/configs/errors.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "store/sealing/sealed_values_in_text.h"
 
@@ -40,9 +40,7 @@ Result<> read_own_draft(const state::Queries& queries, const sealing::Keyring* k
 
 Result<> PromotionPlanner::plan(const PromotionJob& job, Promotion& promotion) {
   if (until_.passed()) {
-    return fail(Code::timeout,
-                "too much data to promote within the time limit of a request; nothing was changed: promote one cluster "
-                "at a time");
+    return fail(errors::PromotionTimeout{});
   }
   PromotedConfig config{.from = job.from, .key = job.key, .secret = job.is_secret_in_target()};
   if (job.draft) {
@@ -85,18 +83,13 @@ Result<> PromotionPlanner::check_all_found() const {
     if (found_.contains(i) || request_.keys[i].starts_with('!')) continue;
     const std::string& key = request_.keys[i];
     if (has_hidden_) {
-      return fail(Code::not_found,
-                  fmt::format("no config that you may see has a key {}; secret configs require the permission reveal",
-                              quote(key)));
+      return fail(errors::PromotionKeyNotVisible{.key = key});
     }
-    if (key.contains('*')) return fail(Code::not_found, fmt::format("no config has a key {}", quote(key)));
-    return fail(Code::not_found,
-                fmt::format("no config has the key {}; for all keys below it, use {}", quote(key), quote(key + ".*")));
+    if (key.contains('*')) return fail(errors::PromotionKeyNotFound{.key = key});
+    return fail(errors::PromotionKeyIsPrefix{.key = key, .pattern = key + ".*"});
   }
   for (const auto& [key, unused] : request_.values) {
-    if (!given_.contains(key))
-      return fail(Code::not_found,
-                  fmt::format("there is a value for {}, but no promoted config has this key", quote(key)));
+    if (!given_.contains(key)) return fail(errors::PromotionValueUnused{.key = key});
   }
   return {};
 }
@@ -127,11 +120,7 @@ Result<PromotionPlanner::TargetText> PromotionPlanner::text_of_target(const Prom
   if (!job.draft || !job.is_own_draft) return text;
   if (auto valid = check_format(job.draft->format, job.draft->content); !valid) {
     if (request_.force) return text;
-    return fail(
-        Code::conflict,
-        fmt::format(
-            "your draft of {} is invalid, and would be replaced: correct or discard it, or replace it with force",
-            job.key.to_string()));
+    return fail(errors::PromotionOwnDraftInvalid{.key = job.key.to_string()});
   }
   // Selected keys are added to those that the draft already contains. A whole config replaces the draft, so values that
   // belong to the environment come from the published release. Only a new config has none but those of the draft.
@@ -207,12 +196,10 @@ Result<> PromotionPlanner::check_other_format(const Release& source, const Targe
     }
   }
   if (stays.empty() && chosen_.empty()) return {};
-  return fail(
-      Code::invalid_argument,
-      fmt::format("its format is {} in the target and {} in the source, so single keys cannot be promoted{}: use the "
-                  "same format",
-                  to_string(there.format), to_string(source.format),
-                  stays.empty() ? "" : fmt::format(", and {} is specific to its environment", quote(stays))));
+  if (stays.empty())
+    return fail(errors::PromotionFormatsDiffer{.target = to_string(there.format), .source = to_string(source.format)});
+  return fail(errors::PromotionFormatsDifferForKey{
+      .target = to_string(there.format), .source = to_string(source.format), .key = stays});
 }
 
 void PromotionPlanner::compare_with_target(const ReleasePtr& target, const PlannedContent& planned,

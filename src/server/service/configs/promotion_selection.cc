@@ -1,17 +1,24 @@
 #include "server/service/configs/promotion_selection.h"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "base/text/text.h"
-#include "model/quote.h"
+#include "server/service/configs/errors.h"
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::service {
 namespace {
+
+// "a or b or c". Split in halves, so that many names do not nest deeply.
+ErrorValue either_of(std::span<const std::string> names) {
+  if (names.size() == 1) return names.front();
+  const std::size_t half = names.size() / 2;
+  return errors::EitherConfigName{.first = either_of(names.first(half)), .second = either_of(names.subspan(half))};
+}
 
 constexpr std::size_t kPageOfPromotion = 1000;
 
@@ -42,8 +49,7 @@ Result<PlaceToPromote> parse_promoted(const std::string& place, const Limits& li
     return parsed;
   }
   if (parts.size() < 2) {
-    return fail(Code::invalid_argument,
-                fmt::format("{} is not an application: give environment/application[/cluster[/name]]", quote(place)));
+    return fail(errors::InvalidPromotionSource{.place = place});
   }
   parsed.parts.environment = parts[0];
   parsed.parts.application = parts[1];
@@ -65,7 +71,7 @@ Result<KnownOfTarget> look_up_target(const state::Queries& queries, const PlaceT
   TRY(const auto environments, queries.environments());
   for (const std::string& name : {from.parts.environment, to}) {
     if (std::ranges::find(environments, name, &Environment::name) == environments.end())
-      return fail(Code::not_found, fmt::format("there is no environment {}", quote(name)));
+      return fail(errors::UnknownEnvironment{.name = name});
   }
   TRYV(queries.application(from.parts.application));
   KnownOfTarget known;
@@ -107,17 +113,12 @@ Result<std::map<std::string, PromotionJob>> jobs_for(const Context& context, con
     job.target = each;
   }
   if (!has_sources) {
-    return fail(
-        Code::not_found,
-        fmt::format("there is no config in {}{}", from.prefix,
-                    request.configs.empty() ? "" : fmt::format(" called {}", fmt::join(request.configs, " or "))));
+    if (request.configs.empty()) return fail(errors::PromotionSourceEmpty{.place = from.prefix});
+    return fail(errors::PromotionConfigsNotFound{.place = from.prefix, .names = either_of(request.configs)});
   }
   if (size > context.limits.transfer) {
-    return fail(
-        Code::exhausted,
-        fmt::format("the configs have {} in total; at most {} can be promoted at once: promote one cluster at a time",
-                    format_size(size), format_size(context.limits.transfer)),
-        fmt::format(R"({{"size_bytes":{},"limit_bytes":{}}})", size, context.limits.transfer));
+    return fail(errors::PromotionTooLarge{.size = format_size(size), .limit = format_size(context.limits.transfer)},
+                fmt::format(R"({{"size_bytes":{},"limit_bytes":{}}})", size, context.limits.transfer));
   }
   for (auto& [key, job] : jobs) {
     job.reveals_source = may_reveal(*call.caller, job.from);

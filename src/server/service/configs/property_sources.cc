@@ -12,6 +12,7 @@
 #include "base/text/text.h"
 #include "server/service/authorization.h"
 #include "server/service/configs/config_lookup.h"
+#include "server/service/configs/errors.h"
 #include "server/service/response_work.h"
 #include "server/service/secrets/secret_visibility.h"
 
@@ -77,15 +78,11 @@ std::vector<std::string> source_names_in(std::string_view list) {
 Result<> authorise_sources(Context& context, const Call& call, const SourcesRequest& request) {
   if (request.applications.empty() || request.profiles.empty() || request.configs.empty() ||
       request.applications.size() + request.profiles.size() + request.configs.size() > kMostNames) {
-    return fail(Code::invalid_argument,
-                fmt::format("Give an application, a profile and a config, and at most {} in total", kMostNames));
+    return fail(errors::MergeNamesOutOfRange{.limit = kMostNames});
   }
   const std::size_t combinations = request.applications.size() * request.profiles.size() * request.configs.size();
   if (combinations > kMostCombinations) {
-    return fail(Code::invalid_argument,
-                fmt::format("The applications, profiles and configs have {} combinations, and the limit is {}: give "
-                            "fewer names",
-                            combinations, kMostCombinations));
+    return fail(errors::MergeTooManyCombinations{.count = combinations, .limit = kMostCombinations});
   }
   TRYV(check_name(request.environment, "environment", context.limits.name));
   for (const std::string& application : request.applications) {

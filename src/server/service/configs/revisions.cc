@@ -12,6 +12,7 @@
 #include "server/service/checks/content_check.h"
 #include "server/service/checks/lint_and_schema_policy.h"
 #include "server/service/configs/command_conversion.h"
+#include "server/service/configs/errors.h"
 #include "server/service/configs/history_source.h"
 #include "server/service/propose.h"
 #include "server/service/secrets/content_encryption.h"
@@ -20,16 +21,11 @@
 namespace cc::service {
 namespace {
 
-// The same for a revision that changed no config, and for one that the caller may not see.
-std::string no_visible_change_in(Revision revision) {
-  return fmt::format("revision {} changed no config that you may read, or its releases are no longer kept", revision);
-}
-
 Task<Result<std::vector<state::ConfigChange>>> changes_in(Context& context, const Call& call, Revision revision) {
   CO_TRY(auto changes, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
            return queries.changes_in(revision);
          }));
-  if (changes.empty()) co_return fail(Code::not_found, no_visible_change_in(revision));
+  if (changes.empty()) co_return fail(errors::RevisionWithoutVisibleChange{.revision = revision});
   co_return changes;
 }
 
@@ -42,10 +38,9 @@ Result<> authorise_rollback(Context& context, const Call& call, Revision revisio
   if (const auto hidden = std::ranges::find_if_not(changes, is_readable); hidden != changes.end()) {
     const auto refused =
         authorise(context, call, Permission::publish, "config.rollback", ConfigKey::of(parts_of(hidden->after.key)));
-    if (std::ranges::none_of(changes, is_readable)) TRYV(hide_refusal(refused, no_visible_change_in(revision)));
-    return fail(
-        Code::permission_denied,
-        fmt::format("revision {} also changed configs that you may not read: roll back yours one by one", revision));
+    if (std::ranges::none_of(changes, is_readable))
+      TRYV(hide_refusal(refused, errors::RevisionWithoutVisibleChange{.revision = revision}));
+    return fail(errors::RevisionHasHiddenConfigs{.revision = revision});
   }
   for (const state::ConfigChange& change : changes) {
     const Permission needed = change.before == 0 ? Permission::remove : Permission::publish;
@@ -90,7 +85,7 @@ Task<Result<std::vector<state::ConfigChange>>> read_revision(Context& context, c
     const ConfigKey key = ConfigKey::of(parts_of(change.after.key));
     return !visible(key) || (anonymous && (change.after.secret || is_secret(context, key)));
   });
-  if (changes.empty()) co_return fail(Code::not_found, no_visible_change_in(revision));
+  if (changes.empty()) co_return fail(errors::RevisionWithoutVisibleChange{.revision = revision});
   for (state::ConfigChange& change : changes)
     hide_checksums(context, *call.caller, change.after);
   co_return changes;
@@ -117,11 +112,9 @@ Task<Result<Change>> roll_back_revision(Context& context, const Call& call, Revi
           TRY(*publishing.add_configs(), reversal_of(source, changes[i], wanted.force, policies[i], keyring.get()));
           total += publishing.configs().rbegin()->content().size();
           if (total > context.limits.transfer) {
-            return fail(
-                Code::exhausted,
-                fmt::format("the configs that revision {} changed have more than {} in all: roll them back one by one",
-                            wanted.revision, format_size(context.limits.transfer)),
-                fmt::format(R"({{"limit_bytes":{}}})", context.limits.transfer));
+            return fail(errors::RevisionRollbackTooLarge{.revision = wanted.revision,
+                                                         .limit = format_size(context.limits.transfer)},
+                        fmt::format(R"({{"limit_bytes":{}}})", context.limits.transfer));
           }
         }
         return {};
@@ -129,7 +122,7 @@ Task<Result<Change>> roll_back_revision(Context& context, const Call& call, Revi
   skip_unchanged(context, call, publishing);
   auto outcome = co_await propose(context, call, std::move(command));
   if (!outcome && outcome.error().code == Code::conflict)
-    outcome.error().message += "; with force=true it is rolled back, too";
+    co_return fail(std::move(outcome).error().with_advice(errors::RollbackWithForce{}));
   CO_TRYV(outcome);
   co_return change_of(context, call, *std::move(outcome));
 }

@@ -4,9 +4,8 @@
 #include <algorithm>
 #include <string>
 
-#include <fmt/format.h>
-
 #include "base/result.h"
+#include "server/service/configs/errors.h"
 #include "store/state/queries/queries.h"
 
 namespace cc::service {
@@ -21,7 +20,7 @@ inline Result<> must_exist(const state::Queries& queries, const std::string& env
                            const std::string& application) {
   TRY(const auto environments, queries.environments());
   if (std::ranges::none_of(environments, [&](const Environment& one) { return one.name == environment; })) {
-    return fail(Code::not_found, fmt::format("there is no environment \"{}\"", environment));
+    return fail(errors::TransferEnvironmentNotFound{.name = environment});
   }
   if (!application.empty()) TRYV(queries.application(application));
   return {};

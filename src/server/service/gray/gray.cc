@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "documents/formats/format.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
@@ -12,6 +10,7 @@
 #include "server/service/cluster/instances.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/command_conversion.h"
+#include "server/service/gray/errors.h"
 #include "server/service/gray/gray_guard.h"
 #include "server/service/on_worker.h"
 #include "server/service/propose.h"
@@ -23,7 +22,7 @@ namespace cc::service {
 namespace {
 
 std::unexpected<Error> no_gray_release(const ConfigKey& key, std::string_view name) {
-  return fail(Code::not_found, fmt::format("{} has no gray release {}", key.to_string(), name));
+  return fail(errors::UnknownGrayRelease{.key = key.to_string(), .name = name});
 }
 
 ReleasePtr find_gray(const Context& context, const ConfigKey& key, std::string_view name) {
@@ -35,20 +34,15 @@ Result<> check_steps(const GraySteps& steps, const Limits& limits) {
   constexpr std::size_t kMostSteps = 50;
   constexpr std::chrono::milliseconds kShortest = std::chrono::seconds(1), kLongest = std::chrono::hours(24 * 90);
   if (steps == GraySteps()) return {};
-  if (steps.shares.size() > kMostSteps)
-    return fail(Code::invalid_argument, fmt::format("give at most {} steps", kMostSteps));
+  if (steps.shares.size() > kMostSteps) return fail(errors::GrayTooManySteps{.limit = kMostSteps});
   if (std::ranges::adjacent_find(steps.shares, std::ranges::greater_equal()) != steps.shares.end())
-    return fail(Code::invalid_argument, "each step must be for more instances than the one before");
-  if (steps.shares.empty() && !steps.promote)
-    return fail(Code::invalid_argument, "give the percentages of the next steps, or promote after this one");
-  if (steps.every < kShortest || steps.every > kLongest)
-    return fail(Code::invalid_argument, "give the duration of each step: every 1s to 90d");
-  if (!steps.prometheus.empty() && !steps.webhook.empty())
-    return fail(Code::invalid_argument, "use Prometheus or a webhook, not both");
-  if (steps.prometheus.empty() != steps.query.empty())
-    return fail(Code::invalid_argument, "to use Prometheus, give its address and the query");
+    return fail(errors::GrayStepsNotIncreasing{});
+  if (steps.shares.empty() && !steps.promote) return fail(errors::GrayStepsMissing{});
+  if (steps.every < kShortest || steps.every > kLongest) return fail(errors::InvalidGrayStepDuration{});
+  if (!steps.prometheus.empty() && !steps.webhook.empty()) return fail(errors::GrayGuardAmbiguous{});
+  if (steps.prometheus.empty() != steps.query.empty()) return fail(errors::GrayGuardQueryIncomplete{});
   if (std::max({steps.prometheus.size(), steps.query.size(), steps.webhook.size()}) > limits.comment)
-    return fail(Code::invalid_argument, fmt::format("an address or a query has at most {} bytes", limits.comment));
+    return fail(errors::GrayGuardTooLong{.limit = limits.comment});
   return {};
 }
 
@@ -139,9 +133,7 @@ Task<Result<>> check_resumed_steps(Context& context, const Call& call, const Gra
     step.set_revision(gray.revision);
     const auto allowed = queries.check_command(next.SerializeAsString());
     if (allowed || !allowed.error().details.contains(R"("rule":"approvals")")) return {};
-    return fail(Code::conflict, fmt::format("changes in {} need approvals, so the steps of {} cannot continue: remove "
-                                            "them (config-center gray change --no-steps)",
-                                            change.key.environment, change.name));
+    return fail(errors::GrayStepsNeedApprovals{.environment = change.key.environment, .name = change.name});
   });
 }
 
@@ -326,10 +318,7 @@ Task<Result<Revision>> check_gray_step(Context& context, std::string key, std::s
   const identity::CallerPtr author = context.directory->find_by_name(gray.steps_by, context.clock.wall());
   for (const ConfigKey& each : keys) {
     if (author && author->may(Permission::publish, each.environment, each.application)) continue;
-    co_return fail(Code::permission_denied,
-                   fmt::format("{}, who set the steps, may no longer publish this: to continue with your own "
-                               "permissions, use config-center gray change --resume",
-                               gray.steps_by));
+    co_return fail(errors::GrayStepsOwnerMayNotPublish{.user = gray.steps_by});
   }
   Warnings accepted;
   co_return co_await check_gray_contents(context, call, keys, name, accepted);

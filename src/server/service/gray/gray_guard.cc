@@ -3,12 +3,11 @@
 #include <algorithm>
 #include <optional>
 
-#include <fmt/format.h>
-
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "server/notifications/http_and_mail_client.h"
 #include "server/notifications/options.h"
+#include "server/service/gray/errors.h"
 #include "server/service/secrets/key_rotation.h"
 
 namespace cc::service {
@@ -36,33 +35,29 @@ Result<> check_guard_host(std::string_view hosts, const std::string& url) {
     const std::string_view listed = trim(each);
     if (!listed.empty() && (equal_ignoring_case(listed, host) || equal_ignoring_case(listed, with_port))) return {};
   }
-  return fail(
-      Code::permission_denied,
-      fmt::format("{} is not permitted for guards: ask an operator to add it to notifications.guard_hosts", with_port));
+  return fail(errors::GrayGuardHostNotAllowed{.host = with_port});
 }
 
 Result<> seal_guard(const Context& context, const GraySteps& before, const std::string& token, GraySteps& steps) {
   if (!steps.has_guard()) {
     if (token.empty()) return {};
-    return fail(Code::invalid_argument, "a token requires a guard: give the address of Prometheus or of a webhook");
+    return fail(errors::GrayGuardMissingForToken{});
   }
   std::string& address = steps.prometheus.empty() ? steps.webhook : steps.prometheus;
   if (address.ends_with(kHiddenPartOfGuard)) {
     if (!token.empty() || steps.prometheus != before.prometheus || steps.webhook != before.webhook)
-      return fail(Code::invalid_argument, "the address of the guard is shortened: give the whole address");
+      return fail(errors::GrayGuardAddressShortened{});
     steps.sealed_guard = before.sealed_guard;
     return {};
   }
   // The messages quote neither, because they contain credentials.
   if (!fits_into_request(token) || token.size() > context.limits.comment) {
-    return fail(Code::invalid_argument,
-                fmt::format("the token of the guard is invalid: give at most {} bytes, without blanks or line breaks",
-                            context.limits.comment));
+    return fail(errors::InvalidGrayGuardToken{.limit = context.limits.comment});
   }
   // The leader checks the IP address when it connects.
   const notifications::OutgoingOptions any_address{.address_policy = notifications::AddressPolicy::unchecked};
   if (!fits_into_request(address) || !notifications::check_url(any_address, address))
-    return fail(Code::invalid_argument, "the address of the guard is invalid: use the form https://HOST:PORT/PATH");
+    return fail(errors::InvalidGrayGuardAddress{});
   if (context.notifications != nullptr) TRYV(check_guard_host(context.notifications->guard_hosts, address));
   if (!context.keyring) return fail(no_encryption_yet());
   steps.sealed_guard = to_base64url(context.keyring->seal(kGuardScope, address + '\n' + token));
@@ -74,7 +69,7 @@ Result<> seal_guard(const Context& context, const GraySteps& before, const std::
 
 Result<GuardAccess> open_guard(const sealing::Keyring& keyring, const GraySteps& steps) {
   const auto opened = keyring.open(kGuardScope, from_base64url(steps.sealed_guard).value_or(""));
-  if (!opened) return fail(Code::corruption, "its address cannot be decrypted: set the steps again");
+  if (!opened) return fail(errors::GrayGuardNotDecryptable{});
   const std::string& text = opened->content;
   const std::size_t end = text.find('\n');
   return GuardAccess{.url = text.substr(0, end), .token = text.substr(end + 1)};

@@ -20,6 +20,7 @@
 #include "server/service/configs/readable_configs.h"
 #include "server/service/on_worker.h"
 #include "server/service/propose.h"
+#include "server/service/schemas/errors.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "store/proto/command.pb.h"
 
@@ -73,10 +74,7 @@ Result<> check_published(const schema::Schema& schema, const std::vector<view::P
                          const identity::ContentRules& rules, const Deadline& until, SavedSchema& into) {
   for (const view::PackedPtr& each : configs) {
     if (until.passed()) {
-      return fail(Code::timeout,
-                  fmt::format("{} of {} published configs were checked within the time limit of the request (setting "
-                              "server.timeout); nothing was saved: give the schema to fewer configs",
-                              into.checked, configs.size()));
+      return fail(errors::SchemaCheckTimeout{.checked = into.checked, .count = configs.size()});
     }
     const ReleasePtr release = each->unpack();
     if (!schema::has_schema(release->format) && !schema::has_schema(format_of_name(release->key.name))) continue;
@@ -102,9 +100,7 @@ Task<Result<SavedSchema>> put_schema(Context& context, const Call& call, NewSche
   CO_TRYV(authorise_schema(context, call, "schema.put", wanted.pattern));
   CO_TRYV(check(wanted.pattern));
   CO_TRYV(check_nfc(pattern, "pattern"));
-  if (format_of_name(wanted.pattern.name) == Format::xml)
-    co_return fail(Code::invalid_argument,
-                   "XML configs cannot have a JSON Schema: schemas are available for YAML, JSON, TOML and properties");
+  if (format_of_name(wanted.pattern.name) == Format::xml) co_return fail(errors::SchemaNotForXml{});
   SavedSchema saved{.pattern = pattern};
   const auto configs = published_configs(context, call, pattern);
   const auto directory = context.directory;  // the context is not for workers
@@ -155,7 +151,7 @@ Result<state::Schema> read_schema(Context& context, const Call& call, const Conf
   TRYV(authorise_somewhere(context, call, Permission::read, "schema.read", place_in(pattern.environment),
                            place_in(pattern.application)));
   const state::Schema* const found = find_schema(context, text);
-  if (found == nullptr) return fail(Code::not_found, fmt::format("there is no schema for {}", text));
+  if (found == nullptr) return fail(errors::NoSchemaApplies{.key = text});
   return *found;
 }
 
@@ -181,8 +177,7 @@ Task<Result<std::string>> generate_schema(Context& context, const Call& call, st
                                 place_in(place.application)));
     const auto found = published_configs(context, call, pattern);
     if (found.empty()) {
-      co_return fail(Code::not_found,
-                     fmt::format("there is no published config {} whose content you have permission to see", pattern));
+      co_return fail(errors::SchemaSampleNotFound{.pattern = pattern});
     }
     configs.insert(configs.end(), found.begin(), found.end());
     if (configs.size() > kMostSamples) break;
@@ -190,8 +185,7 @@ Task<Result<std::string>> generate_schema(Context& context, const Call& call, st
     co_await asio::post(context.io, asio::use_awaitable);
   }
   if (configs.size() > kMostSamples) {
-    co_return fail(Code::invalid_argument, fmt::format("{} configs were given; a schema is proposed from {} at most",
-                                                       configs.size(), kMostSamples));
+    co_return fail(errors::SchemaTooManySamples{.count = configs.size(), .limit = kMostSamples});
   }
   const auto directory = context.directory;  // the context is not for workers
   co_return co_await on_worker(context, call, Work::parse, [&](const Deadline&) -> Result<std::string> {

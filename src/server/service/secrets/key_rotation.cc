@@ -3,13 +3,11 @@
 #include <ranges>
 #include <utility>
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include "server/identity/token.h"
 #include "server/service/authorization.h"
 #include "server/service/on_worker.h"
 #include "server/service/propose.h"
+#include "server/service/secrets/errors.h"
 #include "store/proto/command.pb.h"
 #include "store/sealing/sealed_values_in_text.h"
 
@@ -30,8 +28,7 @@ EncryptionStatus status_of(const Context& context, const state::Sealing& sealing
 }  // namespace
 
 Error no_encryption_yet() {
-  return {.code = Code::unavailable,
-          .message = "nothing can be encrypted yet: the leader is creating the keys; try again in a moment"};
+  return errors::EncryptionNotReady{};
 }
 
 Task<Result<EncryptionStatus>> encryption_status(Context& context, const Call& call) {
@@ -47,10 +44,7 @@ Task<Result<EncryptionStatus>> rotate_encryption(Context& context, const Call& c
     co_return fail(no_encryption_yet());
   }
   if (const auto others = context.group->status().other_settings; !others.empty()) {
-    co_return fail(Code::unavailable,
-                   fmt::format("node {} has another security.encryption_key, or is not connected: start all nodes with "
-                               "the new one, and with the old one as security.previous_encryption_key, then rotate",
-                               fmt::join(others | std::views::transform(&NodeId::text), ", ")));
+    co_return fail(errors::RotationNodesNotReady{.nodes = others | std::views::transform(&NodeId::text)});
   }
   log::Command command;
   log::PutKeyring& what = *command.mutable_put_keyring();

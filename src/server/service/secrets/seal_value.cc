@@ -6,6 +6,7 @@
 
 #include "base/text/text.h"
 #include "server/service/authorization.h"
+#include "server/service/secrets/errors.h"
 #include "server/service/secrets/key_rotation.h"
 #include "store/sealing/sealed_values_in_text.h"
 
@@ -22,18 +23,16 @@ Result<std::string> seal_value(Context& context, const Call& call, const std::st
   TRYV(check_name(environment, "environment", context.limits.name));
   TRYV(check_name(application, "application", context.limits.name));
   TRYV(authorise(context, call, Permission::edit_draft, "value.seal", place, environment, application));
-  if (value.empty()) return fail(Code::invalid_argument, "the body is empty: send the value");
+  if (value.empty()) return fail(errors::SealValueEmpty{});
   if (value.size() > kLongestValue) {
-    return fail(Code::exhausted,
-                fmt::format("a value has {} at most: make the whole config secret", format_size(kLongestValue)),
+    return fail(errors::SealValueTooLarge{.limit = format_size(kLongestValue)},
                 fmt::format(R"({{"limit_bytes":{}}})", kLongestValue));
   }
   const auto is_control = [](char c) {
     return static_cast<unsigned char>(c) < 0x20 && c != '\t' && c != '\n' && c != '\r';
   };
   if (find_invalid_utf8(value) != std::string_view::npos || std::ranges::any_of(value, is_control))
-    return fail(Code::invalid_argument,
-                "the value contains characters that some formats forbid: encode it, for example as Base64");
+    return fail(errors::SealValueForbiddenCharacters{});
   if (!context.keyring) return fail(no_encryption_yet());
   return sealing::seal_value(*context.keyring, {.environment = environment, .application = application}, value);
 }

@@ -9,6 +9,7 @@
 #include "base/text/text.h"
 #include "server/service/authorization.h"
 #include "server/service/cluster/audit_writer.h"
+#include "server/service/secrets/errors.h"
 
 namespace cc::service {
 
@@ -125,10 +126,7 @@ void hide_checksums(const Context& context, const identity::Caller& caller, Rele
 Result<> check_not_masked(std::string_view content, std::string_view name) {
   const auto lines = split(content, '\n');
   if (std::ranges::none_of(lines, [](std::string_view line) { return trim(line) == kMask; })) return {};
-  return fail(Code::invalid_argument,
-              fmt::format("{} is secret, and the content has the line {}, the placeholder for hidden content: send the "
-                          "complete content, or ask a user with the permission reveal",
-                          name, kMask));
+  return fail(errors::SecretContentIsMasked{.name = name, .mask = kMask});
 }
 
 }  // namespace cc::service

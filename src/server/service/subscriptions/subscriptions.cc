@@ -7,7 +7,6 @@
 #include <fmt/ranges.h>
 
 #include "model/name_check.h"
-#include "model/quote.h"
 #include "server/notifications/delivery_attempt.h"
 #include "server/notifications/events.h"
 #include "server/service/admin_helpers.h"
@@ -15,6 +14,7 @@
 #include "server/service/on_worker.h"
 #include "server/service/propose.h"
 #include "server/service/secrets/key_rotation.h"
+#include "server/service/subscriptions/errors.h"
 #include "store/proto/command.pb.h"
 
 namespace cc::service {
@@ -34,8 +34,7 @@ Result<> authorise_subscription(Context& context, const Call& call, const Subscr
   if (may_manage(*call.caller, subscription)) return {};
   TRYV(authorise(context, call, Permission::manage_applications, action, subscription.name, subscription.environment,
                  subscription.application));
-  return fail(Code::permission_denied, fmt::format("this requires the permission manage_applications for all of {}",
-                                                   scope_of(subscription).to_string()));
+  return fail(errors::SubscriptionScopeNotManaged{.scope = scope_of(subscription).to_string()});
 }
 
 ShownSubscription shown(const sealing::Keyring* keyring, Subscription subscription) {
@@ -55,17 +54,14 @@ Task<Result<std::optional<Subscription>>> find_subscription(Context& context, co
   co_return std::move(*found);
 }
 
-std::string no_subscription(const std::string& name) {
-  return fmt::format("there is no subscription {}; there are: config-center notify list", quote(name));
-}
-
 // A subscription that the caller may manage. The error does not show whether another one exists.
 Task<Result<Subscription>> require_subscription(Context& context, const Call& call, const std::string& name,
                                                 std::string_view action) {
   CO_TRYV(authorise_somewhere(context, call, Permission::manage_applications, action));
   CO_TRY(auto found, co_await find_subscription(context, call, name));
-  if (!found) co_return fail(Code::not_found, no_subscription(name));
-  CO_TRYV(hide_refusal(authorise_subscription(context, call, *found, action), no_subscription(name)));
+  if (!found) co_return fail(errors::UnknownSubscription{.name = name});
+  CO_TRYV(
+      hide_refusal(authorise_subscription(context, call, *found, action), errors::UnknownSubscription{.name = name}));
   co_return *std::move(found);
 }
 
@@ -102,8 +98,7 @@ Result<Planned> plan_subscription(const Context& context, const SubscriptionChan
     TRY(planned.receiver, notifications::open_receiver(context.keyring.get(), *before));
   }
   const bool other_form = before && before->form != it.form;
-  if (!change.address && (!before || other_form))
-    return fail(Code::invalid_argument, "address: give the address of the receiver");
+  if (!change.address && (!before || other_form)) return fail(errors::SubscriptionAddressMissing{});
   if (other_form) planned.receiver.secret.clear();
   planned.receiver.form = it.form;
   planned.receiver.language = it.language;
@@ -183,9 +178,7 @@ Task<Result<ChangedSubscription>> put_subscription(Context& context, const Call&
            plan_subscription(context, change, is_hidden ? std::optional<Subscription>() : before));
     CO_TRYV(authorise_subscription(context, call, planned.subscription, "subscription.put"));
     if (is_hidden && !authorise_subscription(context, call, *before, "subscription.put")) {
-      co_return fail(Code::permission_denied,
-                     fmt::format("the name {} belongs to a subscription that you may not manage: choose another name",
-                                 quote(change.name)));
+      co_return fail(errors::SubscriptionNameTaken{.name = change.name});
     }
     outcome = co_await propose(context, call, put_command(*context.keyring, planned, change.secret.has_value()));
   } while (co_await retry.must_retry(context, call, outcome));
@@ -193,7 +186,7 @@ Task<Result<ChangedSubscription>> put_subscription(Context& context, const Call&
   if (call.dry_run) co_return ChangedSubscription{};
   // Read again, because its secret can be that of an earlier request with the same idempotency key.
   CO_TRY(auto now, co_await find_subscription(context, call, change.name));
-  if (!now) co_return fail(Code::not_found, "the subscription was deleted in the meantime");
+  if (!now) co_return fail(errors::SubscriptionDeletedMeanwhile{});
   ChangedSubscription out{
       .item = {}, .secret = {}, .created = outcome->created(), .repeated = outcome->repeated_request()};
   if (outcome->created()) {
@@ -213,16 +206,17 @@ Task<Result<CommitResult>> delete_subscription(Context& context, const Call& cal
   const bool accepted = (co_await propose_done(context, dry, command)).has_value();
   CO_TRY(const auto found, co_await find_subscription(context, call, name));
   // Accepted although there is no such subscription: the request is repeated, and the log has its first result.
-  if (!found && !accepted) co_return fail(Code::not_found, no_subscription(name));
+  if (!found && !accepted) co_return fail(errors::UnknownSubscription{.name = name});
   if (found)
-    CO_TRYV(hide_refusal(authorise_subscription(context, call, *found, "subscription.delete"), no_subscription(name)));
+    CO_TRYV(hide_refusal(authorise_subscription(context, call, *found, "subscription.delete"),
+                         errors::UnknownSubscription{.name = name}));
   co_return co_await propose_done(context, call, std::move(command));
 }
 
 Task<Result<TestedSubscription>> test_subscription(Context& context, const Call& call, std::string name) {
   CO_TRY(const Subscription found, co_await require_subscription(context, call, name, "subscription.test"));
   if (context.notifications == nullptr || !context.notifications->enabled)
-    co_return fail(Code::unavailable, "this node sends no notifications: notifications.enabled is false");
+    co_return fail(errors::NotificationsDisabledOnNode{});
   CO_TRY(const auto receiver, notifications::open_receiver(context.keyring.get(), found));
   const notifications::Change change{.record = {.time = context.clock.wall(),
                                                 .actor = call.caller->name,
