@@ -149,6 +149,19 @@ def test_reads_a_running_consul_with_a_token_from_a_file(cli, environment, tmp_p
     assert contents(cli, environment) == CONSUL_HERE
 
 
+def test_reads_through_the_proxy_of_the_environment_but_not_from_loopback(cli, environment):
+    with foreign_servers.consul(CONSUL) as direct:
+        # A proxy gets the whole URL instead of the path.
+        answers = {(method, f"http://consul.invalid{path}"): each for (method, path), each in direct.answers.items()}
+        with foreign_servers.StandIn(answers) as proxy:
+            cli.variables.update(http_proxy=proxy.url, no_proxy="other.invalid")
+            cli("import", environment, "http://consul.invalid", "--from", "consul")
+            assert contents(cli, environment) == CONSUL_HERE
+            proxy.asked.clear()
+            assert "3 unchanged" in cli("import", environment, direct.url, "--from", "consul").stdout
+            assert not proxy.asked
+
+
 def test_lists_all_invalid_keys_and_imports_nothing(cli, environment):
     with foreign_servers.consul({"lonely": "x", "shop/a.txt": "x", "shop//b": "x"}) as server:
         refused = cli("import", environment, server.url, "--from", "consul", expect=1).stderr

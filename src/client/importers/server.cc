@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "net/http/client/url.h"
 
 namespace cc::importers {
 namespace {
@@ -30,20 +31,21 @@ Result<Server> Server::make(const std::string& url, const std::string& ca_file) 
   while (base.ends_with('/'))
     base.pop_back();
   const std::string origin = url.substr(0, slash);
-  TRY(http::Client client, http::Client::make({.url = origin, .ca_file = ca_file}));
-  return Server(std::move(client), origin, std::move(base));
+  TRYV(http::parse_server_url(origin));
+  return Server(ca_file, origin, std::move(base));
 }
 
 void Server::add_header(std::string name, std::string value) {
   headers_.emplace_back(std::move(name), std::move(value));
 }
 
-Result<http::ClientResponse> Server::send(std::string_view method, const std::string& path, std::string body,
+Result<http::ClientResponse> Server::send(std::string_view method, const std::string& path, std::string_view body,
                                           const Headers& more) {
-  http::ClientRequest request{
-      .method = std::string(method), .target = base_ + path, .headers = headers_, .body = std::move(body)};
+  curl::Request request{.method = std::string(method), .url = url_ + base_ + path, .headers = headers_, .body = body};
   request.headers.insert(request.headers.end(), more.begin(), more.end());
-  return client_.send(request);
+  TRY(curl::Response response, client_.send(request, options_));
+  return http::ClientResponse{
+      .status = response.status, .headers = std::move(response.headers), .body = std::move(response.body)};
 }
 
 Error Server::refused(const std::string& path, const http::ClientResponse& answer, std::string_view advice) const {

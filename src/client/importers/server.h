@@ -11,11 +11,12 @@
 #include <boost/json/value.hpp>
 
 #include "base/result.h"
+#include "net/curl/client.h"
 #include "net/http/client/client.h"
 
 namespace cc::importers {
 
-using Headers = std::vector<std::pair<std::string, std::string>>;
+using curl::Headers;
 
 class Server {
  public:
@@ -29,7 +30,7 @@ class Server {
   const std::string& base() const { return base_; }
 
   // `path` begins with '/'. Returns responses with any status.
-  Result<http::ClientResponse> send(std::string_view method, const std::string& path, std::string body = {},
+  Result<http::ClientResponse> send(std::string_view method, const std::string& path, std::string_view body = {},
                                     const Headers& more = {});
   // Returns the response with status 200, or nullopt for 404. `advice` is appended to the errors for 401 and 403.
   Result<std::optional<std::string>> find(const std::string& path, std::string_view advice = {});
@@ -41,10 +42,11 @@ class Server {
   Error refused(const std::string& path, const http::ClientResponse& answer, std::string_view advice) const;
 
  private:
-  Server(http::Client client, std::string url, std::string base)
-      : client_(std::move(client)), url_(std::move(url)), base_(std::move(base)) {}
+  Server(std::string ca_file, std::string url, std::string base)
+      : options_{.ca_file = std::move(ca_file)}, url_(std::move(url)), base_(std::move(base)) {}
 
-  http::Client client_;
+  curl::Options options_;
+  curl::Client client_;
   std::string url_, base_;  // "http://host:8500", "/path" or ""
   Headers headers_;
 };

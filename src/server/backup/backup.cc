@@ -12,6 +12,7 @@
 #include "base/crypto/crypto.h"
 #include "base/system/thread_priority.h"
 #include "server/backup/corruption_error.h"
+#include "server/backup/errors.h"
 #include "server/backup/local_storage.h"
 #include "server/backup/scratch_folder.h"
 #include "server/backup/sealed_file.h"
@@ -139,7 +140,7 @@ std::string name_of(const Manifest& manifest) {
 }
 
 std::unexpected<Error> there_already(const std::string& where) {
-  return fail(Code::already_exists, where + " already exists: a backup does not overwrite files");
+  return fail(errors::BackupFileExists{.file = where});
 }
 
 // Copies the current state, and creates the dump of the archive beside it.
@@ -184,7 +185,7 @@ class Unpacking {
     if (archive_read_next_header(tar_.get(), &entry) != ARCHIVE_OK) return fail(failed().error());
     const char* found = archive_entry_pathname(entry);
     if (found == nullptr || found != name) {
-      return damaged(where_, fmt::format("{} is missing", name));
+      return damaged(where_, errors::DamageEntryMissing{.entry = name});
     }
     return archive_entry_size(entry);
   }
@@ -198,7 +199,7 @@ class Unpacking {
   Result<> end() {
     archive_entry* entry = nullptr;
     const int found = archive_read_next_header(tar_.get(), &entry);
-    if (found == ARCHIVE_OK) return damaged(where_, "it contains an entry that is not in its manifest");
+    if (found == ARCHIVE_OK) return damaged(where_, errors::DamageExtraEntry{});
     if (found != ARCHIVE_EOF) return failed();
     while (true) {
       TRY(const std::string_view rest, from_.next());
@@ -221,7 +222,7 @@ class Unpacking {
   Result<> failed() {
     if (!how_) return how_;
     const char* text = archive_error_string(tar_.get());
-    return damaged(where_, text != nullptr ? text : "unknown reason");
+    return text != nullptr ? damaged(where_, text) : damaged(where_, errors::DamageUnknown{});
   }
 
   std::string where_;
@@ -240,8 +241,7 @@ Result<std::unique_ptr<Unpacking>> opened(const File& file, std::string_view key
 
 Result<Manifest> read_manifest(Unpacking& unpacking) {
   TRY(const std::int64_t size, unpacking.next(kManifestEntry));
-  if (size < 0 || size > kLargestManifest)
-    return fail(Code::corruption, "the backup's manifest is damaged (its size): take another backup");
+  if (size < 0 || size > kLargestManifest) return fail(errors::BackupManifestDamaged{.how = errors::DamageSize{}});
   std::string text;
   while (true) {
     TRY(const std::string_view piece, unpacking.content());
@@ -283,11 +283,11 @@ Result<Manifest> read_all(const File& file, std::string_view key, const Take& ta
   };
   TRY(const FileChecksum state, read_entry(kStateEntry, take_state));
   if (state.bytes != manifest.state_bytes || state.sha256 != manifest.state_sha256)
-    return damaged(file.where(), "the state does not match its manifest");
+    return damaged(file.where(), errors::DamageState{});
   if (const auto& history = manifest.history; history && history->included()) {
     TRY(const FileChecksum dump, read_entry(kDumpEntry, take_dump));
     if (dump.bytes != history->dump_bytes || dump.sha256 != history->dump_sha256)
-      return damaged(file.where(), "the dump of the archive does not match its manifest");
+      return damaged(file.where(), errors::DamageDump{});
   }
   TRYV(unpacking->end());
   return manifest;
@@ -342,11 +342,7 @@ Result<Manifest> manifest_of(const File& file, std::string_view key) {
 
 Result<> must_have_dump(const Manifest& manifest, const std::string& name) {
   if (manifest.history && manifest.history->included()) return {};
-  return fail(
-      Code::not_found,
-      fmt::format("{} does not contain the history of the archive: it was made with backup.archive: referenced, or "
-                  "without an archive",
-                  name));
+  return fail(errors::BackupWithoutHistory{.backup = name});
 }
 
 Result<Manifest> extract(const File& file, std::string_view key, const Path& to, const Progress& progress,
@@ -382,8 +378,7 @@ Result<std::vector<ReleasePtr>> configs_in(const File& file, std::string_view ke
   TRY(const Manifest manifest, extract(file, key, beside.state(), progress));
   TRY(auto found, state::configs_in(beside.state(), prefix));
   if (found.empty())
-    return fail(Code::not_found,
-                fmt::format("there was no config in {} at revision {}", prefix, manifest.contents.position.revision));
+    return fail(errors::BackupHasNoConfig{.prefix = prefix, .revision = manifest.contents.position.revision});
   TRY(const std::string wrapped, state::keyring_in(beside.state()));
   if (wrapped.empty()) return found;
   TRY(const auto keyring, sealing::Keyring::unwrap(wrapped, std::vector{std::string(key)}));
@@ -401,8 +396,7 @@ Result<Manifest> verify(const File& file, std::string_view key, Level level, con
   const bool reads_dump = check_dump && said.history && said.history->included();
   TRY(Manifest manifest, extract(file, key, beside.state(), progress, reads_dump ? beside.dump() : Path()));
   TRY(const state::StateSummary contents, state::verify_state(beside.state(), stop));
-  if (!(contents == manifest.contents))
-    return damaged(file.where(), "the counts in its manifest do not match its state");
+  if (!(contents == manifest.contents)) return damaged(file.where(), errors::DamageCounts{});
   if (reads_dump) TRYV(check_dump(manifest, beside.dump()));
   return manifest;
 }

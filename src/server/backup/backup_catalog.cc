@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "server/backup/errors.h"
 
 namespace cc::backup {
 namespace {
@@ -46,7 +47,7 @@ Result<std::optional<Wall>> noted_at(Storage& storage, const std::vector<StoredF
 Result<std::uint64_t> size_of(const File& file) {
   TRY(const auto files, file.storage->list());
   const auto found = std::ranges::find(files, file.name, &StoredFile::name);
-  if (found == files.end()) return fail(Code::not_found, fmt::format("{} does not exist", file.where()));
+  if (found == files.end()) return fail(errors::BackupFileNotFound{.file = file.where()});
   return found->bytes;
 }
 
@@ -101,8 +102,7 @@ Result<std::uint64_t> download(const File& file, const Path& to, const Progress&
   std::uint64_t done = 0;
   while (done < bytes) {
     TRY(const std::string piece, file.storage->get(file.name, done, kDownloaded));
-    if (piece.empty())
-      return fail(Code::unavailable, fmt::format("{} was replaced during the download: try again", file.where()));
+    if (piece.empty()) return fail(errors::BackupReplaced{.backup = file.where()});
     TRYV(out.write(piece));
     done += piece.size();
     if (progress) progress(done, bytes);

@@ -4,6 +4,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "server/backup/errors.h"
 
 namespace cc::backup {
 namespace {
@@ -147,7 +148,7 @@ Result<state::ChangesSince> parse_changes_since(std::string_view text) {
   try {
     return read_since(json::parse(text).as_object());
   } catch (const std::exception&) {
-    return fail(Code::invalid_argument, "this is not what `config-center backup compare -o json` writes");
+    return fail(errors::BackupComparisonInvalid{});
   }
 }
 

@@ -2,17 +2,15 @@
 #pragma once
 
 #include <string>
-#include <string_view>
-
-#include <fmt/format.h>
 
 #include "base/result.h"
+#include "server/backup/errors.h"
 
 namespace cc::backup {
 
-inline std::unexpected<Error> damaged(const std::string& where, std::string_view how) {
-  return fail(Code::corruption,
-              fmt::format("the backup {} is damaged ({}): nothing was restored from it; use another one", where, how));
+// `how`: a phrase, or the text of a library.
+inline std::unexpected<Error> damaged(const std::string& where, const ErrorValue& how) {
+  return fail(errors::BackupDamaged{.backup = where, .how = how});
 }
 
 }  // namespace cc::backup

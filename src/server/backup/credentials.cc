@@ -3,6 +3,8 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "server/backup/errors.h"
+
 namespace cc::backup {
 
 Result<std::string> credentials_as_text(std::string_view type, std::string_view credentials) {
@@ -25,13 +27,11 @@ Result<std::string> credentials_as_text(std::string_view type, std::string_view 
     if (whole.empty() && left.empty() && !name.empty() && key.empty() != token.empty())
       return fmt::format("AccountName={};{}={}", name, key.empty() ? "SharedAccessSignature" : "AccountKey",
                          key + token);
-    return fail(Code::invalid_argument,
-                "credentials as a mapping have connection_string, or account_name with account_key or sas_token");
+    return fail(errors::AzureCredentialsMapping{});
   }
   const std::string id = take("access_key_id"), secret = take("secret_access_key"), token = take("session_token");
   if (left.empty() && !id.empty() && !secret.empty()) return fmt::format("{} {} {}", id, secret, token);
-  return fail(Code::invalid_argument,
-              "credentials as a mapping have access_key_id, secret_access_key, and optionally session_token");
+  return fail(errors::S3CredentialsMapping{});
 }
 
 }  // namespace cc::backup

@@ -8,24 +8,27 @@
 
 #include <absl/time/civil_time.h>
 #include <absl/time/time.h>
-#include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "server/backup/errors.h"
 
 namespace cc::backup {
 namespace {
 
 struct Field {
-  std::string_view name;
+  Phrase name;
   unsigned least, most;
   std::vector<std::string_view> names;  // names of the numbers from `least` on
 };
 
 const std::array<Field, 5>& fields() {
   static const std::array<Field, 5> all = {
-      Field{"minute", 0, 59, {}}, Field{"hour", 0, 23, {}}, Field{"day of the month", 1, 31, {}},
-      Field{"month", 1, 12, {"jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"}},
-      Field{"day of the week", 0, 7, {"sun", "mon", "tue", "wed", "thu", "fri", "sat"}}};
+      Field{errors::CronMinute{}, 0, 59, {}}, Field{errors::CronHour{}, 0, 23, {}}, Field{errors::CronDay{}, 1, 31, {}},
+      Field{errors::CronMonth{},
+            1,
+            12,
+            {"jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"}},
+      Field{errors::CronWeekday{}, 0, 7, {"sun", "mon", "tue", "wed", "thu", "fri", "sat"}}};
   return all;
 }
 
@@ -76,8 +79,7 @@ Result<std::vector<unsigned>> values_of(const Field& field, std::string_view tex
   std::vector<unsigned> values;
   for (const std::string_view part : split(text, ',')) {
     if (add_part(field, part, values)) continue;
-    return fail(Code::invalid_argument, fmt::format("\"{}\" is no {}: * or {} to {}, also as 1-3, */2 or 1,3", part,
-                                                    field.name, field.least, field.most));
+    return fail(errors::CronFieldInvalid{.text = part, .field = field.name, .least = field.least, .most = field.most});
   }
   return values;
 }
@@ -98,9 +100,7 @@ Result<Cron> Cron::parse(std::string_view text) {
     rest = trim(rest.substr(std::min(rest.find(' '), rest.size())));
     absl::TimeZone zone;
     if (cron.zone_.empty() || !absl::LoadTimeZone(cron.zone_, &zone)) {
-      return fail(Code::invalid_argument, fmt::format("unknown time zone \"{}\": use a name from /usr/share/zoneinfo, "
-                                                      "like Europe/Berlin or UTC (package tzdata)",
-                                                      cron.zone_));
+      return fail(errors::CronZoneUnknown{.zone = cron.zone_});
     }
   }
   const auto named = std::ranges::find(kShort, rest, &std::pair<std::string_view, std::string_view>::first);
@@ -109,11 +109,7 @@ Result<Cron> Cron::parse(std::string_view text) {
   for (const std::string_view part : split(rest, ' '))
     if (!part.empty()) given.push_back(part);
   if (given.size() != fields().size()) {
-    return fail(
-        Code::invalid_argument,
-        fmt::format("\"{}\" is not a schedule: it has {} fields instead of five: minute, hour, day of the month, "
-                    "month, day of the week; each day at three is \"0 3 * * *\", or @daily at midnight",
-                    text, given.size()));
+    return fail(errors::CronFieldCount{.text = text, .count = given.size()});
   }
   const auto read = [&](std::size_t field, auto& into) -> Result<> {
     TRY(const auto values, values_of(fields().at(field), given[field]));
@@ -191,7 +187,7 @@ Result<Wall> Cron::next(Wall after) const {
     }
     if (earliest) return wall_of(*earliest);
   }
-  return fail(Code::invalid_argument, fmt::format("\"{}\" has no next time: there is no such day", text_));
+  return fail(errors::CronNeverDue{.text = text_});
 }
 
 Result<> check_cron(std::string_view text) {

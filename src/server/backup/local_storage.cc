@@ -6,18 +6,19 @@
 #include <cerrno>
 #include <cstring>
 
-#include <fmt/format.h>
-
 #include "base/async/check_stop.h"
+#include "base/system/errors.h"
+#include "server/backup/errors.h"
 
 namespace cc::backup {
 namespace {
 
 constexpr std::chrono::hours kLongAgo{24};
 
-std::unexpected<Error> failed(std::string_view doing, const Path& file, const std::error_code& error) {
+template <class Reason>
+std::unexpected<Error> failed(const Path& file, const std::error_code& error) {
   return fail(error == std::errc::no_such_file_or_directory ? Code::not_found : Code::unavailable,
-              fmt::format("cannot {} {}: {}", doing, file.string(), error.message()));
+              Reason{file.string(), error.message()});
 }
 
 class Folder final : public Storage {
@@ -35,7 +36,7 @@ class Folder final : public Storage {
       std::string name = at->path().filename().string();
       if (!gone && !name.ends_with(kUnfinished)) all.push_back({.name = std::move(name), .bytes = bytes});
     }
-    if (error && error != std::errc::no_such_file_or_directory) return failed("read", path_, error);
+    if (error && error != std::errc::no_such_file_or_directory) return failed<errors::BackupFileNotRead>(path_, error);
     return all;
   }
 
@@ -43,7 +44,7 @@ class Folder final : public Storage {
     TRYV(check_stop(stop_));
     const Path file = path_ / name;
     const int fd = ::open(file.c_str(), O_RDONLY | O_CLOEXEC);
-    if (fd < 0) return failed("open", file, {errno, std::generic_category()});
+    if (fd < 0) return failed<errors::BackupFileNotOpened>(file, {errno, std::generic_category()});
     std::string out(size, '\0');
     std::size_t got = 0;
     ssize_t more = 1;
@@ -53,7 +54,7 @@ class Folder final : public Storage {
     }
     const std::error_code error(errno, std::generic_category());
     ::close(fd);
-    if (more < 0) return failed("read", file, error);
+    if (more < 0) return failed<errors::BackupFileNotRead>(file, error);
     out.resize(got);
     return out;
   }
@@ -80,7 +81,7 @@ class Folder final : public Storage {
   Result<> remove(const std::string& name) override {
     std::error_code error;
     std::filesystem::remove(path_ / name, error);
-    if (error) return failed("remove", path_ / name, error);
+    if (error) return failed<errors::FileRemoveFailed>(path_ / name, error);
     return {};
   }
 

@@ -8,6 +8,7 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "model/unreleased_format.h"
+#include "server/backup/errors.h"
 #include "store/state/sqlite/schema_version.h"
 
 namespace cc::backup {
@@ -87,11 +88,11 @@ Result<> must_be_known(const json::object& object) {
   if (format < kFirstFormat) return fail(Code::invalid_argument, unreleased_format("the backup", "a new installation"));
   const auto schema = object.at("schema").to_number<std::int64_t>();
   if (format <= kFormat && schema <= state::newest_schema_version()) return {};
-  return fail(Code::invalid_argument,
-              fmt::format("the backup was made by config-center {}, which is newer (format {}, schema {}; this version "
-                          "reads up to {} and {}): use that version, or a newer one",
-                          std::string(object.at("product").as_string()), format, schema, kFormat,
-                          state::newest_schema_version()));
+  return fail(errors::BackupTooNew{.version = std::string(object.at("product").as_string()),
+                                   .format = format,
+                                   .schema = schema,
+                                   .newest_format = kFormat,
+                                   .newest_schema = state::newest_schema_version()});
 }
 
 }  // namespace
@@ -121,21 +122,19 @@ std::string Manifest::encode() const {
 }
 
 Result<Manifest> Manifest::decode(std::string_view text) {
-  const auto damaged = [](std::string_view why) {
-    return fail(Code::corruption, fmt::format("the backup's manifest is damaged ({}): take another backup", why));
-  };
+  const auto damaged = [](const Phrase& how) { return fail(errors::BackupManifestDamaged{.how = how}); };
   const auto at = text.rfind(kOwnSum);
-  if (at == std::string_view::npos) return damaged("it has no checksum");
+  if (at == std::string_view::npos) return damaged(errors::DamageNoChecksum{});
   if (text.substr(at + kOwnSum.size()) != sha256_hex(text.substr(0, at)) + "\"}\n")
-    return damaged("its checksum does not match");
+    return damaged(errors::DamageChecksum{});
   boost::system::error_code error;
   const json::value value = json::parse(text, error);
-  if (error || !value.is_object()) return damaged("it is not JSON");
+  if (error || !value.is_object()) return damaged(errors::DamageNotJson{});
   try {
     TRYV(must_be_known(value.get_object()));
     return read(value.get_object());
   } catch (const std::exception&) {
-    return damaged("a member is missing or invalid");
+    return damaged(errors::DamageMember{});
   }
 }
 

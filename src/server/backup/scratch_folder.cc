@@ -4,9 +4,8 @@
 #include <sys/file.h>
 #include <unistd.h>
 
-#include <fmt/format.h>
-
 #include "base/crypto/crypto.h"
+#include "server/backup/errors.h"
 
 namespace cc::backup {
 namespace {
@@ -43,7 +42,7 @@ Result<ScratchFolder> ScratchFolder::make(const Path& in) {
   Path path = in / (std::string(kPrefix) + to_hex(random_bytes(6)));
   TRYV(make_directories(path, 0700));
   const int lock = lock_of(path);
-  if (lock < 0) return fail(Code::unavailable, fmt::format("cannot lock {}: try again", path.string()));
+  if (lock < 0) return fail(errors::BackupFolderLocked{.folder = path.string()});
   return ScratchFolder(std::move(path), lock);
 }
 

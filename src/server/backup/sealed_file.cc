@@ -10,6 +10,7 @@
 #include "base/crypto/crypto.h"
 #include "base/little_endian.h"
 #include "server/backup/corruption_error.h"
+#include "server/backup/errors.h"
 
 namespace cc::backup {
 namespace {
@@ -163,23 +164,17 @@ Result<Reader> Reader::open(const File& file, std::string_view key) {
   std::string& begin = impl->in;
   TRYV(impl->read(begin, kMagic.size()));
   if (begin.starts_with(kZstd)) return Reader(std::move(impl));
-  if (begin != kMagic) return fail(Code::corruption, where + " is not a backup of config-center");
+  if (begin != kMagic) return fail(errors::NotABackup{.file = where});
   impl->sealed = true;
   begin.clear();
   TRYV(impl->read(begin, kKeyId + kHeader));
-  if (begin.size() < kKeyId + kHeader) return damaged(where, "it ends too early");
-  if (key.empty()) {
-    return fail(Code::invalid_argument,
-                where + " is sealed: use the settings or the security.encryption_key of its installation");
-  }
-  if (begin.substr(0, kKeyId) != key_id(key)) {
-    return fail(Code::invalid_argument,
-                where + " is sealed with another key: use the security.encryption_key that was set when it was made");
-  }
+  if (begin.size() < kKeyId + kHeader) return damaged(where, errors::DamageTruncated{});
+  if (key.empty()) return fail(errors::BackupSealed{.backup = where});
+  if (begin.substr(0, kKeyId) != key_id(key)) return fail(errors::BackupSealedWithOtherKey{.backup = where});
   if (sodium_init() < 0) return fail(Code::internal, "cannot initialise libsodium on this machine");
   const StreamKey stream = stream_key(key);
   if (crypto_secretstream_xchacha20poly1305_init_pull(&impl->state, bytes_of(begin) + kKeyId, stream.data()) != 0)
-    return damaged(where, "its beginning");
+    return damaged(where, errors::DamageBeginning{});
   begin.clear();
   return Reader(std::move(impl));
 }
@@ -192,25 +187,25 @@ Result<std::string_view> Reader::next() {
 Result<std::string_view> Reader::Impl::next_sealed() {
   in.clear();
   TRYV(read(in, sizeof(std::uint32_t)));
-  if (in.size() < sizeof(std::uint32_t)) return damaged(file.where(), "it ends too early");
+  if (in.size() < sizeof(std::uint32_t)) return damaged(file.where(), errors::DamageTruncated{});
   const std::size_t size = get_little_endian<std::uint32_t>(in);
-  if (size < kSeal || size > kPiece + kSeal) return damaged(file.where(), "the length of a piece");
+  if (size < kSeal || size > kPiece + kSeal) return damaged(file.where(), errors::DamagePieceLength{});
   in.clear();
   TRYV(read(in, size));
-  if (in.size() < size) return damaged(file.where(), "it ends too early");
+  if (in.size() < size) return damaged(file.where(), errors::DamageTruncated{});
   out.resize(size - kSeal);
   unsigned char tag = 0;
   if (crypto_secretstream_xchacha20poly1305_pull(&state, bytes_of(out), nullptr, &tag, bytes_of(in), in.size(), nullptr,
                                                  0) != 0) {
-    return damaged(file.where(), "a piece was changed");
+    return damaged(file.where(), errors::DamagePieceChanged{});
   }
   if (tag == crypto_secretstream_xchacha20poly1305_TAG_FINAL) {
     ended = true;
     in.clear();
     TRYV(read(in, 1));
-    if (!in.empty()) return damaged(file.where(), "something follows its end");
+    if (!in.empty()) return damaged(file.where(), errors::DamageTrailingBytes{});
   } else if (out.empty()) {
-    return damaged(file.where(), "an empty piece");
+    return damaged(file.where(), errors::DamageEmptyPiece{});
   }
   return std::string_view(out);
 }
@@ -225,12 +220,12 @@ Result<std::string_view> Reader::Impl::next_plain() {
     return std::string_view(out);
   }
   ended = true;
-  if (in.size() < kTrailer) return damaged(file.where(), "it ends too early");
+  if (in.size() < kTrailer) return damaged(file.where(), errors::DamageTruncated{});
   out = in.substr(0, in.size() - kTrailer);
   sum.add(out);
   const std::string_view trailer = std::string_view(in).substr(in.size() - kTrailer);
   if (!trailer.starts_with(kSumFrame) || trailer.substr(kSumFrame.size()) != sum.finish())
-    return damaged(file.where(), "its checksum does not match");
+    return damaged(file.where(), errors::DamageChecksum{});
   return std::string_view(out);
 }
 

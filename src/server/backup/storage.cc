@@ -6,6 +6,7 @@
 
 #include "base/text/text.h"
 #include "server/backup/credentials.h"
+#include "server/backup/errors.h"
 #include "server/backup/local_storage.h"
 #include "server/backup/object_store/azure.h"
 #include "server/backup/object_store/gcs.h"
@@ -30,11 +31,7 @@ std::vector<std::string> words_of(std::string_view text) {
 
 Result<SigningKey> signing_key(const StorageOptions& options) {
   const std::vector<std::string> words = words_of(options.credentials);
-  if (words.size() != 2 && words.size() != 3) {
-    return fail(Code::invalid_argument,
-                "credentials are missing, or are not KEY_ID SECRET: give them as backup.storage.credentials or "
-                "credentials_file, or in the environment");
-  }
+  if (words.size() != 2 && words.size() != 3) return fail(errors::S3CredentialsInvalid{});
   return SigningKey{.id = words[0],
                     .secret = words[1],
                     .token = words.size() == 3 ? words[2] : std::string(),
@@ -47,9 +44,7 @@ Result<std::shared_ptr<Storage>> open_s3(const StorageOptions& options, S3Option
   const bool given = !options.endpoint.empty();
   TRY(how.endpoint,
       parse_endpoint(given ? options.endpoint : fmt::format("https://s3.{}.amazonaws.com", options.region)));
-  if (!how.endpoint.path.empty())
-    return fail(Code::invalid_argument,
-                fmt::format("the endpoint {} has a path, which S3 does not support", options.endpoint));
+  if (!how.endpoint.path.empty()) return fail(errors::S3EndpointHasPath{.endpoint = options.endpoint});
   how.virtual_host = options.addressing == "virtual" || (options.addressing == "automatic" && !given);
   return s3(std::move(how), clock);
 }
@@ -87,7 +82,7 @@ Result<std::shared_ptr<Storage>> open_storage(const StorageOptions& given, const
   if (options.type == "azure") return open_azure(options, web, clock);
   if (options.type == "gcs") return open_gcs(options, web, clock);
   if (options.type == "local") return folder(options.path, stop);
-  return fail(Code::invalid_argument, fmt::format("unknown type of storage: {}", options.type));
+  return fail(errors::StorageTypeUnknown{.type = options.type});
 }
 
 }  // namespace cc::backup

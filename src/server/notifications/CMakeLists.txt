@@ -1,5 +1,4 @@
-cc_library(notifications EXTERNAL CURL::libcurl OpenSSL::SSL)
-target_compile_definitions(cc_notifications PRIVATE CC_VERSION="${PROJECT_VERSION}")
+cc_library(notifications)
 if(BUILD_TESTING)
   target_compile_definitions(notifications_test PRIVATE CC_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 endif()

@@ -1,11 +1,10 @@
 #include "server/notifications/address_policy.h"
 
-#include <fmt/format.h>
-
 #include "base/system/ip_address.h"
 #include "base/system/local_addresses.h"
 #include "model/quote.h"
 #include "server/identity/address.h"
+#include "server/notifications/errors.h"
 
 namespace cc::notifications {
 namespace {
@@ -18,10 +17,6 @@ constexpr std::string_view kNever =
     "fd00:ec2::254";
 constexpr std::string_view kLoopback = "127.0.0.0/8, ::1/128";
 constexpr std::string_view kPrivate = "10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, 100.64.0.0/10, fc00::/7";
-
-std::unexpected<Error> out_of_reach(std::string_view address, std::string_view what, std::string_view advice) {
-  return fail(Code::permission_denied, fmt::format("{} {}, which is not permitted{}", address, what, advice));
-}
 
 Result<bool> is_own_machine(std::string_view address) {
   static const AddressRanges loopback = AddressRanges::parse(kLoopback).value();
@@ -37,24 +32,19 @@ Result<AddressPolicy> parse_address_policy(std::string_view text) {
   if (text == "public") return AddressPolicy::internet;
   if (text == "private") return AddressPolicy::private_networks;
   if (text == "any") return AddressPolicy::everywhere;
-  return fail(Code::invalid_argument, fmt::format("{} is invalid: use public, private or any", quote(text)));
+  return fail(errors::AddressPolicyInvalid{.text = text});
 }
 
 Result<> check_address(AddressPolicy policy, std::string_view address) {
   static const AddressRanges never = AddressRanges::parse(kNever).value();
   static const AddressRanges closed = AddressRanges::parse(kPrivate).value();
   if (policy == AddressPolicy::unchecked) return {};
-  if (never.contains(address)) return out_of_reach(address, "is a link-local address or a metadata service", "");
+  if (never.contains(address)) return fail(errors::ReceiverLinkLocal{.address = address});
   if (policy == AddressPolicy::everywhere) return {};
   TRY(const bool own, is_own_machine(address));
-  if (own) {
-    return out_of_reach(address, "is the node's own machine",
-                        "; the operator can allow it: notifications.receivers=any");
-  }
-  if (policy == AddressPolicy::internet && closed.contains(address)) {
-    return out_of_reach(address, "is in a private network",
-                        "; the operator can allow it: notifications.receivers=private");
-  }
+  if (own) return fail(errors::ReceiverOnOwnMachine{.address = address});
+  if (policy == AddressPolicy::internet && closed.contains(address))
+    return fail(errors::ReceiverInPrivateNetwork{.address = address});
   return {};
 }
 

@@ -8,6 +8,7 @@
 #include "base/text/text.h"
 #include "model/quote.h"
 #include "server/notifications/cloud_event.h"
+#include "server/notifications/errors.h"
 
 namespace cc::notifications {
 namespace {
@@ -25,8 +26,7 @@ Result<> check_mail_address(std::string_view address) {
   const auto is_wrong = [](char c) { return static_cast<unsigned char>(c) <= ' ' || c == '<' || c == '>' || c == ','; };
   if (at != std::string_view::npos && at != 0 && at + 1 < address.size() && !std::ranges::any_of(address, is_wrong))
     return {};
-  return fail(Code::invalid_argument,
-              fmt::format("{} is not a valid mail address, such as ops@example.com", quote(address)));
+  return fail(errors::MailAddressInvalid{.address = address});
 }
 
 std::vector<std::string> recipients_in(std::string_view list) {
@@ -38,13 +38,10 @@ std::vector<std::string> recipients_in(std::string_view list) {
 }
 
 Result<> check_recipients(const Options& options, std::string_view list) {
-  if (options.mail.url.empty()) {
-    return fail(Code::invalid_argument, "no mail server is configured: set notifications.mail.server on all nodes");
-  }
+  if (options.mail.url.empty()) return fail(errors::MailServerRequired{});
   const auto recipients = recipients_in(list);
   if (recipients.empty() || recipients.size() > kMostRecipients)
-    return fail(Code::invalid_argument,
-                fmt::format("address: give 1 to {} mail addresses, separated by commas", kMostRecipients));
+    return fail(errors::MailRecipientCount{.most = kMostRecipients});
   for (const std::string& each : recipients)
     TRYV(check_mail_address(each));
   return {};
@@ -69,7 +66,7 @@ std::string on_one_short_line(std::string text) {
 }  // namespace
 
 Result<Receiver> open_receiver(const sealing::Keyring* keyring, const Subscription& subscription) {
-  if (keyring == nullptr) return fail(Code::unavailable, "the encryption keys are not available yet");
+  if (keyring == nullptr) return fail(errors::ReceiverKeysNotReady{});
   Receiver receiver{.form = subscription.form, .language = subscription.language, .address = {}, .secret = {}};
   TRY(auto address, keyring->open(sealing_place(subscription.name, "address"), subscription.address));
   receiver.address = std::move(address.content);
@@ -90,17 +87,14 @@ std::string seal_secret(const sealing::Keyring& keyring, std::string_view subscr
 Result<> check_receiver(const Options& options, const Receiver& receiver) {
   constexpr std::size_t kLongestAddress = 4096;
   if (receiver.address.size() > kLongestAddress || find_invalid_utf8(receiver.address) != std::string::npos)
-    return fail(Code::invalid_argument, "the address is too long, or not UTF-8");
+    return fail(errors::ReceiverAddressMalformed{});
   if (receiver.form == MessageForm::email) {
     TRYV(check_recipients(options, receiver.address));
   } else {
     TRYV(check_url(options.outgoing, receiver.address));
   }
   if (receiver.secret.empty()) return {};
-  if (!takes_secret(receiver.form)) {
-    return fail(Code::invalid_argument,
-                fmt::format("secret: messages of the form {} are not signed; omit it", to_string(receiver.form)));
-  }
+  if (!takes_secret(receiver.form)) return fail(errors::ReceiverTakesNoSecret{.form = to_string(receiver.form)});
   return receiver.form == MessageForm::webhook ? check_webhook_secret(receiver.secret) : Result<>();
 }
 
@@ -131,7 +125,7 @@ Result<OutgoingAnswer> Sender::deliver(const Receiver& to, std::span<const Chang
   }
   const Text text = text_of(changes, to.language, options_.console_url);
   if (to.form == MessageForm::email) {
-    if (options_.mail.url.empty()) return fail(Code::unavailable, "notifications.mail.server is not set");
+    if (options_.mail.url.empty()) return fail(errors::MailServerUnset{});
     const auto recipients = recipients_in(to.address);
     return outgoing_.mail(options_.mail,
                           {.from = options_.mail_from,

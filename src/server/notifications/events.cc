@@ -5,9 +5,9 @@
 #include <set>
 
 #include <boost/json.hpp>
-#include <fmt/format.h>
 
 #include "model/quote.h"
+#include "server/notifications/errors.h"
 
 namespace cc::notifications {
 namespace {
@@ -162,13 +162,14 @@ std::vector<std::string> usual_events() {
 }
 
 Result<> check_events(std::span<const std::string> events) {
-  std::string names;
+  std::vector<std::string_view> names;
+  names.reserve(kGroups.size());
   for (const EventGroup& group : kGroups)
-    names += (names.empty() ? "" : ", ") + std::string(group.name);
-  if (events.empty()) return fail(Code::invalid_argument, fmt::format("events: give at least one of {}", names));
+    names.push_back(group.name);
+  if (events.empty()) return fail(errors::SubscriptionEventsMissing{.names = names});
   for (const std::string& event : events) {
     if (std::ranges::find(kGroups, event, &EventGroup::name) == kGroups.end())
-      return fail(Code::invalid_argument, fmt::format("events: there is no {}; there are: {}", quote(event), names));
+      return fail(errors::SubscriptionEventUnknown{.event = event, .names = names});
   }
   return {};
 }

@@ -1,17 +1,14 @@
-// Requests and mails to external servers, with libcurl. Redirects are not followed, certificates are verified, and time
-// and size are limited. Errors contain only the host of an address, because the rest is often a secret.
+// Requests and mails to receivers, whose addresses users choose: addresses, time and size are limited. Errors contain
+// only the host of an address, because the rest is often a secret.
 #pragma once
 
 #include <chrono>
-#include <memory>
-#include <optional>
 #include <stop_token>
 #include <string>
-#include <string_view>
 #include <utility>
-#include <vector>
 
 #include "base/result.h"
+#include "net/curl/client.h"
 #include "server/notifications/address_policy.h"
 
 namespace cc::notifications {
@@ -26,20 +23,12 @@ struct OutgoingOptions {
 
 struct Post {
   std::string url{};  // http or https; can contain a user name and a password
-  std::vector<std::pair<std::string, std::string>> headers{};
+  curl::Headers headers{};
   std::string body{};
 };
 
-struct MailServer {
-  std::string url{};  // smtp://host:port, or smtps:// for TLS from the start
-  std::string username{}, password{};
-  enum class StartTls { required, offered, never } start_tls = StartTls::required;
-};
-struct Mail {
-  std::string from{};  // addresses without names
-  std::vector<std::string> to{};
-  std::string text{};  // including the header fields (RFC 5322)
-};
+using curl::Mail;
+using curl::MailServer;
 
 struct OutgoingAnswer {
   unsigned status = 0;
@@ -56,10 +45,7 @@ std::string server_of(const std::string& url);
 // Reuses its connection for the next request. Not thread-safe.
 class Outgoing {
  public:
-  explicit Outgoing(OutgoingOptions options);
-  ~Outgoing();
-  Outgoing(Outgoing&&) noexcept;
-  Outgoing& operator=(Outgoing&&) = delete;
+  explicit Outgoing(OutgoingOptions options) : options_(std::move(options)) {}
 
   // Returns a response with any status as a value. Returns `unavailable` soon after a stop request.
   Result<OutgoingAnswer> post(const Post& request, const std::stop_token& stop);
@@ -72,8 +58,8 @@ class Outgoing {
   Result<OutgoingAnswer> mail(const MailServer& server, const Mail& mail, const std::stop_token& stop);
 
  private:
-  struct Impl;
-  std::unique_ptr<Impl> impl_;
+  OutgoingOptions options_;
+  curl::Client client_;
 };
 
 }  // namespace cc::notifications

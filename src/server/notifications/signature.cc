@@ -4,6 +4,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "server/notifications/errors.h"
 
 namespace cc::notifications {
 namespace {
@@ -34,8 +35,7 @@ Result<> check_webhook_secret(std::string_view secret) {
     const auto key = from_base64(secret.substr(kWebhookSecret.size()));
     if (key && key->size() >= kShortest && key->size() <= kLongest) return {};
   }
-  return fail(Code::invalid_argument,
-              "secret: use whsec_ and 24 to 64 random bytes in Base64, or omit it to get a generated one");
+  return fail(errors::WebhookSecretInvalid{});
 }
 
 std::string sign_dingtalk(std::string_view secret, Wall now) {

@@ -4,7 +4,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
-#include "net/http/client/client.h"
+#include "net/curl/client.h"
 #include "server/identity/id_token.h"
 
 namespace cc::api::sso {
@@ -19,35 +19,22 @@ constexpr auto kPatience = 10s;
 constexpr auto kAway = 5s;  // after a failure, other logins fail immediately for this time
 constexpr std::size_t kMostBody = 1u << 20;
 
-struct Place {
-  std::string origin, path;  // "https://host:port" and the rest
-};
-
-Place divide(std::string_view url) {
-  const std::size_t host = url.find("://");
-  const std::size_t slash = host == std::string_view::npos ? host : url.find('/', host + 3);
-  return {std::string(url.substr(0, slash)), slash == std::string_view::npos ? "/" : std::string(url.substr(slash))};
-}
-
 std::string text_in(const json::object& of, std::string_view member) {
   const json::value* const value = of.if_contains(member);
   return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
 }
 
-Result<std::string> ask(const ProviderOptions& options, const std::string& url, http::ClientRequest request) {
-  Place place = divide(url);
-  TRY(http::Client client,
-      http::Client::make(
-          {.url = place.origin, .ca_file = options.ca_file, .timeout = kPatience, .most_body = kMostBody}));
-  request.target = std::move(place.path);
+Result<std::string> ask(const ProviderOptions& options, const std::string& url, curl::Request request) {
+  request.url = url;
   request.headers.emplace_back("Accept", "application/json");
-  TRY(http::ClientResponse answer, client.send(request));
+  TRY(curl::Response answer,
+      curl::Client().send(request, {.ca_file = options.ca_file, .timeout = kPatience, .most_body = kMostBody}));
   if (answer.status == 200) return std::move(answer.body);
   const Code code = answer.status >= 500 ? Code::unavailable : Code::unauthenticated;
   return fail(code, fmt::format("{} answered {}: {}", url, answer.status, printable(trim(answer.body), 200)));
 }
 
-Result<json::object> ask_object(const ProviderOptions& options, const std::string& url, http::ClientRequest request) {
+Result<json::object> ask_object(const ProviderOptions& options, const std::string& url, curl::Request request) {
   TRY(const std::string text, ask(options, url, std::move(request)));
   boost::system::error_code broken;
   json::value value = json::parse(text, broken);
@@ -134,20 +121,19 @@ Result<json::object> Provider::verified(std::string_view id_token, const std::st
 
 Result<json::object> Provider::redeem(const Redemption& redemption) {
   TRY(const Metadata at, metadata());
-  http::ClientRequest request{
-      .method = "POST",
-      .headers = {{"Content-Type", "application/x-www-form-urlencoded"}},
-      .body =
-          fmt::format("grant_type=authorization_code&code={}&redirect_uri={}&code_verifier={}",
-                      percent_encode(redemption.code), percent_encode(redemption.redirect_uri), redemption.verifier)};
+  curl::Request request{.method = "POST", .headers = {{"Content-Type", "application/x-www-form-urlencoded"}}};
+  std::string form =
+      fmt::format("grant_type=authorization_code&code={}&redirect_uri={}&code_verifier={}",
+                  percent_encode(redemption.code), percent_encode(redemption.redirect_uri), redemption.verifier);
   const std::string client = percent_encode(options_.client_id), secret = percent_encode(options_.client_secret);
   if (secret.empty()) {
-    request.body += "&client_id=" + client;
+    form += "&client_id=" + client;
   } else if (at.secret_in_body) {
-    request.body += fmt::format("&client_id={}&client_secret={}", client, secret);
+    form += fmt::format("&client_id={}&client_secret={}", client, secret);
   } else {
     request.headers.emplace_back("Authorization", "Basic " + to_base64(fmt::format("{}:{}", client, secret)));
   }
+  request.body = form;
   const auto answer = ask_object(options_, at.token_endpoint, std::move(request));
   if (!answer && answer.error().code != Code::unauthenticated) {
     const std::scoped_lock lock(mutex_);

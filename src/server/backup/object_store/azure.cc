@@ -8,6 +8,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "server/backup/errors.h"
 #include "server/backup/object_store/azure_signature.h"
 #include "server/backup/object_store/multipart.h"
 #include "server/backup/object_store/s3_signature.h"
@@ -50,14 +51,11 @@ class Azure final : public Storage {
           {"restype", "container"}, {"comp", "list"}, {"prefix", options_.container.prefix}, {"delimiter", "/"}};
       if (!next.empty()) query.emplace_back("marker", next);
       TRY(const HttpResponse answer, send({.query = std::move(query)}));
-      if (!answer.good()) return refused(answer, "list " + where(""));
+      if (!answer.good()) return refused(answer, errors::StoreListing{.place = where("")});
       pugi::xml_document document;
       const bool read = document.load_buffer(answer.body.data(), answer.body.size());
       const pugi::xml_node result = document.child("EnumerationResults");
-      if (!read || !result) {
-        return fail(Code::unavailable, fmt::format("{}: the server does not support the API of Azure Blob Storage",
-                                                   options_.account.endpoint.url()));
-      }
+      if (!read || !result) return fail(errors::StoreNotAzure{.url = options_.account.endpoint.url()});
       for (const pugi::xml_node blob : result.child("Blobs").children("Blob")) {
         const std::string_view name = name_below(options_.container, blob.child_value("Name"));
         TRY(const std::uint64_t bytes,
@@ -93,7 +91,7 @@ class Azure final : public Storage {
 
   Result<> remove(const std::string& name) override {
     TRY(const HttpResponse answer, send({.method = "DELETE", .blob = key_of(name)}));
-    if (!answer.good() && answer.status != 404) return refused(answer, "remove " + where(name));
+    if (!answer.good() && answer.status != 404) return refused(answer, errors::StoreRemoval{.place = where(name)});
     return {};
   }
 
@@ -141,7 +139,7 @@ class Azure final : public Storage {
     if (!answer.good()) return refused(answer, where(name));
     if (!has_other_md5(answer, sum)) return {};
     TRYV(remove(name));
-    return other_bytes(name);
+    return fail(errors::UploadChecksumStaysWrong{.place = where(name)});
   }
 
   Result<> put_in_blocks(const std::string& name, const Path& from, std::uint64_t bytes, const Progress& progress) {
@@ -164,12 +162,7 @@ class Azure final : public Storage {
     if (!there.good()) return refused(there, where(name));
     if (there.header("content-length") == std::to_string(bytes)) return {};
     TRYV(remove(name));
-    return other_bytes(name);
-  }
-
-  std::unexpected<Error> other_bytes(const std::string& name) const {
-    return fail(Code::corruption,
-                fmt::format("{}: the checksum of the uploaded data is wrong after several attempts", where(name)));
+    return fail(errors::UploadChecksumStaysWrong{.place = where(name)});
   }
 
   const AzureOptions options_;
@@ -188,12 +181,7 @@ Result<AzureAccount> parse_connection_string(std::string_view text, std::string_
   AzureAccount out{.name = given["AccountName"], .sas = given["SharedAccessSignature"]};
   if (out.sas.starts_with('?')) out.sas.erase(0, 1);
   if (const auto key = from_base64(given["AccountKey"])) out.key = *key;
-  if (out.key.empty() && out.sas.empty()) {
-    return fail(
-        Code::invalid_argument,
-        "credentials are missing, or are not a connection string with an AccountKey or a SharedAccessSignature: give "
-        "them as backup.storage.credentials or credentials_file, or as AZURE_STORAGE_CONNECTION_STRING");
-  }
+  if (out.key.empty() && out.sas.empty()) return fail(errors::AzureCredentialsInvalid{});
   std::string at(endpoint);
   if (at.empty()) at = given["BlobEndpoint"];
   if (at.empty()) {

@@ -1,8 +1,7 @@
 #include "server/backup/object_store/bucket.h"
 
-#include <fmt/format.h>
-
 #include "base/text/text.h"
+#include "server/backup/errors.h"
 
 namespace cc::backup {
 
@@ -15,8 +14,7 @@ Result<Endpoint> parse_endpoint(std::string_view text) {
   const std::string_view authority = rest.substr(0, rest.find('/'));
   if ((scheme != "http" && scheme != "https") || authority.empty() ||
       rest.find_first_of("?#@ ") != std::string_view::npos) {
-    return fail(Code::invalid_argument,
-                fmt::format("the endpoint \"{}\" is not http://host or https://host", printable(text, 200)));
+    return fail(errors::StoreEndpointInvalid{.endpoint = printable(text, 200)});
   }
   return Endpoint{.scheme = std::string(scheme),
                   .authority = std::string(authority),
@@ -25,7 +23,7 @@ Result<Endpoint> parse_endpoint(std::string_view text) {
 
 Result<Bucket> parse_bucket(std::string_view text) {
   const std::string_view name = text.substr(0, text.find('/'));
-  if (name.empty()) return fail(Code::invalid_argument, "backup.storage.path is missing: the bucket, or bucket/prefix");
+  if (name.empty()) return fail(errors::StoreBucketMissing{});
   std::string prefix(text.substr(std::min(name.size() + 1, text.size())));
   while (prefix.ends_with('/'))
     prefix.pop_back();

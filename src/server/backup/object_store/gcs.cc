@@ -5,6 +5,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "server/backup/errors.h"
 #include "server/backup/object_store/multipart.h"
 #include "server/backup/object_store/s3_signature.h"
 
@@ -27,9 +28,7 @@ struct GcsCall {
 Result<boost::json::object> object_of(const HttpResponse& answer, std::string_view what) {
   boost::system::error_code wrong;
   auto parsed = boost::json::parse(answer.body, wrong);
-  if (wrong || !parsed.is_object())
-    return fail(Code::unavailable,
-                fmt::format("{}: the server does not support the API of Google Cloud Storage", what));
+  if (wrong || !parsed.is_object()) return fail(errors::StoreNotGcs{.place = what});
   return std::move(parsed).as_object();
 }
 
@@ -53,7 +52,7 @@ class Gcs final : public Storage {
       Query query{{"prefix", options_.bucket.prefix}, {"delimiter", "/"}, {"fields", "nextPageToken,items(name,size)"}};
       if (!next.empty()) query.emplace_back("pageToken", next);
       TRY(const HttpResponse answer, send({.path = objects("/storage/v1"), .query = std::move(query)}));
-      if (!answer.good()) return refused(answer, "list " + where(""));
+      if (!answer.good()) return refused(answer, errors::StoreListing{.place = where("")});
       TRY(const boost::json::object result, object_of(answer, where("")));
       if (const auto* items = result.if_contains("items"); items != nullptr && items->is_array()) {
         for (const auto& item : items->get_array()) {
@@ -106,7 +105,7 @@ class Gcs final : public Storage {
 
   Result<> remove(const std::string& name) override {
     TRY(const HttpResponse answer, send({.method = "DELETE", .path = object(name)}));
-    if (!answer.good() && answer.status != 404) return refused(answer, "remove " + where(name));
+    if (!answer.good() && answer.status != 404) return refused(answer, errors::StoreRemoval{.place = where(name)});
     return {};
   }
 
@@ -135,7 +134,7 @@ class Gcs final : public Storage {
     TRY(const HttpResponse answer, web_.send(make));
     if (!answer.good()) {
       return fail(Code::permission_denied,
-                  refused(answer, fmt::format("a token for {}", options_.account.email)).error().message);
+                  refused(answer, errors::StoreToken{.account = options_.account.email}).error());
     }
     TRY(const boost::json::object result, object_of(answer, options_.account.token_uri));
     const auto* seconds = result.if_contains("expires_in");
@@ -216,10 +215,7 @@ class Gcs final : public Storage {
         next = got + 1;
       }
       if (next == end) return answer;
-      if (next < offset || next > end) {
-        return fail(Code::unavailable,
-                    fmt::format("{}: the store has discarded the unfinished upload: try again", where(name)));
-      }
+      if (next < offset || next > end) return fail(errors::UploadDiscarded{.place = where(name)});
       has = next;
       first = true;
     }
@@ -229,8 +225,7 @@ class Gcs final : public Storage {
     TRY(const boost::json::object made, object_of(answer, where(name)));
     if (text_at(made, "size") == std::to_string(bytes) && text_at(made, "md5Hash") == sum) return {};
     TRYV(remove(name));
-    return fail(Code::corruption,
-                fmt::format("{}: the checksum of the uploaded data is wrong: try again", where(name)));
+    return fail(errors::UploadChecksumWrong{.place = where(name)});
   }
 
   const GcsOptions options_;

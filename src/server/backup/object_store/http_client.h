@@ -1,37 +1,21 @@
-// HTTP requests to object stores, by libcurl, with retries. Internal to src/server/backup.
+// HTTP requests to object stores, with retries. Internal to src/server/backup.
 #pragma once
 
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <memory>
 #include <stop_token>
 #include <string>
-#include <string_view>
-#include <utility>
-#include <vector>
 
 #include "base/result.h"
+#include "net/curl/client.h"
 
 namespace cc::backup {
 
-using Headers = std::vector<std::pair<std::string, std::string>>;
-
-struct HttpRequest {
-  std::string method = "GET";
-  std::string url;  // encoded
-  Headers headers;
-  std::string_view body = {};
-};
-
-struct HttpResponse {
-  long status = 0;
-  Headers headers;
-  std::string body;
-  std::string_view header(std::string_view name) const;  // empty if the header is missing
-  bool good() const { return status >= 200 && status < 300; }
-};
+using curl::Headers;
+using HttpRequest = curl::Request;
+using HttpResponse = curl::Response;
 
 class HttpClient {
  public:
@@ -40,10 +24,7 @@ class HttpClient {
     std::chrono::milliseconds timeout;
     std::stop_token stop;
   };
-  explicit HttpClient(Options options);
-  ~HttpClient();
-  HttpClient(HttpClient&&) noexcept;
-  HttpClient& operator=(HttpClient&&) = delete;
+  explicit HttpClient(const Options& options);
 
   // Creates the request. Called for each attempt, since a signature contains the time.
   using Make = std::function<Result<HttpRequest>()>;
@@ -61,11 +42,11 @@ class HttpClient {
                            std::size_t size);
 
  private:
-  struct Impl;
-  std::unique_ptr<Impl> impl_;
+  curl::Options options_;
+  curl::Client client_;
 };
 
-// The error for an unsuccessful response, with `what` was requested and the server's message.
-std::unexpected<Error> refused(const HttpResponse& answer, std::string_view what);
+// The error for an unsuccessful response, with `what` was requested (a place or a phrase) and the server's message.
+std::unexpected<Error> refused(const HttpResponse& answer, const ErrorValue& what);
 
 }  // namespace cc::backup

@@ -7,10 +7,9 @@
 #include <string>
 #include <string_view>
 
-#include <fmt/format.h>
-
 #include "base/result.h"
 #include "base/system/file.h"
+#include "server/backup/errors.h"
 #include "server/backup/storage.h"
 
 namespace cc::backup {
@@ -28,7 +27,7 @@ inline Result<> put_small_or(Storage& to, const std::string& name, const Path& f
                              const std::function<Result<>(std::uint64_t bytes)>& in_parts) {
   std::error_code error;
   const std::uint64_t bytes = std::filesystem::file_size(from, error);
-  if (error) return fail(Code::unavailable, fmt::format("cannot read {}: {}", from.string(), error.message()));
+  if (error) return fail(errors::BackupFileNotRead{.file = from.string(), .cause = error.message()});
   if (bytes > kPartSize) return in_parts(bytes);
   TRY(const std::string content, read_file(from));
   TRYV(to.put_text(name, content));

@@ -8,6 +8,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "server/backup/errors.h"
 #include "server/backup/object_store/multipart.h"
 
 namespace cc::backup {
@@ -41,6 +42,15 @@ std::string_view reported_md5(const HttpResponse& answer) {
 bool has_other_sum(const HttpResponse& answer, std::string_view expected) {
   const std::string_view reported = reported_md5(answer);
   return answer.good() && !reported.empty() && reported != expected;
+}
+
+Result<std::string> md5_of_file(const Path& file) {
+  Md5 sum;
+  TRYV(in_parts(file, kPartSize, [&](std::uint64_t, std::string_view part) -> Result<> {
+    sum.add(part);
+    return {};
+  }));
+  return to_hex(sum.finish());
 }
 
 // Completing an upload may take long, so the response begins with status 200 before the result is known.
@@ -83,7 +93,7 @@ class S3 final : public Storage {
       Query query{{"list-type", "2"}, {"prefix", options_.bucket.prefix}, {"delimiter", "/"}};
       if (!next.empty()) query.emplace_back("continuation-token", next);
       TRY(const HttpResponse answer, send({.query = std::move(query)}));
-      if (!answer.good()) return failed(answer, "list " + where(""));
+      if (!answer.good()) return failed(answer, errors::StoreListing{.place = where("")});
       pugi::xml_document document;
       TRY(const pugi::xml_node result, root_of(document, answer, "ListBucketResult"));
       for (const pugi::xml_node object : result.children("Contents")) {
@@ -112,16 +122,17 @@ class S3 final : public Storage {
   }
 
   Result<> put_text(const std::string& name, const std::string& text) override {
-    TRY(const HttpResponse answer, send_body({.method = "PUT", .key = key_of(name), .body = text}));
+    const std::string sum = md5(text);
+    TRY(const HttpResponse answer, send_body({.method = "PUT", .key = key_of(name), .body = text}, sum));
     if (!answer.good()) return failed(answer, where(name));
-    if (!has_other_sum(answer, md5_hex(text))) return {};
+    if (!has_other_sum(answer, to_hex(sum))) return {};
     TRYV(remove(name));
-    return other_sum(name);
+    return fail(errors::UploadChecksumStaysWrong{.place = where(name)});
   }
 
   Result<> remove(const std::string& name) override {
     TRY(const HttpResponse answer, send({.method = "DELETE", .key = key_of(name)}));
-    if (!answer.good() && answer.status != 404) return failed(answer, "remove " + where(name));
+    if (!answer.good() && answer.status != 404) return failed(answer, errors::StoreRemoval{.place = where(name)});
     return {};
   }
 
@@ -129,7 +140,7 @@ class S3 final : public Storage {
     TRY(const HttpResponse answer, send({.query = {{"uploads", ""}, {"prefix", options_.bucket.prefix}}}));
     // rclone responds with NoSuchUpload until the bucket has had one.
     if (answer.status == 501 || (answer.status == 404 && answer.body.contains("NoSuchUpload"))) return {};
-    if (!answer.good()) return failed(answer, "list uploads of " + where(""));
+    if (!answer.good()) return failed(answer, errors::StoreUploadListing{.place = where("")});
     pugi::xml_document document;
     TRY(const pugi::xml_node result, root_of(document, answer, "ListMultipartUploadsResult"));
     for (const pugi::xml_node upload : result.children("Upload")) {
@@ -172,8 +183,8 @@ class S3 final : public Storage {
     return web_.send([&] { return signed_request(call); }, again);
   }
   // Sends the MD5 of the body. The store refuses a body with another MD5, and returns it.
-  Result<HttpResponse> send_body(S3Call call) {
-    const std::string sum = md5(call.body), hex = to_hex(sum);
+  Result<HttpResponse> send_body(S3Call call, const std::string& sum) {
+    const std::string hex = to_hex(sum);
     call.headers.emplace_back("content-md5", to_base64(sum));
     return send(call,
                 [&](const HttpResponse& answer) { return has_other_sum(answer, hex) || arrived_otherwise(answer); });
@@ -192,7 +203,7 @@ class S3 final : public Storage {
     if (!done) {
       // Uploaded parts cost money until they are deleted. If that fails, tidy() deletes them later.
       if (const auto aborted = abort(key, upload); !aborted)
-        done.error().message += "; the uploaded parts will be deleted after a day: " + aborted.error().message;
+        return fail(std::move(done).error().with_advice(errors::StorePartsRemain{.cause = aborted.error()}));
     }
     return done;
   }
@@ -200,19 +211,18 @@ class S3 final : public Storage {
   Result<> put_parts(const std::string& name, const std::string& upload, const Path& from, std::uint64_t bytes,
                      const Progress& progress) {
     std::string parts, sums;
-    Md5 whole;
     std::uint64_t count = 0;
     TRYV(in_parts(from, part_size(bytes, kMostParts), [&](std::uint64_t offset, std::string_view part) -> Result<> {
+      const std::string sum = md5(part);
       TRY(const HttpResponse answer,
           send_body({.method = "PUT",
                      .key = key_of(name),
                      .query = {{"partNumber", std::to_string(++count)}, {"uploadId", upload}},
-                     .body = part}));
+                     .body = part},
+                    sum));
       if (!answer.good()) return failed(answer, where(name));
-      const std::string sum = md5(part);
-      if (has_other_sum(answer, to_hex(sum))) return other_sum(name);
+      if (has_other_sum(answer, to_hex(sum))) return fail(errors::UploadChecksumStaysWrong{.place = where(name)});
       sums += sum;
-      whole.add(part);
       parts += fmt::format("<Part><PartNumber>{}</PartNumber><ETag>{}</ETag></Part>", count, answer.header("etag"));
       if (progress) progress(offset + part.size(), bytes);
       return {};
@@ -225,23 +235,26 @@ class S3 final : public Storage {
     // If the response to the first attempt was lost, the upload no longer exists.
     if (!completed.good() && completed.status != 404) return failed(completed, where(name));
     if (failed_in_body(completed)) return failed(completed, where(name));
-    return must_be_there(name, bytes, fmt::format("{}-{}", md5_hex(sums), count), to_hex(whole.finish()));
+    return must_be_there(name, from, bytes, fmt::format("{}-{}", md5_hex(sums), count));
   }
 
   // Amazon reports the checksum of the parts' checksums, rclone that of the whole content.
-  Result<> must_be_there(const std::string& name, std::uint64_t bytes, std::string_view of_parts,
-                         std::string_view of_whole) {
+  Result<> must_be_there(const std::string& name, const Path& from, std::uint64_t bytes, std::string_view of_parts) {
     TRY(const HttpResponse answer, send({.method = "HEAD", .key = key_of(name)}));
     if (!answer.good()) return failed(answer, where(name));
-    const bool differs = has_other_sum(answer, of_parts) && has_other_sum(answer, of_whole);
+    bool differs = has_other_sum(answer, of_parts);
+    if (differs) {
+      TRY(const std::string of_whole, md5_of_file(from));
+      differs = has_other_sum(answer, of_whole);
+    }
     if (answer.header("content-length") == std::to_string(bytes) && !differs) return {};
     TRYV(remove(name));
-    return other_sum(name);
+    return fail(errors::UploadChecksumStaysWrong{.place = where(name)});
   }
 
   Result<> abort(const std::string& key, const std::string& upload) {
     TRY(const HttpResponse answer, send({.method = "DELETE", .key = key, .query = {{"uploadId", upload}}}));
-    if (!answer.good() && answer.status != 404) return failed(answer, "remove an upload of " + where(""));
+    if (!answer.good() && answer.status != 404) return failed(answer, errors::StoreUploadRemoval{.place = where("")});
     return {};
   }
 
@@ -251,21 +264,13 @@ class S3 final : public Storage {
     }
     return not_s3();
   }
-  std::unexpected<Error> not_s3() const {
-    return fail(Code::unavailable, fmt::format("{}: the server does not support the S3 API", options_.endpoint.url()));
-  }
+  std::unexpected<Error> not_s3() const { return fail(errors::StoreNotS3{.url = options_.endpoint.url()}); }
 
-  std::unexpected<Error> failed(const HttpResponse& answer, std::string_view what) const {
+  std::unexpected<Error> failed(const HttpResponse& answer, const ErrorValue& what) const {
     auto error = refused(answer, what);
     const std::string_view region = answer.header("x-amz-bucket-region");
-    if (!region.empty() && region != options_.key.region)
-      error.error().message +=
-          fmt::format("; the bucket is in another region: set backup.storage.region to {}", region);
-    return error;
-  }
-  std::unexpected<Error> other_sum(const std::string& name) const {
-    return fail(Code::corruption,
-                fmt::format("{}: the checksum of the uploaded data is wrong after several attempts", where(name)));
+    if (region.empty() || region == options_.key.region) return error;
+    return fail(std::move(error).error().with_advice(errors::StoreInOtherRegion{.region = region}));
   }
 
   const S3Options options_;

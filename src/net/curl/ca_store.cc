@@ -1,17 +1,21 @@
-#include "server/notifications/ca_store.h"
+#include "net/curl/ca_store.h"
+
+#include <unistd.h>
 
 #include <chrono>
 #include <map>
 #include <mutex>
 #include <utility>
 
+#include <curl/curl.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509_vfy.h>
 
 #include "base/clock.h"
+#include "base/crypto/certificate_authority.h"
 
-namespace cc::notifications {
+namespace cc::curl {
 namespace {
 
 constexpr std::chrono::seconds kReloadCaStoreAfter{10};
@@ -21,11 +25,22 @@ struct LoadedCaStore {
   Mono loaded{};
 };
 
-X509_STORE* load_ca_store(const std::string& file, const std::string& folder) {
+bool load_cas(X509_STORE* store, const std::string& file, Trust trust) {
+  if (!file.empty() && X509_STORE_load_file(store, file.c_str()) != 1) return false;
+  if (trust == Trust::file_and_system) {
+    const curl_version_info_data* const system = curl_version_info(CURLVERSION_NOW);
+    if (file.empty() && system->cainfo != nullptr && X509_STORE_load_file(store, system->cainfo) != 1) return false;
+    return system->capath == nullptr || X509_STORE_load_path(store, system->capath) == 1;
+  }
+  if (!file.empty()) return true;
+  if (::access(kInstalledCaFile, R_OK) == 0) X509_STORE_load_file(store, kInstalledCaFile);
+  return X509_STORE_set_default_paths(store) == 1;
+}
+
+X509_STORE* load_ca_store(const std::string& file, Trust trust) {
   X509_STORE* const store = X509_STORE_new();
   if (store == nullptr) return nullptr;
-  if ((!file.empty() && X509_STORE_load_file(store, file.c_str()) != 1) ||
-      (!folder.empty() && X509_STORE_load_path(store, folder.c_str()) != 1)) {
+  if (!load_cas(store, file, trust)) {
     X509_STORE_free(store);
     ERR_clear_error();
     return nullptr;
@@ -37,15 +52,15 @@ X509_STORE* load_ca_store(const std::string& file, const std::string& folder) {
 
 }  // namespace
 
-bool use_ca_store(void* ssl_context, const std::string& file, const std::string& folder) {
+bool use_ca_store(void* ssl_context, const std::string& file, Trust trust) {
   static std::mutex mutex;
   // Never destroyed, because OpenSSL can be shut down earlier.
-  static auto* const stores = new std::map<std::pair<std::string, std::string>, LoadedCaStore>();
+  static auto* const stores = new std::map<std::pair<std::string, Trust>, LoadedCaStore>();
   const std::lock_guard lock(mutex);
-  LoadedCaStore& known = (*stores)[std::pair(file, folder)];
+  LoadedCaStore& known = (*stores)[std::pair(file, trust)];
   if (known.store == nullptr || mono_now() - known.loaded >= kReloadCaStoreAfter) {
     X509_STORE_free(known.store);
-    known.store = load_ca_store(file, folder);
+    known.store = load_ca_store(file, trust);
     known.loaded = mono_now();
   }
   // SSL_CTX_set1_verify_cert_store(), without the cast in this macro.
@@ -53,4 +68,4 @@ bool use_ca_store(void* ssl_context, const std::string& file, const std::string&
          SSL_CTX_ctrl(static_cast<SSL_CTX*>(ssl_context), SSL_CTRL_SET_VERIFY_CERT_STORE, 1, known.store) == 1;
 }
 
-}  // namespace cc::notifications
+}  // namespace cc::curl

@@ -1,0 +1,105 @@
+// Blocking requests and mails to the servers of others, with libcurl: object stores, receivers of notifications,
+// providers of single sign-on, sources of imports. Certificates are verified, and redirects are not followed.
+// Requests to our own nodes use net/http/client/client.h, which the static agent can link.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <functional>
+#include <limits>
+#include <memory>
+#include <optional>
+#include <stop_token>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/result.h"
+
+namespace cc::curl {
+
+struct Url {
+  std::string host;    // without the brackets of an IPv6 address
+  std::string origin;  // "https://host:8443": without the user, path and query, which often are secrets
+};
+// Accepts only http:// and https:// with a host. The error does not quote the text.
+Result<Url> parse_url(const std::string& text);
+
+using Headers = std::vector<std::pair<std::string, std::string>>;
+
+struct Request {
+  std::string method = "GET";
+  std::string url{};  // encoded; can contain a user name and a password
+  Headers headers{};
+  std::string_view body{};  // is not copied
+};
+
+struct Response {
+  unsigned status = 0;
+  Headers headers{};
+  std::string body{};
+
+  bool good() const { return status >= 200 && status < 300; }
+  std::string_view header(std::string_view name) const;  // empty if the header is missing
+  std::chrono::seconds retry_after() const;              // 0 unless the header Retry-After is in seconds
+};
+
+struct MailServer {
+  std::string url{};  // smtp://host:port, or smtps:// for TLS from the start
+  std::string username{}, password{};
+  enum class StartTls { required, offered, never } start_tls = StartTls::required;
+};
+struct Mail {
+  std::string from{};  // addresses without names
+  std::vector<std::string> to{};
+  std::string text{};  // including the header fields (RFC 5322)
+};
+
+enum class Trust {
+  file_or_machine,  // only the CA file; without one, the CAs of the system and that of this host's installation
+  file_and_system,  // the CA file, if there is one, and the CAs of the system
+};
+enum class IpVersion { any, v4, v6 };
+
+struct Options {
+  std::string ca_file{};  // PEM
+  Trust trust = Trust::file_or_machine;
+  // Empty: none. Not set: that of https_proxy, http_proxy and no_proxy, but none for a loopback address.
+  std::optional<std::string> proxy{};
+  std::chrono::milliseconds timeout{35'000};
+  bool timeout_only_if_stalled = false;  // a transfer may take any time while it makes progress
+  std::size_t most_body = std::numeric_limits<std::size_t>::max();
+  bool resolves_dots = false;  // "/a/../b" is sent as "/b"
+  std::stop_token stop{};
+  std::chrono::milliseconds grace_at_stop{0};  // how long a running request may still take
+  // Is asked for each IP address just before the connection is opened, so that DNS cannot change in between.
+  std::function<bool(const std::string& address)> may_connect{};
+  IpVersion ip_version = IpVersion::any;
+  bool own_connection = false;  // neither uses an open connection nor leaves one
+};
+
+enum class Failure { none, invalid_url, unknown_host, unreadable_ca_file, untrusted, timeout, too_large, other };
+
+struct Transfer {
+  Response response{};  // what has arrived, also after a failure; at most Options::most_body of the body
+  Failure failure = Failure::none;
+  std::string cause{};  // in the words of libcurl
+};
+
+// Keeps its connection for the next request. Not thread-safe.
+class Client {
+ public:
+  Client();
+
+  // Returns a response with any status. Errors name only the origin of the URL.
+  Result<Response> send(const Request& request, const Options& options);
+  // For callers that retry, continue, or have their own errors.
+  Transfer transfer(const Request& request, const Options& options);
+  Transfer mail(const MailServer& server, const Mail& mail, const Options& options);
+
+ private:
+  std::unique_ptr<void, void (*)(void*)> handle_;
+};
+
+}  // namespace cc::curl
