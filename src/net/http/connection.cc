@@ -6,6 +6,7 @@
 #include <boost/asio/redirect_error.hpp>
 
 #include "net/http/connection_manager.h"
+#include "net/http/errors.h"
 #include "net/http/logger.h"
 #include "net/http/proxy/proxy_protocol.h"
 #include "net/http/proxy/proxy_protocol_reader.h"
@@ -128,7 +129,7 @@ Task<> Connection::run() {
   if ((trusted_ || transport_.encrypted()) && !co_await receive_proxy_header()) co_return;
   if (transport_.encrypted() && !co_await run_handshake()) co_return;
   if (transport_.needs_tls()) {
-    refuse({400, "this port speaks HTTPS: begin the server's address with https://"});
+    refuse({400, errors::PortSpeaksHttps{}});
     answer_refusal();
     if (!unfinished_) co_await linger();
     co_return;
@@ -147,7 +148,7 @@ Task<> Connection::resume() {
     }
     while (received == Received::more) {
       if (!reserve_header_memory()) {
-        received = refuse({503, std::string(kNoRoomForRequest)});
+        received = refuse({503, errors::NoMemoryForRequests{}});
         break;
       }
       co_await wait();

@@ -65,8 +65,6 @@ class Connection {
   enum class Phase : unsigned char { handshake, idle, header, body, handling, sending, lingering };
   enum class Received : unsigned char { request, more, refused, closed };
   friend class ChunkWriter;
-  static constexpr std::string_view kNoRoomForRequest =
-      "the node has reached its memory limit for requests; try again in a moment";
 
   // The remaining time for a client to receive the response, renewed for each MiB.
   struct Allowance {

@@ -6,10 +6,9 @@
 #include <cerrno>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "net/http/connection.h"
 #include "net/http/connection_manager.h"
+#include "net/http/errors.h"
 #include "net/http/proxy/forwarded_headers.h"
 #include "net/http/proxy/proxy_protocol.h"
 
@@ -127,8 +126,7 @@ Connection::Received Connection::parse(std::string_view input, std::size_t& used
   }
   if (reserved_) {
     request_->keep_alive = false;
-    if (!all_->is_probe(request_->path()))
-      return refuse({503, "the server has reached its connection limit; try again later"});
+    if (!all_->is_probe(request_->path())) return refuse({503, errors::ConnectionLimitReached{}});
   }
   if (parser.done()) return Received::request;
 
@@ -149,7 +147,7 @@ bool Connection::reserve_body_memory() {
     if (const auto& admit = all_->options().admit) {
       all_->router().match(*request_);  // the error names the route
       if (const auto admitted = admit(*request_); !admitted) {
-        refuse({status_of(admitted.error().code), admitted.error().message});
+        refuse({status_of(admitted.error().code), admitted.error()});
         return false;
       }
     }
@@ -160,7 +158,7 @@ bool Connection::reserve_body_memory() {
   if (request_->body_share.grow(budget, size + (header > kUsualHeader ? header : 0),
                                 large ? budget.most_for_large() : budget.most))
     return true;
-  refuse({503, std::string(kNoRoomForRequest)});
+  refuse({503, errors::NoMemoryForRequests{}});
   return false;
 }
 
@@ -196,8 +194,7 @@ Connection::Received Connection::refuse(RequestError refusal) {
 Connection::Received Connection::refuse_beginning(std::string_view line, RequestError refusal) {
   if (!trusted_ && is_proxy_header(line)) {
     all_->log_untrusted_proxy(remote_address_);
-    refusal = {400,
-               fmt::format("{} sent a PROXY protocol header, but is not in server.trusted_proxies", remote_address_)};
+    refusal = {400, errors::ProxyNotTrusted{.address = remote_address_}};
   }
   return refuse(std::move(refusal));
 }
@@ -205,8 +202,8 @@ Connection::Received Connection::refuse_beginning(std::string_view line, Request
 // The wait ended with an error or a timeout.
 Connection::Received Connection::interrupted() {
   if (!expired_ || phase_ == Phase::idle) return Received::closed;
-  return refuse({408, phase_ == Phase::header ? "timeout while receiving the request header"
-                                              : "timeout while receiving the request body"});
+  return refuse(
+      {408, phase_ == Phase::header ? Error(errors::RequestHeaderTimedOut{}) : Error(errors::RequestBodyTimedOut{})});
 }
 
 // Closing a socket with unread bytes resets the connection, and the client may not receive the response. So this closes

@@ -8,6 +8,7 @@
 #include "model/quote.h"
 #include "net/http/connection.h"
 #include "net/http/connection_manager.h"
+#include "net/http/errors.h"
 #include "net/http/logger.h"
 #include "net/http/message/response_head.h"
 
@@ -17,12 +18,11 @@ namespace {
 constexpr std::size_t kMuchToSend = 1u << 20;       // bytes with a time limit of their own
 constexpr std::size_t kMostAtOneWrite = 64u << 10;  // bytes of a body; then other connections get their turn
 constexpr std::size_t kSmallAnswer = 64u << 10;
-constexpr std::string_view kNoRoomForAnswer =
-    "the node has reached its memory limit for responses, because clients receive slowly; try again in a moment";
 constexpr std::string_view kLastChunk = "0\r\n\r\n";
 
-Response error_response(unsigned status, std::string message, std::string_view request_id) {
-  return Response::error(status, {code_of_status(status), std::move(message)}, request_id);
+Response error_response(unsigned status, const Error& error, std::string_view request_id) {
+  return Response::error(status, restore_error(code_of_status(status), error.reason, error.values, error.message),
+                         request_id);
 }
 
 }  // namespace
@@ -33,8 +33,8 @@ class ChunkWriter final : public StreamWriter {
   explicit ChunkWriter(Connection& connection) : connection_(connection), allowance_(connection.allowance()) {}
 
   Task<Result<>> write(std::string piece) override {
-    if (connection_.all_->stopping()) co_return fail(Code::unavailable, "the server is stopping");
-    if (broken_) co_return fail(Code::unavailable, "the client has disconnected");
+    if (connection_.all_->stopping()) co_return fail(errors::HttpServerStopping{});
+    if (broken_) co_return fail(errors::ClientDisconnected{});
     if (piece.empty()) co_return Result<>{};
     if (connection_.http11_) {
       piece.insert(0, fmt::format("{:x}\r\n", piece.size()));
@@ -72,12 +72,11 @@ const Handler* Connection::route() {
   if (match.status == 405 && request_->method == Method::options) {
     answer(Response(204).header("Allow", match.allow));
   } else if (match.status == 405) {
-    answer(error_response(405, fmt::format("this resource only supports {}", match.allow), id)
-               .header("Allow", match.allow));
+    answer(error_response(405, errors::MethodNotAllowed{.methods = match.allow}, id).header("Allow", match.allow));
   } else if (match.status == 400) {
-    answer(error_response(400, std::string(match.reason), id));
+    answer(error_response(400, match.error, id));
   } else {
-    answer(error_response(404, fmt::format("no resource at {}; see /openapi.json", quote(request_->path())), id));
+    answer(error_response(404, errors::NoResourceAtPath{.path = request_->path()}, id));
   }
   return nullptr;
 }
@@ -90,8 +89,7 @@ void Connection::answer_fault(std::string_view reason) {
   if (aborted_) return;
   kLog.error("exception in a handler",
              {{"route", request_->route}, {"request_id", request_->request_id}, {"reason", reason}});
-  answer(error_response(500, "internal error; the server's log has the reason, under the request ID",
-                        request_->request_id));
+  answer(error_response(500, errors::RequestFailedInternally{}, request_->request_id));
 }
 
 void Connection::answer_refusal() {
@@ -99,7 +97,7 @@ void Connection::answer_refusal() {
   if (request_->request_id.empty()) request_->request_id = all_->next_request_id();
   request_->keep_alive = false;
   began_ = all_->now();
-  answer(error_response(refusal_->status, refusal_->message, request_->request_id));
+  answer(error_response(refusal_->status, refusal_->error, request_->request_id));
 }
 
 // Reserves memory for a response. Small responses count only when the client receives them slowly.
@@ -125,7 +123,7 @@ void Connection::answer(Response response) {
   if (aborted_) return;
   if (!reserve_response_memory(response)) {
     request_->answer_share.release();
-    response = error_response(503, std::string(kNoRoomForAnswer), request_->request_id);
+    response = error_response(503, errors::NoMemoryForResponses{}, request_->request_id);
   }
   const bool streams = response.stream() && request_->method != Method::head && !has_no_body(response.status);
   open_ = request_->keep_alive && !all_->last_answers() && (http11_ || !response.stream());
@@ -209,16 +207,14 @@ Task<Result<>> Connection::write_all(std::string head, std::string_view body, Al
       request_->answer_share.shrink(reserved);
       co_return Result<>{};
     }
-    if (progress.status == Transport::Status::closed) co_return fail(Code::unavailable, "the client has disconnected");
+    if (progress.status == Transport::Status::closed) co_return fail(errors::ClientDisconnected{});
     MemoryBudget& budget = all_->usage().answers;
     const std::uint64_t held = head.capacity() + (body.empty() ? 0 : unfinished_->response.own_bytes());
-    if (!request_->answer_share.grow(budget, held, budget.most))
-      co_return fail(Code::unavailable, std::string(kNoRoomForAnswer));
+    if (!request_->answer_share.grow(budget, held, budget.most)) co_return fail(errors::NoMemoryForResponses{});
     want_ = progress.status == Transport::Status::done ? Transport::Status::want_write : progress.status;
     co_await wait();
     if (error_) {
-      co_return expired_ ? fail(Code::timeout, "the client receives too slowly")
-                         : fail(Code::unavailable, "the client has disconnected");
+      co_return expired_ ? fail(errors::ClientReceivesTooSlowly{}) : fail(errors::ClientDisconnected{});
     }
   }
 }

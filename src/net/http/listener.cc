@@ -7,8 +7,8 @@
 #include <utility>
 
 #include <boost/asio/redirect_error.hpp>
-#include <fmt/format.h>
 
+#include "net/http/errors.h"
 #include "net/http/logger.h"
 #include "net/http/proxy/forwarded_headers.h"
 
@@ -26,9 +26,7 @@ Result<tcp::endpoint> endpoint_of(asio::io_context& context, const std::string& 
   tcp::resolver resolver(context);
   const auto found = resolver.resolve(host, std::to_string(port), tcp::resolver::passive, error);
   if (error || found.empty()) {
-    return fail(Code::invalid_argument,
-                fmt::format("cannot listen on host \"{}\": {}; server.host must be an address of this machine", host,
-                            error.message()));
+    return fail(errors::ListenHostInvalid{.host = host, .cause = error.message()});
   }
   return found.begin()->endpoint();
 }
@@ -74,16 +72,13 @@ Result<> Listener::open(const std::string& host, std::uint16_t port, std::string
   TRY(const tcp::endpoint wanted, endpoint_of(io_, host, port));
   boost::system::error_code error;
   const auto refused = [&] {
-    const std::string advice =
-        error == asio::error::address_in_use
-            ? fmt::format("is another server running there? Choose another {}", port_setting)
-        : error == boost::system::errc::address_not_available ? "server.host must be an address of this machine"
-        : error == asio::error::access_denied
-            ? fmt::format("low ports need the capability CAP_NET_BIND_SERVICE; give it, or choose another {}",
-                          port_setting)
-            : fmt::format("correct server.host or {}", port_setting);
-    return fail(Code::unavailable, fmt::format("cannot listen on {}:{}: {}; {}", wanted.address().to_string(),
-                                               wanted.port(), error.message(), advice));
+    const Phrase advice =
+        error == asio::error::address_in_use                  ? Phrase(errors::ListenPortInUse{.setting = port_setting})
+        : error == boost::system::errc::address_not_available ? Phrase(errors::ListenUseLocalAddress{})
+        : error == asio::error::access_denied                 ? Phrase(errors::ListenLowPort{.setting = port_setting})
+                                              : Phrase(errors::ListenCorrectAddress{.setting = port_setting});
+    return fail(errors::ListenFailed{
+        .address = wanted.address().to_string(), .port = wanted.port(), .cause = error.message(), .remedy = advice});
   };
   if (!ports_in_use().add(wanted, error)) return refused();
   acceptor_.open(wanted.protocol(), error);

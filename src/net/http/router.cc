@@ -4,6 +4,7 @@
 #include <cassert>
 
 #include "base/text/text.h"
+#include "net/http/errors.h"
 
 namespace cc::http {
 namespace {
@@ -131,12 +132,12 @@ void Router::add(Method method, std::string pattern, Handler handler, Cost cost)
 
 Router::Match Router::match(Request& request) const {
   Match match;
-  const auto refuse = [&match](std::string_view reason) {
+  const auto refuse = [&match](Error error) {
     match.status = 400;
-    match.reason = reason;
+    match.error = std::move(error);
     return match;
   };
-  if (find_invalid_utf8(request.target) != std::string_view::npos) return refuse("the request's target is not UTF-8");
+  if (find_invalid_utf8(request.target) != std::string_view::npos) return refuse(errors::RequestTargetNotUtf8{});
   const std::string_view path = request.path();
   Captures captures;
   const Endpoint* endpoint = path.starts_with('/') ? find(impl_->root, path.substr(1), captures) : nullptr;
@@ -166,11 +167,11 @@ Router::Match Router::match(Request& request) const {
       continue;
     }
     auto decoded = percent_decode(encoded);
-    if (!decoded) return refuse("the path has invalid percent-encoding");
-    if (find_invalid_utf8(*decoded) != std::string_view::npos) return refuse("the path, percent-decoded, is not UTF-8");
+    if (!decoded) return refuse(errors::RequestPathBadlyEncoded{});
+    if (find_invalid_utf8(*decoded) != std::string_view::npos) return refuse(errors::RequestPathNotUtf8{});
     request.captures.push_back(*std::move(decoded));
   }
-  if (!request.query_is_utf8()) return refuse("the query, percent-decoded, is not UTF-8");
+  if (!request.query_is_utf8()) return refuse(errors::RequestQueryNotUtf8{});
   request.route = match.pattern;
   match.handler = &endpoint->handlers[index];
   match.cost = endpoint->costs[index];

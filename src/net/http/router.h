@@ -36,7 +36,7 @@ class Router {
     Cost cost = Cost::bounded;         // of the handler
     unsigned status = 200;             // 404, 405 or 400
     std::string allow;                 // of 405: "GET, HEAD, PUT"
-    std::string_view reason;           // of 400
+    Error error;                       // of 400
   };
   // Fills request.captures and request.route.
   Match match(Request& request) const;

@@ -75,7 +75,7 @@ TEST_F(RouterTest, RejectsInvalidUtf8InAllPositions) {
     const auto match = router.match(request);
     EXPECT_EQ(match.status, 400U) << target;
     EXPECT_EQ(match.handler, nullptr) << target;
-    EXPECT_TRUE(match.reason.contains("UTF-8")) << target;
+    EXPECT_TRUE(match.error.message.contains("UTF-8")) << target;
   }
   for (const char* target : {"/v1/users/%E4%B8%AD", "/v1/users/中", "/livez?a=%E4%B8%AD+中&%C3%A9=", "/livez?a=%zz"}) {
     auto request = request_of(Method::get, target);

@@ -6,10 +6,10 @@
 #include <cstdlib>
 #include <optional>
 
-#include <fmt/format.h>
-
+#include "base/errors.h"
 #include "base/text/text.h"
 #include "net/monitor/catalog.h"
+#include "net/monitor/errors.h"
 
 namespace cc::monitor {
 namespace {
@@ -155,24 +155,25 @@ Result<> check(const Condition& condition) {
     for (const MetricInfo& each : catalog())
       names.push_back(each.name);
     const std::string_view near = closest_match(condition.metric, names);
-    return fail(Code::invalid_argument,
-                fmt::format("nodes have no metric \"{}\"{}; to list all: config-center monitoring metrics",
-                            condition.metric, near.empty() ? "" : fmt::format("; did you mean \"{}\"?", near)));
+    return fail(errors::MetricUnknown{
+        .metric = condition.metric,
+        .suggestion = near.empty() ? ErrorValue("") : ErrorValue(errors::DidYouMean{.name = near})});
   }
   const auto labels = split(metric->labels, ',');
   for (const Condition::Matcher& each : condition.matchers) {
     if (std::ranges::find(labels, each.label) == labels.end() &&
         !(each.label == "le" && condition.metric.ends_with("_bucket"))) {
-      return fail(Code::invalid_argument, fmt::format("{} has no label \"{}\"; its labels: {}", condition.metric,
-                                                      each.label, metric->labels.empty() ? "none" : metric->labels));
+      return fail(errors::MetricLabelUnknown{
+          .metric = condition.metric,
+          .label = each.label,
+          .labels = metric->labels.empty() ? ErrorValue(errors::MetricNoLabels{}) : ErrorValue(metric->labels)});
     }
   }
   return {};
 }
 
-std::unexpected<Error> wrong_syntax(const Scanner& scanner, std::string_view what) {
-  return fail(Code::invalid_argument,
-              fmt::format("\"{}\": {}; example: config_center_raft_has_leader == 0", scanner.whole(), what));
+std::unexpected<Error> wrong_syntax(const Scanner& scanner, const Phrase& what) {
+  return fail(errors::AlertExpressionInvalid{.expression = scanner.whole(), .cause = what});
 }
 
 Result<Condition> parse_operations(Scanner& scanner, Strength strength);
@@ -180,24 +181,24 @@ Result<Condition> parse_operations(Scanner& scanner, Strength strength);
 Result<Condition> parse_operand(Scanner& scanner) {
   if (scanner.take("(")) {
     TRY(Condition inner, parse_operations(scanner, kUnion));
-    if (!scanner.take(")")) return wrong_syntax(scanner, "a parenthesis is not closed");
+    if (!scanner.take(")")) return wrong_syntax(scanner, errors::AlertExpressionOpenParenthesis{});
     return inner;
   }
   if (const auto number = scanner.number()) {
-    if (std::isnan(*number)) return wrong_syntax(scanner, "NaN cannot be compared");
+    if (std::isnan(*number)) return wrong_syntax(scanner, errors::AlertExpressionNan{});
     return Condition{.number = *number};
   }
   Condition series{.metric = scanner.name()};
-  if (series.metric.empty()) return wrong_syntax(scanner, "a metric or a number is missing");
-  if (scanner.take("(")) return wrong_syntax(scanner, "functions need Prometheus");
+  if (series.metric.empty()) return wrong_syntax(scanner, errors::AlertExpressionNoOperand{});
+  if (scanner.take("(")) return wrong_syntax(scanner, errors::AlertExpressionFunction{});
   if (scanner.take("{")) {
     while (!scanner.take("}")) {
       Condition::Matcher matcher{.label = scanner.name()};
       matcher.equal = !scanner.take("!=");
       if (matcher.label.empty() || (matcher.equal && !scanner.take("=")))
-        return wrong_syntax(scanner, "the operator for labels must be = or !=");
+        return wrong_syntax(scanner, errors::AlertExpressionLabelOperator{});
       auto value = scanner.quoted();
-      if (!value) return wrong_syntax(scanner, "the value of a label must be in double quotes");
+      if (!value) return wrong_syntax(scanner, errors::AlertExpressionLabelValue{});
       matcher.value = *std::move(value);
       series.matchers.push_back(std::move(matcher));
       scanner.take(",");
@@ -293,13 +294,11 @@ std::vector<Series> Condition::evaluate(const std::vector<Series>& page) const {
 }
 
 Result<Condition> parse_condition(std::string_view text) {
-  if (text.size() > kLongestCondition)
-    return fail(Code::invalid_argument, fmt::format("an expression may have at most {} characters", kLongestCondition));
+  if (text.size() > kLongestCondition) return fail(errors::AlertExpressionTooLong{.limit = kLongestCondition});
   Scanner scanner(text);
   TRY(Condition condition, parse_operations(scanner, kUnion));
-  if (!scanner.at_end())
-    return wrong_syntax(scanner, "the operator must be one of == != < <= > >= + - * / and or unless");
-  if (!compares(condition)) return wrong_syntax(scanner, "each part of an expression must compare a metric");
+  if (!scanner.at_end()) return wrong_syntax(scanner, errors::AlertExpressionOperator{});
+  if (!compares(condition)) return wrong_syntax(scanner, errors::AlertExpressionNoComparison{});
   return condition;
 }
 

@@ -1,10 +1,9 @@
 #include <algorithm>
 #include <array>
 
-#include <fmt/format.h>
-
 #include "base/text/text.h"
 #include "net/monitor/dashboard.h"
+#include "net/monitor/errors.h"
 #include "net/monitor/yaml_reader.h"
 
 namespace cc::monitor {
@@ -22,9 +21,9 @@ Result<std::vector<Query>> queries_of(const YAML::Node& panel) {
     TRYV(read(panel, "legend", one.legend));
     return std::vector{one};
   }
-  if (panel["query"] || panel["legend"]) return error_at(panel, "queries cannot be combined with query and legend");
+  if (panel["query"] || panel["legend"]) return error_at(panel, errors::PanelQueriesAndQuery{});
   if (!panel["queries"].IsSequence() || panel["queries"].size() == 0)
-    return error_at(panel["queries"], "queries must be a list");
+    return error_at(panel["queries"], errors::PanelQueriesNotAList{});
   std::vector<Query> queries;
   for (const YAML::Node& each : panel["queries"]) {
     TRYV(check_keys(each, {"query", "legend"}));
@@ -40,7 +39,7 @@ Result<std::optional<std::chrono::milliseconds>> refresh_in(const YAML::Node& no
   TRYV(read(node, "refresh", text));
   if (text.empty()) return std::nullopt;
   const auto interval = parse_duration(text);
-  if (!interval || interval->count() <= 0) return error_at(node["refresh"], "refresh must be a duration, such as 30s");
+  if (!interval || interval->count() <= 0) return error_at(node["refresh"], errors::DashboardRefreshInvalid{});
   return *interval;
 }
 
@@ -54,8 +53,7 @@ Result<Panel> panel_of(const YAML::Node& node) {
   TRYV(read_needed(node, "type", type));
   const auto known = std::ranges::find(kTypes, type, [](const auto& each) { return each.first; });
   if (known == kTypes.end()) {
-    return error_at(node["type"],
-                    fmt::format("unknown type of panel \"{}\": use graph, gauge, table or heatmap", type));
+    return error_at(node["type"], errors::PanelTypeUnknown{.type = type});
   }
   panel.type = known->second;
   TRY(panel.queries, queries_of(node));
@@ -66,7 +64,7 @@ Result<Panel> panel_of(const YAML::Node& node) {
   TRYV(read(node, "critical", panel.critical));
   std::optional<double> width;
   TRYV(read(node, "width", width));
-  if (width && (*width < 1 || *width > 24)) return error_at(node["width"], "width must be a number from 1 to 24");
+  if (width && (*width < 1 || *width > 24)) return error_at(node["width"], errors::PanelWidthInvalid{});
   panel.width = static_cast<int>(width.value_or(0));
   return panel;
 }
@@ -80,7 +78,7 @@ Result<Dashboard> dashboard_of(const YAML::Node& root) {
   TRY(const auto refresh, refresh_in(root));
   dashboard.refresh = refresh.value_or(dashboard.refresh);
   if (!root["panels"] || !root["panels"].IsSequence() || root["panels"].size() == 0)
-    return error_at(root, "panels is missing or not a list");
+    return error_at(root, errors::DashboardPanelsNotAList{});
   for (const YAML::Node& each : root["panels"]) {
     TRY(Panel panel, panel_of(each));
     dashboard.panels.push_back(std::move(panel));
@@ -93,10 +91,10 @@ Result<Dashboard> dashboard_of(const YAML::Node& root) {
 Result<Dashboard> parse_dashboard(std::string_view yaml) {
   try {
     auto dashboard = dashboard_of(YAML::Load(std::string(yaml)));
-    if (!dashboard) return fail(std::move(dashboard).error().with_context("the dashboard"));
+    if (!dashboard) return fail(std::move(dashboard).error().with_context(errors::InTheDashboard{}));
     return dashboard;
   } catch (const YAML::Exception& e) {
-    return fail(Code::invalid_argument, fmt::format("invalid YAML in the dashboard: {}", e.what()));
+    return fail(errors::DashboardInvalidYaml{.cause = e.what()});
   }
 }
 

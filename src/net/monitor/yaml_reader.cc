@@ -2,24 +2,26 @@
 
 #include <algorithm>
 
-#include <fmt/format.h>
-
+#include "base/errors.h"
 #include "base/text/text.h"
+#include "net/monitor/errors.h"
 
 namespace cc::monitor {
 
-std::unexpected<Error> error_at(const YAML::Node& at, std::string_view what) {
-  return fail(Code::invalid_argument, fmt::format("line {}: {}", at.Mark().line + 1, what));
+std::unexpected<Error> error_at(const YAML::Node& at, Error error) {
+  return fail(std::move(error).with_context(errors::MonitoringLine{.line = at.Mark().line + 1}));
 }
 
 Result<> check_keys(const YAML::Node& map, const std::vector<std::string_view>& known) {
-  if (!map.IsMap()) return error_at(map, "must have keys with values");
+  if (!map.IsMap()) return error_at(map, errors::MonitoringNotAMapping{});
   for (const auto& each : map) {
     const auto key = each.first.as<std::string>("");
     if (std::ranges::find(known, key) != known.end()) continue;
     const std::string_view near = closest_match(key, known);
-    return error_at(each.first, fmt::format("unknown key \"{}\"{}", key,
-                                            near.empty() ? "" : fmt::format("; did you mean \"{}\"?", near)));
+    return error_at(
+        each.first,
+        errors::MonitoringKeyUnknown{
+            .key = key, .suggestion = near.empty() ? ErrorValue("") : ErrorValue(errors::DidYouMean{.name = near})});
   }
   return {};
 }
@@ -27,13 +29,13 @@ Result<> check_keys(const YAML::Node& map, const std::vector<std::string_view>& 
 Result<> read(const YAML::Node& map, const char* key, std::string& into) {
   const YAML::Node value = map[key];
   if (!value) return {};
-  if (!value.IsScalar() || value.Scalar().empty()) return error_at(value, fmt::format("{} is a text", key));
+  if (!value.IsScalar() || value.Scalar().empty()) return error_at(value, errors::MonitoringKeyNotText{.key = key});
   into = value.Scalar();
   return {};
 }
 
 Result<> read_needed(const YAML::Node& map, const char* key, std::string& into) {
-  if (!map[key]) return error_at(map, fmt::format("{} is missing", key));
+  if (!map[key]) return error_at(map, errors::MonitoringKeyMissing{.key = key});
   return read(map, key, into);
 }
 
@@ -41,7 +43,7 @@ Result<> read(const YAML::Node& map, const char* key, std::optional<double>& int
   const YAML::Node value = map[key];
   double number = 0;
   if (!value) return {};
-  if (!YAML::convert<double>::decode(value, number)) return error_at(value, fmt::format("{} is a number", key));
+  if (!YAML::convert<double>::decode(value, number)) return error_at(value, errors::MonitoringKeyNotNumber{.key = key});
   into = number;
   return {};
 }
@@ -51,7 +53,7 @@ Result<> read(const YAML::Node& map, const char* key, std::chrono::milliseconds&
   TRYV(read(map, key, text));
   if (text.empty()) return {};
   auto duration = parse_duration(text);
-  if (!duration) return error_at(map[key], fmt::format("{}: {}", key, duration.error().message));
+  if (!duration) return error_at(map[key], std::move(duration).error().with_context(key));
   into = *duration;
   return {};
 }
@@ -59,9 +61,9 @@ Result<> read(const YAML::Node& map, const char* key, std::chrono::milliseconds&
 Result<> read(const YAML::Node& map, const char* key, std::map<std::string, std::string>& into) {
   const YAML::Node value = map[key];
   if (!value) return {};
-  if (!value.IsMap()) return error_at(value, fmt::format("{} must have names with values", key));
+  if (!value.IsMap()) return error_at(value, errors::MonitoringKeyNotMapping{.key = key});
   for (const auto& each : value) {
-    if (!each.second.IsScalar()) return error_at(each.second, "must be a text");
+    if (!each.second.IsScalar()) return error_at(each.second, errors::MonitoringValueNotText{});
     into[each.first.as<std::string>()] = each.second.Scalar();
   }
   return {};

@@ -14,7 +14,7 @@
 
 namespace cc::monitor {
 
-[[nodiscard]] std::unexpected<Error> error_at(const YAML::Node& at, std::string_view what);
+[[nodiscard]] std::unexpected<Error> error_at(const YAML::Node& at, Error error);
 
 // Checks that the node is a mapping and has only these keys.
 Result<> check_keys(const YAML::Node& map, const std::vector<std::string_view>& known);

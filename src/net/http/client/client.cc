@@ -33,6 +33,7 @@
 #include "base/error_json.h"
 #include "base/text/text.h"
 #include "net/http/client/url.h"
+#include "net/http/errors.h"
 #include "net/http/message/response_head.h"
 #include "net/http/transport/channel_binding.h"
 #include "net/http/transport/static_build.h"
@@ -85,42 +86,34 @@ struct Distrust {
   CertificateInfo facts;
 };
 
-std::string time_text(std::optional<Wall> time) {
-  return time ? format_time(*time) : "an unknown time";
+ErrorValue time_text(std::optional<Wall> time) {
+  return time ? ErrorValue(format_time(*time)) : ErrorValue(errors::DistrustUnknownTime{});
 }
 
 // The reason, and the solution: renew the certificate, use the right CA, or correct a clock.
-std::string explain(const Distrust& why, const ClientOptions& options, const std::string& host) {
-  const std::string clock = fmt::format("the clock of this machine says {}", format_time(SystemClock().wall()));
-  const std::string_view its = why.of_authority ? "the CA that signed its certificate" : "its certificate";
+Phrase explain(const Distrust& why, const ClientOptions& options, const std::string& host) {
+  const std::string now = format_time(SystemClock().wall());
   switch (why.reason) {
     case X509_V_ERR_CERT_HAS_EXPIRED:
-      return fmt::format(
-          "{} expired at {}, and {}; {}", its, time_text(why.facts.until), clock,
-          why.of_authority ? "create a new CA, and a new certificate with it" : "renew it on the server");
+      if (why.of_authority) return errors::DistrustCaExpired{.time = time_text(why.facts.until), .now = now};
+      return errors::DistrustExpired{.time = time_text(why.facts.until), .now = now};
     case X509_V_ERR_CERT_NOT_YET_VALID:
-      return fmt::format(
-          "{} is not valid before {}, and {}; correct the wrong clock, here or on the machine that created it", its,
-          time_text(why.facts.from), clock);
+      if (why.of_authority) return errors::DistrustCaNotYetValid{.time = time_text(why.facts.from), .now = now};
+      return errors::DistrustNotYetValid{.time = time_text(why.facts.from), .now = now};
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
-      return fmt::format(
-          "its certificate is for {}, not for {}; use a name in the certificate, or renew it on the server with this "
-          "name",
-          why.facts.names.empty() ? "no name" : fmt::format("{}", fmt::join(why.facts.names, ", ")), host);
+      return errors::DistrustOtherName{
+          .names = why.facts.names.empty() ? ErrorValue(errors::DistrustNoName{}) : ErrorValue(why.facts.names),
+          .host = host};
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
     case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
     case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
     case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
     case X509_V_ERR_CERT_SIGNATURE_FAILURE:
-      return options.ca_file.empty()
-                 ? "its certificate is signed by an unknown CA; give the file of that CA with --ca-file"
-                 : fmt::format(
-                       "its certificate is not signed by the CA in {}; give the file of the right CA with --ca-file",
-                       options.ca_file);
+      return options.ca_file.empty() ? Phrase(errors::DistrustUnknownCa{})
+                                     : Phrase(errors::DistrustOtherCa{.file = options.ca_file});
     default:
-      return fmt::format("{}; renew it on the server, or give the file of its CA with --ca-file",
-                         X509_verify_cert_error_string(why.reason));
+      return errors::DistrustOtherCause{.cause = X509_verify_cert_error_string(why.reason)};
   }
 }
 
@@ -134,16 +127,13 @@ bool expect_name(SSL* session, const std::string& host) {
 
 Result<> use_certificate(ssl::context& context, const ClientOptions& options) {
   if (options.cert_file.empty() && options.key_file.empty()) return {};
-  if (options.cert_file.empty() || options.key_file.empty())
-    return fail(Code::invalid_argument, "a client certificate requires both --cert-file and --key-file");
+  if (options.cert_file.empty() || options.key_file.empty()) return fail(errors::ClientCertificateIncomplete{});
   error_code error;
   context.use_certificate_chain_file(options.cert_file, error);
   if (!error) context.use_private_key_file(options.key_file, ssl::context::pem, error);
   if (!error) return {};
-  return fail(Code::invalid_argument,
-              fmt::format("read the certificate {} and the key {}: {}; they must be readable PEM files that belong "
-                          "together",
-                          options.cert_file, options.key_file, error.message()));
+  return fail(errors::ClientCertificateUnreadable{
+      .certificate = options.cert_file, .key = options.key_file, .cause = error.message()});
 }
 
 }  // namespace
@@ -179,7 +169,7 @@ struct Client::Impl {
     return result;
   }
 
-  Error failure(const error_code& error, std::string_view doing) const;
+  Error failure(const error_code& error, const Phrase& doing) const;
   bool server_closed();
   Result<> connect(Mono deadline);
   std::string channel();
@@ -192,28 +182,26 @@ struct Client::Impl {
   std::string head_of(const ClientRequest& request) const;
 };
 
-Error Client::Impl::failure(const error_code& error, std::string_view doing) const {
+Error Client::Impl::failure(const error_code& error, const Phrase& doing) const {
   if (error == beast::error::timeout) {
-    return {Code::timeout,
-            fmt::format("{} {}: no response within {} ms; the server may be overloaded, or the time limit too short",
-                        doing, options.url, options.timeout.count())};
+    return errors::ServerResponseTimedOut{
+        .operation = doing, .url = options.url, .milliseconds = options.timeout.count()};
   }
   if (wants_certificate(error)) {
-    return {Code::unauthenticated, fmt::format("{} {}: the server requires a client certificate that it trusts ({}); "
-                                               "give one with --cert-file and --key-file",
-                                               doing, options.url, error.message())};
+    return errors::ServerRequiresClientCertificate{.operation = doing, .url = options.url, .cause = error.message()};
   }
-  std::string_view advice = "is the server running there, and is the url right?";
+  Phrase advice = errors::HttpCheckServerAndUrl{};
   if (speaks_no_tls(error)) {
-    advice = "the server does not speak https there: write http://";
+    advice = errors::HttpServerHasNoHttps{};
   } else if (error.category() == asio::error::get_ssl_category()) {
-    advice = "does the server speak https there? Else write http://";
-  } else if (!url.tls && doing == "ask" && is_hung_up(error)) {
-    advice = "does the server speak https there? Then write https://";
+    advice = errors::HttpTryPlain{};
+  } else if (!url.tls && doing.reason == errors::HttpAsk::kReason && is_hung_up(error)) {
+    advice = errors::HttpTryHttps{};
   } else if (error == beast_http::error::bad_version || error == beast_http::error::end_of_stream) {
-    advice = "is it an HTTP server, and is the url's http or https right?";
+    advice = errors::HttpCheckScheme{};
   }
-  return {Code::unavailable, fmt::format("{} {}: {}; {}", doing, options.url, error.message(), advice)};
+  return errors::ServerConnectionFailed{
+      .operation = doing, .url = options.url, .cause = error.message(), .remedy = advice};
 }
 
 // Whether the server has closed a kept-alive connection.
@@ -228,11 +216,11 @@ Result<> Client::Impl::connect(Mono deadline) {
   error_code error;
   asio::ip::tcp::resolver resolver(io);
   const auto addresses = resolver.resolve(url.host, url.port, error);
-  if (error) return fail(failure(error, "find"));
+  if (error) return fail(failure(error, errors::HttpFind{}));
   auto stream = std::make_unique<Plain>(io);
   stream->expires_at(deadline);
   error = run([&](auto done) { stream->async_connect(addresses, done); });
-  if (error) return fail(failure(error, "connect to"));
+  if (error) return fail(failure(error, errors::HttpConnect{}));
   ::fcntl(stream->socket().native_handle(), F_SETFD, FD_CLOEXEC);  // not inherited by child processes
   stream->socket().set_option(asio::ip::tcp::no_delay(true), error);
   buffer.clear();
@@ -257,11 +245,10 @@ Result<> Client::Impl::connect(Mono deadline) {
   });
   error = run([&](auto done) { secure->async_handshake(ssl::stream_base::client, done); });
   if (error && distrust.reason != X509_V_OK) {
-    return fail(Code::unauthenticated,
-                fmt::format("{} is not trusted: {}", options.url, explain(distrust, options, url.host)));
+    return fail(errors::ServerNotTrusted{.url = options.url, .cause = explain(distrust, options, url.host)});
   }
   secure->set_verify_callback([](bool trusted, ssl::verify_context&) { return trusted; });
-  if (error) return fail(failure(error, "speak TLS with"));
+  if (error) return fail(failure(error, errors::HttpSpeakTls{}));
   tls = std::move(secure);
   return {};
 }
@@ -318,7 +305,7 @@ Result<ClientResponse> Client::Impl::exchange(Stream& stream, const ClientReques
   parser.skip(request.method == "HEAD");
   error_code error = run([&](auto done) { beast_http::async_read_header(stream, buffer, parser, done); });
   nothing_received = !parser.got_some();
-  if (error) return fail(failure(unsent && !wants_certificate(error) ? unsent : error, "ask"));
+  if (error) return fail(failure(unsent && !wants_certificate(error) ? unsent : error, errors::HttpAsk{}));
 
   ClientResponse response;
   response.status = parser.get().result_int();
@@ -342,10 +329,9 @@ Result<ClientResponse> Client::Impl::exchange(Stream& stream, const ClientReques
     }
     // The stream's timeout does not end a read that always receives some bytes.
     if (!error && !on_bytes && Mono::clock::now() >= deadline) error = beast::error::timeout;
-    if (error) return fail(failure(error, "receive from"));
+    if (error) return fail(failure(error, errors::HttpReceive{}));
     if (response.body.size() > options.most_body)
-      return fail(Code::unavailable,
-                  fmt::format("the response of {} has more than {} bytes", options.url, options.most_body));
+      return fail(errors::ServerResponseTooLarge{.url = options.url, .limit = options.most_body});
   }
   if (!parser.get().keep_alive() || unsent) disconnect();
   return response;
@@ -406,8 +392,7 @@ Result<Client> Client::make(ClientOptions options) {
       context.load_verify_file(impl->options.ca_file, error);
     }
     if (error) {
-      return fail(Code::invalid_argument, fmt::format("read the CA file {}: {}; it must be a readable PEM file",
-                                                      impl->options.ca_file, error.message()));
+      return fail(errors::ClientCaFileUnreadable{.file = impl->options.ca_file, .cause = error.message()});
     }
     // On hosts of an installation, its own authority is trusted, too.
     if (impl->options.ca_file.empty() && ::access(kInstalledCaFile, R_OK) == 0)
@@ -436,9 +421,9 @@ Error error_of(const ClientResponse& response) {
   const boost::json::object* const object = broken ? nullptr : body.if_object();
   const boost::json::value* const member = object != nullptr ? object->if_contains("error") : nullptr;
   if (auto error = member != nullptr ? error_from_json(*member) : std::nullopt) return *std::move(error);
-  return {code_of_status(response.status),
-          fmt::format("the response {} {} does not come from config-center; check the url", response.status,
-                      reason_of(response.status))};
+  return fail(code_of_status(response.status),
+              errors::ResponseNotFromConfigCenter{.status = response.status, .status_text = reason_of(response.status)})
+      .error();
 }
 
 std::vector<std::pair<std::string, std::string>> instance_headers() {

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "net/http/errors.h"
 
 namespace cc::http {
 namespace {
@@ -25,10 +26,7 @@ std::string ServerUrl::authority() const {
 }
 
 Result<ServerUrl> parse_server_url(std::string_view text) {
-  const auto refused = [text](std::string_view why) {
-    return fail(Code::invalid_argument,
-                fmt::format("\"{}\" is not the url of a server: {}; it looks like http://127.0.0.1:8848", text, why));
-  };
+  const auto refused = [text](const Phrase& why) { return fail(errors::ServerUrlInvalid{.url = text, .cause = why}); };
   ServerUrl url;
   std::string_view rest = text;
   if (begins_with(rest, kTls)) {
@@ -37,21 +35,21 @@ Result<ServerUrl> parse_server_url(std::string_view text) {
   } else if (begins_with(rest, kPlain)) {
     rest.remove_prefix(kPlain.size());
   } else {
-    return refused("it begins with neither http:// nor https://");
+    return refused(errors::ServerUrlScheme{});
   }
   if (rest.ends_with('/')) rest.remove_suffix(1);
-  if (rest.find_first_of("/?#@") != std::string_view::npos) return refused("it has more than a host and a port");
+  if (rest.find_first_of("/?#@") != std::string_view::npos) return refused(errors::ServerUrlHasMore{});
   url.port = url.tls ? "443" : "80";
 
   std::string_view port;
   bool has_port = false;
   if (rest.starts_with('[')) {
     const auto bracket = rest.find(']');
-    if (bracket == std::string_view::npos) return refused("the bracket of its IPv6 address is not closed");
+    if (bracket == std::string_view::npos) return refused(errors::ServerUrlOpenBracket{});
     url.host = rest.substr(1, bracket - 1);
     port = rest.substr(bracket + 1);
     has_port = !port.empty();
-    if (has_port && port.front() != ':') return refused("only a port may follow its IPv6 address");
+    if (has_port && port.front() != ':') return refused(errors::ServerUrlAfterIpv6{});
     if (has_port) port.remove_prefix(1);
   } else {
     const auto colon = rest.find(':');
@@ -61,11 +59,11 @@ Result<ServerUrl> parse_server_url(std::string_view text) {
   }
   if (has_port) {
     const auto number = parse_uint(port, "port");
-    if (!number || *number == 0 || *number > 65535) return refused("its port is not a number from 1 to 65535");
+    if (!number || *number == 0 || *number > 65535) return refused(errors::ServerUrlPort{});
     url.port = port;
   }
   const bool printable = std::ranges::all_of(url.host, [](char c) { return c > 0x20 && c < 0x7f; });
-  if (url.host.empty() || !printable) return refused("it has no valid host");
+  if (url.host.empty() || !printable) return refused(errors::ServerUrlHost{});
   return url;
 }
 

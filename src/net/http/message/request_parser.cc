@@ -5,9 +5,9 @@
 #include <limits>
 
 #include <boost/beast/http/error.hpp>
-#include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "net/http/errors.h"
 #include "net/http/message/header_fields.h"
 
 namespace cc::http {
@@ -53,31 +53,24 @@ Method method_of(beast_http::verb verb) {
 }  // namespace
 
 std::expected<std::size_t, RequestError> HeaderScan::find_end(std::string_view input, const Limits& limits) {
-  const auto refuse = [](unsigned status, std::string message) {
-    return std::unexpected(RequestError{status, std::move(message)});
-  };
-  const auto refuse_line = [&] {
-    return refuse(414, fmt::format("the request line is longer than {} bytes", limits.header / 2));
-  };
+  const auto refuse = [](unsigned status, Error why) { return std::unexpected(RequestError{status, std::move(why)}); };
+  const auto refuse_line = [&] { return refuse(414, errors::RequestLineTooLong{.limit = limits.header / 2}); };
   if (scanned_ == 0 && !input.empty() && !is_token_character(input.front()))
-    return refuse(400, "the data is not an HTTP request");
+    return refuse(400, errors::NotAnHttpRequest{});
   const std::string_view head = input.substr(0, limits.header);
   for (;;) {
     const auto feed = head.find('\n', scanned_);
     if (feed == std::string_view::npos) break;
     if (lines_ == 0 && feed > limits.header / 2) return refuse_line();
-    if (feed == 0 || head[feed - 1] != '\r') return refuse(400, "a header line must end with CR LF");
+    if (feed == 0 || head[feed - 1] != '\r') return refuse(400, errors::HeaderLineWithoutCrlf{});
     if (feed - line_ == 1) return feed + 1;
-    if (lines_ > 0 && (head[line_] == ' ' || head[line_] == '\t'))
-      return refuse(400, "a header field must not be folded over several lines");
-    if (++lines_ > kMaxFields + 1)
-      return refuse(431, fmt::format("the request has more than {} header fields", kMaxFields));
+    if (lines_ > 0 && (head[line_] == ' ' || head[line_] == '\t')) return refuse(400, errors::HeaderFieldFolded{});
+    if (++lines_ > kMaxFields + 1) return refuse(431, errors::TooManyHeaderFields{.limit = kMaxFields});
     line_ = scanned_ = static_cast<std::uint32_t>(feed + 1);
   }
   scanned_ = static_cast<std::uint32_t>(head.size());
   if (lines_ == 0 && scanned_ > limits.header / 2) return refuse_line();
-  if (input.size() >= limits.header)
-    return refuse(431, fmt::format("the request's header is larger than {} bytes", limits.header));
+  if (input.size() >= limits.header) return refuse(431, errors::RequestHeaderTooLarge{.limit = limits.header});
   return 0;
 }
 
@@ -108,8 +101,7 @@ std::size_t RequestParser::parse_body(std::string_view input) {
     if (error == beast_http::error::need_more) {
       // An incomplete chunk header or trailer.
       if (input.size() - used > limits_.header) {
-        refusal_ =
-            RequestError{431, fmt::format("a chunk's header or the trailer is larger than {} bytes", limits_.header)};
+        refusal_ = RequestError{431, errors::ChunkHeaderTooLarge{.limit = limits_.header}};
       }
       return used;
     }
@@ -121,22 +113,21 @@ std::size_t RequestParser::parse_body(std::string_view input) {
   return used;
 }
 
-void RequestParser::refuse(unsigned status, std::string message, error_code& error) {
-  refusal_ = RequestError{status, std::move(message)};
+void RequestParser::refuse(unsigned status, Error why, error_code& error) {
+  refusal_ = RequestError{status, std::move(why)};
   error = beast_http::error::bad_value;
 }
 
 void RequestParser::refuse(const error_code& error) {
   if (error == beast_http::error::body_limit) {
-    refusal_ =
-        RequestError{413, fmt::format("the body is larger than {} bytes, the setting server.max_body", limits_.body)};
+    refusal_ = RequestError{413, errors::RequestBodyTooLarge{.limit = limits_.body}};
   } else if (error == beast_http::error::header_limit) {
-    refusal_ = RequestError{431, fmt::format("the request's header is larger than {} bytes", limits_.header)};
+    refusal_ = RequestError{431, errors::RequestHeaderTooLarge{.limit = limits_.header}};
   } else if (error == beast_http::error::bad_version) {
-    refusal_ = RequestError{505, "this server speaks HTTP/1.1 and HTTP/1.0"};
+    refusal_ = RequestError{505, errors::HttpVersionNotSupported{}};
   } else {
-    refusal_ =
-        RequestError{400, fmt::format("the request is malformed: {}", error ? error.message() : "unexpected end")};
+    refusal_ = RequestError{400, errors::RequestMalformed{.cause = error ? ErrorValue(error.message())
+                                                                         : ErrorValue(errors::RequestEndsEarly{})}};
   }
 }
 
@@ -145,7 +136,7 @@ void RequestParser::on_request_impl(beast_http::verb verb, string_view method, s
   http11_ = version >= 11;
   request_.method = method_of(verb);
   if (verb == beast_http::verb::unknown)
-    return refuse(501, fmt::format("unknown method \"{}\"", std::string_view(method.data(), method.size())), error);
+    return refuse(501, errors::HttpMethodUnknown{.method = std::string_view(method.data(), method.size())}, error);
   take_target({target.data(), target.size()}, error);
 }
 
@@ -161,7 +152,7 @@ void RequestParser::take_target(std::string_view target, error_code& error) {
     return;
   }
   if (!target.starts_with('/') && target != "*" && request_.method != Method::other)
-    return refuse(400, "the request's target must begin with /", error);
+    return refuse(400, errors::RequestTargetNotAPath{}, error);
   request_.target = target;
 }
 
@@ -171,23 +162,20 @@ void RequestParser::on_field_impl(beast_http::field field, string_view name_, st
   const std::string_view value(value_.data(), value_.size());
   switch (field) {
     case beast_http::field::host:
-      if (++hosts_ > 1 || !is_host(value)) return refuse(400, "the request needs exactly one valid Host", error);
+      if (++hosts_ > 1 || !is_host(value)) return refuse(400, errors::HostHeaderInvalid{}, error);
       break;
     case beast_http::field::content_length:
-      if (has_length_ || has_coding_ || value.contains(','))
-        return refuse(400, "the length of the body is given twice", error);
+      if (has_length_ || has_coding_ || value.contains(',')) return refuse(400, errors::BodyLengthGivenTwice{}, error);
       has_length_ = true;
       break;
     case beast_http::field::transfer_encoding:
-      if (has_length_ || has_coding_) return refuse(400, "the length of the body is given twice", error);
-      if (!http11_) return refuse(400, "HTTP/1.0 has no Transfer-Encoding", error);
-      if (!equal_ignoring_case(value, "chunked"))
-        return refuse(501, "the only supported Transfer-Encoding is chunked", error);
+      if (has_length_ || has_coding_) return refuse(400, errors::BodyLengthGivenTwice{}, error);
+      if (!http11_) return refuse(400, errors::TransferEncodingInHttp10{}, error);
+      if (!equal_ignoring_case(value, "chunked")) return refuse(501, errors::TransferEncodingNotSupported{}, error);
       has_coding_ = true;
       break;
     case beast_http::field::expect:
-      if (!equal_ignoring_case(value, "100-continue"))
-        return refuse(417, "the only supported expectation is 100-continue", error);
+      if (!equal_ignoring_case(value, "100-continue")) return refuse(417, errors::ExpectationNotSupported{}, error);
       expects_continue_ = http11_;
       break;
     case beast_http::field::accept_encoding:
@@ -201,7 +189,7 @@ void RequestParser::on_field_impl(beast_http::field field, string_view name_, st
 }
 
 void RequestParser::on_header_impl(error_code& error) {
-  if (http11_ && hosts_ == 0) return refuse(400, "an HTTP/1.1 request must have a Host", error);
+  if (http11_ && hosts_ == 0) return refuse(400, errors::HostHeaderMissing{}, error);
   request_.keep_alive = keep_alive();
 }
 

@@ -18,7 +18,7 @@ namespace cc::http {
 // A request that is refused before it reaches a handler.
 struct RequestError {
   unsigned status = 400;
-  std::string message;
+  Error error;
 };
 
 // Finds the end of a request's header, line by line. Each byte is scanned once, also when they arrive slowly.
@@ -66,7 +66,7 @@ class RequestParser : public boost::beast::http::basic_parser<true> {
   std::size_t on_chunk_body_impl(std::uint64_t remain, string_view body, error_code& error) override;
   void on_finish_impl(error_code&) override {}
 
-  void refuse(unsigned status, std::string message, error_code& error);
+  void refuse(unsigned status, Error why, error_code& error);
   void refuse(const error_code& error);
   void take_target(std::string_view target, error_code& error);
 

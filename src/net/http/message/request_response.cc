@@ -10,6 +10,7 @@
 
 #include "base/text/text.h"
 #include "base/text/utf8.h"
+#include "net/http/errors.h"
 
 namespace cc::http {
 namespace {
@@ -200,9 +201,7 @@ std::optional<std::string> Request::repeated_query() const {
 
 Result<> Request::reserve_answer(std::uint64_t bytes) {
   if (usage == nullptr || answer_share.grow(usage->answers, bytes, usage->answers.most_for_large())) return {};
-  return fail(
-      Code::unavailable,
-      "the node has reached its memory limit for responses, because clients receive slowly; try again in a moment");
+  return fail(errors::NoMemoryForResponses{});
 }
 
 bool Request::query_is_utf8() const {

@@ -5,9 +5,8 @@
 #include <ranges>
 #include <vector>
 
-#include <fmt/format.h>
-
 #include "base/text/text.h"
+#include "net/http/errors.h"
 
 namespace cc::http {
 namespace {
@@ -93,8 +92,7 @@ std::expected<std::string, RequestError> client_behind(const std::string& proxy,
   }
   for (const std::string_view field : request.headers("Forwarded")) {
     const auto parts = split_unquoted(field, ',');
-    if (!parts)
-      return std::unexpected(RequestError{400, "the header Forwarded has a quotation mark that is not closed"});
+    if (!parts) return std::unexpected(RequestError{400, errors::ForwardedHeaderMalformed{}});
     for (const std::string_view element : *parts)
       elements.push_back(for_of(element));
   }
@@ -102,9 +100,7 @@ std::expected<std::string, RequestError> client_behind(const std::string& proxy,
   std::string by_list = nearest_client(proxy, list, trusts), by_elements = nearest_client(proxy, elements, trusts);
   if (!list.empty() && !elements.empty() && by_list != by_elements) {
     return std::unexpected(
-        RequestError{400, fmt::format("X-Forwarded-For says that the client is {}, Forwarded that it is "
-                                      "{}: the proxy {} must remove the header that it does not set",
-                                      by_list, by_elements, proxy)});
+        RequestError{400, errors::ForwardedHeadersDisagree{.first = by_list, .second = by_elements, .proxy = proxy}});
   }
   return list.empty() ? by_elements : by_list;
 }

@@ -74,7 +74,7 @@ TEST(Forwarded, RejectsTwoFieldsThatDiffer) {
   const auto refused = client_of({{kList, "192.0.2.7"}, {kElements, "for=10.0.0.9"}});
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().status, 400u);
-  EXPECT_THAT(refused.error().message, HasSubstr("10.0.0.1 must remove the header that it does not set"));
+  EXPECT_THAT(refused.error().error.message, HasSubstr("10.0.0.1 must remove the header that it does not set"));
 }
 
 }  // namespace

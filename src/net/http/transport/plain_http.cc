@@ -1,9 +1,9 @@
 #include "net/http/transport/plain_http.h"
 
 #include <boost/asio/ip/address.hpp>
-#include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "net/http/errors.h"
 #include "net/http/transport/tls.h"
 
 namespace cc::http {
@@ -18,7 +18,7 @@ Result<std::vector<asio::ip::address>> addresses_in(std::string_view text) {
     if (one.empty()) continue;
     boost::system::error_code error;
     all.push_back(asio::ip::make_address(one, error));
-    if (error) return fail(Code::invalid_argument, fmt::format("\"{}\" is not an IP address", one));
+    if (error) return fail(errors::PlainHttpSourceInvalid{.text = one});
   }
   return all;
 }

@@ -5,13 +5,13 @@
 #include <cerrno>
 #include <utility>
 
-#include <fmt/format.h>
 #include <openssl/bio.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
 #include "base/crypto/certificate.h"
 #include "base/system/local_addresses.h"
+#include "net/http/errors.h"
 
 namespace cc::http {
 namespace {
@@ -71,11 +71,11 @@ std::vector<std::string> own_hosts() {
   return all;
 }
 
-Error tls_error(std::string_view doing, const std::string& file) {
+Error tls_error(const Phrase& kind, const std::string& file) {
   char reason[256] = "unknown";
   if (const unsigned long code = ERR_get_error(); code != 0) ERR_error_string_n(code, reason, sizeof reason);
   ERR_clear_error();
-  return {Code::invalid_argument, fmt::format("{} {}: {}; it must be a readable PEM file", doing, file, reason)};
+  return errors::TlsFileUnreadable{.kind = kind, .file = file, .cause = reason};
 }
 
 Result<std::shared_ptr<SSL_CTX>> make_context(const TlsContext::Impl& files) {
@@ -91,17 +91,16 @@ Result<std::shared_ptr<SSL_CTX>> make_context(const TlsContext::Impl& files) {
   SSL_CTX_set_read_ahead(context.get(), 1);  // reads a whole record at once
   SSL_CTX_set_alpn_select_cb(context.get(), choose_protocol, nullptr);
   if (SSL_CTX_use_certificate_chain_file(context.get(), files.certificate_file.c_str()) != 1)
-    return fail(tls_error("read the TLS certificate", files.certificate_file));
+    return fail(tls_error(errors::TlsFileCertificate{}, files.certificate_file));
   if (SSL_CTX_use_PrivateKey_file(context.get(), files.key_file.c_str(), SSL_FILETYPE_PEM) != 1)
-    return fail(tls_error("read the TLS key", files.key_file));
+    return fail(tls_error(errors::TlsFileKey{}, files.key_file));
   if (SSL_CTX_check_private_key(context.get()) != 1) {
     ERR_clear_error();
-    return fail(Code::invalid_argument, fmt::format("the TLS key {} does not belong to the certificate {}",
-                                                    files.key_file, files.certificate_file));
+    return fail(errors::TlsKeyMismatch{.key = files.key_file, .certificate = files.certificate_file});
   }
   if (!files.client_ca_file.empty()) {
     if (SSL_CTX_load_verify_file(context.get(), files.client_ca_file.c_str()) != 1)
-      return fail(tls_error("read the CA of clients", files.client_ca_file));
+      return fail(tls_error(errors::TlsFileClientCa{}, files.client_ca_file));
     SSL_CTX_set_client_CA_list(context.get(), SSL_load_client_CA_file(files.client_ca_file.c_str()));
     SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
     // OpenSSL requires it for resuming sessions with client certificates.
