@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include <boost/json.hpp>
-#include <fmt/format.h>
 
+#include "documents/formats/errors.h"
 #include "documents/formats/format.h"
 #include "documents/keys/config_name_pattern.h"
 #include "documents/lint/warning_codes.h"
@@ -38,7 +38,7 @@ void refuse(const ContentPolicy& policy, std::vector<lint::Problem>& problems) {
   for (lint::Problem& problem : problems) {
     if (!is_refused(policy, problem)) continue;
     problem.severity = lint::Severity::error;
-    problem.message += fmt::format(" ({} refuses this: {})", policy.key.environment, problem.code);
+    add_remark(problem, errors::EnvironmentRefusesWarning{.environment = policy.key.environment, .code = problem.code});
   }
 }
 
@@ -58,12 +58,14 @@ void limit_problems(std::vector<lint::Problem>& problems) {
 
 void hide_values(lint::Problem& problem) {
   if (problem.code == lint::kSyntax) return;  // its message quotes keys only
+  const Phrase hidden = errors::HiddenContentProblem{};
   problem = {.severity = problem.severity,
              .code = problem.code,
              .offset = problem.offset,
-             .message = "readers refuse this or read it differently",
+             .message = sentence_of(hidden, ErrorLanguage::english),
              .line = problem.line,
-             .column = problem.column};
+             .column = problem.column,
+             .phrase = hidden};
 }
 
 // The error for a content. `problems` has at least one error.
@@ -72,14 +74,17 @@ Error error_of_problems(const std::vector<lint::Problem>& problems) {
   boost::json::array all;
   for (const lint::Problem& problem : problems) {
     if (problem.severity != lint::Severity::error) continue;
-    const std::string reason = sentence(problem);
-    if (all.empty()) {
-      error = errors::ContentRefused{.line = problem.line, .column = problem.column, .problem = reason};
+    const ErrorValue text = description(problem);
+    if (all.empty() && problem.code == lint::kSyntax) {
+      error = errors::SyntaxError{.line = problem.line, .column = problem.column, .problem = text};
+    } else if (all.empty()) {
+      error = errors::ContentRefused{.line = problem.line, .column = problem.column, .problem = text};
     } else if (all.size() < kMostInMessage) {
       error = std::move(error).with_advice(
-          errors::FurtherContentProblem{.line = problem.line, .column = problem.column, .problem = reason});
+          errors::FurtherContentProblem{.line = problem.line, .column = problem.column, .problem = text});
     }
-    all.push_back(boost::json::object{{"line", problem.line}, {"column", problem.column}, {"reason", reason}});
+    all.push_back(
+        boost::json::object{{"line", problem.line}, {"column", problem.column}, {"reason", sentence(problem)}});
   }
   boost::json::object details = all.front().get_object();
   if (all.size() > kMostInMessage)
@@ -114,7 +119,7 @@ bool has_syntax_error(const std::vector<lint::Problem>& problems) {
 std::vector<lint::Problem> with_format_named(std::vector<lint::Problem> problems, Format format) {
   for (lint::Problem& problem : problems) {
     if (problem.code != lint::kSyntax) continue;
-    problem.message += fmt::format(" (a schema or refused warnings apply, so it must be valid {})", to_string(format));
+    add_remark(problem, errors::FormatRequiredByPolicy{.format = to_string(format)});
   }
   return problems;
 }
@@ -164,10 +169,11 @@ std::vector<lint::Problem> loss_of_schemas(const ContentPolicy& policy, Format f
   if (format_of_name(policy.key.name) != Format::text || schema::has_schema(format) ||
       !has_schemas_for(policy, read_as))
     return {};
+  const Phrase why = errors::FormatFixedBySchema{.format = to_string(format), .required = to_string(read_as)};
   return {lint::Problem{.severity = lint::Severity::error,
                         .code = schema::kSchema,
-                        .message = fmt::format("a schema applies, so the format cannot become {}: publish it as {}",
-                                               to_string(format), to_string(read_as))}};
+                        .message = sentence_of(why, ErrorLanguage::english),
+                        .phrase = why}};
 }
 
 // Only the problems that concern the schemas. requires: `content` passes check_format()
