@@ -8,6 +8,7 @@
 
 #include "documents/formats/errors.h"
 #include "documents/formats/format_check.h"
+#include "documents/formats/text_scan.h"
 
 namespace cc {
 namespace {
@@ -76,11 +77,10 @@ class Keys {
 // requires: the content is well-formed up to the end of that key.
 std::size_t offset_of_key(std::string_view content, std::size_t number) {
   for (std::size_t at = content.find('"'); at != std::string_view::npos; at = content.find('"', at)) {
-    const std::size_t start = at++;
-    while (at < content.size() && content[at] != '"')
-      at += content[at] == '\\' ? 2 : 1;
-    if (at >= content.size()) return start;
-    const std::size_t after = content.find_first_not_of(" \t\r\n", ++at);
+    const std::size_t start = at;
+    at = find_end_of_quoted(content, at);
+    if (at == std::string_view::npos) return start;
+    const std::size_t after = content.find_first_not_of(" \t\r\n", at);
     // The last key reported by the parser may be followed by something other than a colon.
     if (number == 0 && (after == std::string_view::npos || content[after] == ':')) return start;
     if (after != std::string_view::npos && content[after] == ':') --number;

@@ -14,6 +14,7 @@
 #include "base/text/text.h"
 #include "documents/formats/errors.h"
 #include "documents/formats/format_check.h"
+#include "documents/formats/text_scan.h"
 #include "documents/formats/yaml_cpp_workarounds.h"
 #include "documents/formats/yaml_visitor.h"
 
@@ -179,22 +180,11 @@ class Checker : public YAML::EventHandler {
 
   // The offset after its closing quotation mark; for an unquoted scalar the offset of its start.
   std::size_t after_last_scalar() const {
-    std::size_t at = last_scalar_;
-    while (at < content_.size() && (content_[at] == '&' || content_[at] == '!' || content_[at] == '#')) {
-      at = content_.find_first_of(content_[at] == '#' ? "\r\n" : " \t\r\n", at);
-      at = std::min(content_.find_first_not_of(" \t\r\n", at), content_.size());
-    }
-    if (at >= content_.size() || (content_[at] != '"' && content_[at] != '\'')) return at;
-    const char mark = content_[at];
-    for (std::size_t i = at + 1; i < content_.size(); ++i) {
-      if (content_[i] == '\\' && mark == '"') {
-        ++i;
-      } else if (content_[i] == mark) {
-        if (mark == '"' || !content_.substr(i).starts_with("''")) return i + 1;
-        ++i;
-      }
-    }
-    stop(at, errors::YamlUnclosedQuote{});
+    const std::size_t at = skip_properties(content_, last_scalar_);
+    if (!begins_quoted(content_, at)) return at;
+    const std::size_t end = find_end_of_quoted(content_, at);
+    if (end == std::string_view::npos) stop(at, errors::YamlUnclosedQuote{});
+    return end;
   }
 
   // The last line before the line of `at` that contains more than a comment.

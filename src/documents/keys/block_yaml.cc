@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "documents/formats/text_scan.h"
 #include "documents/keys/flat_tree.h"
 
 namespace cc {
@@ -28,20 +29,6 @@ std::string_view without_comment(std::string_view text) {
     }
   }
   return text.substr(0, text.find_last_not_of(kYamlBlanks) + 1);
-}
-
-// The offset after the quoted string at the start of `text`; npos if it is not closed on this line.
-std::size_t end_of_quoted(std::string_view text) {
-  const char quote = text.front();
-  for (std::size_t at = 1; at < text.size(); ++at) {
-    if (quote == '"' && text[at] == '\\') {
-      ++at;
-    } else if (text[at] == quote) {
-      if (quote == '"' || !text.substr(at + 1).starts_with('\'')) return at + 1;
-      ++at;
-    }
-  }
-  return std::string_view::npos;
 }
 
 // Whether an unquoted key is a string, not a number, true or null.
@@ -110,7 +97,7 @@ class BlockYaml {
     std::size_t colon = 0;
     const bool is_quoted = rest.front() == '"' || rest.front() == '\'';
     if (is_quoted) {
-      const std::size_t end = end_of_quoted(rest);
+      const std::size_t end = find_end_of_quoted(rest, 0);
       if (end == std::string_view::npos) return false;
       name = rest.substr(1, end - 2);
       colon = rest.find_first_not_of(kYamlBlanks, end);
@@ -141,7 +128,7 @@ class BlockYaml {
     }
     if (value.empty() || value.front() == '#') return true;
     if (value.front() == '"' || value.front() == '\'') {
-      const std::size_t end = end_of_quoted(value);
+      const std::size_t end = find_end_of_quoted(value, 0);
       return end != std::string_view::npos && without_comment(value.substr(end)).empty();
     }
     value = without_comment(value);

@@ -182,10 +182,6 @@ Result<std::string> copy_in_tree(const KeyEditor& editor, Format format, std::st
   return content;
 }
 
-const KeyEditor& editor_of(Format format) {
-  return format == Format::json ? json_key_editor() : format == Format::toml ? toml_key_editor() : yaml_key_editor();
-}
-
 // A document in which the key "v" has this value.
 std::string document_with(Format format, const std::string& notation) {
   if (format == Format::json) return fmt::format("{{\"v\": {}}}", notation);

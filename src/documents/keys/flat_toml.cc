@@ -1,6 +1,4 @@
-// TOML as a tree. toml++ sorts keys by name; this file restores the order of the document.
-#include <algorithm>
-
+// TOML as a tree.
 #include <fmt/format.h>
 
 #include "documents/formats/toml.h"
@@ -44,19 +42,9 @@ TreeNode list_of(const toml::array& array) {
 }
 
 TreeNode map_of(const toml::table& table) {
-  struct Entry {
-    toml::source_position place;
-    const toml::key* key;
-    const toml::node* value;
-  };
-  std::vector<Entry> entries;
-  for (auto&& [key, value] : table)
-    entries.push_back({key.source().begin, &key, &value});
-  std::ranges::sort(entries, [](const Entry& a, const Entry& b) { return a.place < b.place; });
   TreeNode out{.kind = TreeKind::map, .place = place_of_toml(table.source())};
-  for (const Entry& entry : entries)
-    out.items.emplace_back(text_node(std::string(entry.key->str()), place_of_toml(entry.key->source())),
-                           tree_of(*entry.value));
+  for (const auto& [key, value] : members_in_order(table))
+    out.items.emplace_back(text_node(std::string(key->str()), place_of_toml(key->source())), tree_of(*value));
   return out;
 }
 

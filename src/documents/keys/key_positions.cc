@@ -5,7 +5,6 @@
 #include <string>
 #include <vector>
 
-#include <boost/json.hpp>
 #include <fmt/format.h>
 #include <yaml-cpp/eventhandler.h>
 #include <yaml-cpp/exceptions.h>
@@ -134,13 +133,6 @@ void each_parsed_yaml_key(std::string_view content, const VisitKey& visit) {
   }
 }
 
-std::string text_of_json(std::string_view quoted) {
-  if (!quoted.contains('\\')) return std::string(quoted.substr(1, quoted.size() - 2));
-  boost::system::error_code none;
-  const boost::json::value text = boost::json::parse(quoted, none);
-  return text.is_string() ? std::string(text.get_string()) : std::string();
-}
-
 void each_json_key(std::string_view content, const VisitKey& visit) {
   KeyPath path(visit);
   LineCounter lines(content);
@@ -170,15 +162,8 @@ void each_toml_key(const toml::node& node, KeyPath& path) {
     }
     path.close();
   } else if (const toml::table* const table = node.as_table()) {
-    std::vector<std::pair<const toml::key*, const toml::node*>> items;
-    for (auto&& [key, value] : *table)
-      items.emplace_back(&key, &value);
-    std::ranges::sort(items, {}, [](const auto& item) {
-      const toml::source_position& at = item.first->source().begin;
-      return std::pair(at.line, at.column);
-    });
     path.open(true);
-    for (const auto& [key, value] : items) {
+    for (const auto& [key, value] : members_in_order(*table)) {
       path.key(std::string(key->str()), key->source().begin.line);
       path.value(key->source().begin.line);
       each_toml_key(*value, path);

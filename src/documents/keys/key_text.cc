@@ -85,17 +85,8 @@ std::string key_of_member(const std::string& path, const std::string& name) {
   return path.empty() || name.starts_with('[') ? path + name : path + "." + name;
 }
 
-std::size_t end_of_quotes(std::string_view content, std::size_t at) noexcept {
-  const char mark = content[at];
-  for (++at; at < content.size(); ++at) {
-    if (content[at] == '\\' && mark == '"') {
-      ++at;
-    } else if (content[at] == mark) {
-      if (mark == '"' || !content.substr(at).starts_with("''")) return at + 1;
-      ++at;
-    }
-  }
-  return content.size();
+const KeyEditor& editor_of(Format format) {
+  return format == Format::json ? json_key_editor() : format == Format::toml ? toml_key_editor() : yaml_key_editor();
 }
 
 std::size_t begin_of_line(std::string_view content, std::size_t at) noexcept {

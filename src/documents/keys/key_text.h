@@ -1,5 +1,5 @@
-// For copy_keys.cc and the editors of each format: the positions of keys in a text, and edits that replace, add or
-// remove a key. An edit can be wrong, because copy_keys() parses and checks the result.
+// For copy_keys.cc, set_value.cc and the editors of each format: the positions of keys in a text, and edits that
+// replace, add or remove a key. An edit can be wrong, because its caller parses and checks the result.
 #pragma once
 
 #include <cstddef>
@@ -71,6 +71,8 @@ class KeyEditor {
 const KeyEditor& yaml_key_editor();
 const KeyEditor& json_key_editor();
 const KeyEditor& toml_key_editor();
+// requires: one of these three formats
+const KeyEditor& editor_of(Format format);
 
 // Properties consist of lines, so all keys are copied at once.
 std::vector<TextEdit> copy_property_lines(std::string_view into, std::string_view from,
@@ -95,8 +97,6 @@ std::optional<TextEdit> remove_in_brackets(const OutlinedText& text, const KeyTe
 // Joins "server" and "port" to "server.port".
 std::string key_of_member(const std::string& path, const std::string& name);
 
-// The position after the closing quotation mark of the string that begins at `at`.
-std::size_t end_of_quotes(std::string_view content, std::size_t at) noexcept;
 // The beginning of the line that contains `at`, and that of the next line.
 std::size_t begin_of_line(std::string_view content, std::size_t at) noexcept;
 std::size_t end_of_line(std::string_view content, std::size_t at) noexcept;

@@ -2,20 +2,13 @@
 #include <algorithm>
 #include <utility>
 
-#include <boost/json.hpp>
-
+#include "documents/keys/json_token.h"
 #include "documents/keys/key_text.h"
 
 namespace cc {
 namespace {
 
 constexpr std::string_view kJsonBlanks = " \t\r\n";
-
-std::string name_of_json(std::string_view quoted) {
-  boost::system::error_code none;
-  const boost::json::value text = boost::json::parse(quoted, none);
-  return text.is_string() ? std::string(text.get_string()) : std::string();
-}
 
 struct OpenJson {
   bool is_map;
@@ -46,8 +39,7 @@ class JsonKeyEditor final : public KeyEditor {
   std::vector<KeyText> outline(std::string_view content) const override {
     std::vector<KeyText> keys;
     std::vector<OpenJson> open;
-    for (std::size_t at = content.find_first_not_of(" \t\r\n,:"); at != std::string_view::npos;
-         at = content.find_first_not_of(" \t\r\n,:", at)) {
+    for (std::size_t at = find_json_token(content, 0); at < content.size(); at = find_json_token(content, at)) {
       const char c = content[at];
       if (c == '}' || c == ']') {
         if (open.empty()) return keys;
@@ -61,11 +53,9 @@ class JsonKeyEditor final : public KeyEditor {
       }
       const std::size_t begin = at;
       const bool is_collection = c == '{' || c == '[';
-      at = is_collection ? at + 1
-           : c == '"'    ? end_of_quotes(content, at)
-                         : std::min(content.find_first_of(" \t\r\n,]}", at), content.size());
+      at = end_of_json_token(content, at);
       if (!open.empty() && open.back().is_map && open.back().member == KeyText::kNone) {
-        const std::string name = name_of_json(content.substr(begin, at - begin));
+        const std::string name = text_of_json(content.substr(begin, at - begin));
         keys.push_back({.key = key_of_member(open.back().path, name),
                         .parent = open.back().owner,
                         .in_brackets = true,

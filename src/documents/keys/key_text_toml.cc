@@ -11,26 +11,16 @@ namespace {
 
 class TomlKeyTexts {
  public:
-  explicit TomlKeyTexts(std::string_view content) : content_(content) {
-    for (std::size_t at = 0; at < content.size(); at = end_of_line(content, at))
-      lines_.push_back(at);
-  }
+  explicit TomlKeyTexts(std::string_view content) : offsets_(content) {}
   std::vector<KeyText> keys;
 
   void add_table(const toml::table& table, std::size_t owner, const std::string& path, bool in_brackets) {
-    std::vector<std::pair<const toml::key*, const toml::node*>> items;
-    for (auto&& [key, value] : table)
-      items.emplace_back(&key, &value);
-    std::ranges::sort(items, {}, [](const auto& item) {
-      const toml::source_position& at = item.first->source().begin;
-      return std::pair(at.line, at.column);
-    });
-    for (const auto& [key, value] : items) {
+    for (const auto& [key, value] : members_in_order(table)) {
       keys.push_back({.key = key_of_member(path, std::string(key->str())),
                       .parent = owner,
                       .in_brackets = in_brackets,
-                      .begin = offset(key->source().begin),
-                      .after_name = offset(key->source().end)});
+                      .begin = offsets_.of(key->source().begin),
+                      .after_name = offsets_.of(key->source().end)});
       add_value(*value, keys.size() - 1, in_brackets);
     }
   }
@@ -44,8 +34,8 @@ class TomlKeyTexts {
         (table != nullptr && !table->is_inline()) ||
         (array != nullptr && !array->empty() && array->get(0)->is_table() && !array->get(0)->as_table()->is_inline());
     if (!has_headers) {
-      const std::size_t begin = offset(node.source().begin);
-      keys[owner].value = TextSpan{begin, offset(node.source().end) - begin};
+      const std::size_t begin = offsets_.of(node.source().begin);
+      keys[owner].value = TextSpan{begin, offsets_.of(node.source().end) - begin};
     }
     if (table != nullptr) {
       keys[owner].kind = KeyText::Kind::map;
@@ -53,7 +43,7 @@ class TomlKeyTexts {
     } else if (array != nullptr) {
       keys[owner].kind = KeyText::Kind::list;
       for (std::size_t i = 0; i < array->size(); ++i) {
-        const std::size_t begin = offset((*array)[i].source().begin);
+        const std::size_t begin = offsets_.of((*array)[i].source().begin);
         keys.push_back({.key = path + "[" + std::to_string(i) + "]",
                         .parent = owner,
                         .is_item = true,
@@ -65,20 +55,7 @@ class TomlKeyTexts {
     }
   }
 
-  // toml++ counts lines, and columns in code points.
-  std::size_t offset(const toml::source_position& position) const {
-    if (position.line == 0 || position.line > lines_.size()) return content_.size();
-    std::size_t at = lines_[position.line - 1];
-    for (toml::source_index column = 1; column < position.column && at < content_.size(); ++column) {
-      ++at;
-      while (at < content_.size() && (static_cast<unsigned char>(content_[at]) & 0xC0) == 0x80)
-        ++at;
-    }
-    return at;
-  }
-
-  std::string_view content_;
-  std::vector<std::size_t> lines_;
+  TomlOffsets offsets_;
 };
 
 std::string toml_name(const OutlinedText& text, const KeyText& key) {

@@ -6,6 +6,7 @@
 #include <boost/json.hpp>
 
 #include "base/text/text.h"
+#include "documents/formats/text_scan.h"
 #include "documents/formats/yaml_visitor.h"
 #include "documents/keys/flat_tree.h"
 #include "documents/keys/key_text.h"
@@ -26,8 +27,8 @@ std::size_t behind_properties(std::string_view content, std::size_t at) {
 
 std::size_t behind_colon(std::string_view content, std::size_t at) {
   at = behind_properties(content, at);
-  if (at < content.size() && (content[at] == '"' || content[at] == '\'')) {
-    at = std::min(content.find_first_not_of(kBlanksOfYaml, end_of_quotes(content, at)), content.size());
+  if (begins_quoted(content, at)) {
+    at = std::min(content.find_first_not_of(kBlanksOfYaml, end_of_quoted(content, at)), content.size());
     if (content.substr(at).starts_with(':')) return at + 1;
   }
   for (at = content.find(':', at); at != std::string_view::npos; at = content.find(':', at + 1)) {
@@ -43,7 +44,7 @@ std::size_t end_of_brackets(std::string_view content, std::size_t at) {
   for (; at < content.size(); ++at) {
     const char c = content[at];
     if ((c == '"' || c == '\'') && std::string_view("[{,:").contains(before)) {
-      at = end_of_quotes(content, at) - 1;
+      at = end_of_quoted(content, at) - 1;
     } else if (c == '#' && kBlanksOfYaml.contains(content[at - 1])) {
       at = end_of_line(content, at) - 1;
       continue;
@@ -141,8 +142,8 @@ class YamlKeyTexts : public YamlVisitor {
     };
     switch (node.kind) {
       case YamlNode::Kind::quoted:
-        if (!rest.starts_with('"') && !rest.starts_with('\'')) return std::nullopt;  // a block scalar
-        return on_one_line(end_of_quotes(content_, at));
+        if (!begins_quoted(content_, at)) return std::nullopt;  // a block scalar
+        return on_one_line(end_of_quoted(content_, at));
       case YamlNode::Kind::plain:
         if (node.text.empty() || !rest.starts_with(node.text)) return std::nullopt;  // several lines
         return TextSpan{at, node.text.size()};

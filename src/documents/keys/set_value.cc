@@ -7,29 +7,21 @@
 #include <vector>
 
 #include <boost/json.hpp>
-#include <fmt/format.h>
 #include <yaml-cpp/yaml.h>
 
 #include "base/text/text.h"
 #include "documents/formats/format.h"
+#include "documents/formats/text_scan.h"
 #include "documents/formats/toml.h"
 #include "documents/formats/yaml_cpp_workarounds.h"
 #include "documents/keys/errors.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/flat_tree.h"
+#include "documents/keys/key_text.h"
 #include "documents/keys/properties_text.h"
 
 namespace cc {
 namespace {
-
-struct Span {
-  std::size_t offset = 0, size = 0;
-};
-
-// The path of `name` below `path`, as in flatten(). An index or a key that is not text becomes "[1]".
-std::string path_below(const std::string& path, const std::string& name) {
-  return path.empty() || name.starts_with('[') ? path + name : path + "." + name;
-}
 
 // --- properties ---
 
@@ -48,7 +40,7 @@ void each_property_value(std::string_view content, const Visit& visit) {
       const auto read = flat_properties(line);
       if (read.size() == 1 && read.front().size() == 1) {
         const std::size_t value = begin_of_property_value(line);
-        visit(read.front().front().key, read.front().front().value, Span{at + value, line.size() - value});
+        visit(read.front().front().key, read.front().front().value, TextSpan{at + value, line.size() - value});
       }
     }
     at = end;
@@ -56,100 +48,25 @@ void each_property_value(std::string_view content, const Visit& visit) {
 }
 
 // Of duplicate keys, the last value is used.
-std::optional<Span> find_in_properties(std::string_view content, std::string_view key) {
-  std::optional<Span> found;
-  each_property_value(content, [&](std::string_view name, std::string_view, Span value) {
+std::optional<TextSpan> find_in_properties(std::string_view content, std::string_view key) {
+  std::optional<TextSpan> found;
+  each_property_value(content, [&](std::string_view name, std::string_view, TextSpan value) {
     if (name == key) found = value;
   });
   return found;
 }
 
-// --- YAML, and JSON as a part of it ---
+// --- texts; JSON is read as YAML ---
 
-std::optional<Span> span_of_scalar(std::string_view content, const YAML::Node& node) {
+std::optional<TextSpan> span_of_scalar(std::string_view content, const YAML::Node& node) {
   std::size_t at = static_cast<std::size_t>(std::max(node.Mark().pos, 0));
   while (at < content.size() && (content[at] == '&' || content[at] == '!'))
     at = std::min(content.find_first_not_of(' ', std::min(content.find(' ', at), content.size())), content.size());
   const std::string_view rest = content.substr(at);
-  if (rest.starts_with('"')) {
-    std::size_t end = 1;
-    while (end < rest.size() && rest[end] != '"')
-      end += rest[end] == '\\' ? 2 : 1;
-    return Span{at, end + 1};
-  }
-  if (rest.starts_with('\'')) {
-    std::size_t end = rest.find('\'', 1);
-    while (end != std::string_view::npos && rest.substr(end + 1).starts_with('\''))
-      end = rest.find('\'', end + 2);
-    return Span{at, end + 1};
-  }
-  if (node.IsNull()) {
-    for (const std::string_view null : {"~", "null", "Null", "NULL"}) {
-      if (rest.starts_with(null)) return Span{at, null.size()};
-    }
-    return std::nullopt;
-  }
+  if (begins_quoted(content, at)) return TextSpan{at, end_of_quoted(content, at) - at};
   if (!rest.starts_with(scalar_text(node.Scalar()))) return std::nullopt;  // several lines
-  return Span{at, node.Scalar().size()};
+  return TextSpan{at, node.Scalar().size()};
 }
-
-std::optional<YAML::Node> find_node(const YAML::Node& node, const std::string& path, std::string_view key) {
-  if (path == key && (node.IsScalar() || node.IsNull())) return node;
-  if (!key.starts_with(path)) return std::nullopt;
-  if (node.IsSequence()) {
-    for (std::size_t i = 0; i < node.size(); ++i) {
-      if (auto found = find_node(node[i], fmt::format("{}[{}]", path, i), key)) return found;
-    }
-  } else if (node.IsMap()) {
-    for (const auto& item : node) {
-      if (!item.first.IsScalar()) continue;
-      const std::string name = scalar_text(item.first.Scalar());
-      for (const std::string& below : {path_below(path, name), fmt::format("{}[{}]", path, name)}) {
-        if (auto found = find_node(item.second, below, key)) return found;
-      }
-    }
-  }
-  return std::nullopt;
-}
-
-std::optional<Span> find_in_yaml(std::string_view content, std::string_view key) {
-  try {
-    for (const YAML::Node& document : YAML::LoadAll(for_yaml_parser(content))) {
-      if (const auto node = find_node(document, "", key)) return span_of_scalar(content, *node);
-    }
-  } catch (const YAML::Exception&) {
-    return std::nullopt;  // yaml-cpp rejects some valid JSON
-  }
-  return std::nullopt;
-}
-
-// --- TOML ---
-
-const toml::node* find_node(const toml::node& node, const std::string& path, std::string_view key) {
-  if (path == key && node.is_value()) return &node;
-  if (!key.starts_with(path)) return nullptr;
-  if (const toml::array* const array = node.as_array()) {
-    for (std::size_t i = 0; i < array->size(); ++i) {
-      if (const auto* const found = find_node((*array)[i], fmt::format("{}[{}]", path, i), key)) return found;
-    }
-  } else if (const toml::table* const table = node.as_table()) {
-    for (const auto& [name, value] : *table) {
-      if (const auto* const found = find_node(value, path_below(path, std::string(name.str())), key)) return found;
-    }
-  }
-  return nullptr;
-}
-
-std::optional<Span> find_in_toml(std::string_view content, std::string_view key) {
-  const toml::parse_result parsed = toml::parse(content);
-  if (!parsed) return std::nullopt;
-  const toml::node* const node = find_node(parsed.table(), "", key);
-  if (node == nullptr) return std::nullopt;
-  const std::size_t begin = offset_of(content, node->source().begin), end = offset_of(content, node->source().end);
-  return Span{begin, end - begin};
-}
-
-// --- texts ---
 
 // Calls `visit(text, place)` for each; `place()` returns its position, or nullopt if it has several lines.
 template <class Visit>
@@ -166,29 +83,29 @@ void each_text(std::string_view content, const YAML::Node& node, const Visit& vi
 }
 
 template <class Visit>
-void each_text(std::string_view content, const toml::node& node, const Visit& visit) {
+void each_text(const TomlOffsets& offsets, const toml::node& node, const Visit& visit) {
   if (const auto* const text = node.as_string()) {
     visit(text->get(), [&] {
-      const std::size_t begin = offset_of(content, node.source().begin);
-      return std::optional(Span{begin, offset_of(content, node.source().end) - begin});
+      const std::size_t begin = offsets.of(node.source().begin);
+      return std::optional(TextSpan{begin, offsets.of(node.source().end) - begin});
     });
   } else if (const toml::array* const array = node.as_array()) {
     for (const toml::node& item : *array)
-      each_text(content, item, visit);
+      each_text(offsets, item, visit);
   } else if (const toml::table* const table = node.as_table()) {
     for (const auto& [name, value] : *table)
-      each_text(content, value, visit);
+      each_text(offsets, value, visit);
   }
 }
 
 template <class Visit>
 void each_text(Format format, std::string_view content, const Visit& visit) {
   if (format == Format::properties) {
-    each_property_value(content, [&](std::string_view, std::string_view text, Span at) {
+    each_property_value(content, [&](std::string_view, std::string_view text, TextSpan at) {
       visit(text, [&] { return std::optional(at); });
     });
   } else if (format == Format::toml) {
-    if (const toml::parse_result parsed = toml::parse(content)) each_text(content, parsed.table(), visit);
+    if (const toml::parse_result parsed = toml::parse(content)) each_text(TomlOffsets(content), parsed.table(), visit);
   } else {
     try {
       for (const YAML::Node& document : YAML::LoadAll(for_yaml_parser(content)))
@@ -217,9 +134,19 @@ std::string written_text(Format format, std::string_view text) {
 
 // --- all formats ---
 
-std::optional<Span> find_value(Format format, std::string_view content, std::string_view key) {
+std::optional<TextSpan> find_value(Format format, std::string_view content, std::string_view key) {
   if (format == Format::properties) return find_in_properties(content, key);
-  return format == Format::toml ? find_in_toml(content, key) : find_in_yaml(content, key);
+  const std::vector<KeyText> keys = editor_of(format).outline(content);
+  const auto found = std::ranges::find(keys.rbegin(), keys.rend(), key, &KeyText::key);
+  if (found == keys.rend() || found->kind != KeyText::Kind::scalar) return std::nullopt;
+  if (found->value) {
+    const bool is_alias = content.substr(found->value->offset).starts_with('*');
+    return is_alias || found->value->size == 0 ? std::nullopt : found->value;
+  }
+  // The outline has no span for a quoted string of several lines, since it cannot be moved. But it can be replaced.
+  const std::size_t at = skip_properties(content, content.find_first_not_of(" \t\r\n", found->after_name));
+  if (!begins_quoted(content, at)) return std::nullopt;
+  return TextSpan{at, end_of_quoted(content, at) - at};
 }
 
 bool is_number(std::string_view text) {
@@ -279,10 +206,7 @@ std::string with_property(std::string_view content, std::string_view key, std::s
 }  // namespace
 
 std::vector<std::string> value_notations(Format format, std::string_view old, std::string_view value) {
-  if (format == Format::properties) {
-    const std::string line = properties_text({{.key = "k", .value = std::string(value)}});
-    return {line.substr(2, line.size() - 3)};
-  }
+  if (format == Format::properties) return {written_text(format, value)};
   const std::string quotes = boost::json::serialize(boost::json::string(value));
   if (format == Format::yaml && old.starts_with('\'')) {
     std::string single = "'";
@@ -341,7 +265,7 @@ Result<std::string> change_texts(Format format, std::string_view content, const 
   each_text(format, content, [&](std::string_view text, const auto& place) {
     auto now = changed(text);
     if (!now) return;
-    if (const std::optional<Span> at = place()) {
+    if (const std::optional<TextSpan> at = place()) {
       changes[at->offset] = {at->size, written_text(format, *now)};
     } else if (several_lines.empty()) {
       several_lines = text.substr(0, text.find_first_of("\r\n"));

@@ -50,6 +50,13 @@ TEST(SetValue, QuotesValuesThatWouldChangeTheirType) {
   EXPECT_EQ(set(Format::toml, "[s]\na.b = 1 # x\n", "s.a.b", "2"), "[s]\na.b = 2 # x\n");
 }
 
+TEST(SetValue, FindsValuesAfterAnchorsOnSeveralLinesAndInATopLevelList) {
+  EXPECT_EQ(set(Format::yaml, "a: &x !!str b # c\n", "a", "d"), "a: &x !!str d # c\n");
+  EXPECT_EQ(set(Format::yaml, "a: 'b\n  c' # d\n", "a", "e"), "a: 'e' # d\n");
+  EXPECT_EQ(set(Format::yaml, "a:\n- \"b\n  c\"\n", "a[0]", "e"), "a:\n- \"e\"\n");
+  EXPECT_EQ(set(Format::json, "[1, 2]", "document[1]", "3"), "[1, 3]");
+}
+
 TEST(SetValue, SupportsLinesOfProperties) {
   constexpr auto kContent = "# a=0\na = 1\r\nb\\ c: x\\\n  y\nd\na=2";
   EXPECT_EQ(set(Format::properties, kContent, "a", " 3"), "# a=0\na = 1\r\nb\\ c: x\\\n  y\nd\na=\\ 3");

@@ -21,7 +21,6 @@
 #include "documents/lint/yaml_text_scan.h"
 #include "documents/lint/yaml_values.h"
 #include "documents/lint/yaml_whitespace.h"
-#include "model/quote.h"
 
 namespace cc::lint {
 namespace {
@@ -311,7 +310,7 @@ class Linter : public YamlVisitor {
     }
     // The value begins after the colon of the key.
     std::size_t at = key_offset_;
-    if (at < content_.size() && (content_[at] == '"' || content_[at] == '\'')) at = end_of_quoted(content_, at);
+    if (begins_quoted(content_, at)) at = end_of_quoted(content_, at);
     const std::size_t line_end = std::min(content_.find_first_of("\r\n", at), content_.size());
     for (; at < line_end; ++at) {
       if (content_[at] == ':' && (at + 1 == line_end || content_[at + 1] == ' ' || content_[at + 1] == '\t')) break;

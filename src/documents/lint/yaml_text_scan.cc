@@ -4,27 +4,6 @@
 
 namespace cc::lint {
 
-std::size_t skip_properties(std::string_view content, std::size_t at) {
-  while (at < content.size() && (content[at] == '&' || content[at] == '!' || content[at] == '#')) {
-    at = std::min(content.find_first_of(content[at] == '#' ? "\r\n" : " \t\r\n", at), content.size());
-    at = std::min(content.find_first_not_of(" \t\r\n", at), content.size());
-  }
-  return at;
-}
-
-std::size_t end_of_quoted(std::string_view content, std::size_t at) {
-  const char mark = content[at];
-  for (++at; at < content.size(); ++at) {
-    if (content[at] == '\\' && mark == '"') {
-      ++at;
-    } else if (content[at] == mark) {
-      if (mark == '"' || !content.substr(at).starts_with("''")) return at + 1;
-      ++at;
-    }
-  }
-  return content.size();
-}
-
 std::size_t next_line(std::string_view content, std::size_t at) {
   const std::size_t newline = content.find_first_of("\r\n", at);
   if (newline == std::string_view::npos) return content.size();

@@ -4,12 +4,10 @@
 #include <cstddef>
 #include <string_view>
 
+#include "documents/formats/text_scan.h"
+
 namespace cc::lint {
 
-// The position after the anchor and tag of a node.
-std::size_t skip_properties(std::string_view content, std::size_t at);
-// The position after the closing quotation mark of the text that begins there.
-std::size_t end_of_quoted(std::string_view content, std::size_t at);
 // The position after the last line of the block scalar whose | or > is there.
 // `indentation`: that of its text; 0: that of its first line.
 std::size_t end_of_block(std::string_view content, std::size_t at, std::size_t indentation = 0);
