@@ -49,7 +49,8 @@ CREATE TABLE answered (
   sequence INTEGER PRIMARY KEY,
   actor TEXT NOT NULL,
   request_id TEXT NOT NULL,
-  subject INTEGER NOT NULL,         -- 64 bits of a hash of the request: src/store/state/apply/request_fingerprint.h
+  subject INTEGER NOT NULL,         -- log.Fingerprint.resource, plus the type of the command
+  fingerprint INTEGER NOT NULL,     -- log.Fingerprint.request
   time INTEGER NOT NULL,
   outcome BLOB NOT NULL,            -- log.Outcome
   clock INTEGER NOT NULL DEFAULT 0  -- for its age: a clock of the log, which does not jump with a leader's clock
@@ -123,12 +124,11 @@ CREATE TABLE release (
   time INTEGER NOT NULL,
   rolled_back_from INTEGER,                   -- a version
   size INTEGER NOT NULL,
-  -- Lists do not read through the content: the columns after it are mostly empty, and empty values take no space.
-  content BLOB NOT NULL,
   draft_author TEXT NOT NULL DEFAULT '',      -- the author of the draft, if another user published it
   warnings TEXT NOT NULL DEFAULT '',          -- JSON: the warnings when it was published
   change_request INTEGER NOT NULL DEFAULT 0,  -- change_request.number; 0: none
-  emergency TEXT NOT NULL DEFAULT ''          -- the reason of an emergency change
+  emergency TEXT NOT NULL DEFAULT '',         -- the reason of an emergency change
+  content BLOB NOT NULL                       -- the last, so that lists do not read through it
 ) STRICT;
 CREATE INDEX release_of_config ON release (config, version);
 

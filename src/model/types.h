@@ -70,24 +70,32 @@ Result<> check_label(std::string_view text, std::string_view what);
 
 class GrayReleases;  // model/gray.h
 
-// The immutable published content of one config, or the tombstone of a deleted one. The I/O threads share it by
-// reference count.
-struct Release {
-  ConfigKey key;
-  std::string key_text;   // key.to_string()
-  Revision revision = 0;  // revision of the commit that published (or deleted) it
+// A release without its content: one entry of a history.
+struct ReleaseInfo {
+  std::string key_text;   // ConfigKey::to_string()
   Version version = 0;    // for a tombstone: the last published version
+  Revision revision = 0;  // revision of the commit that published (or deleted) it
   bool deleted = false;   // whether it is a tombstone, with empty content and checksums
   Format format = Format::text;
-  bool secret = false;  // must not be copied in plain text; the next release of the config is secret, too
-  std::string content;
-  std::string md5;  // lower-case hex
-  std::string sha256;
-  std::string etag;  // "\"<revision>\"", including the quotation marks; with a suffix for other forms of the release
-  std::string author;
-  std::string comment;
+  bool secret = false;      // must not be copied in plain text; the next release of the config is secret, too
+  std::uint64_t size = 0;   // of the content
+  std::string md5, sha256;  // lower-case hex
+  std::string author, comment;
   Wall time{};
-  std::string rolled_back_from;  // decimal version, or empty
+  std::optional<Version> rolled_back_from;
+  std::string draft_author{};  // the author of the draft, if `author` published another user's draft; else ""
+  std::string warnings{};      // accepted at the publication: a JSON array of {"code","line","column"}; "" for none
+  std::uint64_t change_request = 0;  // the change request that published it; 0 if there is none
+  std::string emergency{};  // the reason for bypassing approvals and freeze times; "" if it was not an emergency
+  bool operator==(const ReleaseInfo&) const = default;
+};
+
+// The immutable published content of one config, or the tombstone of a deleted one. The I/O threads share it by
+// reference count.
+struct Release : ReleaseInfo {
+  ConfigKey key;
+  std::string content;
+  std::string etag;  // "\"<revision>\"", including the quotation marks; with a suffix for other forms of the release
   // Only set in the current release; 0 in releases that are read from the history.
   Revision created = 0;     // revision of the first release since the last deletion of the config
   std::uint64_t flags = 0;  // a number that clients store with the config (Consul's Flags)
@@ -97,27 +105,10 @@ struct Release {
   bool shows_values = false;  // whether it is such a copy
   // The gray releases of the config, which some instances get instead. Null if there are none.
   std::shared_ptr<const GrayReleases> gray = nullptr;
-  std::string gray_name{};  // name of the gray release with this content, or ""
+  std::string gray_name{};                         // name of the gray release with this content, or ""
+  bool operator==(const Release&) const = delete;  // that of ReleaseInfo ignores the content
 };
 using ReleasePtr = std::shared_ptr<const Release>;
-
-// One entry of a history: a release without its content.
-struct ReleaseInfo {
-  std::string key;
-  Version version = 0;
-  Revision revision = 0;
-  bool deleted = false;  // whether it is the record of a deletion
-  Format format = Format::text;
-  bool secret = false;
-  std::uint64_t size = 0;
-  std::string md5, sha256, author, comment;
-  Wall time{};
-  std::optional<Version> rolled_back_from;
-  std::string draft_author{};  // the author of the draft, if `author` published another user's draft; else ""
-  std::string warnings{};      // accepted at the publication: a JSON array of {"code","line","column"}; "" for none
-  std::uint64_t change_request = 0;  // the change request that published it; 0 if there is none
-  std::string emergency{};  // the reason for bypassing approvals and freeze times; "" if it was not an emergency
-};
 
 struct Draft {
   std::string key;
@@ -142,12 +133,14 @@ struct Environment {
       refuse_warnings{};        // codes of warnings that block a publication (documents/lint/check.h), or "all"
   std::uint32_t approvals = 0;  // number of approvals that a change of its published configs requires; 0 for none
   std::vector<Freeze> freezes{};
+  bool operator==(const Environment&) const = default;
 };
 struct Application {
   std::string name, department, owner, description;
   Revision revision = 0;
   Wall created{};
   std::vector<std::string> readers{};  // the parsers that read its configs, such as "spring-boot@3.5"; empty if unknown
+  bool operator==(const Application&) const = default;
 };
 // Patterns for environment-specific keys (documents/keys/property_pattern.h), for one application or for all.
 struct EnvironmentKeys {
@@ -159,6 +152,7 @@ struct Cluster {
   std::string environment, application, name, description;
   Revision revision = 0;
   Wall created{};
+  bool operator==(const Cluster&) const = default;
 };
 
 // An entry of the audit log: user, action, target and client address. `before` and `after` are JSON objects as text.

@@ -8,6 +8,7 @@
 
 #include "base/text/text.h"
 #include "model/quote.h"
+#include "server/api/request_fingerprint.h"
 #include "server/identity/allowed_hosts.h"
 #include "server/service/cluster/audit_writer.h"
 
@@ -79,6 +80,7 @@ Result<service::Call> known_call(service::Context& context, const http::Request&
   }
   call.caller = *(*session)->caller(context.directory, now);
   call.session = *std::move(session);
+  if (!reads) call.fingerprint = fingerprint_of(request, context.jwt_secret);
   call.instance = instance_of(request, *call.caller);
   return call;
 }

@@ -55,7 +55,7 @@ std::string compare(const state::FeedRelease& a, const state::FeedRelease& b) {
   of.field("author", storable(here.author), archived.author);
   of.field("comment", storable(here.comment), archived.comment);
   of.field("time", format_time(here.time), format_time(archived.time));
-  of.field("rolled_back_from", here.rolled_back_from, archived.rolled_back_from);
+  of.field("rolled_back_from", here.rolled_back_from.value_or(0), archived.rolled_back_from.value_or(0));
   // Contents may be long or secret: only checksums are shown.
   if (here.content != archived.content) of.field("content's sha256", here.sha256, sha256_hex(archived.content));
   return of.text();

@@ -23,7 +23,7 @@ std::string epoch_milliseconds(Wall time) {
 }
 
 ReleaseInfo info_of(const pqxx::row& row) {
-  ReleaseInfo info{.key = row[1].as<std::string>(),
+  ReleaseInfo info{.key_text = row[1].as<std::string>(),
                    .version = row[2].as<Version>(),
                    .revision = row[3].as<Revision>(),
                    .deleted = row[4].as<bool>(),
@@ -52,19 +52,8 @@ std::string from_hex(std::string_view text) {
 ReleasePtr release_of(const pqxx::row& row) {
   const ReleaseInfo info = info_of(row);
   auto release = std::make_shared<Release>();
-  release->key = ConfigKey::of(parts_of(info.key));
-  release->key_text = info.key;
-  release->version = info.version;
-  release->revision = info.revision;
-  release->deleted = info.deleted;
-  release->format = info.format;
-  release->secret = info.secret;
-  release->md5 = info.md5;
-  release->sha256 = info.sha256;
-  release->author = info.author;
-  release->comment = info.comment;
-  release->time = info.time;
-  if (info.rolled_back_from) release->rolled_back_from = std::to_string(*info.rolled_back_from);
+  release->key = ConfigKey::of(parts_of(info.key_text));
+  static_cast<ReleaseInfo&>(*release) = info;
   release->etag = fmt::format("\"{}\"", info.revision);
   release->content = from_hex(row[14].c_str());
   return release;

@@ -42,7 +42,7 @@ void insert_releases(Connection& connection, const std::vector<state::FeedReleas
     author.add(storable(release->author));
     comment.add(storable(release->comment));
     add_time(time, release->time);
-    release->rolled_back_from.empty() ? from.add_null() : from.add(release->rolled_back_from);
+    release->rolled_back_from ? from.add(*release->rolled_back_from) : from.add_null();
     size.add(release->content.size());
     content.add_bytes(release->content);
   }

@@ -110,9 +110,9 @@ std::string several_others(std::span<const Change> changes) {
 std::string version_text(const Change& change, Language language) {
   const bool chinese = language == Language::chinese;
   if (change.version == 0 || change.record.action == "config.delete") return {};
-  if (!change.rolled_back_from.empty()) {
-    return chinese ? fmt::format("，到版本 {}（新版本 {}）", change.rolled_back_from, change.version)
-                   : fmt::format(" to version {}, as version {}", change.rolled_back_from, change.version);
+  if (change.rolled_back_from) {
+    return chinese ? fmt::format("，到版本 {}（新版本 {}）", *change.rolled_back_from, change.version)
+                   : fmt::format(" to version {}, as version {}", *change.rolled_back_from, change.version);
   }
   return chinese ? fmt::format("，版本 {}", change.version) : fmt::format(", version {}", change.version);
 }

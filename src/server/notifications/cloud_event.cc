@@ -91,8 +91,7 @@ void add_config(json::object& data, const Change& change) {
   data["secret"] = change.secret;
   data["comment"] = change.comment;
   if (change.version != 0) data["version"] = change.version;
-  if (!change.rolled_back_from.empty())
-    data["rolled_back_from"] = parse_uint(change.rolled_back_from, "version").value_or(0);
+  if (change.rolled_back_from) data["rolled_back_from"] = *change.rolled_back_from;
   if (!change.keys.empty()) {
     json::array keys;
     for (const ChangedKey& each : change.keys)

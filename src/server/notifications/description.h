@@ -22,7 +22,7 @@ struct Change {
   Emergency emergency{};
   // For changes of a config, if the node still has the release:
   Version version = 0;  // 0: unknown
-  std::string rolled_back_from{};
+  std::optional<Version> rolled_back_from{};
   std::string comment{};
   bool secret = false;
   // The first changed keys; none for secret configs. All that is not clearly harmless is kHiddenValue.

@@ -241,25 +241,14 @@ Result<Opened> open(const Keyring* keyring, std::string_view config, std::string
 }
 
 ReleasePtr with_content(const Release& release, Opened opened) {
-  return std::make_shared<Release>(Release{.key = release.key,
-                                           .key_text = release.key_text,
-                                           .revision = release.revision,
-                                           .version = release.version,
-                                           .deleted = release.deleted,
-                                           .format = release.format,
-                                           .secret = release.secret,
-                                           .content = std::move(opened.content),
-                                           .md5 = std::move(opened.md5),
-                                           .sha256 = std::move(opened.sha256),
-                                           .etag = release.etag,
-                                           .author = release.author,
-                                           .comment = release.comment,
-                                           .time = release.time,
-                                           .rolled_back_from = release.rolled_back_from,
-                                           .created = release.created,
-                                           .flags = release.flags,
-                                           .gray = release.gray,
-                                           .gray_name = release.gray_name});
+  auto made = std::make_shared<Release>(release);
+  made->content = std::move(opened.content);
+  made->size = made->content.size();
+  made->md5 = std::move(opened.md5);
+  made->sha256 = std::move(opened.sha256);
+  made->with_values = nullptr;
+  made->shows_values = false;
+  return made;
 }
 
 Result<ReleasePtr> open_gray_releases(const Keyring* keyring, const Release& release) {

@@ -93,10 +93,12 @@ TEST(Keyring, GivesKeysOfSeparateRotationsDifferentIds) {
 
 TEST(Keyring, DecryptsOnlySealedReleasesAndDrafts) {
   const Keyring keyring = Keyring::create();
-  const auto plain = std::make_shared<Release>(Release{.key_text = std::string(kConfig), .content = "x"});
+  const auto plain = std::make_shared<Release>();
+  plain->key_text = kConfig;
+  plain->content = "x";
   EXPECT_EQ(open_release(nullptr, plain).value(), plain);
-  const auto sealed =
-      std::make_shared<Release>(Release{.key_text = std::string(kConfig), .content = keyring.seal(kConfig, "x")});
+  const auto sealed = std::make_shared<Release>(*plain);
+  sealed->content = keyring.seal(kConfig, "x");
   EXPECT_EQ(open_release(&keyring, sealed).value()->content, "x");
   EXPECT_EQ(open_release(&keyring, sealed).value()->md5, md5_hex("x"));
   EXPECT_FALSE(open_release(nullptr, sealed));

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
+#include <cstring>
 #include <limits>
 #include <new>
 #include <string>
@@ -30,6 +32,22 @@ std::string from_hex(std::string_view hex) {
   return bytes;
 }
 
+// Comes before the texts whose sizes it has.
+struct PackedDetails {
+  std::uint64_t change_request, draft_author_size, warnings_size, emergency_size;
+};
+
+bool has_details(const ReleaseInfo& info) {
+  return info.change_request != 0 || !info.draft_author.empty() || !info.warnings.empty() || !info.emergency.empty();
+}
+
+std::string pack_details(const ReleaseInfo& info) {
+  if (!has_details(info)) return "";
+  const PackedDetails head{info.change_request, info.draft_author.size(), info.warnings.size(), info.emergency.size()};
+  return std::string(reinterpret_cast<const char*>(&head), sizeof head) + info.draft_author + info.warnings +
+         info.emergency;
+}
+
 }  // namespace
 
 PackedRelease::PackedRelease(const Release& release, Rest rest)
@@ -37,6 +55,7 @@ PackedRelease::PackedRelease(const Release& release, Rest rest)
       deleted_(release.deleted),
       secret_(release.secret),
       is_gray_(release.gray != nullptr),
+      has_details_(has_details(release)),
       revision_(release.revision),
       rest_(std::move(rest)) {}
 
@@ -62,15 +81,16 @@ bool PackedRelease::is_small(const Release& release) {
   const bool has_checksums = release.md5.size() == 2 * kMd5Size && release.sha256.size() == 2 * kSha256Size;
   return release.content.size() <= kMostPacked && (has_checksums || release.deleted) && !release.with_values &&
          !release.shows_values && !release.gray && release.gray_name.empty() &&
-         std::max(release.author.size(), release.comment.size()) <= std::numeric_limits<std::uint16_t>::max() &&
-         release.rolled_back_from.size() <= std::numeric_limits<std::uint8_t>::max();
+         std::max(release.author.size(), release.comment.size()) <= std::numeric_limits<std::uint16_t>::max();
 }
 
 PackedPtr PackedRelease::pack_small(const Release& release) {
   const std::string md5 = from_hex(release.md5);
   const std::string sha256 = release.content.size() > kMostHashedAgain ? from_hex(release.sha256) : "";
-  const std::array<std::string_view, 7> texts{
-      release.key_text, release.content, release.author, release.comment, release.rolled_back_from, md5, sha256};
+  const std::string from = release.rolled_back_from ? std::to_string(*release.rolled_back_from) : "";
+  const std::string details = pack_details(release);
+  const std::array<std::string_view, 8> texts{
+      release.key_text, release.content, release.author, release.comment, from, md5, sha256, details};
   return make(release,
               Small{.version = release.version,
                     .time = release.time,
@@ -79,7 +99,7 @@ PackedPtr PackedRelease::pack_small(const Release& release) {
                     .content_size = static_cast<std::uint16_t>(release.content.size()),
                     .author_size = static_cast<std::uint16_t>(release.author.size()),
                     .comment_size = static_cast<std::uint16_t>(release.comment.size()),
-                    .rolled_back_from_size = static_cast<std::uint8_t>(release.rolled_back_from.size()),
+                    .rolled_back_from_size = static_cast<std::uint8_t>(from.size()),
                     .format = static_cast<std::uint8_t>(release.format)},
               texts);
 }
@@ -132,12 +152,22 @@ ReleasePtr PackedRelease::unpack() const {
   release->format = static_cast<Format>(small.format);
   release->secret = secret_;
   release->content = next(small.content_size);
+  release->size = small.content_size;
   release->author = next(small.author_size);
   release->comment = next(small.comment_size);
-  release->rolled_back_from = next(small.rolled_back_from_size);
+  if (const std::string_view from = next(small.rolled_back_from_size); !from.empty())
+    std::from_chars(from.begin(), from.end(), release->rolled_back_from.emplace());
   if (!deleted_) {
     release->md5 = to_hex(next(kMd5Size));
     release->sha256 = small.content_size > kMostHashedAgain ? to_hex(next(kSha256Size)) : sha256_hex(release->content);
+  }
+  if (has_details_) {
+    PackedDetails head{};
+    std::memcpy(&head, std::exchange(at, at + sizeof head), sizeof head);
+    release->change_request = head.change_request;
+    release->draft_author = next(head.draft_author_size);
+    release->warnings = next(head.warnings_size);
+    release->emergency = next(head.emergency_size);
   }
   release->etag = fmt::format(FMT_COMPILE("\"{}\""), revision_);
   release->time = small.time;

@@ -1,5 +1,5 @@
 // A release as stored in the views of a node: one block of memory that all views share. A small release takes about 80
-// bytes beside its key and content; a Release takes 700.
+// bytes beside its key and content; a Release takes 800.
 #pragma once
 
 #include <atomic>
@@ -74,7 +74,8 @@ class PackedRelease {
   mutable std::atomic<std::uint32_t> references_ = 0;
   std::uint16_t key_size_;
   bool deleted_ : 1, secret_ : 1;
-  bool is_gray_ : 1;  // it has gray releases
+  bool is_gray_ : 1;      // it has gray releases
+  bool has_details_ : 1;  // it has members that most releases lack: their texts follow the others
   Revision revision_;
   Rest rest_;
 };

@@ -12,22 +12,22 @@ namespace cc::view {
 namespace {
 
 Release published(std::string content) {
-  Release release{.key = {.environment = "prod", .application = "shop", .cluster = "default", .name = "a/b.yaml"},
-                  .key_text = "prod/shop/default/a/b.yaml",
-                  .revision = 77,
-                  .version = 12,
-                  .format = Format::yaml,
-                  .secret = true,
-                  .content = std::move(content),
-                  .md5 = {},
-                  .sha256 = {},
-                  .etag = "\"77\"",
-                  .author = "wang",
-                  .comment = "a comment",
-                  .time = Wall(std::chrono::milliseconds(1'798'078'230'561)),
-                  .rolled_back_from = "3",
-                  .created = 5,
-                  .flags = 42};
+  Release release;
+  release.key = {.environment = "prod", .application = "shop", .cluster = "default", .name = "a/b.yaml"};
+  release.key_text = release.key.to_string();
+  release.revision = 77;
+  release.version = 12;
+  release.format = Format::yaml;
+  release.secret = true;
+  release.content = std::move(content);
+  release.size = release.content.size();
+  release.etag = "\"77\"";
+  release.author = "wang";
+  release.comment = "a comment";
+  release.time = Wall(std::chrono::milliseconds(1'798'078'230'561));
+  release.rolled_back_from = 3;
+  release.created = 5;
+  release.flags = 42;
   release.md5 = md5_hex(release.content);
   release.sha256 = sha256_hex(release.content);
   return release;
@@ -35,20 +35,9 @@ Release published(std::string content) {
 
 void expect_equal(const Release& a, const Release& b) {
   EXPECT_EQ(a.key, b.key);
-  EXPECT_EQ(a.key_text, b.key_text);
-  EXPECT_EQ(a.revision, b.revision);
-  EXPECT_EQ(a.version, b.version);
-  EXPECT_EQ(a.deleted, b.deleted);
-  EXPECT_EQ(a.format, b.format);
-  EXPECT_EQ(a.secret, b.secret);
+  EXPECT_EQ(static_cast<const ReleaseInfo&>(a), static_cast<const ReleaseInfo&>(b));
   EXPECT_EQ(a.content, b.content);
-  EXPECT_EQ(a.md5, b.md5);
-  EXPECT_EQ(a.sha256, b.sha256);
   EXPECT_EQ(a.etag, b.etag);
-  EXPECT_EQ(a.author, b.author);
-  EXPECT_EQ(a.comment, b.comment);
-  EXPECT_EQ(a.time, b.time);
-  EXPECT_EQ(a.rolled_back_from, b.rolled_back_from);
   EXPECT_EQ(a.created, b.created);
   EXPECT_EQ(a.flags, b.flags);
   EXPECT_EQ(a.with_values, b.with_values);
@@ -70,6 +59,15 @@ TEST(PackedRelease, RoundTripsAnySize) {
     expect_equal(*packed->unpack(), release);
     expect_equal(*PackedRelease::pack(std::make_shared<const Release>(release))->unpack(), release);
   }
+}
+
+TEST(PackedRelease, KeepsHowItWasPublished) {
+  Release release = published(std::string(600, 'x'));
+  release.draft_author = "li";
+  release.warnings = R"([{"code":"octal","line":1,"column":7}])";
+  release.change_request = 9;
+  release.emergency = "the shop is down";
+  expect_equal(*PackedRelease::pack(Release(release))->unpack(), release);
 }
 
 TEST(PackedRelease, CanBeATombstone) {

@@ -172,7 +172,7 @@ Task<Result<>> roll_back_release(service::Context& context, const service::Call&
                                  Revision revision) {
   CO_TRY(const auto changes, co_await service::read_revision(context, call, revision));
   const state::ConfigChange& change = changes.front();
-  const ConfigKey key = ConfigKey::of(parts_of(change.after.key));
+  const ConfigKey key = ConfigKey::of(parts_of(change.after.key_text));
   const auto refuse = [&](std::string_view why) {
     return fail(Code::invalid_argument,
                 fmt::format("release {} {}: choose a config and a version with config-center rollback", revision, why));
@@ -203,7 +203,7 @@ Task<Result<std::vector<Namespace>>> namespaces_in(service::Context& context, co
     if (const auto one = namespace_of_config(parts_of(key).name)) by_name.emplace(one->name, *one);
   };
   for (const state::FoundConfig& config : configs.items)
-    add(config.key);
+    add(config.key_text);
   for (const Draft& draft : drafts.items)
     add(draft.key);
   std::vector<Namespace> all;

@@ -116,7 +116,8 @@ Task<Result<Done>> carry_out(service::Context& context, Options options, service
                      fmt::format("other clients changed the same keys {} times, and nothing was written: try again",
                                  kMostAttempts));
     }
-    call.request_id = random_id();  // a rejected request ID stays rejected
+    call.request_id = random_id();
+    if (!call.idempotency_key.empty()) call.idempotency_key += "-again";  // a rejected key stays rejected
   }
 }
 

@@ -156,7 +156,7 @@ void mark_repeated(http::Response& response, bool repeated) {
 }
 
 json::object info_json(const ReleaseInfo& info) {
-  json::object out{{"key", info.key},
+  json::object out{{"key", info.key_text},
                    {"version", info.version},
                    {"revision", info.revision},
                    {"deleted", info.deleted},

@@ -71,8 +71,12 @@ TEST(Instances, TakeRoomFromTheOwnerThatHasMost) {
 TEST(RecentReads, ReportAgainAfterASecondOrForAnotherRelease) {
   RecentReads reads;
   const int reader = 0;
-  const Release release{.key_text = "dev/shop/default/a.yaml", .revision = 2};
-  const Release copy = release, next{.key_text = release.key_text, .revision = 3};
+  Release release;
+  release.key_text = "dev/shop/default/a.yaml";
+  release.revision = 2;
+  const Release copy = release;
+  Release next = release;
+  next.revision = 3;
   EXPECT_TRUE(reads.is_due(&reader, release, kNow));
   EXPECT_FALSE(reads.is_due(&reader, copy, kNow));
   EXPECT_TRUE(reads.is_due(&reader, next, kNow));

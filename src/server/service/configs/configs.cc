@@ -55,7 +55,6 @@ log::Command command_of(const Context& context, const Call& call, const NewRelea
   auto& one = *publishing.add_configs();
   put(key, *one.mutable_key());
   one.set_format(std::string(to_string(format)));
-  one.set_format_given(release.format.has_value());
   if (is_secret(context, key)) mark_same_as_published(context.view.find(key.to_string()), sums, one);
   const bool secret = release.secret.value_or(is_secret(context, key));
   put_warnings(secret, sums.warnings, one);

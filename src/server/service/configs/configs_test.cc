@@ -266,7 +266,7 @@ TEST(List, ShowsOnlyReadableConfigs) {
   ASSERT_TRUE(page);
   std::vector<std::string> keys;
   for (const auto& item : page->items)
-    keys.push_back(item.key);
+    keys.push_back(item.key_text);
   EXPECT_THAT(keys, ElementsAre("dev/shop/default/a", "prod/shop/default/c"));
   EXPECT_EQ(code_of(node.run(list_configs(node.context(), node.nobody(), {}, {}))), Code::unauthenticated);
 }
@@ -340,7 +340,7 @@ TEST(RollBack, CreatesANewReleaseWithTheOldContent) {
   EXPECT_EQ(change->published[0].version, 4u);
   const auto release = node.view().find(kKey.to_string());
   EXPECT_EQ(release->content, "a: 1\n");
-  EXPECT_EQ(release->rolled_back_from, "1");
+  EXPECT_EQ(release->rolled_back_from, 1u);
   EXPECT_EQ(code_of(node.run(roll_back(node.context(), node.admin(), kKey, 9, "", {}))), Code::not_found);
   EXPECT_EQ(code_of(node.run(roll_back(node.context(), node.admin(), kKey, 1, "", change->revision - 1))),
             Code::conflict);

@@ -85,10 +85,8 @@ Task<Result<SavedDraft>> save_draft(Context& context, const Call& call, NewDraft
     log::SaveDraft& saving = *command.mutable_save_draft();
     put(key, *saving.mutable_key());
     saving.set_format(std::string(to_string(*draft.format)));
-    saving.set_format_given(format_given);
     put_content(context.keyring.get(), key, draft.content, md5, saving);
     saving.set_base_version(draft.base.value_or(newest));
-    saving.set_base_given(draft.base.has_value());
     saving.set_only_own(!draft.force);
     if (draft.expected) put(*draft.expected, *saving.mutable_expected());
     outcome = co_await propose(context, call, std::move(command));

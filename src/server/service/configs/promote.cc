@@ -34,24 +34,10 @@ Result<> check_promotion(const PlaceToPromote& from, const PromotionRequest& req
   return {};
 }
 
-std::string text_of_request(const PromotionRequest& request) {
-  boost::json::object values;
-  for (const auto& [key, value] : request.values)
-    values[key] = value ? boost::json::value(*value) : boost::json::value();
-  return boost::json::serialize(boost::json::object{{"from", request.from},
-                                                    {"to", request.to},
-                                                    {"configs", boost::json::value_from(request.configs)},
-                                                    {"keys", boost::json::value_from(request.keys)},
-                                                    {"values", std::move(values)},
-                                                    {"force", request.force}});
-}
-
 log::Command command_for(const Context& context, const PromotionRequest& request,
                          const std::vector<PlannedContent>& contents) {
   log::Command command;
   log::PromoteConfigs& promoting = *command.mutable_promote_configs();
-  // The request is stored as an HMAC, because it may contain secrets.
-  promoting.set_request(to_hex(hmac_sha256(context.jwt_secret, text_of_request(request))));
   for (const PlannedContent& each : contents) {
     log::PromoteConfigs::One& one = *promoting.add_configs();
     log::SaveDraft& saving = *one.mutable_draft();

@@ -32,19 +32,19 @@ Task<Result<std::vector<state::ConfigChange>>> changes_in(Context& context, cons
 Result<> authorise_rollback(Context& context, const Call& call, Revision revision,
                             const std::vector<state::ConfigChange>& changes) {
   const auto is_readable = [&](const state::ConfigChange& change) {
-    const KeyParts place = parts_of(change.after.key);
+    const KeyParts place = parts_of(change.after.key_text);
     return call.caller->may(Permission::read, place.environment, place.application);
   };
   if (const auto hidden = std::ranges::find_if_not(changes, is_readable); hidden != changes.end()) {
-    const auto refused =
-        authorise(context, call, Permission::publish, "config.rollback", ConfigKey::of(parts_of(hidden->after.key)));
+    const auto refused = authorise(context, call, Permission::publish, "config.rollback",
+                                   ConfigKey::of(parts_of(hidden->after.key_text)));
     if (std::ranges::none_of(changes, is_readable))
       TRYV(hide_refusal(refused, errors::RevisionWithoutVisibleChange{.revision = revision}));
     return fail(errors::RevisionHasHiddenConfigs{.revision = revision});
   }
   for (const state::ConfigChange& change : changes) {
     const Permission needed = change.before == 0 ? Permission::remove : Permission::publish;
-    TRYV(authorise(context, call, needed, "config.rollback", ConfigKey::of(parts_of(change.after.key))));
+    TRYV(authorise(context, call, needed, "config.rollback", ConfigKey::of(parts_of(change.after.key_text))));
   }
   return {};
 }
@@ -53,7 +53,7 @@ Result<> authorise_rollback(Context& context, const Call& call, Revision revisio
 Result<log::PublishConfigs::One> reversal_of(const HistorySource& source, const state::ConfigChange& change, bool force,
                                              ContentPolicy policy, const sealing::Keyring* keyring) {
   log::PublishConfigs::One one;
-  const ConfigKey key = ConfigKey::of(parts_of(change.after.key));
+  const ConfigKey key = ConfigKey::of(parts_of(change.after.key_text));
   put(key, *one.mutable_key());
   if (!force) put(Expected(change.after.deleted ? 0 : change.after.revision), *one.mutable_expected());
   if (change.before == 0) {
@@ -82,7 +82,7 @@ Task<Result<std::vector<state::ConfigChange>>> read_revision(Context& context, c
   const state::Visible visible = visible_to(call, Permission::read);
   const bool anonymous = call.caller->kind == identity::Caller::Kind::anonymous;
   std::erase_if(changes, [&](const auto& change) {
-    const ConfigKey key = ConfigKey::of(parts_of(change.after.key));
+    const ConfigKey key = ConfigKey::of(parts_of(change.after.key_text));
     return !visible(key) || (anonymous && (change.after.secret || is_secret(context, key)));
   });
   if (changes.empty()) co_return fail(errors::RevisionWithoutVisibleChange{.revision = revision});
@@ -102,7 +102,7 @@ Task<Result<Change>> roll_back_revision(Context& context, const Call& call, Revi
   publishing.set_action("config.rollback");
   std::vector<ContentPolicy> policies;  // copies, since the view may only be used on this thread
   for (const state::ConfigChange& change : changes) {
-    const ConfigKey key = ConfigKey::of(parts_of(change.after.key));
+    const ConfigKey key = ConfigKey::of(parts_of(change.after.key_text));
     policies.push_back(content_policy(context, key, is_secret(context, key)));
   }
   CO_TRYV(co_await query_history(

@@ -47,7 +47,6 @@ Task<Result<log::Command>> command_of(Context& context, const Call& call, const 
            co_await check_and_seal(context, call, policy, write.key.name, format, content, in_clear(false)));
     warnings[write.key.to_string()] = sums.warnings;
     one.set_format(std::string(to_string(format)));
-    one.set_format_given(write.format.has_value());
     if (is_secret(context, write.key)) mark_same_as_published(context.view.find(write.key.to_string()), sums, one);
     put_warnings(policy.secret, sums.warnings, one);
     put_content(context.keyring.get(), write.key, policy.secret, content, std::move(sums), one);

@@ -19,23 +19,19 @@ bool may_reveal(const identity::Caller& caller, const ConfigKey& key) {
 
 ReleasePtr masked_for(const identity::Caller& caller, ReleasePtr release) {
   if (!release || !release->secret || release->deleted || may_reveal(caller, release->key)) return release;
-  auto masked = std::make_shared<Release>(Release{.key = release->key,
-                                                  .key_text = release->key_text,
-                                                  .revision = release->revision,
-                                                  .version = release->version,
-                                                  .format = release->format,
-                                                  .secret = true,
-                                                  .content = std::string(kMask),
-                                                  .md5 = {},
-                                                  .sha256 = {},
-                                                  .etag = fmt::format("\"{}{}\"", release->revision, kMaskedTag),
-                                                  .author = release->author,
-                                                  .comment = release->comment,
-                                                  .time = release->time,
-                                                  .rolled_back_from = release->rolled_back_from,
-                                                  .created = release->created,
-                                                  .flags = release->flags,
-                                                  .gray_name = release->gray_name});
+  // Not a copy of the whole release, which has the content in several forms.
+  auto masked = std::make_shared<Release>();
+  static_cast<ReleaseInfo&>(*masked) = *release;
+  masked->size = 0;
+  masked->md5.clear();
+  masked->sha256.clear();
+  masked->warnings.clear();
+  masked->key = release->key;
+  masked->content = kMask;
+  masked->etag = fmt::format("\"{}{}\"", release->revision, kMaskedTag);
+  masked->created = release->created;
+  masked->flags = release->flags;
+  masked->gray_name = release->gray_name;
   return masked;
 }
 
@@ -112,11 +108,11 @@ void mask(Draft& draft) {
 }
 
 void hide_checksums(const Context& context, const identity::Caller& caller, ReleaseInfo& info) {
-  const view::PackedRelease* const newest = context.view.look_up(info.key);
+  const view::PackedRelease* const newest = context.view.look_up(info.key_text);
   if (newest != nullptr && newest->secret()) info.secret = true;
   if (!info.secret || info.deleted) return;
   info.warnings.clear();
-  const ReleasePtr published = context.view.find(info.key);
+  const ReleasePtr published = context.view.find(info.key_text);
   const bool shown = published && published->revision == info.revision && may_reveal(caller, published->key);
   info.size = shown ? published->content.size() : 0;
   info.md5 = shown ? published->md5 : "";

@@ -112,7 +112,7 @@ Result<Planned> plan_subscription(const Context& context, const SubscriptionChan
   return planned;
 }
 
-log::Command put_command(const sealing::Keyring& keyring, const Planned& planned, bool secret_given) {
+log::Command put_command(const sealing::Keyring& keyring, const Planned& planned) {
   const Subscription& it = planned.subscription;
   log::Command command;
   auto& what = *command.mutable_put_subscription();
@@ -126,7 +126,6 @@ log::Command put_command(const sealing::Keyring& keyring, const Planned& planned
   what.set_address(notifications::seal_address(keyring, it.name, planned.receiver.address));
   if (!planned.receiver.secret.empty())
     what.set_secret(notifications::seal_secret(keyring, it.name, planned.receiver.secret));
-  what.set_secret_given(secret_given);
   what.set_after(it.revision);
   return command;
 }
@@ -180,7 +179,7 @@ Task<Result<ChangedSubscription>> put_subscription(Context& context, const Call&
     if (is_hidden && !authorise_subscription(context, call, *before, "subscription.put")) {
       co_return fail(errors::SubscriptionNameTaken{.name = change.name});
     }
-    outcome = co_await propose(context, call, put_command(*context.keyring, planned, change.secret.has_value()));
+    outcome = co_await propose(context, call, put_command(*context.keyring, planned));
   } while (co_await retry.must_retry(context, call, outcome));
   if (!outcome) co_return fail(std::move(outcome).error());
   if (call.dry_run) co_return ChangedSubscription{};

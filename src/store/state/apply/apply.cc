@@ -7,7 +7,6 @@
 #include <sqlite3.h>
 
 #include "store/state/apply/apply_context.h"
-#include "store/state/apply/request_fingerprint.h"
 
 namespace cc::state {
 namespace {
@@ -145,15 +144,14 @@ Result<std::string> apply_command(Database& database, ApplyCursor& cursor, const
   }
 
   ApplyContext context(database, cursor, options, command);
-  const std::uint64_t fingerprint = fingerprint_of(command);
-  auto earlier = cursor.idempotency_keys.find(database, options, command, fingerprint);
+  auto earlier = cursor.idempotency_keys.find(database, options, command);
   if (earlier && *earlier) {
     log::Outcome& outcome = **earlier;
     outcome.set_repeated_request(true);
     return outcome.SerializeAsString();
   }
   const bool id_used_before = !earlier;
-  if (id_used_before) context.set_action("request", target_of(command));
+  if (id_used_before) context.set_action("request", command.idempotency_key());
   Result<> done = id_used_before ? Result<>(fail(std::move(earlier).error())) : dispatch(context);
   if (!done) {
     if (!context.outdated) context.audit_refusal(done.error());
@@ -161,8 +159,7 @@ Result<std::string> apply_command(Database& database, ApplyCursor& cursor, const
   }
   context.outcome.set_revision(cursor.position.revision);
   std::string outcome = context.outcome.SerializeAsString();
-  if (!id_used_before && !context.outdated)
-    cursor.idempotency_keys.remember(database, options, command, fingerprint, outcome);
+  if (!id_used_before && !context.outdated) cursor.idempotency_keys.remember(database, options, command, outcome);
   return outcome;
 }
 
@@ -176,7 +173,7 @@ Result<std::string> check_command(Database& database, std::string_view bytes) {
   ApplyContext context(database, cursor, options, command);
   if (!command.idempotency_key().empty()) {
     cursor.idempotency_keys.read_for(database, command);
-    TRY(const auto earlier, cursor.idempotency_keys.find(database, options, command, fingerprint_of(command)));
+    TRY(const auto earlier, cursor.idempotency_keys.find(database, options, command));
     if (earlier) return result_of(*earlier);
   }
   try {

@@ -24,7 +24,6 @@ struct PlannedRelease {
   Release release;
   std::optional<Draft> draft;          // the published draft, without content
   std::optional<std::uint64_t> flags;  // absent: unchanged
-  std::string draft_author, warnings;  // see ReleaseInfo
   bool unchanged = false;
 };
 
@@ -49,7 +48,7 @@ Result<> fill_from_draft(ApplyContext& context, const log::PublishConfigs::One& 
   release.content = one.opened() ? one.content() : std::exchange(draft->content, {});
   release.md5 = one.opened() ? md5_hex(release.content) : draft->md5;
   release.sha256 = sha256_hex(release.content);
-  if (draft->author != context.command.actor()) planned.draft_author = draft->author;
+  if (draft->author != context.command.actor()) release.draft_author = draft->author;
   planned.draft = std::move(draft);
   return {};
 }
@@ -107,7 +106,7 @@ Result<> plan(ApplyContext& context, const log::PublishConfigs& what, const log:
   if (context.reviewed) {
     const auto author = context.reviewed->authors.find(key);
     if (author != context.reviewed->authors.end() && author->second != context.command.actor())
-      planned.draft_author = author->second;
+      release.draft_author = author->second;
   }
   release.secret = one.has_secret()
                        ? one.secret()
@@ -116,8 +115,8 @@ Result<> plan(ApplyContext& context, const log::PublishConfigs& what, const log:
   if (release.secret && !(planned.before && planned.before->secret)) TRYV(check_gray_releases_are_secret(context, key));
   if (one.has_compared_with()) TRYV(check_compared(context, key, planned.before, one.compared_with()));
   if (one.has_flags()) planned.flags = one.flags();
-  planned.warnings = one.warnings();
-  if (one.rolled_back_from() != 0) release.rolled_back_from = std::to_string(one.rolled_back_from());
+  release.warnings = one.warnings();
+  if (one.rolled_back_from() != 0) release.rolled_back_from = one.rolled_back_from();
   const bool same_flags = !planned.flags || (planned.before && planned.before->flags == *planned.flags);
   planned.unchanged =
       what.skip_unchanged() && !one.always() && same_flags && is_published(planned.before, release, one.same_as());
@@ -195,8 +194,7 @@ Result<> apply(ApplyContext& context, const log::PublishConfigs& what) {
       }
       if (planned.draft) context.db.run("DELETE FROM draft WHERE key = ?", planned.release.key_text);
       const bool deleted = planned.release.deleted;
-      add_release(context, planned.before, std::move(planned.release), planned.flags,
-                  {.draft_author = planned.draft_author, .warnings = planned.warnings});
+      add_release(context, planned.before, std::move(planned.release), planned.flags);
       audit_release(context, deleted ? "config.delete" : action, planned.before);
     }
   }
@@ -228,11 +226,11 @@ Result<> apply(ApplyContext& context, const log::RollBackConfig& what) {
   TRYV(require_environment(context, release.key.environment));
   if (what.has_expected()) TRYV(check_expected(context, what.expected(), key, before));
   {
-    Rows rows = context.db.query("SELECT " CC_RELEASE_COLUMNS
-                                 " FROM release r WHERE r.config = ? AND r.version = ? AND r.deleted = 0",
-                                 before->number, what.to_version());
+    Rows rows =
+        select_releases<" FROM release WHERE release.config = ? AND release.version = ? AND release.deleted = 0">(
+            context.db, before->number, what.to_version());
     if (rows.next()) {
-      const ReleasePtr old = read_release(rows, 0, key);
+      const ReleasePtr old = read_release(rows, key);
       release.format = old->format;
       release.secret = old->secret;
       release.content = old->content;
@@ -261,7 +259,7 @@ Result<> apply(ApplyContext& context, const log::RollBackConfig& what) {
   TRYV(check_sealed(context, key, release.content, release.secret));
   if (release.secret && !before->secret) TRYV(check_gray_releases_are_secret(context, key));
   release.comment = what.comment();
-  release.rolled_back_from = std::to_string(what.to_version());
+  release.rolled_back_from = what.to_version();
   if (what.skip_unchanged() && is_published(before, release)) {
     add_unchanged(context, key, *before);
     context.audit_unchanged();

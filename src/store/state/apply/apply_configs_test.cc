@@ -345,7 +345,7 @@ TEST_F(Configs, RollbackCreatesANewReleaseWithTheOldContent) {
   const auto stored = release(kKey);
   EXPECT_EQ(stored->content, "{}");
   EXPECT_EQ(stored->format, Format::json);
-  EXPECT_EQ(stored->rolled_back_from, "1");
+  EXPECT_EQ(stored->rolled_back_from, 1u);
   EXPECT_THAT(run(commands.roll_back(kKey, 9)), IsRefused(Code::not_found));
   EXPECT_THAT(run(commands.roll_back("prod/shop/default/none", 1)), IsRefused(Code::not_found));
 }

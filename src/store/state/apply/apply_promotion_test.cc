@@ -13,7 +13,6 @@ class PromotedDrafts : public StateTest {
   log::Command promote(const std::vector<std::string>& keys, const std::string& content = "a: 1\n") {
     log::Command command = commands.make();
     auto& what = *command.mutable_promote_configs();
-    what.set_request("what the client asked for");
     for (const std::string& key : keys) {
       auto& one = *what.add_configs();
       *one.mutable_draft() = commands.save_draft(key, content).save_draft();

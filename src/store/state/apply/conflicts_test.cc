@@ -118,9 +118,9 @@ TEST_F(Conflicts, RecordThePreviousVersionOfEachConfigInARevision) {
 
   const auto changes = queries.changes_in(imported).value();
   ASSERT_THAT(changes, SizeIs(2));
-  EXPECT_EQ(changes[0].after.key, kKey);
+  EXPECT_EQ(changes[0].after.key_text, kKey);
   EXPECT_EQ(changes[0].before, 1);
-  EXPECT_EQ(changes[1].after.key, kOther);
+  EXPECT_EQ(changes[1].after.key_text, kOther);
   EXPECT_EQ(changes[1].before, 0);
   EXPECT_THAT(queries.changes_in(imported + 1).value(), SizeIs(1));
   EXPECT_THAT(queries.changes_in(imported + 2).value(), SizeIs(0));

@@ -21,6 +21,15 @@ const std::string& idempotency_key_of(const log::Command& command) {
   return command.idempotency_key().empty() ? command.request_id() : command.idempotency_key();
 }
 
+// Includes the type of the command, so that no command gets an outcome of another shape.
+std::uint64_t subject_of(const log::Command& command) {
+  return command.fingerprint().resource() + static_cast<std::uint64_t>(command.what_case());
+}
+
+bool is_retry(const log::Command& command, std::uint64_t subject, std::uint64_t fingerprint) {
+  return subject == subject_of(command) && (fingerprint == 0 || fingerprint == command.fingerprint().request());
+}
+
 Hash128 hash_of(std::string_view key, std::string_view actor) {
   std::string both;
   both.reserve(key.size() + 1 + actor.size());
@@ -58,15 +67,15 @@ void IdempotencyKeys::read_for(Database& database, const log::Command& command) 
 }
 
 Result<std::optional<log::Outcome>> IdempotencyKeys::find(Database& database, const Options& options,
-                                                          const log::Command& command,
-                                                          std::uint64_t fingerprint) const {
+                                                          const log::Command& command) const {
   if (idempotency_key_of(command).empty()) return std::nullopt;
   const auto found = sequences_.find(hash_of(idempotency_key_of(command), command.actor()));
   if (found == sequences_.end()) return std::nullopt;
-  Rows rows = database.query("SELECT subject, outcome, clock FROM answered WHERE sequence = ?", found->second);
+  Rows rows =
+      database.query("SELECT subject, outcome, clock, fingerprint FROM answered WHERE sequence = ?", found->second);
   if (!rows.next()) throw SQLite::Exception("the outcome of an earlier request is missing", SQLITE_CORRUPT);
   if (forgotten(found->second, Clock(rows.number(2)), clock_at(command), options)) return std::nullopt;
-  if (rows.number(0) != fingerprint) {
+  if (!is_retry(command, rows.number(0), rows.number(3))) {
     return fail(Code::invalid_argument,
                 fmt::format("Idempotency-Key {} was used before, for another request: give each request its own",
                             idempotency_key_of(command)),
@@ -81,12 +90,13 @@ Result<std::optional<log::Outcome>> IdempotencyKeys::find(Database& database, co
 }
 
 void IdempotencyKeys::remember(Database& database, const Options& options, const log::Command& command,
-                               std::uint64_t fingerprint, std::string_view outcome) {
+                               std::string_view outcome) {
   if (idempotency_key_of(command).empty()) return;
   last_clock_ = clock_at(command);
   last_time_ = wall(command.time_ms());
-  database.insert_later("answered", {++last_, command.actor(), idempotency_key_of(command), fingerprint,
-                                     command.time_ms(), Blob{outcome}, last_clock_.count()});
+  database.insert_later("answered",
+                        {++last_, command.actor(), idempotency_key_of(command), subject_of(command),
+                         command.fingerprint().request(), command.time_ms(), Blob{outcome}, last_clock_.count()});
   sequences_[hash_of(idempotency_key_of(command), command.actor())] = last_;
   if (last_ % kForgetEvery != 0) return;
 

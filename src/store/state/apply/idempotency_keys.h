@@ -39,12 +39,11 @@ class IdempotencyKeys {
   void read_for(Database& database, const log::Command& command);
 
   // The outcome of an earlier request with this key by this actor. invalid_argument if that request was different: its
-  // outcome would confirm a change that was never made. `fingerprint`: fingerprint_of() the command.
-  Result<std::optional<log::Outcome>> find(Database& database, const Options& options, const log::Command& command,
-                                           std::uint64_t fingerprint) const;
+  // outcome would confirm a change that was never made.
+  Result<std::optional<log::Outcome>> find(Database& database, const Options& options,
+                                           const log::Command& command) const;
   // `outcome`: an encoded log::Outcome. requires: find() has found nothing
-  void remember(Database& database, const Options& options, const log::Command& command, std::uint64_t fingerprint,
-                std::string_view outcome);
+  void remember(Database& database, const Options& options, const log::Command& command, std::string_view outcome);
 
  private:
   using Clock = std::chrono::milliseconds;  // time since the first request

@@ -67,26 +67,31 @@ TEST_F(IdempotencyTest, BelongToOneActor) {
   EXPECT_EQ(release(kKey)->version, 2);
 }
 
+log::Command with_fingerprint(log::Command command, std::uint64_t resource, std::uint64_t request) {
+  command.set_idempotency_key("used");
+  command.mutable_fingerprint()->set_resource(resource);
+  command.mutable_fingerprint()->set_request(request);
+  return command;
+}
+
 TEST_F(IdempotencyTest, RejectTheKeyOfAnotherRequest) {
-  const auto first = commands.publish(kKey, "a: 1\n");
+  const auto first = with_fingerprint(commands.publish(kKey, "a: 1\n"), 100, 1);
   done(first);
-  auto other = commands.publish("prod/shop/default/other.yaml", "b: 1\n");
-  other.set_request_id(first.request_id());
-  EXPECT_THAT(run(other), IsRefused(Code::invalid_argument));
-  auto another = commands.remove(kKey);
-  another.set_request_id(first.request_id());
-  EXPECT_THAT(run(another), IsRefused(Code::invalid_argument));
+  EXPECT_THAT(run(with_fingerprint(commands.publish(kKey, "a: 2\n"), 100, 2)), IsRefused(Code::invalid_argument));
+  EXPECT_EQ(release(kKey)->content, "a: 1\n");
   EXPECT_TRUE(run(first).repeated_request());
 }
 
-TEST_F(IdempotencyTest, RejectTheSameKeyForAnotherChangeOfTheSameConfig) {
-  const auto first = commands.publish(kKey, "a: 1\n");
-  done(first);
-  auto other = commands.publish(kKey, "a: 2\n");
-  other.set_request_id(first.request_id());
-  EXPECT_THAT(run(other), IsRefused(Code::invalid_argument));
-  EXPECT_EQ(release(kKey)->content, "a: 1\n");
-  EXPECT_TRUE(run(first).repeated_request());
+TEST_F(IdempotencyTest, NeverGiveACommandTheOutcomeOfAnotherType) {
+  done(with_fingerprint(commands.publish(kKey, "a: 1\n"), 100, 1));
+  EXPECT_THAT(run(with_fingerprint(commands.remove(kKey), 100, 1)), IsRefused(Code::invalid_argument));
+}
+
+TEST_F(IdempotencyTest, CompareOnlyTheResourceIfTheNodeHasChosenTheKey) {
+  const auto publish = commands.publish(kKey, "a: 1\n");
+  done(with_fingerprint(publish, 100, 0));
+  EXPECT_TRUE(run(with_fingerprint(publish, 100, 1)).repeated_request());
+  EXPECT_THAT(run(with_fingerprint(publish, 200, 1)), IsRefused(Code::invalid_argument));
 }
 
 TEST_F(IdempotencyTest, NeedAKey) {

@@ -7,7 +7,6 @@
 #include <sqlite3.h>
 
 #include "base/crypto/crypto.h"
-#include "base/text/text.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/gray/gray_rows.h"
 
@@ -16,7 +15,7 @@ namespace {
 
 // Formats and checksums hold nothing to escape.
 std::string describe_release(const auto& release, std::string_view format, std::uint64_t size,
-                             std::string_view rolled_back_from) {
+                             std::optional<Version> rolled_back_from) {
   fmt::memory_buffer text;
   const fmt::appender out(text);
   fmt::format_to(out, FMT_COMPILE(R"({{"version":{},"revision":{},"format":"{}")"), release.version, release.revision,
@@ -26,7 +25,7 @@ std::string describe_release(const auto& release, std::string_view format, std::
   } else {
     fmt::format_to(out, FMT_COMPILE(R"(,"size":{},"md5":"{}","sha256":"{}")"), size, release.md5, release.sha256);
   }
-  if (!rolled_back_from.empty()) fmt::format_to(out, R"(,"rolled_back_from":{})", rolled_back_from);
+  if (rolled_back_from) fmt::format_to(out, R"(,"rolled_back_from":{})", *rolled_back_from);
   text.push_back('}');
   return fmt::to_string(text);
 }
@@ -56,31 +55,21 @@ std::optional<LatestRelease> find_latest_release(ApplyContext& context, const st
   return current;
 }
 
-std::shared_ptr<Release> read_release(const Rows& rows, int first, const std::string& key) {
+std::shared_ptr<Release> read_release(const Rows& rows, std::string_view key) {
   auto release = std::make_shared<Release>();
-  read_release(rows, first, key, *release);
+  read_release(rows, key, *release);
   return release;
 }
 
-void read_release(const Rows& rows, int first, std::string_view key, Release& release) {
+void read_release(const Rows& rows, std::string_view key, Release& release) {
   const KeyParts parts = parts_of(key);
   release.key.environment = parts.environment;
   release.key.application = parts.application;
   release.key.cluster = parts.cluster;
   release.key.name = parts.name;
   release.key_text = key;
-  release.version = rows.number(first);
-  release.revision = rows.number(first + 1);
-  release.deleted = rows.flag(first + 2);
-  release.format = parse_format(rows.view(first + 3)).value_or(Format::text);
-  release.secret = rows.flag(first + 4);
-  release.md5 = rows.view(first + 5);
-  release.sha256 = rows.view(first + 6);
-  release.author = rows.view(first + 7);
-  release.comment = rows.view(first + 8);
-  release.time = rows.time(first + 9);
-  release.rolled_back_from = rows.view(first + 10);
-  release.content = rows.view(first + 11);
+  kReleaseTable.read(rows, release);
+  release.content = rows.view(kReleaseTable.kColumns);
   release.etag = fmt::format(FMT_COMPILE("\"{}\""), release.revision);
   // SQLite detects only damage to its own structure.
   if (!release.deleted && sha256_hex(release.content) != release.sha256) {
@@ -91,13 +80,14 @@ void read_release(const Rows& rows, int first, std::string_view key, Release& re
 }
 
 Release release_of(const log::Key& key) {
-  Release release{.key = key_of(key)};
+  Release release;
+  release.key = key_of(key);
   release.key_text = release.key.to_string();
   return release;
 }
 
 void add_release(ApplyContext& context, const std::optional<LatestRelease>& before, Release release,
-                 std::optional<std::uint64_t> flags, const ReleaseDetails& details) {
+                 std::optional<std::uint64_t> flags, Revision promoted) {
   const std::uint64_t id = ++context.cursor.last_release;
   const std::uint64_t config = before ? before->number : id;
   const Version last = before ? before->version : 0;
@@ -106,22 +96,18 @@ void add_release(ApplyContext& context, const std::optional<LatestRelease>& befo
   release.etag = fmt::format(FMT_COMPILE("\"{}\""), release.revision);
   release.author = context.command.actor();
   release.time = context.now();
+  release.size = release.content.size();
+  release.change_request = context.reviewed ? context.reviewed->number : 0;
+  release.emergency = context.command.emergency();
   if (!release.deleted) {
     release.created = published(before) ? before->created : release.revision;
     release.flags = flags.value_or(published(before) ? before->flags : 0);
   }
 
   const std::string format(to_string(release.format));
-  std::optional<std::int64_t> from;
-  if (!release.rolled_back_from.empty()) {
-    if (const auto version = parse_uint(release.rolled_back_from, "version"))
-      from = static_cast<std::int64_t>(*version);
-  }
-  context.db.insert_later(
-      "release", {id, config, release.version, release.revision, release.deleted, format, release.secret, release.md5,
-                  release.sha256, release.author, release.comment, milliseconds(release.time), from,
-                  release.content.size(), Blob{release.content}, details.draft_author, details.warnings,
-                  context.reviewed ? context.reviewed->number : 0, context.command.emergency()});
+  kReleaseTable.with_values(release, [&](const auto&... values) {
+    context.db.insert_later("release", {id, config, values..., Blob{release.content}});
+  });
   if (before) {
     context.db.update_later(
         "config", "UPDATE config SET version = ?, deleted = ?, release = ?, created = ?, flags = ? WHERE key = ?",
@@ -149,8 +135,7 @@ void add_release(ApplyContext& context, const std::optional<LatestRelease>& befo
                                                 .size = release.content.size(),
                                                 .flags = release.flags});
 
-  if (context.cursor.gray.contains(release.key_text))
-    release.gray = gray_releases_after(context, release, details.promoted);
+  if (context.cursor.gray.contains(release.key_text)) release.gray = gray_releases_after(context, release, promoted);
 
   log::Published& published = *context.outcome.add_published();
   published.set_key(release.key_text);
@@ -170,7 +155,7 @@ bool published(const std::optional<LatestRelease>& current) {
 }
 
 std::string describe(const std::optional<LatestRelease>& current) {
-  return published(current) ? describe_release(*current, current->format, current->size, "") : "";
+  return published(current) ? describe_release(*current, current->format, current->size, {}) : "";
 }
 
 std::string describe(const Release& release) {

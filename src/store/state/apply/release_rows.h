@@ -9,34 +9,32 @@
 #include "model/types.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/latest_releases.h"
-#include "store/state/sqlite/database.h"
+#include "store/state/sqlite/release_columns.h"
 
 namespace cc::state {
 
 // nullopt if the config has never existed.
 std::optional<LatestRelease> find_latest_release(ApplyContext& context, const std::string& key);
 
-// Columns of `release AS r`, as read_release() reads them from column `first` on.
-#define CC_RELEASE_COLUMNS                                                                               \
-  "r.version, r.revision, r.deleted, r.format, r.secret, r.md5, r.sha256, r.author, r.comment, r.time, " \
-  "r.rolled_back_from, r.content"
-constexpr int kReleaseColumns = 12;
-std::shared_ptr<Release> read_release(const Rows& rows, int first, const std::string& key);
+// Selects the columns of the table `release` that read_release() reads. `Rest` may begin with more columns, which have
+// the numbers from kReleaseColumns on.
+template <SqlPart Rest>
+[[nodiscard]] Rows select_releases(Database& db, const auto&... values) {
+  return select_columns<kReleaseTable, ", release.content", Rest>(db, values...);
+}
+constexpr int kReleaseColumns = kReleaseTable.kColumns + 1;
+std::shared_ptr<Release> read_release(const Rows& rows, std::string_view key);
 // The same, into an existing object, whose memory is reused.
-void read_release(const Rows& rows, int first, std::string_view key, Release& release);
+void read_release(const Rows& rows, std::string_view key, Release& release);
 
 // A release with only its key.
 Release release_of(const log::Key& key);
 
-// Writes the release or tombstone that follows `before`, and adds it to the changes and the outcome. `release` must
-// have key, key_text, deleted, format, secret, content, checksums, comment and rolled_back_from; the other fields are
-// set here. Without `flags` the config keeps its flags.
-struct ReleaseDetails {
-  std::string draft_author{}, warnings{};  // see ReleaseInfo
-  Revision promoted{};                     // for a promoted gray release: GrayRelease::content_id
-};
+// Writes the release or tombstone that follows `before`, and adds it to the changes and the outcome. Sets its version,
+// revision, etag, size, author, time, change request and emergency. Without `flags` the config keeps its flags.
+// `promoted`: the GrayRelease::content_id of a gray release that is promoted.
 void add_release(ApplyContext& context, const std::optional<LatestRelease>& before, Release release,
-                 std::optional<std::uint64_t> flags = {}, const ReleaseDetails& details = {});
+                 std::optional<std::uint64_t> flags = {}, Revision promoted = 0);
 
 bool published(const std::optional<LatestRelease>& current);
 // {"version":…,"revision":…,"format":…,"size":…,"md5":…,"sha256":…}; "" for a config that does not exist.

@@ -85,13 +85,12 @@ Result<NotificationFeed::ConfigChange> NotificationFeed::config_change(const std
                                                                        const Deadline& until) const {
   return impl_->query(until, [&](Database& db) -> Result<ConfigChange> {
     ConfigChange change;
-    Rows rows = db.query("SELECT " CC_RELEASE_COLUMNS
-                         ", newest.secret FROM config c JOIN release r ON r.config = c.number JOIN release newest ON "
-                         "newest.id = c.release WHERE c.key = ? AND r.revision <= ? ORDER BY r.version DESC, r.id DESC "
-                         "LIMIT 2",
-                         key, revision);
+    Rows rows = select_releases<
+        ", newest.secret FROM config c JOIN release ON release.config = c.number JOIN release newest ON newest.id = "
+        "c.release WHERE c.key = ? AND release.revision <= ? ORDER BY release.version DESC, release.id DESC LIMIT 2">(
+        db, key, revision);
     while (rows.next()) {
-      ReleasePtr release = read_release(rows, 0, key);
+      ReleasePtr release = read_release(rows, key);
       change.secret = change.secret || release->secret || rows.flag(kReleaseColumns);
       if (release->revision == revision) {
         change.after = std::move(release);

@@ -20,12 +20,12 @@ FeedPosition newest_of(Database& db) {
 }
 
 void read_releases(Database& db, FeedBatch& batch, std::uint64_t after, const FeedLimits& limits) {
-  Rows rows = db.query("SELECT " CC_RELEASE_COLUMNS
-                       ", c.key, r.id FROM release r JOIN config c ON c.number = r.config WHERE r.id > ? ORDER BY r.id",
-                       after);
+  Rows rows = select_releases<
+      ", c.key, release.id FROM release JOIN config c ON c.number = release.config WHERE release.id > ? ORDER BY "
+      "release.id">(db, after);
   std::uint64_t bytes = 0;
   while (rows.next()) {
-    ReleasePtr release = read_release(rows, 0, rows.text(kReleaseColumns));
+    ReleasePtr release = read_release(rows, rows.text(kReleaseColumns));
     bytes += release->content.size();
     if (batch.releases.size() == limits.releases || (!batch.releases.empty() && bytes > limits.bytes)) return;
     batch.until.release = rows.number(kReleaseColumns + 1);
@@ -120,12 +120,11 @@ Result<FeedPosition> ChangeFeed::published(const std::function<Result<>(FeedRele
                                            const Deadline& until) const {
   return guarded(impl_->connections.file(), [&]() -> Result<FeedPosition> {
     const auto db = impl_->connections.take(until);
-    Rows rows = db->query("SELECT " CC_RELEASE_COLUMNS
-                          ", c.key, r.id FROM config c JOIN release r ON r.id = c.release WHERE c.deleted = 0 ORDER BY "
-                          "c.key");
+    Rows rows = select_releases<
+        ", c.key, release.id FROM config c JOIN release ON release.id = c.release WHERE c.deleted = 0 ORDER BY c.key">(
+        *db);
     while (rows.next())
-      TRYV(
-          each({.id = rows.number(kReleaseColumns + 1), .release = read_release(rows, 0, rows.text(kReleaseColumns))}));
+      TRYV(each({.id = rows.number(kReleaseColumns + 1), .release = read_release(rows, rows.text(kReleaseColumns))}));
     return newest_of(*db);
   });
 }

@@ -43,7 +43,9 @@ Result<PlannedPromotion> plan_promotion(ApplyContext& context, const log::EndGra
     context.outdated = context.outdated || !what.reason().empty();
     return fail(std::move(allowed).error());
   }
-  Release release{.key = ConfigKey::of(parts_of(gray.key)), .key_text = gray.key};
+  Release release;
+  release.key = ConfigKey::of(parts_of(gray.key));
+  release.key_text = gray.key;
   release.format = gray.format;
   release.secret = gray.secret || of.current.secret;
   release.md5 = gray.md5;
@@ -70,9 +72,8 @@ void promote(ApplyContext& context, const log::EndGrayRelease& what, PlannedProm
   const GrayRelease& gray = planned.gray;
   take_approvals(context, gray);
   delete_gray_release(context, gray);
-  const std::string draft_author = gray.author == context.command.actor() ? "" : gray.author;
-  add_release(context, planned.current, std::move(planned.release), {},
-              {.draft_author = draft_author, .promoted = gray.content_id});
+  planned.release.draft_author = gray.author == context.command.actor() ? "" : gray.author;
+  add_release(context, planned.current, std::move(planned.release), {}, gray.content_id);
   const Release& made = *context.cursor.changes.events.back().release;
   boost::json::object after = describe_end(what);
   after["version"] = made.version;

@@ -60,6 +60,7 @@ ReleasePtr content_of(Database& database, const GrayRelease& gray, const Release
           database.query("SELECT content FROM gray_release WHERE key = ? AND name = ?", published.key_text, gray.name);
       rows.next())
     release->content = rows.view(0);
+  release->size = release->content.size();
   release->md5 = gray.md5;
   release->sha256 = gray.sha256;
   release->etag = fmt::format("\"{}\"", gray.content_revision);
@@ -214,11 +215,11 @@ Revision content_id_of(ApplyContext& context, const GrayRelease& gray) {
 }
 
 void tell_of_gray_releases(ApplyContext& context, const std::string& key, bool has_content) {
-  Rows rows = context.db.query("SELECT " CC_RELEASE_COLUMNS
-                               ", c.created, c.flags FROM config c JOIN release r ON r.id = c.release WHERE c.key = ?",
-                               key);
+  Rows rows =
+      select_releases<", c.created, c.flags FROM config c JOIN release ON release.id = c.release WHERE c.key = ?">(
+          context.db, key);
   if (!rows.next()) return;
-  const auto release = read_release(rows, 0, key);
+  const auto release = read_release(rows, key);
   release->created = rows.number(kReleaseColumns);
   release->flags = rows.number(kReleaseColumns + 1);
   GrayHistory history = find_history(context.db, key).value_or(GrayHistory(release->revision));

@@ -73,7 +73,7 @@ void tell_of_gray_releases(ApplyContext& context, const std::string& key, bool h
 // GrayRelease::content_id for the new content of a gray release.
 Revision content_id_of(ApplyContext& context, const GrayRelease& gray);
 // Must be called after a release or tombstone of a config in cursor.gray was added. Its gray releases continue or end.
-// `promoted`: see ReleaseDetails.
+// `promoted`: see add_release().
 std::shared_ptr<const GrayReleases> gray_releases_after(ApplyContext& context, const Release& release,
                                                         Revision promoted);
 // After a restore, notifies each instance again, because it may have received later content.

@@ -1,4 +1,5 @@
 // Tests checking a command without applying it.
+#include "base/crypto/crypto.h"
 #include "store/state/state_fixture.h"
 
 namespace cc::state {
@@ -76,6 +77,7 @@ TEST_F(CheckCommand, KnowsTheRulesOfTheEnvironment) {
 TEST_F(CheckCommand, KnowsIdempotencyKeysOfEarlierRequests) {
   const auto with_key = [](log::Command command, const std::string& key) {
     command.set_idempotency_key(key);
+    command.mutable_fingerprint()->set_request(hash64(command.publish_configs().SerializeAsString()));
     return command;
   };
   done(with_key(commands.publish(kKey, "a: 2\n"), "first"));

@@ -16,33 +16,11 @@ namespace {
 
 constexpr char kByKey = 'k';
 
-#define CC_INFO_COLUMNS                                                                                          \
-  "version, revision, deleted, format, size, md5, sha256, author, comment, time, rolled_back_from, secret, id, " \
-  "draft_author, warnings, change_request, emergency"
-constexpr int kSecretColumn = 11, kIdColumn = 12, kInfoColumns = 17;
-
-Format format_in(const Rows& rows) {
-  return parse_format(rows.view(3)).value_or(Format::text);
-}
+constexpr int kInfoColumns = kReleaseTable.kColumns;
 
 ReleaseInfo read_info(const Rows& rows, std::string key) {
-  ReleaseInfo info{.key = std::move(key),
-                   .version = rows.number(0),
-                   .revision = rows.number(1),
-                   .deleted = rows.flag(2),
-                   .format = format_in(rows),
-                   .secret = rows.flag(kSecretColumn),
-                   .size = rows.number(4),
-                   .md5 = rows.text(5),
-                   .sha256 = rows.text(6),
-                   .author = rows.text(7),
-                   .comment = rows.text(8),
-                   .time = rows.time(9)};
-  if (!rows.null(10)) info.rolled_back_from = rows.number(10);
-  info.draft_author = rows.text(13);
-  info.warnings = rows.text(14);
-  info.change_request = rows.number(15);
-  info.emergency = rows.text(16);
+  ReleaseInfo info = kReleaseTable.read(rows);
+  info.key_text = std::move(key);
   return info;
 }
 
@@ -86,10 +64,6 @@ class ContentSearch {
   TextSearch search_;
   std::size_t may_read_ = 1u << 20;
 };
-
-const std::string& key_of_item(const auto& item) {
-  return item.key;
-}
 
 Result<std::uint64_t> number_of_config(Database& db, const ConfigKey& key) {
   Rows rows = db.query("SELECT number FROM config WHERE key = ?", key.to_string());
@@ -141,25 +115,24 @@ Result<Page<FoundConfig>> Queries::configs(const ConfigFilter& filter, const Pag
       const std::string_view key = keys.view(0);
       if (!is_visible(visible, key)) return true;
       const bool reads_content = filter.in != ConfigFilter::In::names;
-      Rows info = reads_content
-                      ? db.query("SELECT " CC_INFO_COLUMNS ", content FROM release WHERE id = ?", keys.number(1))
-                      : db.query("SELECT " CC_INFO_COLUMNS " FROM release WHERE id = ?", keys.number(1));
-      if (!info.next()) return true;
-      const bool secret = info.flag(kSecretColumn);
-      if (secret && filter.without_secrets) return true;
-      std::vector<TextMatch> matches;
-      if (reads_content && secret && filter.open) {
-        const auto content = filter.open(key, info.view(kInfoColumns));
-        if (content ? !search.find(key, format_in(info), *content, matches) : !search.find_by_name(key)) return true;
-      } else if (reads_content && !search.find(key, format_in(info), info.view(kInfoColumns), matches)) {
+      Rows row = reads_content ? select_releases<" FROM release WHERE id = ?">(db, keys.number(1))
+                               : select_rows<kReleaseTable, "WHERE id = ?">(db, keys.number(1));
+      if (!row.next()) return true;
+      FoundConfig config{read_info(row, std::string(key))};
+      if (config.secret && filter.without_secrets) return true;
+      if (reads_content && config.secret && filter.open) {
+        const auto content = filter.open(key, row.view(kInfoColumns));
+        if (content ? !search.find(key, config.format, *content, config.matches) : !search.find_by_name(key))
+          return true;
+      } else if (reads_content && !search.find(key, config.format, row.view(kInfoColumns), config.matches)) {
         return true;
       }
-      FoundConfig config{read_info(info, std::string(key)), std::move(matches)};
       if (config.secret) {
         for (TextMatch& match : config.matches)
           match.text.clear();
       }
-      return add_to_page(found, page.limit, kByKey, std::move(config), key_of_item<FoundConfig>);
+      return add_to_page(found, page.limit, kByKey, std::move(config),
+                         [](const FoundConfig& each) { return each.key_text; });
     });
     return found;
   });
@@ -173,13 +146,14 @@ Result<Page<ReleaseInfo>> Queries::history(const ConfigKey& key, const PageReque
     Page<ReleaseInfo> found;
     std::uint64_t last = 0;
     // Versions and ids grow together; with this order the index is used without sorting.
-    Rows rows = db.query("SELECT " CC_INFO_COLUMNS
-                         " FROM release WHERE config = ? AND id < ? AND id > ? ORDER BY version DESC, id DESC",
-                         config, before, newer_than);
+    Rows rows =
+        select_columns<kReleaseTable,
+                       ", id FROM release WHERE config = ? AND id < ? AND id > ? ORDER BY version DESC, id DESC">(
+            db, config, before, newer_than);
     while (rows.next()) {
       const auto name = [&](const ReleaseInfo&) { return std::to_string(last); };
       if (!add_to_page(found, page.limit, kByRelease, read_info(rows, key.to_string()), name)) break;
-      last = rows.number(kIdColumn);
+      last = rows.number(kInfoColumns);
     }
     return found;
   });
@@ -189,24 +163,25 @@ Result<ReleasePtr> Queries::release(const ConfigKey& key, Version version) const
   return query([&](Database& db) -> Result<ReleasePtr> {
     TRY(const std::uint64_t config, number_of_config(db, key));
     Rows rows =
-        db.query("SELECT " CC_RELEASE_COLUMNS " FROM release r WHERE r.config = ? AND r.version = ? AND r.deleted = 0",
-                 config, version);
+        select_releases<" FROM release WHERE release.config = ? AND release.version = ? AND release.deleted = 0">(
+            db, config, version);
     if (!rows.next())
       return fail(Code::not_found, fmt::format("config {} has no version {}", key.to_string(), version));
-    return read_release(rows, 0, key.to_string());
+    return read_release(rows, key.to_string());
   });
 }
 
 Result<std::vector<ConfigChange>> Queries::changes_in(Revision revision) const {
   return query([&](Database& db) -> Result<std::vector<ConfigChange>> {
     std::vector<ConfigChange> found;
-    Rows rows = db.query("SELECT " CC_INFO_COLUMNS
-                         ", config, (SELECT key FROM config WHERE number = release.config) FROM release WHERE id >= ? "
-                         "ORDER BY id",
-                         first_release_since(db, revision));
-    while (rows.next() && rows.number(1) == revision) {
-      ReleaseInfo info = read_info(rows, rows.text(kInfoColumns + 1));
-      const Version before = version_before(db, rows.number(kInfoColumns), rows.number(kIdColumn), info);
+    Rows rows = select_columns<
+        kReleaseTable,
+        ", config, id, (SELECT key FROM config WHERE number = release.config) FROM release WHERE id >= ? ORDER BY id">(
+        db, first_release_since(db, revision));
+    while (rows.next()) {
+      ReleaseInfo info = read_info(rows, rows.text(kInfoColumns + 2));
+      if (info.revision != revision) break;
+      const Version before = version_before(db, rows.number(kInfoColumns), rows.number(kInfoColumns + 1), info);
       found.push_back({.after = std::move(info), .before = before});
     }
     return found;
@@ -256,7 +231,7 @@ Result<Page<Draft>> Queries::drafts(const ConfigFilter& filter, const PageReques
                   .author = rows.text(5),
                   .time = rows.time(6),
                   .secret = rows.flag(9)};
-      return add_to_page(found, page.limit, kByKey, std::move(draft), key_of_item<Draft>);
+      return add_to_page(found, page.limit, kByKey, std::move(draft), [](const Draft& each) { return each.key; });
     });
     return found;
   });

@@ -32,7 +32,7 @@ TEST_F(History, ReturnsReleasesLatestFirstWithDeletionsAndRollbacks) {
   EXPECT_EQ(items[2].version, 2);
   EXPECT_FALSE(items[2].rolled_back_from);
   EXPECT_EQ(items[3].version, 1);
-  EXPECT_EQ(items[3].key, name);
+  EXPECT_EQ(items[3].key_text, name);
 }
 
 TEST_F(History, ReturnsPagesAndNotFoundForUnknownConfigs) {

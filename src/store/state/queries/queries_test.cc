@@ -34,7 +34,9 @@ class Lists : public StateTest {
       if (!page) return names;
       EXPECT_LE(page->items.size(), limit);
       for (const auto& item : page->items) {
-        if constexpr (requires { item.key; }) {
+        if constexpr (requires { item.key_text; }) {
+          names.push_back(item.key_text);
+        } else if constexpr (requires { item.key; }) {
           names.push_back(item.key);
         } else {
           names.push_back(item.name);
@@ -156,8 +158,8 @@ TEST_F(Lists, ContinueTheirPagesDespiteChanges) {
   publish_all({"dev/shop/default/b", "dev/shop/default/d"});
   const auto second = queries.configs({}, {.limit = 2, .cursor = first.next}, {}).value();
   ASSERT_THAT(second.items, SizeIs(2));
-  EXPECT_EQ(second.items[0].key, "dev/shop/default/d");
-  EXPECT_EQ(second.items[1].key, "dev/shop/default/e");
+  EXPECT_EQ(second.items[0].key_text, "dev/shop/default/d");
+  EXPECT_EQ(second.items[1].key_text, "dev/shop/default/e");
 }
 
 TEST_F(Lists, OmitTheContentOfDrafts) {
@@ -166,7 +168,7 @@ TEST_F(Lists, OmitTheContentOfDrafts) {
   done(commands.save_draft("prod/shop/default/b.txt", "hello", "text"));
   const auto page = queries.drafts({.environment = "dev"}, {}, {}).value();
   ASSERT_THAT(page.items, SizeIs(2));
-  EXPECT_EQ(page.items[0].key, "dev/shop/default/a.json");
+  EXPECT_EQ(page.items[0].key_text, "dev/shop/default/a.json");
   EXPECT_EQ(page.items[0].format, Format::json);
   EXPECT_EQ(page.items[0].content, "");
   EXPECT_EQ(page.items[0].size, 2);

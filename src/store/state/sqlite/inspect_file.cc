@@ -88,12 +88,10 @@ Result<std::vector<ReleasePtr>> configs_in(const Path& file, const std::string& 
     Database database(file, Database::Access::write);
     TRYV(migrate(database, file));
     std::vector<ReleasePtr> found;
-    for (Rows rows =
-             database.query("SELECT c.key, " CC_RELEASE_COLUMNS " FROM config c JOIN release r ON r.id = c.release "
-                            "WHERE c.deleted = 0 AND substr(c.key, 1, length(?1)) = ?1 ORDER BY c.key",
-                            prefix);
+    for (Rows rows = select_releases<", c.key FROM config c JOIN release ON release.id = c.release WHERE c.deleted = 0 "
+                                     "AND substr(c.key, 1, length(?1)) = ?1 ORDER BY c.key">(database, prefix);
          rows.next();) {
-      found.push_back(read_release(rows, 1, rows.text(0)));
+      found.push_back(read_release(rows, rows.view(kReleaseColumns)));
     }
     return found;
   });
@@ -108,10 +106,9 @@ Result<StateSummary> verify_state(const Path& file, const std::stop_token& stop)
     if (Rows rows = database.query("PRAGMA integrity_check(1)"); !rows.next() || rows.view(0) != "ok")
       return fail(Code::corruption, "the state's file is damaged: " + rows.text(0));
     std::uint64_t read = 0;
-    for (Rows rows = database.query("SELECT c.key, " CC_RELEASE_COLUMNS " FROM release r "
-                                    "JOIN config c ON c.number = r.config");
+    for (Rows rows = select_releases<", c.key FROM release JOIN config c ON c.number = release.config">(database);
          rows.next();) {
-      read_release(rows, 1, rows.text(0));  // verifies the checksum of the content
+      read_release(rows, rows.view(kReleaseColumns));  // verifies the checksum of the content
       ++read;
       throttle_background_work();
     }

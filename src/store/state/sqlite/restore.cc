@@ -87,11 +87,11 @@ void raise_number_floors(Database& database, ApplyCursor& cursor, const ChangesS
 }
 
 Release newest_of(ApplyContext& context, const std::string& key, std::uint64_t config) {
-  Rows rows = context.db.query("SELECT " CC_RELEASE_COLUMNS
-                               " FROM release r WHERE r.config = ? AND r.deleted = 0 ORDER BY r.version DESC LIMIT 1",
-                               config);
+  Rows rows = select_releases<
+      " FROM release WHERE release.config = ? AND release.deleted = 0 ORDER BY release.version DESC LIMIT 1">(
+      context.db, config);
   if (!rows.next()) throw SQLite::Exception("there is no release of " + key, SQLITE_CORRUPT);
-  return *read_release(rows, 0, key);
+  return *read_release(rows, key);
 }
 
 // Publishes the config of the state again for clients that have seen it as `seen`. A config that does not exist in the
@@ -109,7 +109,9 @@ void restore_config(ApplyContext& context, const ChangesSince::Config& seen, con
     release.deleted = true;
   }
   release.comment = comment;
-  release.rolled_back_from.clear();
+  release.rolled_back_from.reset();
+  release.draft_author.clear();
+  release.warnings.clear();
   const bool unknown_here = !current;
   add_release(context, current, std::move(release));
   if (unknown_here) {  // the tombstone of a config that did not exist yet gets the version that clients have seen

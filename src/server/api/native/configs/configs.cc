@@ -207,8 +207,8 @@ json::object match_json(const TextMatch& match) {
 }
 
 json::object config_json(const state::FoundConfig& info) {
-  const KeyParts parts = parts_of(info.key);
-  json::object out{{"key", info.key},
+  const KeyParts parts = parts_of(info.key_text);
+  json::object out{{"key", info.key_text},
                    {"environment", parts.environment},
                    {"application", parts.application},
                    {"cluster", parts.cluster},

@@ -20,23 +20,8 @@ Task<Result<http::Response>> one_release(service::Context& context, service::Cal
   CO_TRYV(only_query_of_read(request, {"version"}));
   CO_TRY(const Version version, parse_uint(request.query("version").value_or(""), "version"));
   CO_TRY(const auto found, co_await service::read_release(context, call, key, version));
-  const ReleasePtr& release = found.value;
-  json::object out{{"key", release->key_text},
-                   {"version", release->version},
-                   {"revision", release->revision},
-                   {"deleted", release->deleted},
-                   {"format", to_string(release->format)},
-                   {"secret", release->secret},
-                   {"size", shown_size(*release)},
-                   {"md5", release->md5},
-                   {"sha256", release->sha256},
-                   {"author", release->author},
-                   {"comment", release->comment},
-                   {"time", format_time(release->time)},
-                   {"content", release->content}};
-  if (!release->rolled_back_from.empty()) {
-    CO_TRY(out["rolled_back_from"], parse_uint(release->rolled_back_from, "rolled_back_from"));
-  }
+  json::object out = info_json(*found.value);
+  out["content"] = found.value->content;
   http::Response response = json_response(200, out);
   mark_source(found.source, response);
   co_return response;

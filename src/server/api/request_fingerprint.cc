@@ -1,0 +1,34 @@
+#include "server/api/request_fingerprint.h"
+
+#include <algorithm>
+#include <iterator>
+#include <string>
+
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "base/text/text.h"
+
+namespace cc::api {
+
+service::Fingerprint fingerprint_of(const http::Request& request, std::string_view secret) {
+  // No part has a line break, except the body, which is the last.
+  std::string text = fmt::format("{} {}\n", http::to_string(request.method), request.path());
+  const std::uint64_t resource = hash64(text);
+  if (request.header("Idempotency-Key").empty()) return {.resource = resource};
+
+  const auto out = std::back_inserter(text);
+  const std::string_view query = std::string_view(request.target).substr(request.path().size());
+  auto parameters = split(query.substr(query.empty() ? 0 : 1), '&');
+  std::erase_if(parameters, [](std::string_view each) { return each.empty() || each.starts_with("dry_run="); });
+  std::ranges::sort(parameters);
+  for (const std::string_view parameter : parameters)
+    fmt::format_to(out, "&{}", parameter);
+  for (const char* name : {"If-Match", "If-None-Match", "X-Config-Emergency"})
+    fmt::format_to(out, "\n{}", request.header(name));
+  text += '\n';
+  text += sha256(request.body);
+  return {.resource = resource, .request = hash64(hmac_sha256(secret, text)) | 1};
+}
+
+}  // namespace cc::api

@@ -1,0 +1,20 @@
+// The columns of a release: the same in the state (sql/state) and in the archive (sql/archive).
+#pragma once
+
+#include "model/types.h"
+#include "store/state/sqlite/columns.h"
+
+namespace cc::state {
+
+// In the order of the state's table. Without the key, which the state has in the table `config`.
+inline constexpr auto kReleaseTable = table_of<ReleaseInfo, 1>(
+    "release", column("version", &ReleaseInfo::version), column("revision", &ReleaseInfo::revision),
+    column("deleted", &ReleaseInfo::deleted), column("format", &ReleaseInfo::format),
+    column("secret", &ReleaseInfo::secret), column("md5", &ReleaseInfo::md5), column("sha256", &ReleaseInfo::sha256),
+    column("author", &ReleaseInfo::author), column("comment", &ReleaseInfo::comment),
+    column("time", &ReleaseInfo::time), column("rolled_back_from", &ReleaseInfo::rolled_back_from),
+    column("size", &ReleaseInfo::size), column("draft_author", &ReleaseInfo::draft_author),
+    column("warnings", &ReleaseInfo::warnings), column("change_request", &ReleaseInfo::change_request),
+    column("emergency", &ReleaseInfo::emergency));
+
+}  // namespace cc::state
