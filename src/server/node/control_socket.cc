@@ -17,6 +17,7 @@
 #include "base/system/descriptor.h"
 #include "base/text/text.h"
 #include "server/identity/password.h"
+#include "server/node/errors.h"
 #include "server/node/leader/wait_for_log.h"
 #include "server/node/logger.h"
 #include "store/proto/command.pb.h"
@@ -30,9 +31,9 @@ constexpr std::string_view kFlush = "flush";
 constexpr std::size_t kLongestMessage = 64u << 10;
 constexpr std::chrono::seconds kToCommit{30}, kToSend{5};
 
-std::unexpected<Error> socket_failure(std::string_view doing, const Path& data_dir) {
-  return fail(Code::unavailable, fmt::format("cannot {} {}: {}", doing, (data_dir / kSocketName).string(),
-                                             std::system_category().message(errno)));
+std::unexpected<Error> socket_failure(const Phrase& doing, const Path& data_dir) {
+  return fail(errors::ControlSocketFailed{
+      .operation = doing, .path = (data_dir / kSocketName).string(), .cause = std::system_category().message(errno)});
 }
 
 // A socket address has room for 107 bytes, which is too short for some paths. So the address refers to the open
@@ -54,7 +55,7 @@ void set_timeouts(int socket, std::chrono::seconds receive, std::chrono::seconds
 Result<std::string> receive_packet(int socket) {
   std::string message(kLongestMessage, '\0');
   const ssize_t size = ::recv(socket, message.data(), message.size(), 0);
-  if (size <= 0) return fail(Code::unavailable, "no response within the timeout");
+  if (size <= 0) return fail(errors::ControlSocketTimedOut{});
   message.resize(static_cast<std::size_t>(size));
   return message;
 }
@@ -85,8 +86,7 @@ Result<> carry_out_reset(const ResetContext& asked, std::string_view user, std::
 Result<> answer_to(const ResetContext& asked, std::string_view request, const std::stop_token& stop) {
   if (request == kFlush) return asked.log.flush(kToCommit);
   const auto parts = split(request, '\0');
-  if (parts.size() != 3 || parts[0] != kResetPassword)
-    return fail(Code::invalid_argument, "unknown request: the node and this program must have the same version");
+  if (parts.size() != 3 || parts[0] != kResetPassword) return fail(errors::ControlRequestUnknown{});
   return carry_out_reset(asked, parts[1], parts[2], stop);
 }
 
@@ -95,7 +95,7 @@ Result<> answer_to(const ResetContext& asked, std::string_view request, const st
 Result<std::unique_ptr<ControlSocket>> ControlSocket::open(const Path& data_dir, consensus::Log& log,
                                                            const Clock& clock) {
   const Descriptor folder(::open(data_dir.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
-  if (folder.get() < 0) return socket_failure("open", data_dir);
+  if (folder.get() < 0) return socket_failure(errors::ControlSocketOpen{}, data_dir);
   // A killed node may have left its socket.
   ::unlinkat(folder.get(), std::string(kSocketName).c_str(), 0);
   Descriptor socket(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0));
@@ -103,7 +103,7 @@ Result<std::unique_ptr<ControlSocket>> ControlSocket::open(const Path& data_dir,
   if (socket.get() < 0 || ::fchmod(socket.get(), 0600) != 0 ||
       ::bind(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 ||
       ::listen(socket.get(), 4) != 0) {
-    return socket_failure("listen on", data_dir);
+    return socket_failure(errors::ControlSocketListen{}, data_dir);
   }
   return std::unique_ptr<ControlSocket>(new ControlSocket(socket.release(), data_dir / kSocketName, log, clock));
 }
@@ -149,22 +149,20 @@ namespace {
 Result<> ask_node(const Path& data_dir, const std::string& request) {
   const Descriptor folder(::open(data_dir.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
   if (folder.get() < 0) {
-    return fail(Code::not_found, fmt::format("cannot open the data folder {}: {}. Use --data-dir or --config of the "
-                                             "node, and run this as its user or root",
-                                             data_dir.string(), std::system_category().message(errno)));
+    return fail(
+        errors::DataFolderOpenFailed{.folder = data_dir.string(), .cause = std::system_category().message(errno)});
   }
   const Descriptor socket(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0));
   const sockaddr_un address = address_in(folder);
   if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
     if (errno == ECONNREFUSED || errno == ENOENT) {
-      return fail(Code::unavailable,
-                  fmt::format("no node runs on the data folder {}: start it, then try again", data_dir.string()));
+      return fail(errors::NoNodeOnDataFolder{.folder = data_dir.string()});
     }
-    return socket_failure("connect to", data_dir);
+    return socket_failure(errors::ControlSocketConnect{}, data_dir);
   }
   set_timeouts(socket.get(), kToCommit + kToSend, kToSend);
   if (::send(socket.get(), request.data(), request.size(), MSG_NOSIGNAL) < 0)
-    return socket_failure("write to", data_dir);
+    return socket_failure(errors::ControlSocketWrite{}, data_dir);
   TRY(const std::string answer, receive_packet(socket.get()));
   if (answer == "ok") return {};
   const std::size_t end = answer.find('\0');

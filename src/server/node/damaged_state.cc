@@ -7,7 +7,7 @@
 #include <chrono>
 #include <filesystem>
 
-#include <fmt/format.h>
+#include "server/node/errors.h"
 
 namespace cc::node {
 namespace {
@@ -22,9 +22,7 @@ constexpr std::string_view kNotReplacedMarker = "not-replaced";
 Result<> set_damaged_state_aside(const DataFolder& folder, const std::string& why) {
   std::error_code error;
   if (!std::filesystem::exists(folder.path() / "raft" / "node", error)) {
-    return fail(Code::corruption, fmt::format("{}, and there is no log in {}: restore a backup, or empty the folder "
-                                              "and let the node join its group again",
-                                              why, folder.path().string()));
+    return fail(errors::DamagedStateWithoutLog{.damage = why, .folder = folder.path().string()});
   }
   const Path aside = folder.path() / kDamagedStateFolder;
   TRYV(remove_tree(aside));

@@ -13,6 +13,7 @@
 
 #include "base/text/text.h"
 #include "model/unreleased_format.h"
+#include "server/node/errors.h"
 #include "store/state/sqlite/schema_version.h"
 
 namespace cc::node {
@@ -66,20 +67,19 @@ Result<> check_folder_format(const Path& path) {
 Result<DataFolder> DataFolder::open(const Path& path, std::chrono::milliseconds timeout) {
   TRYV(check_folder_format(path));
   if (auto made = make_directories(path, 0700); !made) {
-    return fail(Code::unavailable, std::move(made).error().message + ": correct data_dir or its permissions");
+    return fail(errors::DataFolderUnusable{.cause = made.error()});
   }
   const Path file = path / "lock";
   const int fd = ::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-  if (fd < 0) return fail(Code::unavailable, fmt::format("cannot write to {}: {}", path.string(), system_message()));
+  if (fd < 0) return fail(errors::DataFolderNotWritable{.folder = path.string(), .cause = system_message()});
   DataFolder folder(path, fd);
   if (!lock_within(fd, timeout)) {
     if (errno != EWOULDBLOCK) {
-      return fail(Code::unavailable, fmt::format("cannot lock {}: {}", file.string(), system_message()));
+      return fail(errors::DataFolderLockFailed{.file = file.string(), .cause = system_message()});
     }
     const std::string holder = read_file(file).value_or("");
-    return fail(Code::conflict,
-                fmt::format("{} is in use by another process{}: stop it first, or choose another data_dir",
-                            path.string(), holder.empty() ? "" : ", pid " + std::string(trim(holder))));
+    return holder.empty() ? fail(errors::DataFolderInUse{.folder = path.string()})
+                          : fail(errors::DataFolderInUseByProcess{.folder = path.string(), .pid = trim(holder)});
   }
   const std::string pid = fmt::format("{}\n", ::getpid());
   // The file is only used for the message above, so a full disk must not prevent the start.

@@ -21,6 +21,7 @@
 #include "server/api/spring/routes.h"
 #include "server/api/sso/routes.h"
 #include "server/identity/address.h"
+#include "server/node/errors.h"
 #include "server/node/settings/allowed_hosts.h"
 #include "server/node/waiting_for_cluster.h"
 #include "server/service/access/load_user_directory.h"
@@ -224,7 +225,7 @@ void IoThread::run_task(std::string_view name, Task<> task) {
 
 void IoThread::publish(state::DueChangeRequest due, std::function<void(Result<>)> then) {
   asio::post(io_, [this, due, then = std::move(then)] {
-    if (!serving_ || stopping_) return then(fail(Code::unavailable, "the node is not ready"));
+    if (!serving_ || stopping_) return then(fail(errors::NodeNotReady{}));
     const auto task = [](service::Context& context, state::DueChangeRequest request,
                          std::function<void(Result<>)> done) -> Task<> {
       done(co_await service::publish_due_change_request(context, request));
@@ -235,7 +236,7 @@ void IoThread::publish(state::DueChangeRequest due, std::function<void(Result<>)
 
 void IoThread::check_gray_step(std::string key, std::string name, std::function<void(Result<Revision>)> then) {
   asio::post(io_, [this, key = std::move(key), name = std::move(name), then = std::move(then)] {
-    if (!serving_ || stopping_) return then(fail(Code::unavailable, "the node is not ready"));
+    if (!serving_ || stopping_) return then(fail(errors::NodeNotReady{}));
     const auto task = [](service::Context& context, std::string config, std::string gray,
                          std::function<void(Result<Revision>)> done) -> Task<> {
       done(co_await service::check_gray_step(context, config, gray));

@@ -1,8 +1,7 @@
 #include "server/node/lost_majority.h"
 
-#include <fmt/format.h>
-
 #include "server/node/data_folder.h"
+#include "server/node/errors.h"
 #include "store/consensus/log.h"
 
 namespace cc::node {
@@ -13,9 +12,7 @@ Result<DataFolder> open_existing(const Settings& settings) {
   const Path log = settings.data_dir / "raft";
   std::error_code error;
   if (!std::filesystem::is_directory(log, error)) {
-    return fail(Code::not_found, fmt::format("there is no log in {}: use the data folder of the node with the newest "
-                                             "log entry, on the machine of that node",
-                                             log.string()));
+    return fail(errors::DataFolderHasNoLog{.folder = log.string()});
   }
   return DataFolder::open(settings.data_dir);
 }

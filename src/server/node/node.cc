@@ -28,6 +28,7 @@
 #include "server/node/control_socket.h"
 #include "server/node/disk_reserve.h"
 #include "server/node/edge_copy.h"
+#include "server/node/errors.h"
 #include "server/node/io_thread.h"
 #include "server/node/leader/create_cluster.h"
 #include "server/node/leader/job_list.h"
@@ -295,12 +296,9 @@ Result<> Node::Impl::listen_nacos() {
   if (chosen == 0 && settings.server.port != 0) wanted = settings.server.port + kAbove;
   for (const auto& thread : std::span(threads).last(settings.server.workers)) {
     Result<std::uint16_t> took =
-        wanted > kLastPort
-            ? fail(Code::unavailable,
-                   fmt::format("server.port is {}, and a port {} higher does not exist: set protocols.nacos_grpc_port",
-                               settings.server.port, kAbove))
-            : thread->listen_nacos(static_cast<std::uint16_t>(nacos_port == 0 ? wanted : nacos_port),
-                                   "protocols.nacos_grpc_port");
+        wanted > kLastPort ? fail(errors::NacosGrpcPortOutOfRange{.port = settings.server.port, .offset = kAbove})
+                           : thread->listen_nacos(static_cast<std::uint16_t>(nacos_port == 0 ? wanted : nacos_port),
+                                                  "protocols.nacos_grpc_port");
     if (!took && chosen == 0 && nacos_port == 0) {
       kLog.warn("cannot serve clients of Nacos 2 and 3", {{"reason", took.error()}});
       return {};
@@ -503,7 +501,9 @@ NodeId Node::leader() const {
 Result<> Node::reload_tls() {
   const auto clients = impl_->shared->tls ? impl_->shared->tls->reload() : Result<>();
   const auto nodes = impl_->log->reload_tls();
-  if (!clients && !nodes) return fail(clients.error().code, clients.error().message + "; " + nodes.error().message);
+  if (!clients && !nodes)
+    return fail(clients.error().code,
+                errors::BothCertificatesNotReloaded{.for_clients = clients.error(), .for_nodes = nodes.error()});
   return clients ? nodes : clients;
 }
 

@@ -24,6 +24,7 @@
 #include "base/system/code_pages.h"
 #include "server/node/damaged_state.h"
 #include "server/node/disk_reserve.h"
+#include "server/node/errors.h"
 #include "server/node/leader/create_cluster.h"
 #include "server/node/logger.h"
 #include "server/node/node.h"
@@ -150,7 +151,7 @@ class NodeRunner {
   std::optional<std::string> take_wrong_state();
   Result<> set_state_aside(const std::string& why);
   Result<> start_without_state();
-  Error give_up(Error error, const std::string& why);
+  Error give_up(Error error, const ErrorValue& why);
   void await_signal();
   void leave();
   void serving(Revision revision);
@@ -182,7 +183,7 @@ Result<> NodeRunner::run(DataFolder folder) {
   for (;;) {
     if (started) serve();
     const std::optional<std::string> why = take_wrong_state();
-    if (!why) return started ? outcome_ : fail(give_up(started.error(), "the state is damaged"));
+    if (!why) return started ? outcome_ : fail(give_up(started.error(), errors::NodeStateDamaged{}));
     TRYV(set_state_aside(*why));
     if (leaving_ || !outcome_) return outcome_;
     started = start_without_state();
@@ -254,7 +255,7 @@ Result<> NodeRunner::start_without_state() {
 
 // Returns the error with which the node ends after a failed start. `why`: what is wrong with a state that was set
 // aside.
-Error NodeRunner::give_up(Error error, const std::string& why) {
+Error NodeRunner::give_up(Error error, const ErrorValue& why) {
   if (error.code != Code::corruption) return error;  // the next start can succeed
   const auto folder = DataFolder::open(settings_.data_dir);
   const Result<bool> is_back = folder ? put_damaged_state_back(*folder) : fail(folder.error());
@@ -262,10 +263,7 @@ Error NodeRunner::give_up(Error error, const std::string& why) {
     kLog.error("cannot put the damaged state back", {{"reason", is_back.error()}});
   } else if (*is_back) {
     kLog.error("cannot rebuild the state", {{"reason", error}});
-    error.message = fmt::format(
-        "{}. This node cannot rebuild its state, and has left it in {}: check the disk and start again, or restore a "
-        "backup",
-        why, settings_.data_dir.string());
+    return errors::StateCannotBeRebuilt{.damage = why, .folder = settings_.data_dir.string()};
   }
   return error;
 }

@@ -3,25 +3,27 @@
 #include "server/archive/access_check.h"
 #include "server/node/backup/postgres_history_backup.h"
 #include "server/node/edge_copy.h"
+#include "server/node/errors.h"
 #include "server/redis/access_check.h"
 
 namespace cc::node {
 
 Result<std::vector<ServerAccess>> check_server_access(const Settings& settings, const Clock& clock) {
   std::vector<ServerAccess> usable;
-  std::string errors;
-  const auto add_error = [&](const Error& error) { errors += (errors.empty() ? "" : "\n") + error.message; };
+  std::vector<Error> problems;
   if (!settings.database.host.empty()) {
     const auto primary = archive::check_access(archive_options(settings), clock);
-    primary ? usable.push_back({.name = "PostgreSQL", .primary = *primary, .warning = {}}) : add_error(primary.error());
+    primary ? usable.push_back({.name = "PostgreSQL", .primary = *primary, .warning = {}})
+            : problems.push_back(primary.error());
   }
   TRY(const auto servers, redis_of(settings));
   if (servers) {
     const auto checked = redis::check_access(*servers, settings.cache.key_prefix, clock);
     checked ? usable.push_back({.name = "Redis", .primary = checked->primary, .warning = checked->warning})
-            : add_error(checked.error());
+            : problems.push_back(checked.error());
   }
-  if (!errors.empty()) return fail(Code::conflict, std::move(errors));
+  if (problems.size() == 1) return fail(Code::conflict, problems[0]);
+  if (!problems.empty()) return fail(errors::DatabaseAndCacheUnusable{.database = problems[0], .cache = problems[1]});
   return usable;
 }
 

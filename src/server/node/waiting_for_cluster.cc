@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "server/node/errors.h"
+
 namespace cc::node {
 namespace {
 
@@ -29,7 +31,7 @@ std::string waits_for(const consensus::Status& log, bool joins) {
 }
 
 Error not_serving(const std::string& waits_for) {
-  return {Code::unavailable, "this node is not ready yet: " + waits_for};
+  return errors::NodeNotReadyYet{.waits_for = waits_for};
 }
 
 void add_waiting_routes(http::Router& router, const std::function<std::string()>& waits_for) {

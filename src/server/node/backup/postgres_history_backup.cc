@@ -8,6 +8,7 @@
 #include "base/async/interruptible_sleep.h"
 #include "server/archive/dump.h"
 #include "server/backup/scratch_folder.h"
+#include "server/node/backup/errors.h"
 #include "server/node/backup/restore.h"
 #include "server/node/logger.h"
 #include "store/state/feed/projection_feed.h"
@@ -23,13 +24,18 @@ backup::History said_of(const Settings& settings) {
   return {.hosts = settings.database.host, .database = settings.database.database, .port = settings.database.port};
 }
 
+// Fails if the archive does not belong to this cluster.
+Result<> check_archive_of(const std::string& cluster_id, const archive::Extent& found) {
+  if (found.cluster_id.empty()) return fail(errors::BackupArchiveNotCreated{.server = found.server});
+  if (found.cluster_id == cluster_id) return {};
+  return fail(
+      errors::BackupArchiveOfOtherCluster{.server = found.server, .found = found.cluster_id, .cluster = cluster_id});
+}
+
 // The reason why the archive does not belong to this cluster; "" if it does.
 std::string no_archive_of(const std::string& cluster_id, const archive::Extent& found) {
-  if (found.cluster_id.empty())
-    return fmt::format("the database at {} has no archive yet: no node has created one", found.server);
-  if (found.cluster_id == cluster_id) return {};
-  return fmt::format("the database at {} has the archive of another cluster: {}, and this is {}", found.server,
-                     found.cluster_id, cluster_id);
+  const auto own = check_archive_of(cluster_id, found);
+  return own ? "" : own.error().message;
 }
 
 void note(backup::History& history, const archive::Extent& extent) {
@@ -66,8 +72,7 @@ std::string where_of(const archive::Extent& extent, const Settings& settings) {
 using TakeHistory = std::function<Result<backup::History>(const Path& copy, const Path& dump)>;
 
 std::unexpected<Error> without(Error error) {
-  return fail(
-      std::move(error).with_context("cannot include the history of the archive in the backup (backup.archive)"));
+  return fail(std::move(error).with_context(errors::HistoryNotIncluded{}));
 }
 
 Result<TakeHistory> history_to_back_up(const Settings& settings, const Path& state, const Clock& clock,
@@ -90,8 +95,7 @@ Result<TakeHistory> history_to_back_up(const Settings& settings, const Path& sta
           if (!again) return without(std::move(again).error());
           *held = *std::move(again);
         }
-        if (std::string why = no_archive_of(here.cluster_id, held->extent()); !why.empty())
-          return without({Code::conflict, std::move(why)});
+        if (auto own = check_archive_of(here.cluster_id, held->extent()); !own) return without(std::move(own).error());
         if (auto dumped = held->dump(dump, stop); !dumped) return without(std::move(dumped).error());
         backup::History out = said_of(settings);
         note(out, held->extent());
@@ -128,16 +132,13 @@ Result<backup::Manifest> verify_backup(const Settings& settings, const backup::F
                                        const Path& scratch, const Clock& clock, const backup::Progress& progress,
                                        const std::stop_token& stop) {
   const auto restore = [&](const backup::Manifest& manifest, const Path& dump) -> Result<> {
-    Result<> done = fail(Code::invalid_argument,
-                         "database.host is not set. Use the settings of the nodes (--config), or check only the state "
-                         "with --without-archive");
+    Result<> done = fail(errors::VerifyNeedsDatabase{});
     if (!settings.database.host.empty()) {
       done = archive::trial_restore_dump(
           archive_options(settings), {.file = dump, .cluster_id = manifest.contents.position.cluster_id}, clock, stop);
     }
     if (done) return done;
-    return fail(std::move(done).error().with_context(
-        fmt::format("{} is not verified, because the trial restore of its history failed", file.where())));
+    return fail(std::move(done).error().with_context(errors::BackupHistoryNotVerified{.file = file.where()}));
   };
   return backup::verify(file, key, backup::Level::rows, scratch, progress, restore, stop);
 }
@@ -160,8 +161,7 @@ Result<> check_history_restore(const Settings& settings, const backup::Manifest&
                                const Clock& clock) {
   TRYV(backup::must_have_dump(manifest, manifest.name()));
   if (settings.database.host.empty()) {
-    return fail(Code::invalid_argument,
-                "cannot restore the history: database.host is not set. Use the settings of the nodes (--config)");
+    return fail(errors::HistoryRestoreNeedsDatabase{});
   }
   TRYV(archive::check_restore_dump(archive_options(settings), replace, clock));
   return {};
@@ -187,9 +187,8 @@ Result<RestoredHistory> restore_history(const Settings& settings, const backup::
   if (const auto state = state_of(settings)) {
     TRY(const auto here, state::ChangeFeed(*state).newest({}));
     if (const std::string& of = said.contents.position.cluster_id; here.cluster_id != of) {
-      return fail(Code::conflict, fmt::format("the node in {} is of another cluster, {}, than the backup, {}: it could "
-                                              "not continue the restored archive",
-                                              settings.data_dir.string(), here.cluster_id, of));
+      return fail(errors::HistoryRestoreOfOtherCluster{
+          .folder = settings.data_dir.string(), .cluster = here.cluster_id, .backup_cluster = of});
     }
   }
   TRY(const backup::ScratchFolder scratch, backup::ScratchFolder::make(settings.temp_dir));

@@ -13,11 +13,11 @@
 #include <array>
 #include <vector>
 
-#include <fmt/format.h>
 #include <pwd.h>
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "server/node/backup/errors.h"
 #include "server/node/backup/scheduled_backups.h"
 #include "server/node/damaged_state.h"
 #include "server/node/logger.h"
@@ -46,19 +46,15 @@ Result<> must_be_owner_of(const Path& folder) {
   struct stat there{};
   if (::stat(folder.c_str(), &there) != 0 || there.st_uid == ::geteuid()) return {};
   const passwd* owner = ::getpwuid(there.st_uid);
-  return fail(
-      Code::permission_denied,
-      fmt::format("{} belongs to the user of the node. Restore as that user: runuser -u {} -- config-center restore …",
-                  folder.string(), owner != nullptr ? owner->pw_name : std::to_string(there.st_uid)));
+  return fail(errors::RestoreAsOtherUser{.folder = folder.string(),
+                                         .user = owner != nullptr ? owner->pw_name : std::to_string(there.st_uid)});
 }
 
 Result<std::string> key_to_seal_with(const Settings& settings, bool sealed) {
   if (!sealed) return std::string();
   TRY(std::string key, sealing_key(settings));
   if (!key.empty()) return key;
-  return fail(Code::invalid_argument,
-              "cannot seal the backup: security.encryption_key is not set. Use the settings of the node (--config), or "
-              "--unsealed");
+  return fail(errors::BackupSealNeedsKey{});
 }
 
 // A node without configured secrets generates them. The restored data are encrypted with the key of this command, so
@@ -94,7 +90,7 @@ Result<> open_password_hashes(const sealing::Keyring& keyring, state::LaterAcces
   for (auto& [name, user] : access.users) {
     if (user.password_hash.empty()) continue;
     auto hash = keyring.open_value(kPasswordHashScope, user.password_hash);
-    if (!hash) return fail(Code::corruption, "the comparison is damaged: repeat config-center backup compare");
+    if (!hash) return fail(errors::BackupComparisonDamaged{});
     user.password_hash = *std::move(hash);
   }
   return {};
@@ -107,10 +103,7 @@ Result<> open_later_access(const std::vector<std::string>& keys, const Path& res
   if (access.keyring.empty()) return {};
   const auto later = sealing::Keyring::unwrap(access.keyring, keys);
   if (!later) {
-    return fail(later.error().code,
-                "cannot decrypt the encryption keys of the data that the restore replaces, so they would be lost. Set "
-                "security.encryption_key to the key of the node, and security.previous_encryption_key to the key of "
-                "the backup");
+    return fail(later.error().code, errors::RestoreWouldLoseKeys{});
   }
   if (options.seen == state::RestoreOptions::Seen::since) TRYV(open_password_hashes(*later, access));
   // The later keyring lacks keys of the backup only if an older backup was restored in between.
@@ -164,10 +157,7 @@ Result<> check_keyring(const std::vector<std::string>& keys, const Path& state) 
   if (wrapped.empty() || sealing::Keyring::unwrap(wrapped, keys)) return {};
   TRY(const bool unused, state::drop_unused_keyring(state));
   if (unused) return {};
-  return fail(Code::invalid_argument,
-              "cannot decrypt the secret configs, drafts, single encrypted values or addresses of notifications in the "
-              "backup: set security.previous_encryption_key to the security.encryption_key of the installation that "
-              "made it");
+  return fail(errors::RestoreNeedsPreviousKey{});
 }
 
 // The dump is in the same folder as the state and the log that are created from the backup.
@@ -219,9 +209,7 @@ Result<Path> state_of(const Settings& settings) {
   TRYV(check_folder_format(settings.data_dir));
   Path file = settings.data_dir / "state.db";
   if (is_there(file)) return file;
-  return fail(Code::not_found,
-              fmt::format("there is no state in {}: use the data folder of a node, on the machine of the node",
-                          settings.data_dir.string()));
+  return fail(errors::DataFolderHasNoState{.folder = settings.data_dir.string()});
 }
 
 Result<std::string> sealing_key(Settings settings) {
@@ -294,8 +282,7 @@ Result<Restored> restore_data(const Settings& settings, const Restore& how, cons
   TRYV(finish_restore(folder));
   const bool replaces = has_data(folder.path());
   if (replaces && !how.replace) {
-    return fail(Code::already_exists, fmt::format("there are data in {}. To move them aside and restore, add --replace",
-                                                  folder.path().string()));
+    return fail(errors::RestoreOverExistingData{.folder = folder.path().string()});
   }
   const Path building = folder.path() / "restoring";
   const auto build_all = [&]() -> Result<Restored> {

@@ -10,6 +10,7 @@
 #include "base/crypto/crypto.h"
 #include "net/http/client/client.h"
 #include "server/backup/scratch_folder.h"
+#include "server/node/backup/errors.h"
 #include "server/node/backup/restore.h"
 #include "server/node/logger.h"
 #include "server/node/node.h"
@@ -55,7 +56,7 @@ class Started {
     std::unique_lock lock(mutex_);
     if (told_.wait_for(lock, stop, kTrialRestoreTimeout, [&] { return outcome_.has_value(); })) return *outcome_;
     TRYV(check_stop(stop));
-    return fail(Code::timeout, fmt::format("the node is not ready after {} minutes", kTrialRestoreTimeout.count()));
+    return fail(errors::TrialNodeNotReady{.minutes = kTrialRestoreTimeout.count()});
   }
 
  private:
@@ -74,7 +75,7 @@ Result<> must_answer(std::uint16_t port) {
   TRY(http::Client client, http::Client::make({.url = fmt::format("http://127.0.0.1:{}", port)}));
   TRY(const http::ClientResponse answer, client.send({.target = "/readyz"}));
   if (answer.status == 200) return {};
-  return fail(Code::unavailable, fmt::format("the node responds with status {}: {}", answer.status, answer.body));
+  return fail(errors::TrialNodeBadStatus{.status = answer.status, .body = answer.body});
 }
 
 Result<> start_on(const Settings& settings, const backup::Manifest& manifest, const Clock& clock,
@@ -83,8 +84,7 @@ Result<> start_on(const Settings& settings, const backup::Manifest& manifest, co
   TRY(DataFolder folder, DataFolder::open(settings.data_dir));
   TRY(const auto node, Node::start(settings, std::move(folder), clock, started.events(), stop));
   TRY(const Revision revision, started.wait(stop));
-  if (revision < manifest.contents.position.revision)
-    return fail(Code::corruption, fmt::format("the node has the wrong revision {}", revision));
+  if (revision < manifest.contents.position.revision) return fail(errors::TrialNodeWrongRevision{.revision = revision});
   TRYV(must_answer(node->port()));
   node->stop();
   return {};
@@ -98,7 +98,7 @@ Result<> trial_restore(const Settings& settings, const backup::File& backup, con
   TRY(const Settings alone, settings_of_scratch(settings, beside.path() / "node"));
   kBackupLog.info("trial restore of a backup started", {{"file", backup.where()}});
   const auto wrong = [&](Error error) {
-    return fail(std::move(error).with_context(fmt::format("a node restored from {}", backup.where())));
+    return fail(std::move(error).with_context(errors::TrialNodeOfBackup{.backup = backup.where()}));
   };
   const Restore how{.backup = backup, .seen = state::RestoreOptions::Seen::nothing_newer, .stop = stop};
   auto restored = restore_data(alone, how, clock, progress);

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "server/node/errors.h"
 
 namespace cc::node {
 namespace {
@@ -49,8 +50,7 @@ Result<Verdict> GuardClient::ask(const GrayRelease& release, const service::Guar
 Result<Verdict> GuardClient::ask_prometheus(const GraySteps& steps, const service::GuardAccess& guard,
                                             const std::stop_token& stop) {
   TRY(const OutgoingAnswer answer, outgoing_.get(query_url(guard.url, steps.query), stop, guard.token));
-  if (answer.status != 200)
-    return fail(Code::unavailable, fmt::format("Prometheus responds with status {}", answer.status));
+  if (answer.status != 200) return fail(errors::GuardPrometheusBadStatus{.status = answer.status});
   boost::system::error_code broken;
   const json::value body = json::parse(answer.body, broken);
   const json::object* const object = broken ? nullptr : body.if_object();
@@ -61,14 +61,12 @@ Result<Verdict> GuardClient::ask_prometheus(const GraySteps& steps, const servic
       data == nullptr || !data->is_object() ? nullptr : data->get_object().if_contains("resultType");
   if (result == nullptr || !result->is_array() || type == nullptr || !type->is_string() ||
       type->get_string() != "vector") {
-    return fail(Code::unavailable,
-                "the result from Prometheus is not a list of series: the query needs a comparison, such as "
-                "rate(errors[1m]) > 5");
+    return fail(errors::GuardResultNotSeries{});
   }
   const std::size_t series = result->get_array().size();
   const json::value* const warnings = object->if_contains("warnings");
   if (series == 0 && warnings != nullptr && warnings->is_array() && !warnings->get_array().empty())
-    return fail(Code::unavailable, "the result from Prometheus is empty, but has warnings: data may be missing");
+    return fail(errors::GuardResultHasWarnings{});
   if (series == 0) return Verdict{};
   return Verdict{.bad = true,
                  .reason = fmt::format("the Prometheus query has {} result{}", series, series == 1 ? "" : "s")};
@@ -85,9 +83,7 @@ Result<Verdict> GuardClient::ask_webhook(const GrayRelease& release, const servi
   TRY(const OutgoingAnswer answer, outgoing_.post(request, stop));
   if (answer.status == 200) return Verdict{};
   if (answer.status == 409) return Verdict{.bad = true, .reason = "the webhook reports a problem"};
-  return fail(
-      Code::unavailable,
-      fmt::format("the webhook responds with status {}: it must be 200 (no problem) or 409 (problem)", answer.status));
+  return fail(errors::GuardWebhookBadStatus{.status = answer.status});
 }
 
 }  // namespace cc::node

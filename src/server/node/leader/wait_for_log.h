@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "base/result.h"
+#include "server/node/errors.h"
 #include "store/consensus/log.h"
 
 namespace cc::node {
@@ -31,7 +32,7 @@ class LogFuture {
   Result<T> get(const std::stop_token& stop) {
     std::unique_lock lock(shared_->mutex);
     if (!shared_->there.wait(lock, stop, [&] { return shared_->answer.has_value(); }))
-      return fail(Code::unavailable, "this node no longer leads its group");
+      return fail(errors::NodeNoLongerLeads{});
     return *std::move(shared_->answer);
   }
 

@@ -70,7 +70,7 @@ Result<std::optional<monitor::AlertRules>> alert_rules_of(const Settings& settin
   const bool is_list = given.starts_with('[');
   const std::string origin = is_list ? "monitoring.alert_rules" : "monitoring.alert_rules: " + given;
   auto content = is_list ? Result<std::string>(given) : read_file(given);
-  if (!content) return fail(Code::invalid_argument, fmt::format("monitoring.alert_rules: {}", content.error().message));
+  if (!content) return fail(Code::invalid_argument, std::move(content).error().with_context("monitoring.alert_rules"));
   auto rules = monitor::parse_alert_rules(*content);
   if (!rules) {
     // A list was joined into one line, which is not the line in the settings file.
@@ -82,7 +82,7 @@ Result<std::optional<monitor::AlertRules>> alert_rules_of(const Settings& settin
   std::ranges::replace(addresses, ',', '\n');
   if (!rules->webhooks_file.empty()) {
     const auto more = read_file(rules->webhooks_file);
-    if (!more) return fail(Code::invalid_argument, fmt::format("{}: webhooks_file: {}", origin, more.error().message));
+    if (!more) return fail(Code::invalid_argument, Error(more.error()).with_context(origin + ": webhooks_file"));
     addresses += "\n" + *more;
   }
   for (const std::string_view line : split(addresses, '\n')) {

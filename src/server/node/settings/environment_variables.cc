@@ -6,9 +6,8 @@
 #include <array>
 #include <string_view>
 
-#include <fmt/format.h>
-
 #include "base/text/text.h"
+#include "server/node/settings/errors.h"
 #include "server/node/settings/settings.h"
 
 namespace cc::node {
@@ -60,10 +59,8 @@ Result<> check_variables(const std::vector<std::string>& environment) {
         is_link_to_service(name, value))
       continue;
     const std::string_view near = closest_match(variable, {settings.begin(), settings.end()});
-    return fail(Code::invalid_argument,
-                fmt::format("{}: unknown setting; {}", variable,
-                            near.empty() ? "unset the variable, or take a name from: config-center config reference"
-                                         : fmt::format("did you mean {}?", near)));
+    return near.empty() ? fail(errors::SettingVariableUnknown{.variable = variable})
+                        : fail(errors::SettingVariableMisspelled{.variable = variable, .near = near});
   }
   return {};
 }

@@ -7,8 +7,7 @@
 #include <filesystem>
 #include <optional>
 
-#include <fmt/format.h>
-
+#include "server/node/settings/errors.h"
 #include "server/node/settings/settings.h"
 
 namespace cc::node {
@@ -56,9 +55,8 @@ std::vector<SecretFile> all_of(const Settings& settings) {
   return all;
 }
 
-std::string readable_by_all(const SecretFile& secret) {
-  return fmt::format("{}: every user of this machine may read {}: chmod o= {}", secret.setting, secret.file.string(),
-                     secret.file.string());
+Error readable_by_all(const SecretFile& secret) {
+  return errors::SecretFileReadableByAll{.setting = secret.setting, .file = secret.file.string()};
 }
 
 }  // namespace
@@ -67,10 +65,9 @@ Result<> check_secret_files(const Settings& settings) {
   for (const SecretFile& each : all_of(settings)) {
     const mode_t mode = mode_for_others(each.file);
     if ((mode & S_IWOTH) != 0) {
-      return fail(Code::invalid_argument, fmt::format("{}: every user of this machine may change {}: chmod o= {}",
-                                                      each.setting, each.file.string(), each.file.string()));
+      return fail(errors::SecretFileWritableByAll{.setting = each.setting, .file = each.file.string()});
     }
-    if ((mode & S_IROTH) != 0 && settings.production()) return fail(Code::invalid_argument, readable_by_all(each));
+    if ((mode & S_IROTH) != 0 && settings.production()) return fail(readable_by_all(each));
   }
   return {};
 }
@@ -81,7 +78,7 @@ std::vector<std::string> warnings_of_secret_files(const Settings& settings) {
   for (const SecretFile& each : all_of(settings)) {
     if ((mode_for_others(each.file) & S_IROTH) == 0 || told == each.file) continue;
     told = each.file;
-    all.push_back(readable_by_all(each));
+    all.push_back(readable_by_all(each).message);
   }
   return all;
 }

@@ -9,6 +9,7 @@
 
 #include "base/crypto/crypto.h"
 #include "server/identity/password.h"
+#include "server/node/settings/errors.h"
 #include "server/node/settings/settings.h"
 
 namespace cc::node {
@@ -43,11 +44,11 @@ bool is_well_known(std::string_view secret) {
   return is_one(in_lower_case(secret)) || (decoded && is_one(in_lower_case(*decoded)));
 }
 
-std::string_view weakness_of(std::string_view secret) {
+std::optional<Phrase> weakness_of(std::string_view secret) {
   // 32 random decimal digits have at least 78 bits, and as many hexadecimal digits 100.
   constexpr double kFewBits = 70;
-  if (is_a_pattern(secret)) return "has few different characters or repeats a pattern";
-  if (identity::estimated_entropy_bits(secret) < kFewBits) return "is made of words or sequences that can be guessed";
+  if (is_a_pattern(secret)) return Phrase(errors::SecretIsAPattern{});
+  if (identity::estimated_entropy_bits(secret) < kFewBits) return Phrase(errors::SecretIsGuessable{});
   return {};
 }
 
@@ -57,9 +58,9 @@ std::vector<std::string> guessable_secrets(const Settings& settings) {
   for (const auto& [name, secret] : {std::pair("security.jwt_secret", &settings.security.jwt_secret),
                                      std::pair("security.encryption_key", &settings.security.encryption_key),
                                      std::pair("raft.secret", &settings.raft.secret)}) {
-    if (const std::string_view why = weakness_of(*secret); !secret->empty() && !why.empty())
+    if (const auto why = weakness_of(*secret); !secret->empty() && why)
       all.push_back(fmt::format("{} {}: make another with openssl rand -hex 32; docs/security.md says how to change it",
-                                name, why));
+                                name, sentence_of(*why, ErrorLanguage::english)));
   }
   return all;
 }

@@ -1,6 +1,7 @@
 // Detects weak secrets. For passwords see server/identity/password.h.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,8 +14,8 @@ struct Settings;
 bool is_well_known(std::string_view secret);
 
 // Why a secret of 32 bytes or more was probably not generated, as the end of a sentence: "has few different
-// characters or repeats a pattern"; "" if it looks random.
-std::string_view weakness_of(std::string_view secret);
+// characters or repeats a pattern"; nullopt if it looks random.
+std::optional<Phrase> weakness_of(std::string_view secret);
 
 // In production: a warning for each weak secret, with what to do.
 std::vector<std::string> guessable_secrets(const Settings& settings);

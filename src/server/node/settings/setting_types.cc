@@ -1,5 +1,7 @@
 #include "server/node/settings/setting_types.h"
 
+#include "server/node/settings/errors.h"
+
 namespace cc::node {
 
 Result<> read_value(std::string& out, std::string_view text) {
@@ -15,8 +17,7 @@ Result<> read_value(NodeId& out, std::string_view text) {
   return {};
 }
 Result<> read_value(bool& out, std::string_view text) {
-  if (text != "true" && text != "false")
-    return fail(Code::invalid_argument, fmt::format("\"{}\" is neither true nor false", text));
+  if (text != "true" && text != "false") return fail(errors::SettingNotBoolean{.text = text});
   out = text == "true";
   return {};
 }
@@ -72,10 +73,10 @@ Setting checked(Setting setting, std::function<Result<>(std::string_view)> check
   return setting;
 }
 
-Setting not_empty(Setting setting, std::string_view advice) {
+Setting not_empty(Setting setting, const Phrase& advice) {
   return checked(std::move(setting), [advice](std::string_view text) -> Result<> {
     if (!trim(text).empty()) return {};
-    return fail(Code::invalid_argument, fmt::format("is empty; {}", advice));
+    return fail(errors::SettingEmpty{.remedy = advice});
   });
 }
 

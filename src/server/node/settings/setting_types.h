@@ -12,12 +12,11 @@
 #include <utility>
 #include <vector>
 
-#include <fmt/format.h>
-
 #include "base/result.h"
 #include "base/system/file.h"
 #include "base/text/text.h"
 #include "model/node_id.h"
+#include "server/node/settings/errors.h"
 #include "server/node/settings/settings.h"
 
 namespace cc::node {
@@ -30,10 +29,9 @@ Result<> read_value(bool& out, std::string_view text);
 Result<> read_value(std::chrono::milliseconds& out, std::string_view text);
 template <std::unsigned_integral T>
 Result<> read_value(T& out, std::string_view text) {
-  TRY(const std::uint64_t value, parse_uint(text, "the value"));
+  TRY(const std::uint64_t value, parse_uint(text, errors::SettingValue{}));
   if (value > std::numeric_limits<T>::max()) {
-    return fail(Code::invalid_argument,
-                fmt::format("{} is too large, the maximum is {}", value, std::numeric_limits<T>::max()));
+    return fail(errors::SettingTooLarge{.value = value, .limit = std::numeric_limits<T>::max()});
   }
   out = static_cast<T>(value);
   return {};
@@ -84,7 +82,7 @@ Setting shown_as(Setting setting, std::string_view default_in_words);
 Setting checked(Setting setting, std::function<Result<>(std::string_view)> check);
 // Refuses an empty value, so that an unset variable in a file or a name without a value is not silently
 // misinterpreted.
-Setting not_empty(Setting setting, std::string_view advice);
+Setting not_empty(Setting setting, const Phrase& advice);
 
 // Refuses values outside [least, most].
 template <class Access, class T>
@@ -94,8 +92,7 @@ Setting bounded(std::string_view name, std::string_view default_text, std::strin
   setting.set = [access, least, most](Settings& s, std::string_view text) -> Result<> {
     TRYV(read_value(access(s), text));
     if (access(s) < least || access(s) > most) {
-      return fail(Code::invalid_argument,
-                  fmt::format("{} is out of range: {} to {}", text, write_value(least), write_value(most)));
+      return fail(errors::SettingOutOfRange{.value = text, .least = write_value(least), .most = write_value(most)});
     }
     return {};
   };
@@ -108,7 +105,7 @@ Setting one_of(std::string_view name, std::string_view default_text, std::string
   Setting setting = plain(name, default_text, meaning, access);
   setting.set = [access, choices = std::move(choices)](Settings& s, std::string_view text) -> Result<> {
     if (std::ranges::find(choices, text) == choices.end()) {
-      return fail(Code::invalid_argument, fmt::format("\"{}\" is none of: {}", text, fmt::join(choices, ", ")));
+      return fail(errors::SettingNotAChoice{.text = text, .choices = choices});
     }
     access(s) = text;
     return {};

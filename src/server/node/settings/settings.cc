@@ -9,9 +9,11 @@
 #include <yaml-cpp/yaml.h>
 
 #include "base/crypto/crypto.h"
+#include "base/errors.h"
 #include "base/log.h"
 #include "base/text/text.h"
 #include "documents/formats/format.h"
+#include "server/node/settings/errors.h"
 #include "server/node/settings/peers.h"
 #include "server/node/settings/secret_strength.h"
 
@@ -42,19 +44,19 @@ bool is_section(std::string_view name) {
   });
 }
 
-std::string unknown_setting(std::string_view name) {
+Error unknown_setting(std::string_view name) {
   std::vector<std::string_view> names;
   for (const Setting& setting : all_settings())
     names.push_back(setting.name);
   const std::string_view near = closest_match(name, names);
-  return fmt::format("there is no setting \"{}\"{}; all of them: config-center serve --help", name,
-                     near.empty() ? "" : fmt::format("; did you mean \"{}\"?", near));
+  return errors::SettingUnknown{
+      .name = name, .suggestion = near.empty() ? ErrorValue("") : ErrorValue(errors::DidYouMean{.name = near})};
 }
 
-Result<> set_one(Settings& settings, std::string_view name, std::string_view text, const std::string& origin) {
-  const auto at_origin = [&](Error error) {
-    return fail(std::move(error).with_context(fmt::format("{}: {}", origin, name)));
-  };
+// `where`: the origin as errors name it.
+Result<> set_one(Settings& settings, std::string_view name, std::string_view text, const std::string& origin,
+                 const ErrorValue& where) {
+  const auto at_origin = [&](Error error) { return fail(std::move(error).with_context(name).with_context(where)); };
   if (const Setting* setting = find_setting(name)) {
     if (auto done = setting->set(settings, text); !done) return at_origin(std::move(done).error());
     settings.origin[std::string(setting->name)] = origin;
@@ -62,13 +64,13 @@ Result<> set_one(Settings& settings, std::string_view name, std::string_view tex
   }
   if (const Setting* setting = find_secret_by_file(name)) {
     auto content = read_file(Path(text));
-    if (!content) return at_origin(Error{Code::invalid_argument, std::move(content).error().message});
+    if (!content) return at_origin(fail(Code::invalid_argument, std::move(content).error()).error());
     if (auto done = setting->set(settings, trim(*content)); !done) return at_origin(std::move(done).error());
     settings.origin[std::string(setting->name)] = fmt::format("{} ({})", origin, text);
     settings.secret_files.push_back({.setting = std::string(name), .file = Path(text)});
     return {};
   }
-  return fail(Code::invalid_argument, fmt::format("{}: {}", origin, unknown_setting(name)));
+  return fail(unknown_setting(name).with_context(where));
 }
 
 // A list is converted to its members, joined by commas (peers, hosts), and a mapping to a JSON object (credentials).
@@ -78,15 +80,14 @@ Result<std::string> text_of(const YAML::Node& node) {
   if (node.IsMap()) {
     boost::json::object object;
     for (const auto& each : node) {
-      if (!each.first.IsScalar() || !each.second.IsScalar())
-        return fail(Code::invalid_argument, "the members of a mapping must be plain text");
+      if (!each.first.IsScalar() || !each.second.IsScalar()) return fail(errors::SettingMappingNotPlain{});
       object[each.first.Scalar()] = each.second.Scalar();
     }
     return boost::json::serialize(object);
   }
   std::vector<std::string> members;
   for (const YAML::Node& each : node) {
-    if (!each.IsScalar()) return fail(Code::invalid_argument, "the members of a list must be plain text");
+    if (!each.IsScalar()) return fail(errors::SettingListNotPlain{});
     members.push_back(each.Scalar());
   }
   return fmt::format("{}", fmt::join(members, ","));
@@ -106,38 +107,41 @@ class SettingsFile {
   Result<> read(const YAML::Node& section, const std::string& above = "") {
     std::set<std::string> here;
     for (const auto& member : section) {
-      if (!member.first.IsScalar()) return wrong(member.first, "a setting's name must be plain text");
+      if (!member.first.IsScalar()) return wrong(member.first, errors::SettingNameNotPlain{});
       const std::string name = above.empty() ? member.first.Scalar() : above + "." + member.first.Scalar();
-      if (!here.insert(name).second) return wrong(member.first, name + " is given twice");
+      if (!here.insert(name).second) return wrong(member.first, errors::SettingGivenTwice{.name = name});
       TRYV(read_member(member.first, name, member.second));
     }
     return {};
   }
 
-  std::unexpected<Error> wrong(const YAML::Node& at, std::string_view message) const {
-    return fail(Code::invalid_argument, fmt::format("{}: {}", origin(at), message));
+  std::unexpected<Error> wrong(const YAML::Node& at, Error error) const {
+    return fail(std::move(error).with_context(line_of(at)));
   }
 
  private:
   std::string origin(const YAML::Node& at) const { return fmt::format("{} line {}", path_, at.Mark().line + 1); }
+  Phrase line_of(const YAML::Node& at) const {
+    return errors::SettingsFileLine{.file = path_, .line = at.Mark().line + 1};
+  }
 
   Result<> read_member(const YAML::Node& at, const std::string& name, const YAML::Node& value) {
     if (is_section(name)) {
       if (value.IsMap()) return read(value, name);
       if (value.IsNull()) return {};
-      return wrong(at, fmt::format("{} is a section, not a setting: write its settings below it", name));
+      return wrong(at, errors::SettingIsASection{.name = name});
     }
     if (value.IsMap() && name != "backup.storage.credentials") {
       if (find_setting(name) == nullptr) return wrong(at, unknown_setting(name));
-      return wrong(at, fmt::format("{} takes a value, not a mapping", name));
+      return wrong(at, errors::SettingTakesNoMapping{.name = name});
     }
-    if (!given_.insert(name).second) return wrong(at, name + " is given twice");
+    if (!given_.insert(name).second) return wrong(at, errors::SettingGivenTwice{.name = name});
     auto text = name == "monitoring.alert_rules" && value.IsSequence() ? flow_text_of(value) : text_of(value);
-    if (!text) return wrong(at, fmt::format("{}: {}", name, text.error().message));
+    if (!text) return wrong(at, std::move(text).error().with_context(name));
     const Setting* const setting = find_setting(name);
     if (setting != nullptr && setting->secret && !text->empty())
       settings_.secret_files.push_back({.setting = name, .file = path_});
-    return set_one(settings_, name, *text, origin(at));
+    return set_one(settings_, name, *text, origin(at), line_of(at));
   }
 
   Settings& settings_;
@@ -147,21 +151,20 @@ class SettingsFile {
 
 Result<> read_settings_file(Settings& settings, const std::string& path) {
   auto text = read_file(path);
-  if (!text) return fail(Code::invalid_argument, fmt::format("settings file: {}", text.error().message));
+  if (!text) return fail(Code::invalid_argument, std::move(text).error().with_context(errors::TheSettingsFile{}));
   // Refuses input for which yaml-cpp does not terminate.
   if (const auto checked = check_format(Format::yaml, *text); !checked)
-    return fail(Code::invalid_argument, fmt::format("{} {}", path, checked.error().message));
+    return fail(errors::SettingsFileMalformed{.file = path, .cause = checked.error()});
   try {
     const std::vector<YAML::Node> documents = YAML::LoadAll(*text);
     SettingsFile file(settings, path);
-    if (documents.size() > 1) return file.wrong(documents[1], "a second document; all settings must be in one");
+    if (documents.size() > 1) return file.wrong(documents[1], errors::SettingsFileHasSecondDocument{});
     if (documents.empty() || documents.front().IsNull()) return {};
-    if (!documents.front().IsMap())
-      return fail(Code::invalid_argument, path + " line 1: a settings file holds sections, such as \"server:\"");
+    if (!documents.front().IsMap()) return fail(errors::SettingsFileHasNoSections{.file = path});
     return file.read(documents.front());
   } catch (const YAML::Exception& e) {
-    return fail(Code::invalid_argument,
-                fmt::format("{} line {}, column {}: {}", path, e.mark.line + 1, e.mark.column + 1, e.msg));
+    return fail(errors::SettingsFileInvalidYaml{
+        .file = path, .line = e.mark.line + 1, .column = e.mark.column + 1, .cause = e.msg});
   }
 }
 
@@ -173,37 +176,30 @@ Result<> check_own_ports(const Settings& s) {
         std::tuple(s.protocols.spring_port, &s.protocols.spring_environment, "spring")}) {
     if (port == 0) continue;
     if (environment->empty()) {
-      return fail(
-          Code::invalid_argument,
-          fmt::format("protocols.{0}_port needs protocols.{0}_environment: the environment to serve", protocol));
+      return fail(errors::ProtocolPortNeedsEnvironment{.protocol = protocol});
     }
-    if (!taken.insert(port).second)
-      return fail(Code::invalid_argument,
-                  fmt::format("protocols.{}_port is {}, which has another use", protocol, port));
+    if (!taken.insert(port).second) return fail(errors::ProtocolPortInUse{.protocol = protocol, .port = port});
   }
   return {};
 }
 
 Result<> check_together(const Settings& s) {
-  const auto wrong = [](std::string message) { return fail(Code::invalid_argument, std::move(message)); };
   if (s.server.tls_certificate_file.empty() != s.server.tls_key_file.empty()) {
-    return wrong("server.tls needs both certificate_file and key_file");
+    return fail(errors::ServerTlsIncomplete{});
   }
   if (s.server.tls_certificate_file.empty() && !s.server.tls_plain_http_from.empty())
-    return wrong("server.tls.plain_http_from requires TLS: set server.tls.certificate_file, too");
-  if (s.cache.tls_certificate_file.empty() != s.cache.tls_key_file.empty())
-    return wrong("cache.tls needs both certificate_file and key_file, or none of them");
-  if (s.server.max_body < s.server.max_content) return wrong("server.max_body is smaller than server.max_content");
+    return fail(errors::PlainHttpFromNeedsTls{});
+  if (s.cache.tls_certificate_file.empty() != s.cache.tls_key_file.empty()) return fail(errors::CacheTlsIncomplete{});
+  if (s.server.max_body < s.server.max_content) return fail(errors::MaxBodyBelowMaxContent{});
   if (s.raft.heartbeat_interval * 2 > s.raft.election_timeout) {
-    return wrong("raft.election_timeout must be at least twice raft.heartbeat_interval");
+    return fail(errors::ElectionTimeoutTooShort{});
   }
   const bool raft_tls = !s.raft.tls_certificate_file.empty();
   if (raft_tls != !s.raft.tls_key_file.empty() || raft_tls != !s.raft.tls_ca_file.empty()) {
-    return wrong("raft.tls needs certificate_file, key_file and ca_file, or none of them");
+    return fail(errors::RaftTlsSettingsIncomplete{});
   }
-  if (s.monitoring.tls && s.server.tls_certificate_file.empty())
-    return wrong("monitoring.tls needs server.tls: metrics are served with its certificate");
-  if (!s.monitoring.metrics_path.starts_with('/')) return wrong("monitoring.metrics_path must start with /");
+  if (s.monitoring.tls && s.server.tls_certificate_file.empty()) return fail(errors::MonitoringTlsNeedsServerTls{});
+  if (!s.monitoring.metrics_path.starts_with('/')) return fail(errors::MetricsPathNotAbsolute{});
   return check_own_ports(s);
 }
 
@@ -236,28 +232,28 @@ Result<std::string> kept_secret(const Path& folder, const std::string& name) {
   return made;
 }
 
-// `needed_since`: why the secret is required; empty if it is optional.
-Result<> check_secret(const Settings& settings, std::string_view name, std::string_view needed_since) {
+// `needed_since`: why the secret is required; nullopt if it is optional.
+Result<> check_secret(const Settings& settings, std::string_view name, const std::optional<Phrase>& needed_since) {
   const Setting& setting = *find_setting(name);
   const std::string secret = setting.get(settings);
-  if (secret.empty() && needed_since.empty()) return {};
-  const std::string how = fmt::format("; make one with: openssl rand -hex 32, and give it{} as {}, {}{} or {}",
-                                      name == "raft.secret" ? " to all nodes, the same," : "", name, name, kFileSuffix,
-                                      setting.environment_variables().back());
-  if (secret.empty())
-    return fail(Code::invalid_argument, fmt::format("{} is missing, and {}{}", name, needed_since, how));
+  if (secret.empty() && !needed_since) return {};
+  const std::string variable = setting.environment_variables().back();
+  const Phrase how = name == "raft.secret" ? Phrase(errors::MakeCommonSecret{.name = name, .variable = variable})
+                                           : Phrase(errors::MakeSecretSetting{.name = name, .variable = variable});
+  if (secret.empty() && needed_since)
+    return fail(Error(errors::RequiredSecretMissing{.name = name, .need = *needed_since}).with_advice(how));
   if (secret.size() < kShortestSecret) {
-    return fail(Code::invalid_argument,
-                fmt::format("{} has {} bytes, at least {} are needed{}", name, secret.size(), kShortestSecret, how));
+    return fail(Error(errors::SecretSettingTooShort{.name = name, .size = secret.size(), .least = kShortestSecret})
+                    .with_advice(how));
   }
   if (settings.production() && is_well_known(secret)) {
-    return fail(Code::invalid_argument, fmt::format("{} is a well-known example{}", name, how));
+    return fail(Error(errors::SecretSettingWellKnown{.name = name}).with_advice(how));
   }
   // Existing data may be encrypted with this secret, so it only causes a warning. It can be changed while the node
   // runs.
-  if (const std::string_view why = weakness_of(secret);
-      settings.production() && !why.empty() && !std::filesystem::exists(settings.data_dir / "state.db")) {
-    return fail(Code::invalid_argument, fmt::format("{} {}{}", name, why, how));
+  if (const auto why = weakness_of(secret);
+      settings.production() && why && !std::filesystem::exists(settings.data_dir / "state.db")) {
+    return fail(Error(errors::SecretSettingWeak{.name = name, .weakness = *why}).with_advice(how));
   }
   return {};
 }
@@ -285,7 +281,7 @@ Result<Settings> load_settings(const SettingSources& sources) {
     const auto from_variable = [&](const std::string& name, const std::string& from) -> Result<> {
       const char* value = sources.environment(from.c_str());
       if (value == nullptr) return {};
-      return set_one(settings, name, value, from);
+      return set_one(settings, name, value, from, from);
     };
     for (const std::string& variable : setting.environment_variables()) {
       TRYV(from_variable(std::string(setting.name), variable));
@@ -294,7 +290,8 @@ Result<Settings> load_settings(const SettingSources& sources) {
   }
   for (const auto& [name, text] : sources.flags) {
     const Setting* setting = find_setting(name);
-    TRYV(set_one(settings, name, text, setting != nullptr ? setting->flag() : "--" + name));
+    const std::string flag = setting != nullptr ? setting->flag() : "--" + name;
+    TRYV(set_one(settings, name, text, flag, flag));
   }
   if (settings.temp_dir.empty()) settings.temp_dir = settings.data_dir / "tmp";
   take_address_from_peers(settings);
@@ -304,11 +301,12 @@ Result<Settings> load_settings(const SettingSources& sources) {
 
 Result<> check_secrets(const Settings& settings) {
   // In development missing secrets are generated.
-  const std::string_view needed = settings.production() ? "APP_ENV is production" : "";
+  std::optional<Phrase> needed, needed_by_group;
+  if (settings.production()) needed = Phrase(errors::SecretNeededInProduction{});
+  if (has_other_nodes(settings)) needed_by_group = Phrase(errors::SecretNeededByGroup{});
   TRYV(check_secret(settings, "security.jwt_secret", needed));
   TRYV(check_secret(settings, "security.encryption_key", needed));
-  return check_secret(settings, "raft.secret",
-                      has_other_nodes(settings) ? "nodes of a group prove with it that they belong together" : "");
+  return check_secret(settings, "raft.secret", needed_by_group);
 }
 
 Result<> complete_secrets(Settings& settings) {

@@ -7,7 +7,6 @@
 #include <algorithm>
 #include <cerrno>
 
-#include <fmt/format.h>
 #include <linux/magic.h>
 #include <netdb.h>
 
@@ -15,6 +14,7 @@
 #include "net/http/server.h"
 #include "server/node/backup/scheduled_backups.h"
 #include "server/node/monitoring/alert_sender.h"
+#include "server/node/settings/errors.h"
 #include "server/node/settings/peers.h"
 #include "server/node/settings/settings.h"
 
@@ -27,8 +27,7 @@ Result<> check_host(const std::string& host) {
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
   if (const int error = ::getaddrinfo(host.c_str(), nullptr, &hints, &found); error != 0) {
-    return fail(Code::invalid_argument,
-                fmt::format("server.host: \"{}\" is no address: {}", host, ::gai_strerror(error)));
+    return fail(errors::ServerHostNotAnAddress{.host = host, .cause = ::gai_strerror(error)});
   }
   ::freeaddrinfo(found);
   return {};
@@ -38,9 +37,11 @@ Result<> check_host(const std::string& host) {
 // if not: the folder may be mounted later, so a service manager should start the node again.
 Result<> check_data_dir(const Path& folder) {
   const auto useless = [&](const Path& at, int error) {
-    return fail(Code::unavailable,
-                fmt::format("data_dir: {} cannot be {}: {}: {}; correct data_dir or the permissions", folder.string(),
-                            at == folder ? "written to" : "made", at.string(), std::system_category().message(error)));
+    return at == folder
+               ? fail(errors::DataDirNotWritable{
+                     .folder = folder.string(), .path = at.string(), .cause = std::system_category().message(error)})
+               : fail(errors::DataDirNotCreatable{
+                     .folder = folder.string(), .path = at.string(), .cause = std::system_category().message(error)});
   };
   std::error_code gone;
   Path there = std::filesystem::absolute(folder, gone).lexically_normal();
@@ -73,18 +74,16 @@ Result<> check_tls(std::string_view section, const std::string& certificate, con
 Result<> check_own_address(const Settings& settings) {
   const auto& raft = settings.raft;
   if (raft.join && settings.origin.at("raft.address") == "default") {
-    return fail(Code::invalid_argument,
-                fmt::format("raft.join needs raft.address: host:port at which the other nodes reach this one, the same "
-                            "as for config-center cluster add; {} works on one machine only",
-                            raft.address));
+    return fail(errors::RaftJoinNeedsAddress{.address = raft.address});
   }
   TRY(const auto peers, parse_peers(raft.peers, raft.node_id));
   for (const consensus::Peer& peer : peers) {
     if (peer.id == raft.node_id && peer.address != raft.address) {
-      return fail(Code::invalid_argument, fmt::format("raft.address is {} ({}), but raft.peers ({}) has {} for this "
-                                                      "node, {}: correct one of them, or remove raft.address",
-                                                      raft.address, settings.origin.at("raft.address"),
-                                                      settings.origin.at("raft.peers"), peer.address, peer.id));
+      return fail(errors::RaftAddressDiffersFromPeers{.address = raft.address,
+                                                      .origin = settings.origin.at("raft.address"),
+                                                      .peers_origin = settings.origin.at("raft.peers"),
+                                                      .peer_address = peer.address,
+                                                      .node = peer.id.text()});
     }
   }
   return {};

@@ -3,8 +3,6 @@
 #include <chrono>
 #include <thread>
 
-#include <fmt/format.h>
-
 #include "base/log.h"
 #include "base/text/text.h"
 #include "model/name_mappings.h"
@@ -14,6 +12,7 @@
 #include "server/identity/address.h"
 #include "server/identity/allowed_hosts.h"
 #include "server/identity/group_grants.h"
+#include "server/node/settings/errors.h"
 #include "server/node/settings/peers.h"
 #include "server/node/settings/setting_types.h"
 #include "server/node/settings/settings.h"
@@ -39,7 +38,7 @@ Result<> check_mappings(std::string_view text) {
 
 Result<> check_mail_server(std::string_view text) {
   if (text.empty() || text.starts_with("smtp://") || text.starts_with("smtps://")) return {};
-  return fail(Code::invalid_argument, "is no mail server; it looks like smtp://mail.example.com:587");
+  return fail(errors::SettingNotAMailServer{});
 }
 
 // The value becomes a header line of mails.
@@ -47,7 +46,7 @@ Result<> check_mail_sender(std::string_view text) {
   const bool is_plain =
       std::ranges::all_of(text, [](char c) { return c > ' ' && c != '<' && c != '>' && c != ',' && c != 0x7f; });
   if (is_plain && text.contains('@')) return {};
-  return fail(Code::invalid_argument, "is no mail address; it looks like config-center@example.com");
+  return fail(errors::SettingNotAMailAddress{});
 }
 
 // A pointer to a function: the templates of setting_types.h are then compiled for each type, not for each setting.
@@ -64,7 +63,7 @@ std::vector<Setting> make_table() {
                   "APP_ENV"),
       in_variable(not_empty(plain("data_dir", "config-center-data", "folder for the log, the state and the secrets",
                                   AT(data_dir)),
-                            "name a folder, or leave it out"),
+                            errors::GiveDataDir{}),
                   "DATA_DIR"),
       in_variable(
           plain(
@@ -79,7 +78,7 @@ std::vector<Setting> make_table() {
              {"automatic", "text", "json"}),
 
       not_empty(plain("server.host", "127.0.0.1", "address to listen on; 0.0.0.0 for all", AT(server.host)),
-                "write 0.0.0.0 to listen on all addresses, or leave it out"),
+                errors::GiveServerHost{}),
       bounded("server.port", "8848", "port of the HTTP API; 0 takes a free one", AT(server.port), kAnyPort, kLastPort),
       shown_as(bounded("server.workers", cores, "I/O threads; default one per core", AT(server.workers), 1u, 256u),
                "cores"),
@@ -173,7 +172,7 @@ std::vector<Setting> make_table() {
               AT(cache.pool_size), 3u, 1000u),
       not_empty(plain("cache.key_prefix", "config-center:",
                       "prefix of all keys and of the channel; each cluster needs its own", AT(cache.key_prefix)),
-                "give a prefix of this group's own, or leave it out"),
+                errors::GiveKeyPrefix{}),
       checked(plain("cache.sentinels", "", "host:port of the Sentinels, comma-separated", AT(cache.sentinels)),
               check_addresses),
       plain("cache.sentinel_primary", "mymaster", "name of the primary in the Sentinels", AT(cache.sentinel_primary)),

@@ -360,8 +360,8 @@ TEST_F(SettingsTest, RejectsMissingShortAndWellKnownSecretsInProduction) {
 
 TEST_F(SettingsTest, AcceptsGeneratedSecrets) {
   for (int i = 0; i < 100; ++i) {
-    EXPECT_EQ(weakness_of(to_hex(random_bytes(16))), "");
-    EXPECT_EQ(weakness_of(to_base64url(random_bytes(24))), "");
+    EXPECT_FALSE(weakness_of(to_hex(random_bytes(16))));
+    EXPECT_FALSE(weakness_of(to_base64url(random_bytes(24))));
   }
 }
 
