@@ -5,7 +5,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "server/identity/probe_signature.h"
+#include "operations/drill/traffic.h"
 
 namespace cc::cli {
 namespace {
@@ -24,21 +24,24 @@ Result<ProbeClient> ProbeClient::make(http::ClientOptions options, std::string j
   return ProbeClient(std::move(client), std::move(jwt_secret));
 }
 
-Result<http::ClientResponse> ProbeClient::send(const std::string& id, http::ClientRequest request) {
-  request.headers.emplace_back(identity::kProbeSignatureHeader, identity::probe_signature(jwt_secret_, id));
+Result<http::ClientResponse> ProbeClient::send(const http::ClientRequest& request) {
   TRY(http::ClientResponse response, client_.send(request));
   if (response.status >= 400) return fail(http::error_of(response));
   return response;
 }
 
 Result<> ProbeClient::write(const std::string& id) {
-  TRYV(send(id, {.method = "PUT", .target = "/probes/" + id}));
+  http::ClientRequest request = drill::probe_request(jwt_secret_, id);
+  request.method = "PUT";
+  TRYV(send(request));
   return {};
 }
 
 Result<ProbeClient::Reading> ProbeClient::read(const std::string& id, std::chrono::milliseconds wait) {
-  TRY(const http::ClientResponse response,
-      send(id, {.target = fmt::format("/probes/{}?wait={}ms", id, wait.count()), .wait = wait}));
+  http::ClientRequest request = drill::probe_request(jwt_secret_, id);
+  request.target += fmt::format("?wait={}ms", wait.count());
+  request.wait = wait;
+  TRY(const http::ClientResponse response, send(request));
   try {
     const boost::json::value json = boost::json::parse(response.body);
     return Reading{.found = json.at("found").as_bool(),

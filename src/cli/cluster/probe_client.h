@@ -41,7 +41,7 @@ class ProbeClient {
  private:
   ProbeClient(http::Client client, std::string jwt_secret)
       : client_(std::move(client)), jwt_secret_(std::move(jwt_secret)) {}
-  Result<http::ClientResponse> send(const std::string& id, http::ClientRequest request);
+  Result<http::ClientResponse> send(const http::ClientRequest& request);
 
   http::Client client_;
   std::string jwt_secret_;

@@ -82,8 +82,7 @@ std::vector<std::string> names_of(const Topology& topology, const Host& host) {
   const auto& balancer = topology.load_balancer;
   const bool for_clients = is_among(host.name, balancer ? balancer->hosts : topology.app.hosts);
   if (for_clients) {
-    if (balancer && !balancer->virtual_address.empty())
-      names.push_back(balancer->virtual_address.substr(0, balancer->virtual_address.find('/')));
+    if (balancer && !balancer->virtual_address.empty()) names.push_back(balancer->virtual_ip());
     names.insert(names.end(), topology.security.tls.names.begin(), topology.security.tls.names.end());
   }
   for (const char* own : {"localhost", "127.0.0.1", "::1"})

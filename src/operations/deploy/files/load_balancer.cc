@@ -152,7 +152,7 @@ std::string check_script(const LoadBalancer& balancer) {
   return "#!/bin/bash\n" + header_comment("This file has no settings.") +
          host_script("haproxy_check", "check_haproxy",
                      {{"exported", std::string(kExportedFiles)},
-                      {"address", balancer.virtual_address.substr(0, balancer.virtual_address.find('/'))},
+                      {"address", balancer.virtual_ip()},
                       {"port", std::to_string(balancer.stats_port)},
                       {"path", std::string(kAlivePath)}});
 }

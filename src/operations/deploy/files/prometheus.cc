@@ -188,8 +188,7 @@ std::string arguments(const Topology& topology, const Host& host) {
 std::string installation_url(const Topology& topology) {
   const auto& balancer = topology.load_balancer;
   Host front = topology.host(balancer ? balancer->hosts.front() : topology.app.hosts.front());
-  if (balancer && !balancer->virtual_address.empty())
-    front.address = balancer->virtual_address.substr(0, balancer->virtual_address.find('/'));
+  if (balancer && !balancer->virtual_address.empty()) front.address = balancer->virtual_ip();
   front.address = public_name(topology).value_or(front.address);
   return balancer ? balancer_url(topology, front.address) : node_url(topology, front);
 }

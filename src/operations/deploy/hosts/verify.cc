@@ -79,12 +79,8 @@ Probe balanced(const Topology& topology, const std::string& host) {
                                  {"nodes", fmt::format("{}", fmt::join(topology.app.hosts, " "))}})};
 }
 
-std::string bare_address(std::string_view with_prefix) {
-  return std::string(with_prefix.substr(0, with_prefix.find('/')));
-}
-
 Probe virtual_address(const Topology& topology) {
-  const std::string address = bare_address(topology.load_balancer->virtual_address);
+  const std::string address = topology.load_balancer->virtual_ip();
   return {.host = topology.app.hosts.front(),
           .name = "the virtual address answers",
           .script = host_script(
@@ -93,7 +89,7 @@ Probe virtual_address(const Topology& topology) {
 }
 
 Probe holds_virtual_address(const Topology& topology, const std::string& host) {
-  const std::string address = bare_address(topology.load_balancer->virtual_address);
+  const std::string address = topology.load_balancer->virtual_ip();
   return {.host = host,
           .name = fmt::format("exactly one load balancer has {}", address),
           .script = host_script("verify", "holds_virtual_address",
@@ -118,7 +114,7 @@ Probe targets(const Topology& topology, const Secrets& secrets) {
 std::vector<std::string> balancer_addresses(const Topology& topology) {
   std::vector<std::string> all;
   if (const auto& balancer = topology.load_balancer) {
-    if (!balancer->virtual_address.empty()) all.push_back(bare_address(balancer->virtual_address));
+    if (!balancer->virtual_address.empty()) all.push_back(balancer->virtual_ip());
     for (const std::string& host : balancer->hosts)
       all.push_back(topology.host(host).address);
   }

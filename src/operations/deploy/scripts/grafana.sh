@@ -2,12 +2,8 @@
 # Installs Grafana, which is not part of Debian: from a file, or from a repository whose key has a known fingerprint.
 source apt.sh
 
-grafana_is_installed() {
-  [[ "$(dpkg-query -W -f='${db:Status-Abbrev}' grafana 2>/dev/null)" == ii* ]]
-}
-
 check_grafana() {
-  grafana_is_installed || pending 'will be installed'
+  is_installed grafana || pending 'will be installed'
 }
 
 # source_line KEY_FILE. With the fingerprint, APT ignores all other keys in the file.
@@ -46,7 +42,7 @@ has_ca_certificates() {
 }
 
 probe_grafana_repository() {
-  grafana_is_installed && return
+  is_installed grafana && return
   # A new host gets its CA certificates with the installation. The signature is verified in any case.
   if has_ca_certificates; then try_repository; else try_repository -o Acquire::https::Verify-Peer=false; fi
 }
@@ -54,7 +50,7 @@ probe_grafana_repository() {
 # $problem: what is wrong with the file on the operator's machine; empty: nothing.
 probe_grafana_file() {
   : "${problem?}"
-  [[ -z "$problem" ]] || grafana_is_installed || die "$problem"
+  [[ -z "$problem" ]] || is_installed grafana || die "$problem"
 }
 
 install_grafana_from_repository() {

@@ -44,6 +44,9 @@ struct LoadBalancer {
   std::string interface;                              // interface of the virtual address
   Port apollo_port = 0, spring_port = 0;  // for the nodes' ports protocols.apollo_port and spring_port; 0: the same
   std::uint64_t router_id = 51;           // VRRP router ID, 1 … 255: unique in the network
+
+  // The virtual address without the length of its prefix.
+  std::string virtual_ip() const { return virtual_address.substr(0, virtual_address.find('/')); }
 };
 
 // The CA certificates that Debian trusts: the default for an external PostgreSQL.
