@@ -1,11 +1,11 @@
 // The current login. The token is in a cookie that scripts cannot read.
 import { createStore, useStore } from "./store";
 import { errorOf } from "./errors";
-import type { Schemas } from "./client";
+import type { components } from "./schema";
 import { loginWanted } from "./transport";
 
 export interface Session {
-  user: null | { name: string; display_name?: string; expires_at: string; grants: Schemas["Grant"][] };
+  user: null | { name: string; display_name?: string; expires_at: string; grants: components["schemas"]["Grant"][] };
   password: boolean;
   sso: null | { name: string };
   version: string;

@@ -35,10 +35,10 @@ import { useLive } from "../api/live";
 import { logOut, renewSession, session, useUser } from "../api/session";
 import { useStore } from "../api/store";
 import { awaySince } from "../api/transport";
+import { useNavigation } from "../components/navigation";
 import { language, languages, setLanguage, useTexts, type Language } from "../i18n";
 import { LoginAgain } from "../pages/login/LoginAgain";
 import { openPalette, Palette } from "../palette/Palette";
-import { useNavigation } from "./navigation";
 import classes from "./Shell.module.css";
 import { texts } from "./texts";
 

@@ -1,18 +1,8 @@
-// Every page has a folder in src/pages: route.ts (address, parameters, loaded with the console) and Page.tsx (loaded
-// when it is opened).
-import { createRoute, createRouter, redirect } from "@tanstack/react-router";
+// The address of every page, and its parameters. A page is loaded when it is opened, and reads them with getRouteApi().
+import { createRoute, createRouter, lazyRouteComponent, redirect } from "@tanstack/react-router";
 
-import { accessRoute } from "../pages/access/route";
-import { appRoute } from "../pages/app/route";
-import { appsRoute } from "../pages/apps/route";
-import { auditRoute } from "../pages/audit/route";
-import { changeRoute, changesRoute } from "../pages/changes/route";
-import { compareRoute } from "../pages/compare/route";
-import { configRoute } from "../pages/config/route";
-import { instancesRoute } from "../pages/instances/route";
-import { nodesRoute } from "../pages/nodes/route";
-import { searchRoute } from "../pages/search/route";
 import { rootRoute } from "./root";
+import { number, oneOf, parameters, text } from "./search";
 
 const startRoute = createRoute({
   getParentRoute: () => rootRoute,
@@ -20,6 +10,94 @@ const startRoute = createRoute({
   beforeLoad: () => {
     throw redirect({ to: "/apps", replace: true });
   },
+});
+
+const appsRoute = createRoute({
+  getParentRoute: () => rootRoute,
+  path: "/apps",
+  validateSearch: parameters({ q: text }),
+  component: lazyRouteComponent(() => import("../pages/apps/Page")),
+});
+
+const appRoute = createRoute({
+  getParentRoute: () => rootRoute,
+  path: "/apps/$app",
+  validateSearch: parameters({
+    tab: oneOf("configs", "instances", "access", "keys", "connect"),
+    cluster: text, // of the configs shown; absent: default
+    q: text,
+    only: oneOf("differences", "drafts"),
+  }),
+  component: lazyRouteComponent(() => import("../pages/app/Page")),
+});
+
+const configRoute = createRoute({
+  getParentRoute: () => rootRoute,
+  path: "/apps/$app/$env/$cluster/$",
+  validateSearch: parameters({
+    tab: oneOf("text", "table", "history", "instances", "gray", "schema"),
+    line: number,
+    revision: number,
+    base: number,
+  }),
+  component: lazyRouteComponent(() => import("../pages/config/Page")),
+});
+
+const changesRoute = createRoute({
+  getParentRoute: () => rootRoute,
+  path: "/changes",
+  validateSearch: parameters({ show: oneOf("review", "mine", "closed") }), // absent: all open ones
+  component: lazyRouteComponent(() => import("../pages/changes/Page")),
+});
+
+const changeRoute = createRoute({
+  getParentRoute: () => rootRoute,
+  path: "/changes/$number",
+  component: lazyRouteComponent(() => import("../pages/changes/Request")),
+});
+
+// from=prod/shop/default&to=staging/shop/default: environments, applications, clusters or single configs.
+// `open` is the config whose lines are shown.
+const compareRoute = createRoute({
+  getParentRoute: () => rootRoute,
+  path: "/compare",
+  validateSearch: parameters({ from: text, to: text, open: text }),
+  component: lazyRouteComponent(() => import("../pages/compare/Page")),
+});
+
+const searchRoute = createRoute({
+  getParentRoute: () => rootRoute,
+  path: "/search",
+  validateSearch: parameters({ q: text, environment: text, application: text }),
+  component: lazyRouteComponent(() => import("../pages/search/Page")),
+});
+
+const instancesRoute = createRoute({
+  getParentRoute: () => rootRoute,
+  path: "/instances",
+  validateSearch: parameters({ environment: text, application: text, config: text, only: oneOf("outdated") }),
+  component: lazyRouteComponent(() => import("../pages/instances/Page")),
+});
+
+// All as GET /v1/audit takes them; `from` and `to` are in UTC, so that the address means the same to everybody.
+const auditRoute = createRoute({
+  getParentRoute: () => rootRoute,
+  path: "/audit",
+  validateSearch: parameters({ actor: text, action: text, target: text, outcome: text, from: text, to: text }),
+  component: lazyRouteComponent(() => import("../pages/audit/Page")),
+});
+
+const accessRoute = createRoute({
+  getParentRoute: () => rootRoute,
+  path: "/access",
+  validateSearch: parameters({ tab: oneOf("users", "keys", "environments", "notifications"), q: text }),
+  component: lazyRouteComponent(() => import("../pages/access/Page")),
+});
+
+const nodesRoute = createRoute({
+  getParentRoute: () => rootRoute,
+  path: "/nodes",
+  component: lazyRouteComponent(() => import("../pages/nodes/Page")),
 });
 
 export const router = createRouter({

@@ -2,14 +2,6 @@ import { defineTexts } from "../i18n";
 
 export const texts = defineTexts("app", {
   en: {
-    applications: "Applications",
-    changes: "Change requests",
-    compare: "Compare",
-    search: "Search",
-    instances: "Instances",
-    audit: "Audit log",
-    access: "Access",
-    nodes: "Nodes",
     navigation: "Main navigation",
     open_menu: "Open the menu",
     close: "Close",
@@ -41,14 +33,6 @@ export const texts = defineTexts("app", {
     skip: "Skip to content",
   },
   zh: {
-    applications: "应用",
-    changes: "变更申请",
-    compare: "比较",
-    search: "搜索",
-    instances: "实例",
-    audit: "审计日志",
-    access: "权限管理",
-    nodes: "节点",
     navigation: "主导航",
     open_menu: "打开菜单",
     close: "关闭",

@@ -17,11 +17,11 @@ import {
 
 import { language } from "../i18n";
 import { toDiagnostics } from "./diagnostics";
-import type { EditorHandle, EditorProps } from "./Editor";
 import { languageOf } from "./languages";
 import { lineSeparatorOf, replaceText, separator, splitLines } from "./lines";
 import { look } from "./look";
 import { phrases } from "./phrases";
+import type { EditorHandle, EditorProps } from "./types";
 
 // Ctrl-Enter belongs to the page: it publishes.
 const keys = defaultKeymap.filter((binding) => binding.key !== "Mod-Enter");

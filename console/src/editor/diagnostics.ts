@@ -1,7 +1,7 @@
 import type { Diagnostic } from "@codemirror/lint";
 import type { Text } from "@codemirror/state";
 
-import type { Problem } from "./Editor";
+import type { Problem } from "./types";
 
 // From the problem's column to the end of its line; the whole line where nothing is left to mark.
 export const toDiagnostics = (text: Text, problems: readonly Problem[]): Diagnostic[] =>

@@ -1,7 +1,7 @@
 import { StreamLanguage } from "@codemirror/language";
 import type { Extension } from "@codemirror/state";
 
-import type { Format } from "./Editor";
+import type { Format } from "./types";
 
 const loaders: Record<Format, () => Promise<Extension>> = {
   yaml: async () => (await import("@codemirror/lang-yaml")).yaml(),

@@ -11,8 +11,7 @@ import { findHits, understand } from "../api/search";
 import { Failure } from "../components/Failure";
 import { useTexts } from "../i18n";
 import classes from "./Commands.module.css";
-import { useEntries, type Entry } from "./entries";
-import type { Dialog } from "./Palette";
+import { useEntries, type Dialog, type Entry } from "./entries";
 import { texts } from "./texts";
 
 // The node is asked when typing pauses for a moment; only the answer to the newest text counts.

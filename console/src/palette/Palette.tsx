@@ -1,12 +1,11 @@
 import { lazy, Suspense, useEffect } from "react";
 
 import { createStore, useStore } from "../api/store";
+import type { Dialog } from "./entries";
 
 const Commands = lazy(() => import("./Commands"));
 const Shortcuts = lazy(() => import("./Shortcuts"));
 const NewApplication = lazy(() => import("../pages/apps/NewApplication"));
-
-export type Dialog = "commands" | "shortcuts" | "application";
 
 const shown = createStore<Dialog | null>(null);
 export const openPalette = () => shown.set("commands");

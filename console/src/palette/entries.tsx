@@ -20,13 +20,14 @@ import { useRecent } from "../api/recent";
 import { applicationsQuery, useMay } from "../api/rights";
 import { wordsOf, type Hit } from "../api/search";
 import { logOut } from "../api/session";
-import { useNavigation } from "../app/navigation";
 import { EnvironmentBadge } from "../components/EnvironmentBadge";
 import { HitLine } from "../components/HitLine";
+import { useNavigation } from "../components/navigation";
 import { language, setLanguage, useTexts } from "../i18n";
 import classes from "./Commands.module.css";
-import type { Dialog } from "./Palette";
 import { texts } from "./texts";
+
+export type Dialog = "commands" | "shortcuts" | "application";
 
 export interface Entry {
   id: string;

@@ -8,7 +8,7 @@ import {
 } from "@codemirror/autocomplete";
 import type { Extension } from "@codemirror/state";
 
-import type { Format } from "../Editor";
+import type { Format } from "../types";
 import { placeAt, type Place } from "./place";
 import { keysAt, valuesAt, type Named } from "./schema";
 

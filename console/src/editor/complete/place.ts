@@ -1,7 +1,7 @@
 // Where in a document the cursor is: the way to it, and whether a key or a value is being typed.
 import type { Text } from "@codemirror/state";
 
-import type { Format } from "../Editor";
+import type { Format } from "../types";
 import type { Path } from "./schema";
 
 export interface Place {

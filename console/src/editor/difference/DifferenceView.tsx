@@ -5,10 +5,10 @@ import { useMediaQuery } from "@mantine/hooks";
 import { IconArrowDown, IconArrowUp, IconChevronsRight } from "@tabler/icons-react";
 
 import { language as currentLanguage, useTexts } from "../../i18n";
-import type { DifferenceProps } from "../Difference";
 import { languageOf } from "../languages";
 import { splitLines } from "../lines";
 import { phrases } from "../phrases";
+import type { DifferenceProps } from "../types";
 import classes from "./DifferenceView.module.css";
 import { compareEnds } from "./ends";
 import type { Run } from "./runs";

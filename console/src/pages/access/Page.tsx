@@ -1,13 +1,15 @@
 import { lazy, Suspense } from "react";
 import { Loader, Tabs } from "@mantine/core";
+import { getRouteApi } from "@tanstack/react-router";
 
 import { useMay, useMayEverywhere } from "../../api/rights";
 import { Page as Frame } from "../../components/Page";
 import { useTexts } from "../../i18n";
 import Keys from "../app/keys/Keys";
-import { accessRoute } from "./route";
 import { texts } from "./texts";
 import { Users } from "./users/Users";
+
+const route = getRouteApi("/access");
 
 const Notifications = lazy(() => import("./notifications/Notifications"));
 const Environments = lazy(() => import("./environments/Environments"));
@@ -18,14 +20,14 @@ export default function Page() {
   const t = useTexts(texts);
   const may = useMay();
   const everywhere = useMayEverywhere();
-  const navigate = accessRoute.useNavigate();
+  const navigate = route.useNavigate();
   const tabs: Tab[] = [
     ...(may("manage_users") ? (["users"] as const) : []),
     ...(may("manage_keys") ? (["keys"] as const) : []),
     ...(everywhere("manage_environments") ? (["environments"] as const) : []),
     ...(may("manage_applications") ? (["notifications"] as const) : []),
   ];
-  const wanted = accessRoute.useSearch({ select: (search) => search.tab });
+  const wanted = route.useSearch({ select: (search) => search.tab });
   const tab = tabs.find((one) => one === wanted) ?? tabs[0];
   return (
     <Frame name={t("title")} title={t("title")} note={tab ? undefined : t("nothing")}>

@@ -1,7 +1,7 @@
 import { lazy, Suspense } from "react";
 import { EmptyState, Skeleton, Tabs } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
-import { useNavigate } from "@tanstack/react-router";
+import { getRouteApi, useNavigate } from "@tanstack/react-router";
 import { IconApps } from "@tabler/icons-react";
 
 import { applicationsQuery, useMay } from "../../api/rights";
@@ -10,8 +10,9 @@ import { useTexts } from "../../i18n";
 import { ConfigActions } from "./configs/ConfigActions";
 import { Configs } from "./configs/Configs";
 import { useMatrix } from "./configs/useMatrix";
-import { appRoute } from "./route";
 import { texts } from "./texts";
+
+const route = getRouteApi("/apps/$app");
 
 const InstanceTable = lazy(() =>
   import("../../components/InstanceTable").then((module) => ({ default: module.InstanceTable })),
@@ -24,8 +25,8 @@ export default function App() {
   const t = useTexts(texts);
   const may = useMay();
   const navigate = useNavigate();
-  const { app } = appRoute.useParams();
-  const { tab = "configs" } = appRoute.useSearch();
+  const { app } = route.useParams();
+  const { tab = "configs" } = route.useSearch();
   const matrix = useMatrix(app, tab === "configs");
   const applications = useQuery(applicationsQuery).data;
   const about = applications?.find((one) => one.name === app);

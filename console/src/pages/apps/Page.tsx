@@ -1,7 +1,7 @@
 import { lazy, Suspense, useDeferredValue, useEffect, useMemo, useState } from "react";
 import { ActionIcon, Badge, Button, EmptyState, Group, Skeleton, TextInput } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
-import { Link, useNavigate } from "@tanstack/react-router";
+import { getRouteApi, Link, useNavigate } from "@tanstack/react-router";
 import { IconApps, IconPlus, IconSearch, IconStar, IconStarFilled, IconUpload } from "@tabler/icons-react";
 
 import type { Schemas } from "../../api/client";
@@ -15,8 +15,9 @@ import { useTexts } from "../../i18n";
 import { useActivity, type Activity } from "./activity";
 import classes from "./Apps.module.css";
 import { Recent } from "./Recent";
-import { appsRoute } from "./route";
 import { texts } from "./texts";
+
+const route = getRouteApi("/apps");
 
 const NewApplication = lazy(() => import("./NewApplication"));
 const Import = lazy(() => import("../../import/Import"));
@@ -128,7 +129,7 @@ export default function Apps() {
   const t = useTexts(texts);
   const navigate = useNavigate();
   const may = useMay();
-  const [typed, setTyped] = useState(appsRoute.useSearch().q ?? "");
+  const [typed, setTyped] = useState(route.useSearch().q ?? "");
   const text = useDeferredValue(typed.trim().toLowerCase());
   const [entered, setEntered] = useState(""); // Enter opens the best one, as soon as the list is there
   const [dialog, setDialog] = useState<"new" | "import">();

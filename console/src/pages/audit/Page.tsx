@@ -10,6 +10,7 @@ import {
   IconHistory,
   IconJson,
 } from "@tabler/icons-react";
+import { getRouteApi } from "@tanstack/react-router";
 
 import { useMayEverywhere } from "../../api/rights";
 import { DataTable, type Column } from "../../components/DataTable";
@@ -23,9 +24,10 @@ import { Details } from "./Details";
 import { Filters } from "./Filters";
 import { Places } from "./Places";
 import { useRecords, type AuditRecord, type Filters as Values } from "./records";
-import { auditRoute } from "./route";
 import { saveRecords } from "./save";
 import { texts } from "./texts";
+
+const route = getRouteApi("/audit");
 
 const shortTime = (time: string) =>
   new Date(time).toLocaleString(language(), {
@@ -185,8 +187,8 @@ function Records({ filters, clear }: { filters: Values; clear: () => void }) {
 
 export default function Page() {
   const t = useTexts(texts);
-  const filters = auditRoute.useSearch();
-  const navigate = auditRoute.useNavigate();
+  const filters = route.useSearch();
+  const navigate = route.useNavigate();
   const everywhere = useMayEverywhere();
   const isFiltered = Object.keys(filters).length > 0;
   const clear = () => void navigate({ search: {} });

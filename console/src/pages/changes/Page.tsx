@@ -1,6 +1,7 @@
 import { Badge, EmptyState, Loader, SegmentedControl, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { IconGitPullRequest } from "@tabler/icons-react";
+import { getRouteApi } from "@tanstack/react-router";
 
 import { closedRequestsQuery, openRequestsQuery, useRequestRights, type ChangeRequest } from "../../api/changeRequests";
 import { parseKey } from "../../api/keys";
@@ -12,9 +13,10 @@ import { AnchorLink, ButtonLink } from "../../components/links";
 import { Page as Frame } from "../../components/Page";
 import { Time } from "../../components/Time";
 import { useTexts } from "../../i18n";
-import { changesRoute } from "./route";
 import { Approvals, Status } from "./Status";
 import { texts } from "./texts";
+
+const route = getRouteApi("/changes");
 
 const linkOf = ({ number }: ChangeRequest) => ({ to: "/changes/$number", params: { number: String(number) } }) as const;
 
@@ -22,8 +24,8 @@ export default function Page() {
   const t = useTexts(texts);
   const { name: user } = useUser();
   const rightsOn = useRequestRights(user);
-  const { show } = changesRoute.useSearch();
-  const navigate = changesRoute.useNavigate();
+  const { show } = route.useSearch();
+  const navigate = route.useNavigate();
   const open = useQuery(openRequestsQuery);
   const closed = useQuery({ ...closedRequestsQuery, enabled: show === "closed" });
   const { data, error, refetch } = show === "closed" ? closed : open;

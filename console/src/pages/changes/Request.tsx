@@ -1,6 +1,7 @@
 import { useState } from "react";
 import { Alert, Button, Group, Loader, Stack, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
+import { getRouteApi } from "@tanstack/react-router";
 
 import { requestQuery, unscheduleRequest, useRequestRights, type OpenedRequest } from "../../api/changeRequests";
 import { useUser } from "../../api/session";
@@ -16,9 +17,10 @@ import { Edit } from "./Edit";
 import { History } from "./History";
 import { useObstacles } from "./obstacles";
 import { ReviewForm } from "./ReviewForm";
-import { changeRoute } from "./route";
 import { Approvals, Status } from "./Status";
 import { texts } from "./texts";
+
+const route = getRouteApi("/changes/$number");
 
 function Opened({ request }: { request: OpenedRequest }) {
   const t = useTexts(texts);
@@ -96,7 +98,7 @@ function Opened({ request }: { request: OpenedRequest }) {
 
 export default function Request() {
   const t = useTexts(texts);
-  const { number } = changeRoute.useParams();
+  const { number } = route.useParams();
   const { data, error, refetch } = useQuery(requestQuery(Number(number)));
   if (data) return <Opened key={number} request={data} />;
   return (

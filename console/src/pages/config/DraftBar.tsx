@@ -2,7 +2,7 @@ import { Button, Group, NativeSelect, Text } from "@mantine/core";
 
 import { notifyFailed } from "../../components/notify";
 import { Time } from "../../components/Time";
-import type { Format } from "../../editor/Editor";
+import type { Format } from "../../editor/types";
 import { useTexts } from "../../i18n";
 import type { Draft } from "./data";
 import { formatNames } from "./formats";

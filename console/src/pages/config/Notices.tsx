@@ -9,6 +9,7 @@ import { ButtonLink } from "../../components/links";
 import { notifyFailed } from "../../components/notify";
 import { Time } from "../../components/Time";
 import { useTexts } from "../../i18n";
+import type { PublishedNow } from "./changes";
 import type { Draft, Release } from "./data";
 import { useGranter } from "./NoRight";
 import { useQuickReaders } from "./Readers";
@@ -17,7 +18,6 @@ import { texts } from "./texts";
 import { useHiddenByGray } from "./useHiddenByGray";
 import type { usePanel } from "./usePanel";
 import type { Sheet } from "./useSheet";
-import type { PublishedNow } from "./Workspace";
 
 interface NoticeProps {
   color: string;

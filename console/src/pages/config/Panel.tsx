@@ -3,7 +3,8 @@ import { Loader } from "@mantine/core";
 
 import type { ConfigKey } from "../../api/keys";
 import { notifyFailed } from "../../components/notify";
-import type { Format, Problem } from "../../editor/Editor";
+import type { Format, Problem } from "../../editor/types";
+import type { PublishedNow } from "./changes";
 import type { Release } from "./data";
 import { DeletePanel } from "./DeletePanel";
 import { PublishPanel } from "./PublishPanel";
@@ -11,7 +12,6 @@ import { RollBackPanel } from "./RollBackPanel";
 import { TheirsPanel } from "./TheirsPanel";
 import type { usePanel } from "./usePanel";
 import type { Sheet } from "./useSheet";
-import type { PublishedNow } from "./Workspace";
 
 const MergePanel = lazy(() => import("./MergePanel"));
 

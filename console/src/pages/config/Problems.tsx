@@ -1,7 +1,7 @@
 import { Text, UnstyledButton } from "@mantine/core";
 import { IconAlertTriangle, IconCircleX } from "@tabler/icons-react";
 
-import type { Problem } from "../../editor/Editor";
+import type { Problem } from "../../editor/types";
 import { useTexts } from "../../i18n";
 import classes from "./Problems.module.css";
 import { texts } from "./texts";

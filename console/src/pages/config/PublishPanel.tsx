@@ -12,9 +12,9 @@ import { awaySince } from "../../api/transport";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
 import { Failure } from "../../components/Failure";
 import { Difference } from "../../editor/Difference";
-import type { Format, Problem } from "../../editor/Editor";
+import type { Format, Problem } from "../../editor/types";
 import { useTexts } from "../../i18n";
-import { discardDraft, publishDraft, publishText } from "./changes";
+import { discardDraft, publishDraft, publishText, type PublishedNow } from "./changes";
 import { noteDraft, type Release } from "./data";
 import { PanelFrame } from "./PanelFrame";
 import { Problems } from "./Problems";
@@ -22,7 +22,6 @@ import { useReaders } from "./Readers";
 import { texts } from "./texts";
 import type { Sheet } from "./useSheet";
 import { useWays } from "./useWays";
-import type { PublishedNow } from "./Workspace";
 
 interface Props {
   configKey: ConfigKey;

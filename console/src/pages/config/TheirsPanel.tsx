@@ -5,7 +5,7 @@ import { useQuery, useQueryClient } from "@tanstack/react-query";
 import type { ConfigKey } from "../../api/keys";
 import { Failure } from "../../components/Failure";
 import { Difference } from "../../editor/Difference";
-import type { Format } from "../../editor/Editor";
+import type { Format } from "../../editor/types";
 import { useTexts } from "../../i18n";
 import type { Release } from "./data";
 import { nameOfTheirs } from "./names";

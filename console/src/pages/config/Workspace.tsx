@@ -11,10 +11,11 @@ import { effectiveSchemaQuery } from "../../api/schemas";
 import { useUser } from "../../api/session";
 import { InstanceTable } from "../../components/InstanceTable";
 import { notifyFailed } from "../../components/notify";
-import { Editor, type Format } from "../../editor/Editor";
+import { Editor } from "../../editor/Editor";
+import type { Format } from "../../editor/types";
 import { useTexts } from "../../i18n";
 import { Actions } from "./Actions";
-import { publishText } from "./changes";
+import { publishText, type PublishedNow } from "./changes";
 import { draftQuery, newestQuery, releaseQuery, type Release } from "./data";
 import { DraftBar } from "./DraftBar";
 import { examples, formatOf } from "./formats";
@@ -41,11 +42,6 @@ const GrayReleases = lazy(() => import("./gray/GrayReleases"));
 const route = getRouteApi("/apps/$app/$env/$cluster/$");
 
 export type Tab = "text" | "table" | "history" | "instances" | "gray" | "schema";
-
-export interface PublishedNow {
-  version: number;
-  before: number; // what a roll back leads to; 0: nothing
-}
 
 interface Props {
   configKey: ConfigKey;

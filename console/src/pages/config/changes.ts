@@ -109,3 +109,8 @@ export const saveDraft = (key: ConfigKey, { text, format, version, draft }: Savi
 
 export const discardDraft = (key: ConfigKey, revision: number) =>
   noted(api.DELETE(drafts, { params: { path: key, header: still({ revision, exists: true }) } }));
+
+export interface PublishedNow {
+  version: number;
+  before: number; // what a roll back leads to; 0: nothing
+}

@@ -1,4 +1,4 @@
-import type { Format } from "../../editor/Editor";
+import type { Format } from "../../editor/types";
 
 const endings: Record<string, Format> = {
   properties: "properties",

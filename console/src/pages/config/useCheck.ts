@@ -2,7 +2,7 @@ import { useEffect, useState } from "react";
 
 import { api, ask } from "../../api/client";
 import { formatKey, type ConfigKey } from "../../api/keys";
-import type { Format, Problem } from "../../editor/Editor";
+import type { Format, Problem } from "../../editor/types";
 
 interface Answer {
   text: string;

@@ -4,7 +4,7 @@ import { useQueryClient } from "@tanstack/react-query";
 import type { ConfigKey } from "../../api/keys";
 import { useUser } from "../../api/session";
 import { notifyDone } from "../../components/notify";
-import type { Format } from "../../editor/Editor";
+import type { Format } from "../../editor/types";
 import { useTexts } from "../../i18n";
 import { discardDraft, saveDraft } from "./changes";
 import { noteDraft } from "./data";

@@ -2,7 +2,7 @@ import { useMemo, useRef, useState, type RefObject } from "react";
 
 import type { ConfigKey } from "../../api/keys";
 import { useStore } from "../../api/store";
-import type { EditorHandle } from "../../editor/Editor";
+import type { EditorHandle } from "../../editor/types";
 import type { Opened } from "./open";
 import { createSheet, storedText, type Content } from "./sheet";
 import { useKept } from "./useKept";

@@ -1,5 +1,6 @@
 import { Badge, Button, Checkbox, EmptyState, Group, Loader, Select } from "@mantine/core";
 import { IconCircleCheck } from "@tabler/icons-react";
+import { getRouteApi } from "@tanstack/react-router";
 
 import { countPrograms, useInstances, type Instance } from "../../api/instances";
 import { parseKey } from "../../api/keys";
@@ -8,8 +9,9 @@ import { InstanceRows, NoInstances } from "../../components/InstanceTable";
 import { Page } from "../../components/Page";
 import { PlaceFilter } from "../../components/PlaceFilter";
 import { useTexts } from "../../i18n";
-import { instancesRoute } from "./route";
 import { texts } from "./texts";
+
+const route = getRouteApi("/instances");
 
 const nameOf = ({ key }: Instance) => parseKey(key).name;
 
@@ -28,8 +30,8 @@ function Summary({ instances }: { instances: readonly Instance[] }) {
 
 export default function InstancesPage() {
   const t = useTexts(texts);
-  const { environment, application, config, only } = instancesRoute.useSearch();
-  const navigate = instancesRoute.useNavigate();
+  const { environment, application, config, only } = route.useSearch();
+  const navigate = route.useNavigate();
   const filter = (change: object) => void navigate({ search: (now) => ({ ...now, ...change }), replace: true });
   const { data, error, refetch } = useInstances({ environment, application });
 

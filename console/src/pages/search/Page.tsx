@@ -3,6 +3,7 @@ import { Alert, Button, EmptyState, Group, Loader, Text, TextInput } from "@mant
 import { useDebouncedValue } from "@mantine/hooks";
 import { keepPreviousData, useInfiniteQuery, useQuery } from "@tanstack/react-query";
 import { IconClockExclamation, IconSearch, IconSearchOff } from "@tabler/icons-react";
+import { getRouteApi } from "@tanstack/react-router";
 
 import { api, ask } from "../../api/client";
 import { ApiError } from "../../api/errors";
@@ -14,8 +15,9 @@ import { Page } from "../../components/Page";
 import { PlaceFilter } from "../../components/PlaceFilter";
 import { useTexts } from "../../i18n";
 import { Results } from "./Results";
-import { searchRoute } from "./route";
 import { texts } from "./texts";
+
+const route = getRouteApi("/search");
 
 const examples = ["server.port", "spring.datasource", "redis", "application.yaml"];
 
@@ -93,8 +95,8 @@ function Start() {
 
 export default function SearchPage() {
   const t = useTexts(texts);
-  const { q, environment, application } = searchRoute.useSearch();
-  const navigate = searchRoute.useNavigate();
+  const { q, environment, application } = route.useSearch();
+  const navigate = route.useNavigate();
   const filter = (change: object) => void navigate({ search: (now) => ({ ...now, ...change }), replace: true });
   const [text, setText] = useText(q ?? "", (typed) => filter({ q: typed || undefined }));
   const found = useFound(q, { environment, application });

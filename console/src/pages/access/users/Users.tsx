@@ -2,6 +2,7 @@ import { useState } from "react";
 import { Anchor, Badge, Box, Button, Group, Pill, Skeleton, Text, TextInput } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { IconPlus, IconSearch } from "@tabler/icons-react";
+import { getRouteApi } from "@tanstack/react-router";
 
 import type { Schemas } from "../../../api/client";
 import { useMayEverywhere } from "../../../api/rights";
@@ -13,13 +14,14 @@ import { notifyDone, notifyFailed } from "../../../components/notify";
 import { ShownOnce, useSecrets } from "../../../components/ShownOnce";
 import { Time } from "../../../components/Time";
 import { useTexts } from "../../../i18n";
-import { accessRoute } from "../route";
 import { GrantRow } from "./GrantRow";
 import { addGrant, revokeGrant, useGrantName, type Grant } from "./grants";
 import { NewUser } from "./NewUser";
 import { texts } from "./texts";
 import { UserMenu } from "./UserMenu";
 import classes from "./Users.module.css";
+
+const route = getRouteApi("/access");
 
 type User = Schemas["User"];
 
@@ -123,8 +125,8 @@ export function Users() {
   const t = useTexts(texts);
   const nameOf = useGrantName();
   const manages = useMayEverywhere()("manage_users");
-  const { q = "" } = accessRoute.useSearch();
-  const navigate = accessRoute.useNavigate();
+  const { q = "" } = route.useSearch();
+  const navigate = route.useNavigate();
   const users = useQuery(usersQuery);
   const [people, setPeople] = useState<string[]>([]);
   const [isNew, setNew] = useState(false);

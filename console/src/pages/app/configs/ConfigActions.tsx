@@ -9,14 +9,16 @@ import {
   IconPlus,
   IconUpload,
 } from "@tabler/icons-react";
+import { getRouteApi } from "@tanstack/react-router";
 
 import { encodePath } from "../../../api/client";
 import { useMay } from "../../../api/rights";
 import { MenuLink } from "../../../components/links";
 import { useTexts } from "../../../i18n";
-import { appRoute } from "../route";
 import { texts } from "./texts";
 import type { Matrix } from "./useMatrix";
+
+const route = getRouteApi("/apps/$app");
 
 const Import = lazy(() => import("../../../import/Import"));
 const NewConfig = lazy(() => import("./NewConfig"));
@@ -27,7 +29,7 @@ const Promote = lazy(() => import("../../../promote/Promote"));
 export function ConfigActions({ app, matrix }: { app: string; matrix: Matrix }) {
   const t = useTexts(texts);
   const may = useMay();
-  const { cluster = "default" } = appRoute.useSearch();
+  const { cluster = "default" } = route.useSearch();
   const { environments, rows, drafts } = matrix;
   const [dialog, setDialog] = useState<"new" | "import" | "drafts" | "promote">();
   const close = () => setDialog(undefined);

@@ -11,15 +11,17 @@ import {
   TextInput,
 } from "@mantine/core";
 import { IconArrowUpRight, IconCopy, IconFileCode, IconSearch, IconTrash } from "@tabler/icons-react";
+import { getRouteApi } from "@tanstack/react-router";
 
 import { useMay } from "../../../api/rights";
 import { Failure } from "../../../components/Failure";
 import { useTexts } from "../../../i18n";
-import { appRoute } from "../route";
 import { clustersOf, hasDifference, hasDraft, rowId } from "./matrix";
 import { MatrixTable } from "./MatrixTable";
 import { texts } from "./texts";
 import type { Matrix } from "./useMatrix";
+
+const route = getRouteApi("/apps/$app");
 
 const CopyConfigs = lazy(() => import("./CopyConfigs"));
 const DeleteConfigs = lazy(() => import("./DeleteConfigs"));
@@ -31,8 +33,8 @@ const nothing: ReadonlySet<string> = new Set();
 export function Configs({ app, matrix }: { app: string; matrix: Matrix }) {
   const t = useTexts(texts);
   const may = useMay();
-  const navigate = appRoute.useNavigate();
-  const { cluster = "default", only, q = "" } = appRoute.useSearch();
+  const navigate = route.useNavigate();
+  const { cluster = "default", only, q = "" } = route.useSearch();
   const [typed, setTyped] = useState(q);
   const text = useDeferredValue(typed.trim().toLowerCase());
   const [selected, select] = useState(nothing);

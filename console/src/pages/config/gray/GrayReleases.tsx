@@ -5,7 +5,7 @@ import { IconPercentage, IconPlus } from "@tabler/icons-react";
 import { grayQuery } from "../../../api/gray";
 import type { ConfigKey } from "../../../api/keys";
 import { Failure } from "../../../components/Failure";
-import type { Format } from "../../../editor/Editor";
+import type { Format } from "../../../editor/types";
 import { useTexts } from "../../../i18n";
 import type { Release } from "../data";
 import { GrayCard } from "./GrayCard";

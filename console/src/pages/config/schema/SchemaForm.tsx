@@ -7,7 +7,8 @@ import { proposeSchema, putSchema, type SavedSchema, type SchemaInfo } from "../
 import { Failure } from "../../../components/Failure";
 import { ConfigLink } from "../../../components/links";
 import { notifyWarning } from "../../../components/notify";
-import { Editor, type EditorHandle } from "../../../editor/Editor";
+import { Editor } from "../../../editor/Editor";
+import type { EditorHandle } from "../../../editor/types";
 import { useTexts } from "../../../i18n";
 import { texts } from "./texts";
 

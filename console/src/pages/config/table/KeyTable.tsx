@@ -3,10 +3,11 @@ import { ActionIcon, Button, Group, Loader, Text, TextInput, Tooltip } from "@ma
 import { IconSearch, IconTrash } from "@tabler/icons-react";
 
 import { DataTable, type Column } from "../../../components/DataTable";
-import type { Format } from "../../../editor/Editor";
+import type { Format } from "../../../editor/types";
 import { useTexts } from "../../../i18n";
 import { texts } from "../texts";
-import { entriesOf, idsOf, replaceValue, type Entry } from "./entries";
+import { entriesOf, idsOf, replaceValue } from "./entries";
+import type { Entry } from "./entry";
 import classes from "./KeyTable.module.css";
 
 interface Props {

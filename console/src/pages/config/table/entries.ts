@@ -1,14 +1,6 @@
 // The single values of a text, and how one of them is replaced: every other byte stays as it was.
-import type { Format } from "../../../editor/Editor";
-
-export interface Entry {
-  key: string;
-  value: string;
-  from: number; // the position of the value in the text
-  to: number;
-  write: ((value: string) => string) | null; // null: of a kind that is better changed in the text
-  remove?: { from: number; to: number };
-}
+import type { Format } from "../../../editor/types";
+import type { Entry } from "./entry";
 
 export const isTable = (format: Format) => format === "properties" || format === "yaml" || format === "json";
 

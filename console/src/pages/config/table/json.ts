@@ -1,7 +1,7 @@
 import { jsonLanguage } from "@codemirror/lang-json";
 import type { SyntaxNode } from "@lezer/common";
 
-import type { Entry } from "./entries";
+import type { Entry } from "./entry";
 
 const isLiteral = (value: string) => /^(-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?|true|false|null)$/.test(value);
 

@@ -1,5 +1,5 @@
 // The syntax of java.util.Properties.
-import type { Entry } from "./entries";
+import type { Entry } from "./entry";
 
 // A line, with those that a "\" at its end adds to it.
 const logicalLine = /(?:[^\\\r\n]|\\(?:\r\n|[^]))+/g;

@@ -1,7 +1,7 @@
 import { yamlLanguage } from "@codemirror/lang-yaml";
 import type { SyntaxNode } from "@lezer/common";
 
-import type { Entry } from "./entries";
+import type { Entry } from "./entry";
 
 const quoteDouble = (value: string) => JSON.stringify(value);
 const quoteSingle = (value: string) => (/[\r\n]/.test(value) ? quoteDouble(value) : `'${value.replace(/'/g, "''")}'`);

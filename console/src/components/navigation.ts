@@ -10,8 +10,30 @@ import {
 } from "@tabler/icons-react";
 
 import { useMay, useMayEverywhere } from "../api/rights";
-import { useTexts } from "../i18n";
-import { texts } from "./texts";
+import { defineTexts, useTexts } from "../i18n";
+
+const texts = defineTexts("navigation", {
+  en: {
+    applications: "Applications",
+    changes: "Change requests",
+    compare: "Compare",
+    search: "Search",
+    instances: "Instances",
+    audit: "Audit log",
+    access: "Access",
+    nodes: "Nodes",
+  },
+  zh: {
+    applications: "应用",
+    changes: "变更申请",
+    compare: "比较",
+    search: "搜索",
+    instances: "实例",
+    audit: "审计日志",
+    access: "权限管理",
+    nodes: "节点",
+  },
+});
 
 // The pages that the user may open, in the menu and in the palette.
 export function useNavigation() {

@@ -1,0 +1,51 @@
+import type { ReactNode, Ref } from "react";
+
+import type { Schemas } from "../api/client";
+
+export type Format = Schemas["Format"];
+
+export interface Problem {
+  severity: "error" | "warning" | "note";
+  line?: number | undefined; // from 1, as the column; absent: it is about the whole text
+  column?: number | undefined;
+  message: string;
+}
+
+export interface EditorHandle {
+  text(): string;
+  replace(text: string): void; // undone by Ctrl-Z; cursor and scroll position stay where the text is the same
+  goTo(line: number, column?: number): void;
+  focus(): void;
+}
+
+export interface EditorProps {
+  text: string; // what it shows first; a new value replaces what was typed
+  format: Format;
+  label: string; // for screen readers
+  readOnly?: boolean;
+  problems?: readonly Problem[];
+  schema?: object | undefined; // a JSON Schema: its keys and values are proposed while one types
+  line?: number | undefined; // the cursor goes there, and again when this changes
+  onChange?: (text: () => string) => void; // at each key: the text is only put together when it is asked for
+  height?: string; // of the text as it is, unless given
+  placeholder?: string | undefined; // in grey while there is no text
+  autoFocus?: boolean;
+  ref?: Ref<EditorHandle>; // null while the editor is loading: change `text` then
+}
+
+export interface DifferenceProps {
+  before: string;
+  after: string;
+  format: Format;
+  beforeLabel: Side; // old left, new right, everywhere
+  afterLabel: Side;
+  takeOver?: (after: string) => void; // offers to take lines from the left to the right: the text that this makes
+  pickLine?: ((line: number) => void) | undefined; // a click on a line's number in the right text
+  height?: string; // at most; the text scrolls in it
+}
+
+// What stands above a text: its environment and version.
+export interface Side {
+  name: string; // for screen readers
+  title?: ReactNode; // the name, unless given
+}

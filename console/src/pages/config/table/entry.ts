@@ -1,0 +1,8 @@
+export interface Entry {
+  key: string;
+  value: string;
+  from: number; // the position of the value in the text
+  to: number;
+  write: ((value: string) => string) | null; // null: of a kind that is better changed in the text
+  remove?: { from: number; to: number };
+}
