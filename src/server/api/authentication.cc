@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "model/quote.h"
+#include "server/api/errors.h"
 #include "server/api/request_fingerprint.h"
 #include "server/identity/allowed_hosts.h"
 #include "server/service/cluster/audit_writer.h"
@@ -26,10 +26,7 @@ Result<std::string> idempotency_key_of(const http::Request& request) {
   if (key.size() >= 2 && key.starts_with('"') && key.ends_with('"')) key = key.substr(1, key.size() - 2);
   const bool plain = std::ranges::all_of(key, [](char c) { return c > ' ' && c <= '~' && c != '"' && c != '\\'; });
   if (key.empty() || key.size() > kLongestIdempotencyKey || !plain) {
-    return fail(Code::invalid_argument,
-                fmt::format("Idempotency-Key must have 1 to {} printable ASCII characters without blanks, quotation "
-                            "marks and backslashes, as a UUID has",
-                            kLongestIdempotencyKey));
+    return fail(errors::IdempotencyKeyInvalid{.limit = kLongestIdempotencyKey});
   }
   return std::string(key);
 }
@@ -53,10 +50,7 @@ Result<> check_host(const service::Context& context, const http::Request& reques
     for (const std::string_view value : request.headers(header)) {
       for (const std::string_view host : split(value, ',')) {
         if (identity::is_allowed_host(host, policy.allowed_hosts)) continue;
-        return fail(Code::unauthenticated,
-                    fmt::format("reading without a login is not allowed under the host name {}: log in, or add the "
-                                "name to the setting security.anonymous_hosts",
-                                quote(trim(host))));
+        return fail(errors::AnonymousHostNotAllowed{.host = trim(host)});
       }
     }
   }
@@ -131,9 +125,7 @@ Result<> admit_large_body(service::Context& context, const http::Request& reques
   TRY(const service::Call call, known_call(context, request, authorization));
   const identity::Caller& caller = *call.caller;
   if (caller.kind != identity::Caller::Kind::anonymous || caller.may_somewhere(Permission::read)) return {};
-  auto refused = fail(Code::unauthenticated,
-                      "login required for a body of this size: send a token as \"Authorization: Bearer …\"; POST "
-                      "/v1/login or config-center login returns one");
+  auto refused = fail(errors::LoginRequiredForLargeBody{});
   record_refusal(context, request, refused.error());
   return refused;
 }

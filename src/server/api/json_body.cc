@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "server/api/errors.h"
+
 namespace cc::api {
 namespace {
 
@@ -26,13 +28,11 @@ std::size_t most_values_in(std::string_view json) {
 
 Result<> check_cost(std::string_view json, JsonLimits limits) {
   if (json.size() > limits.bytes) {
-    return fail(Code::exhausted,
-                fmt::format("the body has {} bytes; this resource accepts at most {}", json.size(), limits.bytes),
+    return fail(errors::JsonBodyTooLarge{.bytes = json.size(), .limit = limits.bytes},
                 fmt::format(R"({{"limit_bytes":{}}})", limits.bytes));
   }
   if (most_values_in(json) > limits.values) {
-    return fail(Code::invalid_argument,
-                fmt::format("the body has more than {} values, the limit of this resource", limits.values));
+    return fail(errors::JsonBodyTooManyValues{.limit = limits.values});
   }
   return {};
 }
@@ -43,7 +43,7 @@ Result<boost::json::value> parse_json(std::string_view body, JsonLimits limits) 
   TRYV(check_cost(body, limits));
   boost::system::error_code broken;
   boost::json::value value = boost::json::parse(body, broken);
-  if (broken) return fail(Code::invalid_argument, fmt::format("the body is not JSON: {}", broken.message()));
+  if (broken) return fail(errors::BodyNotJson{.cause = broken.message()});
   return value;
 }
 

@@ -6,6 +6,7 @@
 
 #include "base/text/text.h"
 #include "server/api/authentication.h"
+#include "server/api/errors.h"
 
 namespace cc::api {
 namespace {
@@ -51,10 +52,7 @@ Result<Authorization> authorization_of(service::Context& context, const http::Re
 
   const bool reads = request.method == http::Method::get || request.method == http::Method::head;
   if (!reads && request.header(kConsoleHeader) != kConsole) {
-    auto refused = fail(Code::permission_denied,
-                        fmt::format("a change with the console's cookie requires the header {}: {}, which pages of "
-                                    "other sites cannot send; programs send a token as \"Authorization: Bearer …\"",
-                                    kConsoleHeader, kConsole));
+    auto refused = fail(errors::ConsoleHeaderRequired{.header = kConsoleHeader, .value = kConsole});
     record_refusal(context, request, refused.error());
     return refused;
   }

@@ -12,6 +12,8 @@
 #include "server/service/errors.h"
 #include "server/service/on_worker.h"
 #include "store/proto/command.pb.h"
+#include "store/state/errors.h"
+#include "store/state/refusal.h"
 
 namespace cc::service {
 namespace {
@@ -32,12 +34,7 @@ Result<log::Outcome> outcome_of(Result<std::string> answer, std::string_view ide
   if (!outcome.ParseFromString(*answer)) {
     return fail(errors::UnexpectedLogResponse{});
   }
-  if (outcome.code() != 0) {
-    return fail({.code = static_cast<Code>(outcome.code() - 1),
-                 .message = outcome.message(),
-                 .details = outcome.details(),
-                 .repeated = outcome.repeated_request()});
-  }
+  if (outcome.code() != 0) return fail(state::refusal_of(outcome));
   return outcome;
 }
 
@@ -99,9 +96,7 @@ Task<Result<log::Outcome>> propose(Context& context, const Call& call, log::Comm
 
 Task<bool> ProposalRetry::must_retry(Context& context, const Call& call, const Result<log::Outcome>& outcome) {
   constexpr int kMostAttempts = 5;
-  if (outcome || outcome.error().code != Code::conflict || outcome.error().details != R"({"outdated":true})" ||
-      ++attempts_ == kMostAttempts)
-    co_return false;
+  if (outcome || !outcome.error().is<errors::Outdated>() || ++attempts_ == kMostAttempts) co_return false;
   co_return (co_await await_consistency(context, call.session, call.deadline, {.strong = true})).has_value();
 }
 

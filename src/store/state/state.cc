@@ -14,6 +14,7 @@
 #include "store/state/apply/apply_cursor.h"
 #include "store/state/apply/mapping_rows.h"
 #include "store/state/mix.h"
+#include "store/state/refusal.h"
 #include "store/state/sqlite/checkpoints.h"
 #include "store/state/sqlite/checksum.h"
 #include "store/state/sqlite/damage_watch.h"
@@ -67,21 +68,21 @@ void check_structure(Database& database, const Path& file) {
     throw SQLite::Exception(fmt::format("database disk image is malformed ({})", rows.text(0)), SQLITE_CORRUPT);
 }
 
-// The message of an outcome is not replicated (README.md).
-std::uint32_t crc_without_message(const std::string& encoded) {
-  // Fields are encoded in order, each behind its number: most outcomes need not be parsed.
-  if (encoded.empty() || static_cast<unsigned char>(encoded[0]) >> 3 > log::Outcome::kMessageFieldNumber)
+// Reason and values of a refusal are not replicated (README.md).
+std::uint32_t crc_of_replicated(const std::string& encoded) {
+  // Fields are encoded in order, each behind its number: only refusals need to be parsed.
+  if (encoded.empty() || static_cast<unsigned char>(encoded[0]) >> 3 > log::Outcome::kReasonFieldNumber)
     return crc32(encoded);
   log::Outcome outcome;
   outcome.ParseFromString(encoded);
-  outcome.clear_message();
+  keep_only_replicated(outcome);
   return crc32(outcome.SerializeAsString());
 }
 
 // The outcome has the revision, and the versions and hashes of published contents.
 void extend_running_hash(ApplyCursor& cursor, const std::string& outcome) {
   for (const std::uint64_t word :
-       {cursor.position.applied, std::uint64_t{crc_without_message(outcome)}, cursor.last_release, cursor.last_audit})
+       {cursor.position.applied, std::uint64_t{crc_of_replicated(outcome)}, cursor.last_release, cursor.last_audit})
     cursor.position.running_hash = mix(cursor.position.running_hash, word);
 }
 

@@ -12,9 +12,15 @@
 #include "base/system/file.h"
 #include "store/proto/command.pb.h"
 #include "store/state/queries/queries.h"
+#include "store/state/refusal.h"
 #include "store/state/state.h"
 
 namespace cc::state {
+
+// Empty if the command was accepted.
+inline std::string message_of(const log::Outcome& outcome) {
+  return outcome.code() == 0 ? std::string() : refusal_of(outcome).message;
+}
 
 constexpr auto kKey = "prod/shop/default/application.yaml";
 constexpr auto kOther = "prod/shop/default/other.yaml";
@@ -169,7 +175,7 @@ class StateTest : public testing::Test {
   // Applies and commits, and expects success.
   log::Outcome done(const log::Command& command) {
     log::Outcome outcome = run(command);
-    EXPECT_EQ(outcome.code(), 0) << outcome.message();
+    EXPECT_EQ(outcome.code(), 0) << message_of(outcome);
     return outcome;
   }
   std::vector<ReleasePtr> releases() const {
@@ -205,7 +211,7 @@ class StateTest : public testing::Test {
 };
 
 MATCHER_P(IsRefused, code, "is refused with " + std::string(to_string(code))) {
-  *result_listener << "code " << arg.code() << ": " << arg.message();
+  *result_listener << "code " << arg.code() << ": " << message_of(arg);
   return arg.code() == 1 + static_cast<int>(code);
 }
 

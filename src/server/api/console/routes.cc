@@ -9,9 +9,9 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
-#include "model/quote.h"
 #include "net/http/message/compression.h"
 #include "server/api/authentication.h"
+#include "server/api/console/errors.h"
 #include "server/api/console/file_response.h"
 
 namespace cc::api::console {
@@ -59,9 +59,7 @@ http::Response page_response(const http::Request& request, const std::string& in
 }
 
 http::Response no_asset(const http::Request& request) {
-  const Error error{
-      .code = Code::not_found,
-      .message = fmt::format("{} is not part of this version of the console; reload the page", quote(request.path()))};
+  const Error error = errors::ConsoleFileNotFound{.path = request.path()};
   http::Response response = http::Response::error(error, request.request_id);
   response.header("Cache-Control", "no-store");  // during an upgrade another node may have a different version
   return response;

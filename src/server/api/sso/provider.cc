@@ -5,6 +5,7 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "net/curl/client.h"
+#include "server/api/sso/errors.h"
 #include "server/identity/id_token.h"
 
 namespace cc::api::sso {
@@ -31,14 +32,15 @@ Result<std::string> ask(const ProviderOptions& options, const std::string& url, 
       curl::Client().send(request, {.ca_file = options.ca_file, .timeout = kPatience, .most_body = kMostBody}));
   if (answer.status == 200) return std::move(answer.body);
   const Code code = answer.status >= 500 ? Code::unavailable : Code::unauthenticated;
-  return fail(code, fmt::format("{} answered {}: {}", url, answer.status, printable(trim(answer.body), 200)));
+  return fail(code,
+              errors::ProviderAnswered{.url = url, .status = answer.status, .body = printable(trim(answer.body), 200)});
 }
 
 Result<json::object> ask_object(const ProviderOptions& options, const std::string& url, curl::Request request) {
   TRY(const std::string text, ask(options, url, std::move(request)));
   boost::system::error_code broken;
   json::value value = json::parse(text, broken);
-  if (broken || !value.is_object()) return fail(Code::unavailable, fmt::format("the response of {} is not JSON", url));
+  if (broken || !value.is_object()) return fail(errors::ProviderResponseNotJson{.url = url});
   return std::move(value.get_object());
 }
 
@@ -70,8 +72,7 @@ Result<Provider::Metadata> Provider::metadata() {
   if (!answer) return away(answer.error());
   const json::object& found = *answer;
   if (text_in(found, "issuer") != options_.issuer) {
-    return fail(Code::unavailable, fmt::format("the issuer of the provider is {}: set sso.issuer to this value",
-                                               printable(text_in(found, "issuer"), 200)));
+    return fail(errors::ProviderHasOtherIssuer{.issuer = printable(text_in(found, "issuer"), 200)});
   }
   metadata_ = {.authorization_endpoint = text_in(found, "authorization_endpoint"),
                .token_endpoint = text_in(found, "token_endpoint"),
@@ -147,8 +148,7 @@ Result<json::object> Provider::redeem(const Redemption& redemption) {
   if (at.userinfo_endpoint.empty() || access.empty()) return claims;
   TRY(const json::object more,
       ask_object(options_, at.userinfo_endpoint, {.headers = {{"Authorization", "Bearer " + access}}}));
-  if (text_in(more, "sub") != text_in(claims, "sub"))
-    return fail(Code::unauthenticated, "the provider's UserInfo is for another user");
+  if (text_in(more, "sub") != text_in(claims, "sub")) return fail(errors::UserInfoOfOtherUser{});
   for (const auto& [name, value] : more) {
     if (!claims.contains(name)) claims.emplace(name, value);
   }

@@ -10,6 +10,7 @@
 #include "server/api/authentication.h"
 #include "server/api/native/handler.h"
 #include "server/api/session_cookie.h"
+#include "server/api/sso/errors.h"
 #include "server/api/sso/login_state.h"
 #include "server/service/access/sso.h"
 #include "server/service/on_worker.h"
@@ -117,10 +118,7 @@ Result<service::SsoIdentity> identity_in(const json::object& claims, const SignO
                        {{"user", identity.name}, {"claim", at.options.groups_claim}});
   }
   if (!identity.name.empty()) return identity;
-  return fail(
-      Code::invalid_argument,
-      fmt::format("the provider returns no {}: configure it to return this claim, or set sso.user_claim to another one",
-                  at.options.user_claim));
+  return fail(errors::UserClaimMissing{.claim = at.options.user_claim});
 }
 
 Task<Result<http::Response>> come_back(const SignOn& at, service::Context& context, service::Call call,
@@ -132,7 +130,7 @@ Task<Result<http::Response>> come_back(const SignOn& at, service::Context& conte
   if (!state || state->state != given) co_return back_with("expired");
   if (const auto error = request.query("error")) {
     const std::string why = request.query("error_description").value_or("");
-    co_return refuse(context, call, {Code::permission_denied, fmt::format("the provider reports {} {}", *error, why)});
+    co_return refuse(context, call, errors::ProviderReportsError{.error = *error, .description = why});
   }
   const Redemption redemption{.code = request.query("code").value_or(""),
                               .verifier = state->verifier,

@@ -6,6 +6,7 @@
 #include "server/node/leader/wait_for_log.h"
 #include "store/proto/command.pb.h"
 #include "store/sealing/keyring.h"
+#include "store/state/refusal.h"
 
 namespace cc::node {
 namespace {
@@ -84,7 +85,7 @@ Result<> propose(const CreateClusterOptions& start, const GeneratedPassword& fir
   if (outcome.code() == 0) return {};
   const auto code = static_cast<Code>(outcome.code() - 1);
   if (code == Code::already_exists) return {};  // another node has created it
-  return fail(code, "create the cluster: " + outcome.message());
+  return fail(code, "create the cluster: " + state::refusal_of(outcome).message);
 }
 
 }  // namespace

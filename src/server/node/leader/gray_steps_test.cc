@@ -31,7 +31,7 @@ class GrayStepperTest : public testing::Test {
     log_->propose(command.SerializeAsString(), seconds(30), answer.callback());
     log::Outcome outcome;
     ASSERT_TRUE(outcome.ParseFromString(answer.get({}).value()));
-    ASSERT_EQ(outcome.code(), 0) << outcome.message();
+    ASSERT_EQ(outcome.code(), 0) << outcome.reason();
   }
   void start(GraySteps steps, const std::string& key = state::kKey) {
     log::Command command = commands_.make();

@@ -1,6 +1,7 @@
 #include "server/node/leader/wait_for_log.h"
 
 #include "store/proto/command.pb.h"
+#include "store/state/refusal.h"
 
 namespace cc::node {
 
@@ -11,7 +12,7 @@ Result<> propose_and_wait(consensus::Log& log, std::string command, std::chrono:
   TRY(const std::string bytes, answer.get(stop));
   log::Outcome outcome;
   if (!outcome.ParseFromString(bytes)) return fail(Code::internal, "cannot parse the result of a command");
-  if (outcome.code() != 0) return fail(static_cast<Code>(outcome.code() - 1), outcome.message());
+  if (outcome.code() != 0) return fail(state::refusal_of(outcome));
   return {};
 }
 

@@ -12,6 +12,7 @@
 #include "server/service/cluster/audit_writer.h"
 #include "server/service/on_worker.h"
 #include "store/proto/command.pb.h"
+#include "store/state/errors.h"
 
 namespace cc::service {
 namespace {
@@ -120,7 +121,7 @@ Task<Result<CommitResult>> set_password(Context& context, const Call& call, std:
   if (oneself && !current) co_return fail(errors::CurrentPasswordMissing{});
   if (!oneself) CO_TRYV(authorise(context, call, Permission::manage_users, "user.password", user));
   const User* found = context.directory->find_user(user);
-  if (found == nullptr) co_return fail(errors::PasswordUserNotFound{.name = user});
+  if (found == nullptr) co_return fail(errors::UserNotFound{.name = user});
   CO_TRYV(identity::check_password(password, user));
   log::Command command;
   log::SetPassword& setting = *command.mutable_set_password();

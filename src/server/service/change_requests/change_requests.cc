@@ -18,6 +18,8 @@
 #include "server/service/propose.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
+#include "store/state/change_requests/errors.h"
+#include "store/state/errors.h"
 
 namespace cc::service {
 namespace {
@@ -228,7 +230,7 @@ std::uint32_t needed_in(const std::vector<Environment>& environments, const std:
 
 Result<> require_visible(Context& context, const Call& call, std::string_view action, const ChangeRequest& request) {
   return hide_refusal(authorise_all(context, call, Permission::read_draft, action, request),
-                      errors::UnknownChangeRequest{.number = request.number});
+                      errors::ChangeRequestNotFound{.number = request.number});
 }
 
 Task<Result<ChangeRequestDone>> put_change_request(Context& context, const Call& call, ChangeRequestChange change) {

@@ -14,6 +14,7 @@
 #include "server/service/cluster/errors.h"
 #include "server/service/context.h"
 #include "store/proto/command.pb.h"
+#include "store/state/refusal.h"
 
 namespace cc::service {
 namespace {
@@ -205,7 +206,7 @@ Result<> AuditWriter::propose(const std::string& command) {
   log::Outcome outcome;
   if (!outcome.ParseFromString(bytes) || outcome.code() != 0) {
     // A retry would be refused again.
-    kLog.error("audit records were rejected and are lost", {{"reason", outcome.message()}});
+    kLog.error("audit records were rejected and are lost", {{"reason", state::refusal_of(outcome).message}});
   }
   return {};
 }

@@ -12,6 +12,7 @@
 #include "server/service/configs/readable_configs.h"
 #include "server/service/response_work.h"
 #include "server/service/secrets/secret_visibility.h"
+#include "store/state/errors.h"
 
 namespace cc::service {
 namespace {
@@ -174,7 +175,7 @@ Result<> check_place_exists(const state::Queries& queries, const std::string& pl
         .environment = parts.environment, .application = parts.application, .cluster = parts.cluster});
   }
   if (parts.name.empty()) return {};
-  return fail(errors::ComparedConfigNotFound{.key = place});
+  return fail(errors::ConfigNotFound{.key = place});
 }
 
 }  // namespace

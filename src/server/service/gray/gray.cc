@@ -17,12 +17,14 @@
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "store/sealing/sealed_values_in_text.h"
+#include "store/state/errors.h"
+#include "store/state/refusal.h"
 
 namespace cc::service {
 namespace {
 
 std::unexpected<Error> no_gray_release(const ConfigKey& key, std::string_view name) {
-  return fail(errors::UnknownGrayRelease{.key = key.to_string(), .name = name});
+  return fail(errors::GrayReleaseNotFound{.key = key.to_string(), .name = name});
 }
 
 ReleasePtr find_gray(const Context& context, const ConfigKey& key, std::string_view name) {
@@ -132,7 +134,7 @@ Task<Result<>> check_resumed_steps(Context& context, const Call& call, const Gra
     step.set_name(change.name);
     step.set_revision(gray.revision);
     const auto allowed = queries.check_command(next.SerializeAsString());
-    if (allowed || !allowed.error().details.contains(R"("rule":"approvals")")) return {};
+    if (allowed || !state::lacks_approvals(allowed.error())) return {};
     return fail(errors::GrayStepsNeedApprovals{.environment = change.key.environment, .name = change.name});
   });
 }

@@ -7,6 +7,8 @@
 #include <sqlite3.h>
 
 #include "store/state/apply/apply_context.h"
+#include "store/state/apply/errors.h"
+#include "store/state/refusal.h"
 
 namespace cc::state {
 namespace {
@@ -110,20 +112,12 @@ std::uint32_t version_set_by(const log::Command& command) {
   return std::max(command.initialize_cluster().version(), command.raise_version().version());
 }
 
-void refuse(ApplyContext& context, Error error) {
-  context.outcome.Clear();
-  context.outcome.set_code(1 + static_cast<int>(error.code));
-  context.outcome.set_message(std::move(error.message));
-  context.outcome.set_details(std::move(error.details));
-}
-
 // The result of an earlier request.
 Result<std::string> result_of(const log::Outcome& outcome) {
   if (outcome.code() == 0) return outcome.SerializeAsString();
-  return fail({.code = static_cast<Code>(outcome.code() - 1),
-               .message = outcome.message(),
-               .details = outcome.details(),
-               .repeated = true});
+  Error refusal = refusal_of(outcome);
+  refusal.repeated = true;
+  return fail(std::move(refusal));
 }
 
 }  // namespace
@@ -133,14 +127,10 @@ Result<std::string> apply_command(Database& database, ApplyCursor& cursor, const
   alignas(8) std::array<char, 2048> memory;  // for the objects of a usual publish
   google::protobuf::Arena arena(memory.data(), memory.size());
   log::Command& command = *google::protobuf::Arena::CreateMessage<log::Command>(&arena);
-  if (!command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
-    return fail(Code::corruption,
-                "an entry of the log is not a valid command: it is damaged, or was written by another program. This "
-                "node cannot continue: restore its data folder from a backup");
+  if (!command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return fail(errors::LogEntryInvalid{});
   // Ignoring it would make this node's state differ from that of the others.
   if (command.what_case() == log::Command::WHAT_NOT_SET || version_set_by(command) > options.known_version) {
-    return fail(Code::internal,
-                "the log has a command that this version does not know: install the version that the other nodes run");
+    return fail(errors::CommandUnknown{});
   }
 
   ApplyContext context(database, cursor, options, command);
@@ -155,7 +145,7 @@ Result<std::string> apply_command(Database& database, ApplyCursor& cursor, const
   Result<> done = id_used_before ? Result<>(fail(std::move(earlier).error())) : dispatch(context);
   if (!done) {
     if (!context.outdated) context.audit_refusal(done.error());
-    refuse(context, std::move(done).error());
+    context.outcome = refused_outcome(done.error());
   }
   context.outcome.set_revision(cursor.position.revision);
   std::string outcome = context.outcome.SerializeAsString();

@@ -4,15 +4,15 @@
 #include <utility>
 #include <vector>
 
-#include <fmt/format.h>
-
 #include "base/crypto/crypto.h"
 #include "model/sealed.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/change_rules.h"
 #include "store/state/apply/conflicts.h"
 #include "store/state/apply/draft_rows.h"
+#include "store/state/apply/errors.h"
 #include "store/state/apply/release_rows.h"
+#include "store/state/errors.h"
 #include "store/state/gray/gray_rows.h"
 
 namespace cc::state {
@@ -36,13 +36,12 @@ Result<> fill_from_draft(ApplyContext& context, const log::PublishConfigs::One& 
   Release& release = planned.release;
   const std::string& key = release.key_text;
   auto draft = find_draft(context.db, key);
-  if (!draft) return fail(Code::not_found, fmt::format("there is no draft of {}: save one, or send the content", key));
+  if (!draft) return fail(errors::NoDraftToPublish{.key = key});
   if (one.has_expected_draft()) TRYV(check_draft(context, &one.expected_draft(), false, key, draft));
   if (one.only_on_base() && !one.has_expected()) TRYV(check_base(context, *draft, planned.before));
   // Both must be equal: the same bytes may be valid YAML and invalid JSON.
   if (one.md5() != draft->md5 || one.format() != to_string(draft->format)) {
-    return fail(Code::conflict,
-                fmt::format("the draft of {} was saved again meanwhile: look at it, then publish", key));
+    return fail(errors::DraftSavedMeanwhile{.key = key});
   }
   release.format = draft->format;
   release.content = one.opened() ? one.content() : std::exchange(draft->content, {});
@@ -55,9 +54,9 @@ Result<> fill_from_draft(ApplyContext& context, const log::PublishConfigs::One& 
 
 Result<LatestRelease> require_published(ApplyContext& context, const std::string& key) {
   auto current = find_latest_release(context, key);
-  if (!current) return fail(Code::not_found, fmt::format("there is no config {}", key));
+  if (!current) return fail(errors::ConfigNotFound{.key = key});
   if (current->deleted) {
-    return fail(Code::not_found, fmt::format("config {} was deleted, at revision {}", key, current->revision));
+    return fail(errors::ConfigAlreadyDeleted{.key = key, .revision = current->revision});
   }
   return *std::move(current);
 }
@@ -170,8 +169,7 @@ Result<> apply(ApplyContext& context, const log::PublishConfigs& what) {
     planned.release = release_of(one.key());
     const std::string& key = planned.release.key_text;
     context.set_action(action, key);
-    if (what.configs_size() > 1 && !keys.insert(key).second)
-      return fail(Code::invalid_argument, fmt::format("config {} is given twice", key));
+    if (what.configs_size() > 1 && !keys.insert(key).second) return fail(errors::ConfigGivenTwice{.key = key});
     TRYV(plan(context, what, one, planned));
   }
 
@@ -222,7 +220,7 @@ Result<> apply(ApplyContext& context, const log::RollBackConfig& what) {
   const std::string key = release.key_text;
   context.set_action("config.rollback", key);
   const auto before = find_latest_release(context, key);
-  if (!before) return fail(Code::not_found, fmt::format("there is no config {}", key));
+  if (!before) return fail(errors::ConfigNotFound{.key = key});
   TRYV(require_environment(context, release.key.environment));
   if (what.has_expected()) TRYV(check_expected(context, what.expected(), key, before));
   {
@@ -243,8 +241,7 @@ Result<> apply(ApplyContext& context, const log::RollBackConfig& what) {
       release.md5 = what.archived().md5();
       release.sha256 = what.archived().sha256();
     } else {
-      return fail(Code::not_found, fmt::format("config {} has no version {}; its newest is {}", key, what.to_version(),
-                                               before->version));
+      return fail(errors::RollbackVersionNotFound{.key = key, .version = what.to_version(), .newest = before->version});
     }
   }
   // A rollback neither publishes a secret content nor makes a secret config public.

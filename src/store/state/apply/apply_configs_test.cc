@@ -78,7 +78,7 @@ TEST_F(Configs, PublishCreatesTheApplicationAndTheCluster) {
 TEST_F(Configs, PublishDoesNotCreateAnEnvironment) {
   const auto outcome = run(commands.publish("pord/shop/default/a.txt", "x", "text"));
   EXPECT_THAT(outcome, IsRefused(Code::not_found));
-  EXPECT_THAT(outcome.message(), HasSubstr("dev, prod, staging"));
+  EXPECT_THAT(message_of(outcome), HasSubstr("dev, prod, staging"));
   EXPECT_THAT(releases(), IsEmpty());
 }
 
@@ -397,7 +397,7 @@ TEST_F(Configs, RejectionsLeaveOnlyAnAuditRecord) {
   EXPECT_EQ(records[0].action, "config.delete");
   EXPECT_EQ(records[0].target, kKey);
   EXPECT_EQ(records[0].outcome, "not_found");
-  EXPECT_EQ(records[0].message, outcome.message());
+  EXPECT_EQ(records[0].message, message_of(outcome));
   EXPECT_EQ(records[0].revision, 0);
   EXPECT_EQ(revision(), was);
 }

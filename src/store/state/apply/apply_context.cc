@@ -6,6 +6,8 @@
 #include <boost/json/string.hpp>
 #include <fmt/format.h>
 
+#include "store/state/errors.h"
+
 namespace cc::state {
 namespace {
 
@@ -62,10 +64,9 @@ Revision ApplyContext::revision() {
   return revision_;
 }
 
-std::unexpected<Error> ApplyContext::refuse_outdated(std::string_view change) {
+std::unexpected<Error> ApplyContext::refuse_outdated(const Phrase& change) {
   outdated = true;
-  return fail(Code::conflict, fmt::format("{} meanwhile; nothing was changed: try again", change),
-              R"({"outdated":true})");
+  return fail(errors::Outdated{.change = change}, R"({"outdated":true})");
 }
 
 void ApplyContext::set_action(std::string_view action, std::string target) {

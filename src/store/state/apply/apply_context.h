@@ -37,9 +37,8 @@ class ApplyContext {
   // The command depends on data that has changed since it was created. The proposer may create it again for the same
   // request, so this refusal is neither stored nor audited.
   bool outdated = false;
-  // Sets `outdated`, and returns a conflict with the details that service::ProposalRetry recognises. `change` is half a
-  // sentence: "a/b/c/d was published".
-  [[nodiscard]] std::unexpected<Error> refuse_outdated(std::string_view change);
+  // Sets `outdated`, and returns the conflict that service::ProposalRetry recognises.
+  [[nodiscard]] std::unexpected<Error> refuse_outdated(const Phrase& change);
   std::optional<ReviewedChange> reviewed;
 
   Wall now() const { return wall(command.time_ms()); }

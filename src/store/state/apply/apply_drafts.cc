@@ -4,7 +4,9 @@
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/conflicts.h"
 #include "store/state/apply/draft_rows.h"
+#include "store/state/apply/errors.h"
 #include "store/state/apply/release_rows.h"
+#include "store/state/errors.h"
 
 namespace cc::state {
 namespace {
@@ -69,8 +71,7 @@ Result<PlannedDraft> plan_draft(ApplyContext& context, const log::SaveDraft& wha
   const Version newest = published(current) ? current->version : 0;
   draft.base_version = what.base_version();
   if (draft.base_version > newest) {
-    return fail(Code::invalid_argument, fmt::format("a draft of {} cannot be made from version {}: the newest is {}",
-                                                    draft.key, draft.base_version, newest));
+    return fail(errors::DraftBaseTooNew{.key = draft.key, .version = draft.base_version, .newest = newest});
   }
   TRYV(check_sealed(context, draft.key, what.content(), true));
   draft.content = what.content();
@@ -118,7 +119,7 @@ Result<> apply(ApplyContext& context, const log::DiscardDraft& what) {
   const std::string key = key_of(what.key()).to_string();
   context.set_action("draft.discard", key);
   auto before = find_draft(context.db, key);
-  if (!before) return fail(Code::not_found, fmt::format("there is no draft of {}", key));
+  if (!before) return fail(errors::DraftNotFound{.key = key});
   TRYV(check_draft(context, what.has_expected() ? &what.expected() : nullptr, what.only_own(), key, before));
   discard(context, *before);
   before->revision = context.revision();

@@ -4,8 +4,11 @@
 #include "base/text/text.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/change_rules.h"
+#include "store/state/apply/errors.h"
 #include "store/state/apply/freezes.h"
 #include "store/state/apply/json_text.h"
+#include "store/state/errors.h"
+#include "store/state/refusal.h"
 
 namespace cc::state {
 namespace {
@@ -80,11 +83,9 @@ ConfigCount count_below(Database& db, const std::string& prefix) {
   return held;
 }
 
-Result<> require_empty(const ConfigCount& held, std::string_view what, const std::string& name) {
+Result<> require_empty(const ConfigCount& held, const Phrase& place) {
   if (held.configs == 0 && held.drafts == 0) return {};
-  return fail(Code::conflict,
-              fmt::format("{} {} still holds {} config{} and {} draft{}: delete and discard them first", what, name,
-                          held.configs, held.configs == 1 ? "" : "s", held.drafts, held.drafts == 1 ? "" : "s"),
+  return fail(errors::NotEmpty{.place = place, .configs = held.configs, .drafts = held.drafts},
               json_text({{"configs", held.configs}, {"drafts", held.drafts}}));
 }
 
@@ -93,9 +94,7 @@ Result<> require_no_change_requests(ApplyContext& context, const std::string& en
       "SELECT count(*) FROM change_request WHERE environment = ? AND status IN ('open', 'sent_back')", environment);
   const std::uint64_t open = rows.next() ? rows.number(0) : 0;
   if (open == 0) return {};
-  return fail(Code::conflict,
-              fmt::format("environment {} still has {} change request{}: publish or withdraw {} first", environment,
-                          open, open == 1 ? "" : "s", open == 1 ? "it" : "them"),
+  return fail(errors::EnvironmentHasChangeRequests{.environment = environment, .count = open},
               json_text({{"change_requests", open}}));
 }
 
@@ -138,8 +137,7 @@ Result<std::string> changed_freezes(const ApplyContext& context, const log::PutE
     if (each.has_weekly() || each.until_ms() > context.command.time_ms()) *kept.add_all() = each;
   }
   constexpr int kMostFreezes = 100;
-  if (kept.all_size() > kMostFreezes)
-    return fail(Code::exhausted, fmt::format("an environment has at most {} freeze times", kMostFreezes));
+  if (kept.all_size() > kMostFreezes) return fail(errors::TooManyFreezeTimes{.limit = kMostFreezes});
   return kept.SerializeAsString();
 }
 
@@ -179,13 +177,8 @@ Result<> check_cluster_change_allowed(ApplyContext& context, const std::string& 
           .next();
   if (!has_alternative) return {};
   Result<> allowed = check_change_allowed(context, environment);
-  if (!allowed && allowed.error().details.contains(R"("rule":"approvals")")) {
-    allowed.error().message = fmt::format(
-        "changes in {} need approvals, and an empty cluster can change what Spring clients with several labels read. "
-        "To create it, publish a config in it with a change request; otherwise give a reason (config-center: "
-        "--emergency TEXT)",
-        environment);
-  }
+  if (!allowed && lacks_approvals(allowed.error()))
+    return fail(errors::EmptyClusterNeedsApprovals{.environment = environment}, allowed.error().details);
   return allowed;
 }
 
@@ -194,9 +187,8 @@ Result<> check_cluster_change_allowed(ApplyContext& context, const std::string& 
 Result<> require_environment(ApplyContext& context, const std::string& name) {
   if (context.db.query("SELECT 1 FROM environment WHERE name = ?", name).next()) return {};
   const auto there_are = environments(context.db);
-  return fail(Code::not_found,
-              fmt::format("no environment \"{}\"; there are: {}", name,
-                          there_are.empty() ? "none yet" : fmt::format("{}", fmt::join(there_are, ", "))));
+  return fail(errors::EnvironmentNotFound{
+      .name = name, .names = there_are.empty() ? ErrorValue(errors::NoEnvironmentsYet{}) : there_are});
 }
 
 void ensure_application(ApplyContext& context, const std::string& name) {
@@ -221,8 +213,7 @@ void ensure_application_and_cluster(ApplyContext& context, const std::string& en
 Result<> apply(ApplyContext& context, const log::PutEnvironment& what) {
   const auto before = find_environment(context.db, what.name());
   context.set_action(before && !what.create_only() ? "environment.update" : "environment.create", what.name());
-  if (before && what.create_only())
-    return fail(Code::already_exists, fmt::format("there is an environment {} already", what.name()));
+  if (before && what.create_only()) return fail(errors::EnvironmentExists{.name = what.name()});
   context.outcome.set_created(!before);
   StoredEnvironment after = before.value_or(StoredEnvironment{});
   if (what.has_description()) after.description = what.description();
@@ -256,7 +247,7 @@ Result<> apply(ApplyContext& context, const log::DeleteEnvironment& what) {
   context.set_action("environment.delete", what.name());
   const auto before = find_environment(context.db, what.name());
   if (!before) return require_environment(context, what.name());
-  TRYV(require_empty(count_below(context.db, what.name() + "/"), "environment", what.name()));
+  TRYV(require_empty(count_below(context.db, what.name() + "/"), errors::DeletedEnvironment{.name = what.name()}));
   TRYV(require_no_change_requests(context, what.name()));
   context.db.run("DELETE FROM environment WHERE name = ?", what.name());
   context.cursor.change_rules = read_change_rules(context.db);
@@ -278,8 +269,7 @@ Result<> apply(ApplyContext& context, const log::DeleteEnvironment& what) {
 Result<> apply(ApplyContext& context, const log::PutApplication& what) {
   const auto before = find_application(context.db, what.name());
   context.set_action(before && !what.create_only() ? "application.update" : "application.create", what.name());
-  if (before && what.create_only())
-    return fail(Code::already_exists, fmt::format("there is an application {} already", what.name()));
+  if (before && what.create_only()) return fail(errors::ApplicationExists{.name = what.name()});
   context.outcome.set_created(!before);
   StoredApplication after = before.value_or(StoredApplication{});
   if (what.has_department()) after.department = what.department();
@@ -307,14 +297,14 @@ Result<> apply(ApplyContext& context, const log::PutApplication& what) {
 Result<> apply(ApplyContext& context, const log::DeleteApplication& what) {
   context.set_action("application.delete", what.name());
   const auto before = find_application(context.db, what.name());
-  if (!before) return fail(Code::not_found, fmt::format("no application {}", what.name()));
+  if (!before) return fail(errors::NoApplicationToDelete{.name = what.name()});
   ConfigCount held;
   for (const std::string& environment : environments(context.db)) {
     const ConfigCount here = count_below(context.db, fmt::format("{}/{}/", environment, what.name()));
     held.configs += here.configs;
     held.drafts += here.drafts;
   }
-  TRYV(require_empty(held, "application", what.name()));
+  TRYV(require_empty(held, errors::DeletedApplication{.name = what.name()}));
   context.db.run("DELETE FROM application WHERE name = ?", what.name());
   context.db.run("DELETE FROM cluster WHERE application = ?", what.name());
   context.db.run("DELETE FROM imported WHERE instr(key, ?) = instr(key, '/')", "/" + what.name() + "/");
@@ -341,8 +331,7 @@ Result<> apply(ApplyContext& context, const log::PutCluster& what) {
   const auto before = cluster_description(context.db, what.environment(), what.application(), what.name());
   context.set_action(before && !what.create_only() ? "cluster.update" : "cluster.create",
                      fmt::format("{}/{}/{}", what.environment(), what.application(), what.name()));
-  if (before && what.create_only())
-    return fail(Code::already_exists, fmt::format("there is a cluster {} already", context.target()));
+  if (before && what.create_only()) return fail(errors::ClusterExists{.name = context.target()});
   TRYV(require_environment(context, what.environment()));
   context.outcome.set_created(!before);
   const std::string description = what.has_description() ? what.description() : before.value_or("");
@@ -364,8 +353,8 @@ Result<> apply(ApplyContext& context, const log::DeleteCluster& what) {
   const std::string place = fmt::format("{}/{}/{}", what.environment(), what.application(), what.name());
   context.set_action("cluster.delete", place);
   const auto before = cluster_description(context.db, what.environment(), what.application(), what.name());
-  if (!before) return fail(Code::not_found, fmt::format("no cluster {}", place));
-  TRYV(require_empty(count_below(context.db, place + "/"), "cluster", place));
+  if (!before) return fail(errors::NoClusterToDelete{.name = place});
+  TRYV(require_empty(count_below(context.db, place + "/"), errors::DeletedCluster{.name = place}));
   TRYV(check_cluster_change_allowed(context, what.environment(), what.application(), what.name()));
   context.db.run("DELETE FROM cluster WHERE environment = ? AND application = ? AND name = ?", what.environment(),
                  what.application(), what.name());

@@ -190,7 +190,7 @@ TEST_F(ApplyEnvironments, RejectTheDeletionOfPlacesWithConfigsOrDrafts) {
        {delete_environment("dev"), delete_application("shop"), delete_cluster("dev", "shop", "default")}) {
     const auto outcome = run(command);
     EXPECT_THAT(outcome, IsRefused(Code::conflict));
-    EXPECT_THAT(outcome.message(), HasSubstr("1 config and 1 draft"));
+    EXPECT_THAT(message_of(outcome), HasSubstr("1 config and 1 draft"));
   }
   done(commands.remove("dev/shop/default/a.txt"));
   EXPECT_THAT(run(delete_cluster("dev", "shop", "default")), IsRefused(Code::conflict));

@@ -1,13 +1,13 @@
 // Users, grants, access keys, revoked tokens, and the first command of all.
 #include <algorithm>
 
-#include <fmt/format.h>
-
 #include "model/roles.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/dependents.h"
+#include "store/state/apply/errors.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/change_requests/change_request_rows.h"
+#include "store/state/errors.h"
 
 namespace cc::state {
 namespace {
@@ -32,7 +32,7 @@ std::optional<StoredUser> find_user(Database& db, const std::string& name) {
 
 Result<StoredUser> require_user(ApplyContext& context, const std::string& name) {
   auto user = find_user(context.db, name);
-  if (!user) return fail(Code::not_found, fmt::format("there is no user {}", name));
+  if (!user) return fail(errors::UserNotFound{.name = name});
   return *std::move(user);
 }
 
@@ -45,7 +45,7 @@ Result<> require_other_administrator(ApplyContext& context, const std::string& u
   while (rows.next())
     (rows.view(0) == user ? is_one : is_another) = true;
   if (!is_one || is_another) return {};
-  return fail(Code::conflict, fmt::format("{} is the last enabled administrator: make another one first", user));
+  return fail(errors::LastAdministrator{.user = user});
 }
 
 void add_user(ApplyContext& context, const std::string& name, const std::string& display_name,
@@ -96,8 +96,7 @@ std::string lines(const google::protobuf::RepeatedPtrField<std::string>& items) 
 
 Result<> apply(ApplyContext& context, const log::InitializeCluster& what) {
   context.set_action("initialize", what.cluster_id());
-  if (!context.cursor.position.cluster_id.empty())
-    return fail(Code::already_exists, "this log belongs to an installation already");
+  if (!context.cursor.position.cluster_id.empty()) return fail(errors::InstallationExists{});
   context.cursor.position.cluster_id = what.cluster_id();
   context.cursor.position.version = std::max(context.cursor.position.version, what.version());
   if (!what.keyring().empty()) put_keyring(context, what.keyring());
@@ -126,16 +125,16 @@ Result<> apply(ApplyContext& context, const log::PutUser& what) {
   if (!before) {
     const std::string& account = what.sso_account();
     if (what.password_hash().empty() && account.empty())
-      return fail(Code::invalid_argument, fmt::format("the new user {} needs a password", what.name()));
+      return fail(errors::CreatedUserWithoutPassword{.name = what.name()});
     if (!account.empty() && context.db.query("SELECT 1 FROM user WHERE sso_account = ?", account).next())
-      return fail(Code::already_exists, "this account of the provider has a user already: log in again");
+      return fail(errors::ProviderAccountHasUser{});
     add_user(context, what.name(), what.display_name(), what.password_hash(), what.disabled(), account);
     if (!account.empty()) recognise_sso_author(context.db, what.name(), account);
     context.outcome.set_created(true);
     context.audit_change("", describe(what.display_name(), what.disabled(), false));
     return {};
   }
-  if (what.create_only()) return fail(Code::already_exists, fmt::format("there is a user {} already", what.name()));
+  if (what.create_only()) return fail(errors::UserExists{.name = what.name()});
   const bool new_password = !what.password_hash().empty() && what.password_hash() != before->password_hash;
   const std::string display_name = what.has_display_name() ? what.display_name() : before->display_name;
   const bool disabled = what.has_disabled() ? what.disabled() : before->disabled;
@@ -181,14 +180,10 @@ Result<> apply(ApplyContext& context, const log::SetPassword& what) {
   context.set_action(what.reset() ? "user.reset-password" : "user.password", what.name());
   TRY(const StoredUser before, require_user(context, what.name()));
   if (what.epoch() != 0 && what.epoch() != before.token_epoch) {
-    return fail(Code::conflict,
-                fmt::format("the password of {} was changed meanwhile: log in and change it again", what.name()));
+    return fail(errors::PasswordChangedMeanwhile{.user = what.name()});
   }
   if (what.reset() && before.disabled) {
-    return fail(Code::conflict,
-                fmt::format("the user {0} is disabled, and could not log in. Reset the password of an administrator, "
-                            "who then runs: config-center user enable {0}",
-                            what.name()));
+    return fail(errors::ResetUserDisabled{.user = what.name()});
   }
   context.db.run("UPDATE user SET password_hash = ?, revision = ? WHERE name = ?", what.password_hash(),
                  context.revision(), what.name());
@@ -212,8 +207,7 @@ Result<> apply(ApplyContext& context, const log::ChangeGrant& what) {
           .next();
   if (what.revoke()) {
     if (!there) {
-      return fail(Code::not_found,
-                  fmt::format("user {} is not {} {}", what.user(), what.role(), grant.scope.to_string()));
+      return fail(errors::GrantNotFound{.user = what.user(), .role = what.role(), .scope = grant.scope.to_string()});
     }
     if (role == Role::admin && grant.scope == Scope{}) TRYV(require_other_administrator(context, what.user()));
     list_dependents_of_grant(context, what.user(), grant);
@@ -240,7 +234,7 @@ Result<> apply(ApplyContext& context, const log::ChangeGrant& what) {
 Result<> apply(ApplyContext& context, const log::CreateAccessKey& what) {
   context.set_action("key.create", what.id());
   if (context.db.query("SELECT 1 FROM access_key WHERE id = ?", what.id()).next())
-    return fail(Code::already_exists, fmt::format("there is an access key {} already", what.id()));
+    return fail(errors::AccessKeyExists{.id = what.id()});
   if (!what.environment().empty()) TRYV(require_environment(context, what.environment()));
   std::optional<std::int64_t> expires;
   if (what.expires_ms() != 0) expires = what.expires_ms();
@@ -268,7 +262,7 @@ Result<> apply(ApplyContext& context, const log::RevokeAccessKey& what) {
   context.set_action("key.revoke", what.id());
   {
     Rows rows = context.db.query("SELECT revoked FROM access_key WHERE id = ?", what.id());
-    if (!rows.next()) return fail(Code::not_found, fmt::format("there is no access key {}", what.id()));
+    if (!rows.next()) return fail(errors::AccessKeyNotFound{.id = what.id()});
     if (rows.flag(0)) {
       context.audit_unchanged();
       return {};

@@ -1,8 +1,8 @@
 // Stores the keyring, and checks that secret contents are encrypted.
-#include <fmt/format.h>
 
 #include "model/sealed.h"
 #include "store/state/apply/apply_context.h"
+#include "store/state/apply/errors.h"
 
 namespace cc::state {
 
@@ -14,13 +14,13 @@ void put_keyring(ApplyContext& context, const std::string& wrapped) {
 
 Result<> check_sealed(ApplyContext& context, const std::string& key, std::string_view content, bool wanted) {
   if (context.cursor.keyring == 0 || is_sealed(content) == wanted) return {};
-  return context.refuse_outdated(fmt::format("{} became {}", key, wanted ? "secret" : "a config that is not secret"));
+  if (wanted) return context.refuse_outdated(errors::ConfigBecameSecret{.key = key});
+  return context.refuse_outdated(errors::ConfigBecamePlain{.key = key});
 }
 
 Result<> apply(ApplyContext& context, const log::PutKeyring& what) {
   context.set_action(what.action().empty() ? "encryption.begin" : what.action(), "");
-  if (what.after() != context.cursor.keyring)
-    return fail(Code::conflict, "the keyring was changed meanwhile; nothing was changed: try again");
+  if (what.after() != context.cursor.keyring) return fail(errors::KeyringChangedMeanwhile{});
   put_keyring(context, what.wrapped());
   for (const auto& key : what.access_keys())
     context.db.run("UPDATE access_key SET sealed = ? WHERE id = ?", Blob{key.sealed()}, key.id());

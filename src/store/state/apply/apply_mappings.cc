@@ -3,9 +3,9 @@
 
 #include <fmt/format.h>
 
-#include "model/quote.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/change_rules.h"
+#include "store/state/apply/errors.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/apply/mapping_rows.h"
 
@@ -53,11 +53,7 @@ Result<> check_rules_for_mapping(const ApplyContext& context, MappingKind kind, 
                     !leads_to_configs(context.db, kind, after, environment)))
       continue;
     // A change request cannot contain a mapping, so the usual advice does not apply.
-    allowed.error().message = fmt::format(
-        "the mapping changes what clients read in {}, which needs approvals or is frozen: give the reason of an "
-        "emergency (config-center: --emergency TEXT)",
-        environment);
-    return allowed;
+    return fail(errors::MappingNeedsEmergency{.environment = environment}, allowed.error().details);
   }
   return {};
 }
@@ -89,7 +85,7 @@ Result<> apply(ApplyContext& context, const log::PutMapping& what) {
     return {};
   }
   if (!before && context.db.number("SELECT count(*) FROM name_mapping") >= kMostMappings)
-    return fail(Code::exhausted, fmt::format("there may be {} mappings: delete some", kMostMappings));
+    return fail(errors::TooManyMappings{.limit = kMostMappings});
   TRYV(check_rules_for_mapping(context, kind, before.value_or(what.name()), what.target()));
   store_mapping(context, what);
   context.outcome.set_created(!before);
@@ -101,7 +97,7 @@ Result<> apply(ApplyContext& context, const log::DeleteMapping& what) {
   context.set_action("mapping.delete", fmt::format("{}/{}", what.kind(), what.name()));
   TRY(const MappingKind kind, parse_mapping_kind(what.kind()));
   const auto before = find_mapping_target(context.db, what.kind(), what.name());
-  if (!before) return fail(Code::not_found, fmt::format("there is no mapping {} {}", what.kind(), quote(what.name())));
+  if (!before) return fail(errors::MappingNotFound{.kind = what.kind(), .name = what.name()});
   TRYV(check_rules_for_mapping(context, kind, *before, what.name()));
   context.db.run("DELETE FROM name_mapping WHERE kind = ? AND name = ?", what.kind(), what.name());
   context.cursor.changes.mappings = true;

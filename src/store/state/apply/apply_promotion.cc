@@ -6,10 +6,11 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "model/quote.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/draft_rows.h"
+#include "store/state/apply/errors.h"
 #include "store/state/apply/json_text.h"
+#include "store/state/errors.h"
 
 namespace cc::state {
 namespace {
@@ -33,7 +34,7 @@ Result<> apply(ApplyContext& context, const log::PutEnvironmentKeys& what) {
   context.set_action("environment_keys.update", what.application().empty() ? "*" : what.application());
   if (!what.application().empty() &&
       !context.db.query("SELECT 1 FROM application WHERE name = ?", what.application()).next())
-    return fail(Code::not_found, fmt::format("there is no application {}", quote(what.application())));
+    return fail(errors::UnknownApplication{.name = what.application()});
   std::optional<std::string> before;
   if (Rows rows = context.db.query("SELECT patterns FROM environment_keys WHERE application = ?", what.application());
       rows.next())
@@ -60,7 +61,7 @@ Result<> apply(ApplyContext& context, const log::PromoteConfigs& what) {
   for (const auto& one : what.configs()) {
     const std::string key = key_of(one.draft().key()).to_string();
     context.set_action(kAction, key);
-    if (!keys.insert(key).second) return fail(Code::invalid_argument, fmt::format("config {} is given twice", key));
+    if (!keys.insert(key).second) return fail(errors::ConfigGivenTwice{.key = key});
     TRY(PlannedDraft planned, plan_draft(context, one.draft(), one.secret()));
     all.push_back(std::move(planned));
   }

@@ -56,7 +56,7 @@ TEST_F(ApplyText, RepeatsAResultWithAnyBytes) {
   reopen();
   const log::Outcome again = run(command);
   EXPECT_TRUE(again.repeated_request());
-  EXPECT_EQ(again.message(), first.message());
+  EXPECT_EQ(message_of(again), message_of(first));
 }
 
 TEST_F(ApplyText, StopsAtAnInvalidCommand) {

@@ -1,9 +1,8 @@
 #include "store/state/apply/change_rules.h"
 
-#include <fmt/format.h>
-
 #include "base/text/text.h"
 #include "store/state/apply/apply_context.h"
+#include "store/state/apply/errors.h"
 #include "store/state/apply/freezes.h"
 #include "store/state/apply/json_text.h"
 
@@ -12,36 +11,21 @@ namespace {
 
 std::unexpected<Error> frozen(const std::string& environment, const Frozen& freeze) {
   const std::string until = format_time(freeze.until);
-  return fail(Code::permission_denied,
-              fmt::format("{} takes no changes until {}{}. Publish after that, or give the reason of an emergency "
-                          "(config-center: --emergency TEXT)",
-                          environment, until, freeze.reason.empty() ? "" : ": " + printable(freeze.reason)),
+  ErrorValue end = until;
+  if (!freeze.reason.empty()) end = errors::FreezeEndWithReason{.time = until, .reason = printable(freeze.reason)};
+  return fail(errors::EnvironmentFrozen{.environment = environment, .until = end},
               json_text({{"rule", "freeze"}, {"until", until}, {"reason", freeze.reason}}));
 }
 
 std::unexpected<Error> not_approved(const ApplyContext& context, const std::string& environment, std::uint32_t needed) {
-  const std::string asked = fmt::format("{} approval{}", needed, needed == 1 ? "" : "s");
-  if (!context.reviewed) {
-    return fail(Code::permission_denied,
-                fmt::format("changes in {} need {}: open a change request (config-center change open, or POST "
-                            "/v1/change-requests)",
-                            environment, asked),
-                json_text({{"rule", "approvals"}, {"approvals", 0}, {"needed", needed}}));
-  }
-  const ReviewedChange& change = *context.reviewed;
-  if (change.hidden) {
-    return fail(Code::permission_denied,
-                fmt::format("change request {0} has {1} of {2}. It has secret configs: a user who may publish and see "
-                            "them (permission reveal), and has not changed the request, approves it with config-center "
-                            "change approve {0}",
-                            change.number, change.approvals, asked),
-                json_text({{"rule", "approvals"}, {"approvals", change.approvals}, {"needed", needed}}));
-  }
-  return fail(Code::permission_denied,
-              fmt::format("change request {0} has {1} of {2}: somebody who may publish there, and has not changed it, "
-                          "approves it with config-center change approve {0}",
-                          change.number, change.approvals, asked),
-              json_text({{"rule", "approvals"}, {"approvals", change.approvals}, {"needed", needed}}));
+  const std::uint32_t approvals = context.reviewed ? context.reviewed->approvals : 0;
+  const std::string details = json_text({{"rule", "approvals"}, {"approvals", approvals}, {"needed", needed}});
+  if (!context.reviewed)
+    return fail(errors::ChangeRequestRequired{.environment = environment, .needed = needed}, details);
+  const std::uint64_t number = context.reviewed->number;
+  if (context.reviewed->hidden)
+    return fail(errors::ApprovalsOfSecretsMissing{.number = number, .approvals = approvals, .needed = needed}, details);
+  return fail(errors::ApprovalsMissing{.number = number, .approvals = approvals, .needed = needed}, details);
 }
 
 }  // namespace

@@ -1,9 +1,9 @@
 #include "store/state/apply/conflicts.h"
 
 #include <boost/json.hpp>
-#include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "store/state/apply/errors.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/apply/release_rows.h"
 
@@ -14,7 +14,7 @@ constexpr std::size_t kQuotedComment = 80;  // bytes
 
 // The newest release or deletion of a config, as a sentence and as members of the details.
 struct NewestChange {
-  std::string sentence;  // "alice published version 3 at 2026-12-21T08:00:00.000Z (hotfix)"
+  Phrase sentence;  // "alice published version 3 at 2026-12-21T08:00:00.000Z (hotfix)"
   boost::json::object members;
 };
 
@@ -23,11 +23,13 @@ NewestChange newest_change(ApplyContext& context, const std::string& key) {
       "SELECT r.version, r.revision, r.deleted, r.author, r.comment, r.time FROM release r JOIN config c "
       "ON r.id = c.release WHERE c.key = ?",
       key);
-  if (!rows.next()) return {.sentence = "it was never published", .members = {{"key", key}, {"revision", 0}}};
+  if (!rows.next()) return {.sentence = errors::ChangeNone{}, .members = {{"key", key}, {"revision", 0}}};
   const std::string author = rows.text(3), comment = rows.text(4), time = format_time(rows.time(5));
-  const std::string what = rows.flag(2) ? "deleted it" : fmt::format("published version {}", rows.number(0));
-  return {.sentence = fmt::format("{} {} at {}{}", author, what, time,
-                                  comment.empty() ? "" : fmt::format(" ({})", printable(comment, kQuotedComment))),
+  Phrase change = errors::ChangeDeleted{.author = author, .time = time};
+  if (!rows.flag(2)) change = errors::ChangePublished{.author = author, .version = rows.number(0), .time = time};
+  if (!comment.empty())
+    change = errors::ChangeWithComment{.change = change, .comment = printable(comment, kQuotedComment)};
+  return {.sentence = std::move(change),
           .members = {{"key", key},
                       {"revision", rows.flag(2) ? 0 : rows.number(1)},
                       {"version", rows.number(0)},
@@ -44,18 +46,12 @@ Result<> check_expected(ApplyContext& context, const log::Expected& expected, co
   const Revision revision = published(current) ? current->revision : 0;
   if (expected.any() ? revision != 0 : expected.revision() == revision) return {};
   auto [change, details] = newest_change(context, key);
-  if (expected.any())
-    return fail(Code::conflict, fmt::format("config {} does not exist: {}", key, change), json_text(details));
+  if (expected.any()) return fail(errors::ExpectedConfigMissing{.key = key, .change = change}, json_text(details));
   details["expected"] = expected.revision();
   if (expected.revision() == 0) {
-    return fail(Code::conflict,
-                fmt::format("config {} exists already, at revision {}: {}. Read it first", key, revision, change),
-                json_text(details));
+    return fail(errors::ConfigExists{.key = key, .revision = revision, .change = change}, json_text(details));
   }
-  return fail(Code::conflict,
-              fmt::format("config {} has changed since revision {}: {}. Look at that change, then try again", key,
-                          expected.revision(), change),
-              json_text(details));
+  return fail(errors::ConfigChanged{.key = key, .expected = expected.revision(), .change = change}, json_text(details));
 }
 
 Result<> check_read(ApplyContext& context, const log::PublishConfigs::Read& read) {
@@ -64,9 +60,7 @@ Result<> check_read(ApplyContext& context, const log::PublishConfigs::Read& read
     if (revision <= read.revision()) return {};
     auto [change, details] = newest_change(context, key);
     details["expected"] = read.revision();
-    return fail(Code::conflict,
-                fmt::format("config {} has changed since it was read at revision {}: {}. Read it again, then decide",
-                            key, read.revision(), change),
+    return fail(errors::ConfigChangedSinceRead{.key = key, .expected = read.revision(), .change = change},
                 json_text(details));
   };
   if (!read.prefix()) {
@@ -90,13 +84,11 @@ Result<> check_draft(ApplyContext& context, const log::Expected* expected, bool 
   if (in_order) return {};
   boost::json::object details{{"key", key}, {"revision", revision}};
   if (expected != nullptr && !expected->any()) details["expected"] = expected->revision();
-  if (!draft) return fail(Code::conflict, fmt::format("there is no draft of {} (any more)", key), json_text(details));
+  if (!draft) return fail(errors::ExpectedDraftMissing{.key = key}, json_text(details));
   const std::string time = format_time(draft->time);
   details["author"] = draft->author;
   details["time"] = time;
-  return fail(Code::conflict,
-              fmt::format("{} saved a draft of {} at {}: look at it, then repeat this for that draft, revision {}",
-                          draft->author, key, time, revision),
+  return fail(errors::DraftChanged{.author = draft->author, .key = key, .time = time, .revision = revision},
               json_text(details));
 }
 
@@ -104,13 +96,9 @@ Result<> check_base(ApplyContext& context, const Draft& draft, const std::option
   if (draft.base_version == (published(current) ? current->version : 0)) return {};
   auto [change, details] = newest_change(context, draft.key);
   details["base_version"] = draft.base_version;
-  const std::string base =
-      draft.base_version == 0 ? "when nothing was published" : fmt::format("from version {}", draft.base_version);
-  return fail(Code::conflict,
-              fmt::format("config {} has changed since its draft was made, {}: {}. Compare the two, and save the draft "
-                          "again with what it lacks",
-                          draft.key, base, change),
-              json_text(details));
+  const Phrase base = draft.base_version == 0 ? Phrase(errors::DraftBaseNone{})
+                                              : errors::DraftBaseVersion{.version = draft.base_version};
+  return fail(errors::DraftBaseChanged{.key = draft.key, .base = base, .change = change}, json_text(details));
 }
 
 Result<> check_compared(ApplyContext& context, const std::string& key, const std::optional<LatestRelease>& before,
@@ -123,7 +111,7 @@ Result<> check_compared(ApplyContext& context, const std::string& key, const std
                                   key)
                               .next();
   if (!has_values) return {};
-  return context.refuse_outdated(fmt::format("{} was published", key));
+  return context.refuse_outdated(errors::ConfigWasPublished{.key = key});
 }
 
 }  // namespace cc::state

@@ -35,7 +35,7 @@ class Conflicts : public StateTest {
   std::string refusal(const log::Command& command) {
     const log::Outcome outcome = run(command);
     EXPECT_THAT(outcome, IsRefused(Code::conflict));
-    return outcome.message() + outcome.details();
+    return message_of(outcome) + outcome.details();
   }
 };
 

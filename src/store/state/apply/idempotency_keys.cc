@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include <fmt/format.h>
 #include <sqlite3.h>
 
 #include "store/proto/command.pb.h"
+#include "store/state/apply/errors.h"
 
 namespace cc::state {
 namespace {
@@ -76,9 +76,7 @@ Result<std::optional<log::Outcome>> IdempotencyKeys::find(Database& database, co
   if (!rows.next()) throw SQLite::Exception("the outcome of an earlier request is missing", SQLITE_CORRUPT);
   if (forgotten(found->second, Clock(rows.number(2)), clock_at(command), options)) return std::nullopt;
   if (!is_retry(command, rows.number(0), rows.number(3))) {
-    return fail(Code::invalid_argument,
-                fmt::format("Idempotency-Key {} was used before, for another request: give each request its own",
-                            idempotency_key_of(command)),
+    return fail(errors::IdempotencyKeyReused{.key = idempotency_key_of(command)},
                 R"({"idempotency_key":"used for another request"})");
   }
   log::Outcome outcome;

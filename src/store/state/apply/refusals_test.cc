@@ -1,6 +1,7 @@
 // Tests that two releases can have different messages for a refusal, and still have the same state.
 #include <fmt/format.h>
 
+#include "store/state/apply/errors.h"
 #include "store/state/sqlite/database.h"
 #include "store/state/state_fixture.h"
 
@@ -33,7 +34,8 @@ class StoredRefusals : public StateTest {
       for (const char* table : {"attempt", "stranger_attempt"})
         database.execute(fmt::format("UPDATE {} SET message = '{}'", table, kOtherWords));
     }
-    latest.set_message(kOtherWords);
+    latest.set_reason("other");
+    latest.set_values(fmt::format(R"({{"text":"{}"}})", kOtherWords));
     store_outcome(other_file, latest);
     return State::open(other_file).value();
   }
@@ -45,13 +47,21 @@ class StoredRefusals : public StateTest {
 
 TEST_F(StoredRefusals, KeepTheirMessageForRepeatedRequestsAndTheAuditLog) {
   ASSERT_THAT(first, IsRefused(Code::conflict));
-  EXPECT_THAT(first.message(), HasSubstr(kKey));
+  EXPECT_THAT(message_of(first), HasSubstr(kKey));
   reopen();
-  EXPECT_EQ(audit().front().message, first.message());
+  EXPECT_EQ(audit().front().message, message_of(first));
   const log::Outcome again = run(refused);
   EXPECT_TRUE(again.repeated_request());
-  EXPECT_EQ(again.message(), first.message());
+  EXPECT_EQ(message_of(again), message_of(first));
   EXPECT_EQ(again.details(), first.details());
+}
+
+TEST_F(StoredRefusals, HaveReasonAndValuesButNoSentence) {
+  const Error again = refusal_of(run(refused));
+  EXPECT_TRUE(again.is<errors::ConfigExists>());
+  EXPECT_EQ(again.values.at("key").as_string(), kKey);
+  EXPECT_THAT(again.message, HasSubstr("exists already"));
+  EXPECT_THAT(first.SerializeAsString(), testing::Not(HasSubstr("exists already")));
 }
 
 TEST_F(StoredRefusals, WithOtherMessagesAreTheSameState) {
@@ -70,7 +80,7 @@ TEST_F(StoredRefusals, WithOtherMessagesAreTheSameState) {
     EXPECT_EQ(other->checksum().value(), checksum());
     return outcome;
   };
-  EXPECT_EQ(apply_to_both(anonymous).message(), kOtherWords);
+  EXPECT_EQ(message_of(apply_to_both(anonymous)), kOtherWords);
   EXPECT_EQ(apply_to_both(commands.publish(kKey, "a: 3\n")).code(), 0);
 }
 

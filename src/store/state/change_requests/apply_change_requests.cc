@@ -15,6 +15,8 @@
 #include "store/state/apply/release_rows.h"
 #include "store/state/change_requests/approvals.h"
 #include "store/state/change_requests/change_request_rows.h"
+#include "store/state/change_requests/errors.h"
+#include "store/state/errors.h"
 #include "store/state/gray/gray_change_request.h"
 #include "store/state/gray/gray_rows.h"
 
@@ -30,30 +32,27 @@ constexpr std::string_view kOpen = "open", kSentBack = "sent_back", kPublished =
 
 Result<StoredChangeRequest> require_request(ApplyContext& context, std::uint64_t number) {
   auto request = find_change_request_body(context.db, number);
-  if (!request) return fail(Code::not_found, fmt::format("there is no change request {}", number));
+  if (!request) return fail(errors::ChangeRequestNotFound{.number = number});
   return *std::move(request);
 }
 
 Result<> require_not_closed(const StoredChangeRequest& request) {
   if (!request.is_closed()) return {};
-  return fail(Code::conflict, fmt::format("change request {} is {} already", request.number, request.status),
-              json_text({{"status", request.status}}));
+  const std::string details = json_text({{"status", request.status}});
+  if (request.status == kPublished)
+    return fail(errors::ChangeRequestAlreadyPublished{.number = request.number}, details);
+  return fail(errors::ChangeRequestAlreadyWithdrawn{.number = request.number}, details);
 }
 
 Result<> require_not_sent_back(const StoredChangeRequest& request) {
   if (request.status != kSentBack) return {};
-  return fail(Code::conflict, fmt::format("change request {0} was sent back: change it, or ask for another review with "
-                                          "config-center change update {0}",
-                                          request.number));
+  return fail(errors::ChangeRequestSentBack{.number = request.number});
 }
 
 // Refuses the command if the contents have been replaced since the user has seen them.
 Result<> require_contents(const StoredChangeRequest& request, Revision seen) {
   if (seen == request.revision) return {};
-  return fail(Code::conflict,
-              fmt::format("the contents of change request {} have changed since revision {}: look at revision {}, then "
-                          "repeat this for that one",
-                          request.number, seen, request.revision),
+  return fail(errors::ChangeRequestChanged{.number = request.number, .expected = seen, .revision = request.revision},
               json_text({{"revision", request.revision}, {"expected", seen}}));
 }
 
@@ -87,11 +86,10 @@ std::string describe(const StoredChangeRequest& request) {
 Result<> plan_item(ApplyContext& context, const std::string& environment, log::ChangeItem& item) {
   const std::string key = key_of(item.key()).to_string();
   if (item.key().environment() != environment) {
-    return fail(Code::invalid_argument,
-                fmt::format("{} is not in {}: a change request is for one environment", key, environment));
+    return fail(errors::ChangeRequestSpansEnvironments{.key = key, .environment = environment});
   }
   const auto current = find_latest_release(context, key);
-  if (item.remove() && !published(current)) return fail(Code::not_found, fmt::format("there is no config {}", key));
+  if (item.remove() && !published(current)) return fail(errors::ConfigNotFound{.key = key});
   if (item.has_expected()) TRYV(check_expected(context, item.expected(), key, current));
   item.set_author(context.command.actor());
   item.set_hidden(!item.remove() && (item.secret() || (current && current->secret)));
@@ -133,7 +131,7 @@ Result<log::ChangeItem> kept_item(const StoredChangeRequest& request, const log:
     kept.set_keep(true);
     return kept;
   }
-  return fail(Code::not_found, fmt::format("{} is not in change request {}", key.to_string(), request.number));
+  return fail(errors::ConfigNotInChangeRequest{.key = key.to_string(), .number = request.number});
 }
 
 // Refuses `items` as the contents of the change request if its author would have too much open.
@@ -146,9 +144,7 @@ Result<> check_room_of_author(ApplyContext& context, const StoredChangeRequest& 
       request.author, request.number);
   others.next();
   if (request.number == 0 && others.number(0) >= kMostOpenRequests) {
-    return fail(Code::exhausted,
-                fmt::format("{} has {} open change requests, which is the limit: publish or withdraw one",
-                            request.author, kMostOpenRequests));
+    return fail(errors::TooManyOpenChangeRequests{.author = request.author, .limit = kMostOpenRequests});
   }
   std::uint64_t bytes = others.number(1);
   for (const log::ChangeItem& item : items) {
@@ -156,9 +152,7 @@ Result<> check_room_of_author(ApplyContext& context, const StoredChangeRequest& 
         item.keep() ? proposed_size(context.db, request.number, key_of(item.key()).to_string()) : item.content().size();
   }
   if (bytes <= kMostOpenBytes) return {};
-  return fail(Code::exhausted,
-              fmt::format("the open change requests of {} would have more than {} of contents: publish or withdraw one",
-                          request.author, format_size(kMostOpenBytes)),
+  return fail(errors::OpenChangeRequestsTooLarge{.author = request.author, .limit = format_size(kMostOpenBytes)},
               json_text({{"limit_bytes", kMostOpenBytes}}));
 }
 
@@ -244,25 +238,17 @@ void finish(ApplyContext& context, StoredChangeRequest& request, std::string_vie
 Result<> check_approval(ApplyContext& context, const StoredChangeRequest& request) {
   const std::string& user = context.command.actor();
   if (!context.db.query("SELECT 1 FROM user WHERE name = ?", user).next())
-    return fail(Code::permission_denied, "an access key approves nothing: a user does");
+    return fail(errors::AccessKeyCannotApprove{});
   const auto& authors = request.body.authors();
   if (std::ranges::find(authors, user) != authors.end()) {
-    return fail(Code::permission_denied,
-                fmt::format("{} has opened change request {} or changed it, or made the access key that did: somebody "
-                            "else approves it",
-                            user, request.number));
+    return fail(errors::AuthorCannotApprove{.user = user, .number = request.number});
   }
   const Reviewer reviewer = find_reviewer(context.db, user, request.body);
   if (!reviewer.may_publish) {
-    return fail(Code::permission_denied,
-                fmt::format("{} may not publish all configs of change request {}: who may do that approves it", user,
-                            request.number));
+    return fail(errors::ApproverCannotPublish{.user = user, .number = request.number});
   }
   if (reviewer.hidden.empty()) return {};
-  return fail(Code::permission_denied,
-              fmt::format("{} cannot see the new content of {}, which is secret: a user with the permission reveal "
-                          "approves change request {}",
-                          user, reviewer.hidden, request.number));
+  return fail(errors::ApproverCannotReveal{.user = user, .key = reviewer.hidden, .number = request.number});
 }
 
 // Comments have a limit, and reviews have none.
@@ -271,9 +257,7 @@ Result<> check_room_for_event(ApplyContext& context, const StoredChangeRequest& 
   Rows comments =
       context.db.query("SELECT count(*) FROM change_event WHERE request = ? AND what = 'comment'", request.number);
   if (comments.next() && comments.integer(0) < kMostComments) return {};
-  return fail(Code::exhausted, fmt::format("change request {} has {} comments, which are the most. It can still be "
-                                           "reviewed",
-                                           request.number, kMostComments));
+  return fail(errors::TooManyComments{.number = request.number, .limit = kMostComments});
 }
 
 // Publishes the contents for some instances first. requires: context.reviewed
@@ -337,7 +321,7 @@ Result<> apply(ApplyContext& context, const log::PutChangeRequest& what) {
   context.set_action(is_new ? "change_request.open" : "change_request.update", "");
   std::string before;
   if (is_new) {
-    if (what.items().empty()) return fail(Code::invalid_argument, "a change request needs a config");
+    if (what.items().empty()) return fail(errors::ChangeRequestWithoutConfigs{});
     request.environment = what.items(0).key().environment();
     context.set_action("change_request.open", request.environment);
     TRYV(require_environment(context, request.environment));
@@ -354,7 +338,7 @@ Result<> apply(ApplyContext& context, const log::PutChangeRequest& what) {
   std::set<std::string> keys;
   for (log::ChangeItem& item : items) {
     if (const std::string key = key_of(item.key()).to_string(); !keys.insert(key).second)
-      return fail(Code::invalid_argument, fmt::format("config {} is given twice", key));
+      return fail(errors::ConfigGivenTwice{.key = key});
     if (item.keep()) {
       TRY(item, kept_item(request, item.key()));
     } else {
@@ -403,7 +387,7 @@ Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& what) {
   } else if (verdict == "withdraw") {
     close_request(request, kWithdrawn);
   } else if (verdict != "comment") {
-    return fail(Code::invalid_argument, fmt::format("a review does not {}", printable(verdict)));
+    return fail(errors::ReviewVerdictUnknown{.verdict = printable(verdict)});
   }
   add_event(context, request, verdict, what.text());
   auto& event = *request.body.mutable_events()->rbegin();
@@ -432,8 +416,7 @@ Result<> apply(ApplyContext& context, const log::PublishChangeRequest& what) {
     base.set_revision(item.base_revision());
     auto same = check_expected(context, base, key, find_latest_release(context, key));
     if (same) continue;
-    same.error().message += fmt::format("; update change request {}", request.number);
-    return same;
+    return fail(std::move(same).error().with_advice(errors::UpdateChangeRequest{.number = request.number}));
   }
   context.reviewed = review_of(context, request);
   if (what.has_gray()) return publish_for_some(context, request, what);

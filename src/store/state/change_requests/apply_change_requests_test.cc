@@ -89,7 +89,7 @@ TEST_F(ChangeRequests, MustBeUpdatedAfterAPublishOfTheirConfig) {
   done(hotfix);
   const log::Outcome refused = run(publish("li"));
   EXPECT_THAT(refused, IsRefused(Code::conflict));
-  EXPECT_THAT(refused.message(), HasSubstr("update change request 1"));
+  EXPECT_THAT(message_of(refused), HasSubstr("update change request 1"));
   EXPECT_EQ(queries.history(key(kKey), {}).value().items.at(0).emergency, "the shop is down");
 }
 
@@ -146,8 +146,8 @@ TEST_F(ChangeRequests, RequireAccessToSecretContentForAnApproval) {
   done(open);
   const log::Outcome refused = run(review("zhang", "approve"));
   EXPECT_THAT(refused, IsRefused(Code::permission_denied));
-  EXPECT_THAT(refused.message(), HasSubstr("permission reveal"));
-  EXPECT_THAT(run(publish("li")).message(), HasSubstr("permission reveal"));
+  EXPECT_THAT(message_of(refused), HasSubstr("permission reveal"));
+  EXPECT_THAT(message_of(run(publish("li"))), HasSubstr("permission reveal"));
   done(review("admin", "approve"));
   done(publish("li"));
 }
@@ -360,7 +360,7 @@ TEST_F(ChangeRequests, FollowFreezeTimesByTheTimeOfTheCommand) {
   later.set_time_ms(kStart + 1'000'000);
   const log::Outcome refused = run(later);
   EXPECT_THAT(refused, IsRefused(Code::permission_denied));
-  EXPECT_THAT(refused.message(), HasSubstr("Christmas"));
+  EXPECT_THAT(message_of(refused), HasSubstr("Christmas"));
   later = commands.publish(kKey, "a: 3\n");
   later.set_time_ms(kStart + 1'000'000 + 3'600'000);
   done(later);

@@ -2,9 +2,8 @@
 #include <algorithm>
 #include <limits>
 
-#include <fmt/format.h>
-
 #include "store/state/change_requests/change_request_rows.h"
+#include "store/state/errors.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
 
@@ -49,7 +48,7 @@ Result<Page<ChangeRequest>> Queries::change_requests(const ChangeRequestFilter& 
 Result<ChangeRequest> Queries::change_request(std::uint64_t number, const Visible& with_content) const {
   return query([&](Database& db) -> Result<ChangeRequest> {
     Rows rows = db.query("SELECT " CC_CHANGE_REQUEST_COLUMNS " FROM change_request WHERE number = ?", number);
-    if (!rows.next()) return fail(Code::not_found, fmt::format("there is no change request {}", number));
+    if (!rows.next()) return fail(errors::ChangeRequestNotFound{.number = number});
     ChangeRequest request = read_change_request(rows);
     put_review(db, rows, request);
     put_events(db, request);

@@ -3,11 +3,10 @@
 #include <utility>
 #include <vector>
 
-#include <fmt/format.h>
-
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/change_rules.h"
 #include "store/state/apply/conflicts.h"
+#include "store/state/gray/errors.h"
 #include "store/state/gray/gray_commands.h"
 #include "store/state/gray/gray_rows.h"
 
@@ -28,10 +27,7 @@ bool lacks_approvals(const ApplyContext& context, const std::string& environment
 Result<> check_steps_allowed(const ApplyContext& context, const log::PutGrayRelease& what,
                              const std::string& environment) {
   if (what.steps().empty() || !lacks_approvals(context, environment)) return {};
-  return fail(Code::conflict,
-              fmt::format("changes in {} need approvals, and steps by themselves have none: leave the steps out, and "
-                          "change the percentage by hand",
-                          environment));
+  return fail(errors::GrayStepsWithoutApprovals{.environment = environment});
 }
 
 // Whether the command only pauses the steps, which is always allowed.
@@ -54,10 +50,8 @@ Result<std::uint32_t> share_of(const log::PutGrayRelease& what, const GraySteps&
   const bool has_steps = !steps.shares.empty();
   if (what.has_share()) {
     if (!has_steps || steps.shares.front() > what.share()) return what.share();
-    return fail(Code::invalid_argument,
-                fmt::format("the first step, {} %, must be for more instances than the percentage, {} %: leave the "
-                            "percentage out to start with the first step",
-                            percent_text(steps.shares.front()), percent_text(what.share())));
+    return fail(errors::GrayFirstStepTooSmall{.step = percent_text(steps.shares.front()),
+                                              .percentage = percent_text(what.share())});
   }
   if (before != 0) return before;
   return has_steps ? steps.shares.front() : kSlots;
@@ -67,8 +61,7 @@ Result<> take_content(ApplyContext& context, const log::PublishConfigs::One& giv
                       GrayRelease& gray) {
   TRY(gray.format, parse_format(given.format()));
   gray.secret = of.current.secret;
-  if (gray.secret && context.cursor.keyring == 0)
-    return fail(Code::unavailable, "nothing can be encrypted yet: the cluster has no keyring");
+  if (gray.secret && context.cursor.keyring == 0) return fail(errors::NoKeyringYet{});
   TRYV(check_sealed(context, of.key, given.content(), gray.secret));
   TRYV(check_schemas(context, of.key, given.schemas()));
   if (given.has_compared_with()) TRYV(check_compared(context, of.key, of.current, given.compared_with()));
@@ -148,12 +141,9 @@ Result<PlannedGrayRelease> plan_gray_release(ApplyContext& context, const log::P
   if (!only_pauses(what, content)) TRYV(check_change_allowed(context, environment));
   TRYV(check_steps_allowed(context, what, environment));
   if (what.has_expected()) TRYV(check_expected_gray(what.expected(), of, what.name()));
-  if (starts && content == nullptr)
-    return fail(Code::not_found,
-                fmt::format("{} has no gray release {}: give the content to start one", of.key, what.name()));
+  if (starts && content == nullptr) return fail(errors::GrayReleaseNeedsContent{.key = of.key, .name = what.name()});
   if (starts && of.all.size() >= kMostGrayReleases) {
-    return fail(Code::conflict, fmt::format("{} has {} gray releases, which are the most: promote or abandon one first",
-                                            of.key, of.all.size()));
+    return fail(errors::TooManyGrayReleases{.key = of.key, .limit = of.all.size()});
   }
   PlannedGrayRelease planned{.before = of.named,
                              .release = of.named.value_or(GrayRelease{.key = of.key, .name = what.name()}),

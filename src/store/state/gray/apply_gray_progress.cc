@@ -9,6 +9,7 @@
 #include "store/state/apply/json_text.h"
 #include "store/state/apply/release_rows.h"
 #include "store/state/change_requests/change_request_rows.h"
+#include "store/state/gray/errors.h"
 #include "store/state/gray/gray_commands.h"
 #include "store/state/gray/gray_rows.h"
 
@@ -20,10 +21,7 @@ Result<> check_promotion(ApplyContext& context, const log::EndGrayRelease& what,
   TRYV(check_may_reach_more(context, gray, current, what.schemas()));
   const bool by_leader = !what.reason().empty();
   if (!by_leader || gray.was_read) return {};
-  return fail(Code::conflict,
-              fmt::format("waiting: no instance has read the gray release {} of {}. Check its labels and addresses, "
-                          "or promote it by hand",
-                          gray.name, gray.key));
+  return fail(errors::GrayReleaseUnread{.name = gray.name, .key = gray.key});
 }
 
 // A gray release that was checked and can be promoted.

@@ -6,10 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include <fmt/format.h>
-
 #include "store/state/apply/release_rows.h"
 #include "store/state/change_requests/approvals.h"
+#include "store/state/gray/errors.h"
 #include "store/state/gray/gray_rows.h"
 
 namespace cc::state {
@@ -31,24 +30,16 @@ Result<> check_gray_item(ApplyContext& context, const StoredChangeRequest& reque
   const std::string& name = what.gray().name();
   const std::string key = key_of(item.key()).to_string();
   if (item.remove()) {
-    return fail(Code::invalid_argument,
-                fmt::format("change request {} deletes {}, which cannot be done for some instances only: publish it "
-                            "for all",
-                            request.number, key));
+    return fail(errors::GrayCannotDelete{.number = request.number, .key = key});
   }
   const auto current = find_latest_release(context, key);
   if (published(current) && item.has_secret() && item.secret() != current->secret) {
-    return fail(Code::invalid_argument,
-                fmt::format("change request {} changes whether {} is secret, which cannot be done for some instances "
-                            "only: publish it for all",
-                            request.number, key));
+    return fail(errors::GrayCannotChangeSecrecy{.number = request.number, .key = key});
   }
   for (const GrayRelease& gray : find_gray_releases(context.db, key)) {
     if (gray.name != name || gray.change_request == request.number) continue;
     if (has_content_of(context, what.configs(), item, gray)) continue;
-    return fail(Code::conflict,
-                fmt::format("{} has a gray release {} already, which is not of change request {}: choose another name",
-                            key, name, request.number));
+    return fail(errors::GrayNameTaken{.key = key, .name = name, .number = request.number});
   }
   return {};
 }
@@ -63,10 +54,7 @@ Result<> check_groups_are_complete(ApplyContext& context, const StoredChangeRequ
     if (member.rule.change_request == 0 || !groups.insert(member.rule.change_request).second) continue;
     for (const GrayRelease& each : find_gray_members(context.db, member.name, member.rule.change_request)) {
       if (keys.contains(each.key)) continue;
-      return fail(Code::conflict,
-                  fmt::format("the gray release {} is also of {}, which is not in change request {}: choose another "
-                              "name, or abandon it first",
-                              each.name, each.key, request.number));
+      return fail(errors::GrayReleaseHasOtherConfigs{.name = each.name, .key = each.key, .number = request.number});
     }
   }
   return {};

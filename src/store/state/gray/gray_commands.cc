@@ -4,13 +4,13 @@
 #include <set>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "store/state/apply/change_rules.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/apply/release_rows.h"
 #include "store/state/change_requests/approvals.h"
 #include "store/state/change_requests/change_request_rows.h"
+#include "store/state/errors.h"
+#include "store/state/gray/errors.h"
 
 namespace cc::state {
 namespace {
@@ -20,23 +20,16 @@ Result<> check_request_stands(ApplyContext& context, const GrayRelease& gray) {
   if (gray.change_request == 0) return {};
   const auto request = find_change_request_body(context.db, gray.change_request);
   if (!request || request->is_closed()) {
-    return fail(
-        Code::conflict,
-        fmt::format("{} has the contents of change request {}, which was {}: abandon {}, or give it a content "
-                    "(config-center gray change --file)",
-                    gray.name, gray.change_request, request ? request->status : std::string("deleted"), gray.name));
+    const Phrase end = !request                         ? Phrase(errors::RequestWasDeleted{})
+                       : request->status == "published" ? Phrase(errors::RequestWasPublished{})
+                                                        : Phrase(errors::RequestWasWithdrawn{});
+    return fail(errors::GrayChangeRequestClosed{.name = gray.name, .number = gray.change_request, .end = end});
   }
   if (request->revision != gray.reviewed) {
-    return fail(Code::conflict,
-                fmt::format("{} has earlier contents of change request {}: abandon {}, or give it the current ones "
-                            "(config-center change publish {} --gray {})",
-                            gray.name, gray.change_request, gray.name, gray.change_request, gray.name));
+    return fail(errors::GrayChangeRequestChanged{.name = gray.name, .number = gray.change_request});
   }
   if (request->status != "sent_back") return {};
-  return fail(Code::conflict,
-              fmt::format("{} has the contents of change request {}, which was sent back: abandon {}, or update the "
-                          "request and have it reviewed again",
-                          gray.name, gray.change_request, gray.name));
+  return fail(errors::GrayChangeRequestSentBack{.name = gray.name, .number = gray.change_request});
 }
 
 }  // namespace
@@ -45,8 +38,7 @@ Result<ConfigWithGray> find_config_with_gray(ApplyContext& context, const std::s
   ConfigWithGray found{.key = key};
   auto current = find_latest_release(context, found.key);
   if (!published(current)) {
-    return fail(Code::not_found,
-                fmt::format("there is no config {}: publish it, then release to some instances first", found.key));
+    return fail(errors::GrayNeedsPublishedConfig{.key = found.key});
   }
   found.current = *std::move(current);
   found.all = find_gray_releases(context.db, found.key);
@@ -56,24 +48,20 @@ Result<ConfigWithGray> find_config_with_gray(ApplyContext& context, const std::s
 }
 
 std::unexpected<Error> no_such_gray_release(const std::string& key, const std::string& name) {
-  return fail(Code::not_found, fmt::format("{} has no gray release {}", key, name));
+  return fail(errors::GrayReleaseNotFound{.key = key, .name = name});
 }
 
 Result<> check_expected_gray(const log::Expected& expected, const ConfigWithGray& of, const std::string& name) {
   const Revision revision = of.named ? of.named->revision : 0;
   if (expected.any() ? revision != 0 : expected.revision() == revision) return {};
   const std::string details = json_text({{"key", of.key}, {"revision", revision}});
-  if (!of.named) return fail(Code::conflict, fmt::format("{} has no gray release {}", of.key, name), details);
+  if (!of.named) return fail(errors::ExpectedGrayReleaseMissing{.key = of.key, .name = name}, details);
   if (expected.revision() == 0) {
-    return fail(Code::conflict,
-                fmt::format("{} has a gray release {} already: change it, or choose another name", of.key, name),
-                details);
+    return fail(errors::GrayReleaseExists{.key = of.key, .name = name}, details);
   }
-  return fail(Code::conflict,
-              fmt::format("the gray release {} of {} has changed since revision {}; it is at revision {} now: look at "
-                          "it, then try again",
-                          name, of.key, expected.revision(), revision),
-              details);
+  return fail(
+      errors::GrayReleaseChanged{.name = name, .key = of.key, .expected = expected.revision(), .revision = revision},
+      details);
 }
 
 Result<> check_known_members(ApplyContext& context, const google::protobuf::RepeatedPtrField<log::Key>& known,
@@ -85,7 +73,7 @@ Result<> check_known_members(ApplyContext& context, const google::protobuf::Repe
   const auto unknown =
       std::ranges::find_if(group.members, [&](const GrayRelease& each) { return !keys.contains(each.key); });
   if (unknown == group.members.end()) return {};
-  return context.refuse_outdated(fmt::format("{} got the gray release {}", unknown->key, unknown->name));
+  return context.refuse_outdated(errors::ConfigGotGrayRelease{.key = unknown->key, .name = unknown->name});
 }
 
 void take_approvals(ApplyContext& context, const GrayRelease& gray) {
@@ -106,11 +94,8 @@ Result<> check_may_reach_more(ApplyContext& context, const GrayRelease& gray, co
   TRYV(check_request_stands(context, gray));
   if (gray.base_version != current.version) {
     return fail(
-        Code::conflict,
-        fmt::format("{} was published since {} got its content: it was at version {}, and is at {} now. Compare "
-                    "the two, give {} the content that all are to have (config-center gray change --file), then "
-                    "try again",
-                    key, gray.name, gray.base_version, current.version, gray.name),
+        errors::GrayBaseChanged{
+            .key = key, .name = gray.name, .base_version = gray.base_version, .version = current.version},
         json_text({{"key", key}, {"base_version", gray.base_version}, {"version", current.version}}));
   }
   return check_schemas(context, key, std::max(schemas, gray.content_revision));

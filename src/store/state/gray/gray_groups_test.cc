@@ -116,7 +116,7 @@ TEST_F(GrayGroups, ReachNoMoreInstancesAfterTheirRequestIsWithdrawn) {
   log::Command wider = change(kKey, kOther);
   wider.mutable_put_gray_release()->set_share(5000);
   for (const log::Command& command : {step(kKey), wider, end_gray(kKey, true, kOther)})
-    EXPECT_THAT(run(command).message(), HasSubstr("which was withdrawn"));
+    EXPECT_THAT(message_of(run(command)), HasSubstr("which was withdrawn"));
   EXPECT_EQ(canary(kOther).rule.share(), 2000u);
 }
 
@@ -125,7 +125,7 @@ TEST_F(GrayGroups, TakeNoStepAfterTheirRequestGotOtherContents) {
   done(ask_for(0));
   done(publish_both_gray(20, {.shares = {10'000}, .every = kEvery}));
   done(put("li", "a: 3\n", 1));
-  EXPECT_THAT(run(step(kKey)).message(), HasSubstr("earlier contents"));
+  EXPECT_THAT(message_of(run(step(kKey))), HasSubstr("earlier contents"));
 }
 
 TEST_F(GrayGroups, AreAbandonedTogether) {
@@ -175,7 +175,7 @@ TEST_F(GrayGroups, AreNotDividedByAChangeRequestWithFewerConfigs) {
   done(review("zhang", "approve"));
   const log::Outcome outcome = run(publish_gray("li", 50));
   EXPECT_THAT(outcome, IsRefused(Code::conflict));
-  EXPECT_THAT(outcome.message(), HasSubstr(kOther));
+  EXPECT_THAT(message_of(outcome), HasSubstr(kOther));
 }
 
 }  // namespace

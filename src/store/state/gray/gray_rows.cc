@@ -11,6 +11,7 @@
 #include "store/state/apply/json_text.h"
 #include "store/state/apply/release_rows.h"
 #include "store/state/change_requests/approvals.h"
+#include "store/state/gray/errors.h"
 
 namespace cc::state {
 namespace {
@@ -283,9 +284,7 @@ Result<> check_gray_releases_are_secret(ApplyContext& context, const std::string
   if (!context.cursor.gray.contains(key) ||
       !context.db.query("SELECT 1 FROM gray_release WHERE key = ? AND secret = 0 LIMIT 1", key).next())
     return {};
-  return fail(Code::conflict, fmt::format("{} cannot become secret while it has gray releases that are not: promote or "
-                                          "abandon them first (config-center gray list {})",
-                                          key, key));
+  return fail(errors::GrayReleasesNotSecret{.key = key});
 }
 
 std::string describe(const GrayRelease& release) {

@@ -1,9 +1,8 @@
 #include "store/state/queries/page.h"
 
-#include <fmt/format.h>
-
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "store/state/queries/errors.h"
 
 namespace cc::state {
 namespace {
@@ -11,14 +10,14 @@ namespace {
 constexpr std::size_t kMostItems = 1000;
 
 std::unexpected<Error> unknown_cursor() {
-  return fail(Code::invalid_argument, "invalid cursor: start again without a cursor");
+  return fail(errors::CursorInvalid{});
 }
 
 }  // namespace
 
 Result<std::string> decode_cursor(const PageRequest& page, char kind) {
   if (page.limit == 0 || page.limit > kMostItems)
-    return fail(Code::invalid_argument, fmt::format("limit is {}; it must be 1 to {}", page.limit, kMostItems));
+    return fail(errors::PageLimitOutOfRange{.limit = page.limit, .most = kMostItems});
   if (page.cursor.empty()) return std::string();
   const auto text = from_base64url(page.cursor);
   if (!text || text->size() < 2 || text->front() != kind) return unknown_cursor();

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "store/state/apply/apply.h"
+#include "store/state/queries/errors.h"
 #include "store/state/queries/queries_impl.h"
 
 namespace cc::state {
@@ -23,8 +24,7 @@ Result<> Queries::Impl::flushed(const Deadline& until) const {
     auto done = flush(std::min(until.left(), kSearchPatience));
     if (done || done.error().code != Code::timeout) return done;
     if (until.passed()) {
-      return fail(Code::timeout,
-                  "the state was not written to disk within the time limit of the request: check the disk load");
+      return fail(errors::StateNotWrittenInTime{});
     }
   }
 }

@@ -15,10 +15,10 @@ class CheckCommand : public StateTest {
     const auto checked = queries.check_command(command.SerializeAsString());
     EXPECT_EQ(checksum(), before);
     const log::Outcome outcome = run(command);
-    EXPECT_EQ(checked.has_value(), outcome.code() == 0) << outcome.message();
+    EXPECT_EQ(checked.has_value(), outcome.code() == 0) << message_of(outcome);
     if (checked) return;
     EXPECT_THAT(outcome, IsRefused(checked.error().code));
-    EXPECT_EQ(checked.error().message, outcome.message());
+    EXPECT_EQ(checked.error().message, message_of(outcome));
     EXPECT_EQ(checked.error().details, outcome.details());
   }
   log::Command publish_expecting(Revision revision) {

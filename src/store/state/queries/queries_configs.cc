@@ -1,12 +1,12 @@
 // Queries for configs, their history and drafts.
 #include <limits>
 
-#include <fmt/format.h>
-
 #include "base/crypto/crypto.h"
 #include "model/sealed.h"
 #include "store/state/apply/draft_rows.h"
 #include "store/state/apply/release_rows.h"
+#include "store/state/errors.h"
+#include "store/state/queries/errors.h"
 #include "store/state/queries/key_range.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
@@ -67,7 +67,7 @@ class ContentSearch {
 
 Result<std::uint64_t> number_of_config(Database& db, const ConfigKey& key) {
   Rows rows = db.query("SELECT number FROM config WHERE key = ?", key.to_string());
-  if (!rows.next()) return fail(Code::not_found, fmt::format("there never was a config {}", key.to_string()));
+  if (!rows.next()) return fail(errors::ConfigNeverExisted{.key = key.to_string()});
   return rows.number(0);
 }
 
@@ -165,8 +165,7 @@ Result<ReleasePtr> Queries::release(const ConfigKey& key, Version version) const
     Rows rows =
         select_releases<" FROM release WHERE release.config = ? AND release.version = ? AND release.deleted = 0">(
             db, config, version);
-    if (!rows.next())
-      return fail(Code::not_found, fmt::format("config {} has no version {}", key.to_string(), version));
+    if (!rows.next()) return fail(errors::VersionNotFound{.key = key.to_string(), .version = version});
     return read_release(rows, key.to_string());
   });
 }
@@ -199,7 +198,7 @@ Result<Sealing> Queries::sealing() const {
 Result<Draft> Queries::draft(const ConfigKey& key) const {
   return query([&](Database& db) -> Result<Draft> {
     auto draft = find_draft(db, key.to_string());
-    if (!draft) return fail(Code::not_found, fmt::format("there is no draft of {}", key.to_string()));
+    if (!draft) return fail(errors::DraftNotFound{.key = key.to_string()});
     return *std::move(draft);
   });
 }

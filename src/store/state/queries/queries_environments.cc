@@ -1,6 +1,6 @@
 // Queries for environments, applications, clusters and totals.
-#include <fmt/format.h>
 
+#include "store/state/errors.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
 #include "store/state/queries/read_environments.h"
@@ -42,7 +42,7 @@ Result<Page<Application>> Queries::applications(const PageRequest& page,
 Result<Application> Queries::application(const std::string& name) const {
   return query([&](Database& db) -> Result<Application> {
     Rows rows = db.query("SELECT " CC_APPLICATION_COLUMNS " FROM application WHERE name = ?", name);
-    if (!rows.next()) return fail(Code::not_found, fmt::format("there is no application {}", name));
+    if (!rows.next()) return fail(errors::ApplicationNotFound{.name = name});
     return read_application(rows);
   });
 }

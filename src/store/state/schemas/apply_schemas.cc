@@ -8,6 +8,8 @@
 #include "base/text/text.h"
 #include "documents/keys/config_name_pattern.h"
 #include "store/state/apply/apply_context.h"
+#include "store/state/errors.h"
+#include "store/state/schemas/errors.h"
 #include "store/state/schemas/schema_rows.h"
 
 namespace cc::state {
@@ -36,11 +38,11 @@ Result<> check_expected_schema(const log::Expected* expected, const std::string&
   const Revision revision = before ? before->revision : 0;
   if (expected->any() ? revision != 0 : expected->revision() == revision) return {};
   const std::string details = fmt::format(R"({{"revision":{}}})", revision);
-  if (!before) return fail(Code::conflict, fmt::format("there is no schema for {}", pattern), details);
-  return fail(Code::conflict,
-              fmt::format("the schema for {} is at revision {}: {} saved it at {}. Look at it, then try again", pattern,
-                          revision, before->author, format_time(before->time)),
-              details);
+  if (!before) return fail(errors::ExpectedSchemaMissing{.pattern = pattern}, details);
+  return fail(
+      errors::SchemaChanged{
+          .pattern = pattern, .revision = revision, .author = before->author, .time = format_time(before->time)},
+      details);
 }
 
 Result<> check_room(ApplyContext& context, const std::string& pattern, std::uint64_t size) {
@@ -48,10 +50,7 @@ Result<> check_room(ApplyContext& context, const std::string& pattern, std::uint
       "SELECT count(*), ifnull(sum(length(CAST(content AS BLOB))), 0) FROM json_schema WHERE pattern <> ?", pattern);
   rows.next();
   if (rows.number(0) < kMostSchemas && rows.number(1) + size <= kLargestSchemas) return {};
-  return fail(Code::exhausted,
-              fmt::format("there may be {} schemas with {} in all: delete some, or give one to several "
-                          "configs by a pattern with *",
-                          kMostSchemas, format_size(kLargestSchemas)));
+  return fail(errors::TooManySchemas{.limit = kMostSchemas, .size = format_size(kLargestSchemas)});
 }
 
 void schemas_have_changed(ApplyContext& context) {
@@ -84,7 +83,7 @@ Result<> check_schemas(ApplyContext& context, const std::string& key, Revision c
   Rows rows = context.db.query("SELECT pattern FROM json_schema WHERE revision > ? ORDER BY pattern", checked);
   while (rows.next()) {
     if (matches_pattern(rows.view(0), key))
-      return context.refuse_outdated(fmt::format("the schema for {} was changed", rows.view(0)));
+      return context.refuse_outdated(errors::SchemaWasChanged{.pattern = rows.view(0)});
   }
   return {};
 }
@@ -115,7 +114,7 @@ Result<> apply(ApplyContext& context, const log::DeleteSchema& what) {
   const std::string& pattern = what.pattern();
   context.set_action("schema.delete", pattern);
   const auto before = find_schema(context.db, pattern);
-  if (!before) return fail(Code::not_found, fmt::format("there is no schema for {}", pattern));
+  if (!before) return fail(errors::SchemaNotFound{.pattern = pattern});
   TRYV(check_expected_schema(what.has_expected() ? &what.expected() : nullptr, pattern, before));
   context.db.run("DELETE FROM json_schema WHERE pattern = ?", pattern);
   schemas_have_changed(context);

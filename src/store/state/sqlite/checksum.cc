@@ -8,6 +8,7 @@
 
 #include "base/crypto/crypto.h"
 #include "store/proto/command.pb.h"
+#include "store/state/refusal.h"
 
 namespace cc::state {
 namespace {
@@ -51,14 +52,14 @@ void add_table(Digest& digest, Database& database, const std::string& table) {
   }
 }
 
-// The stored outcomes of requests, without their messages.
+// The stored outcomes of requests, as far as they are replicated.
 void add_outcomes(Digest& digest, Database& database) {
   log::Outcome outcome;
   for (Rows rows = database.query("SELECT outcome FROM answered ORDER BY sequence"); rows.next();) {
     const std::string_view bytes = rows.view(0);
     if (!outcome.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
       throw SQLite::Exception("the outcome of an earlier request cannot be read", SQLITE_CORRUPT);
-    outcome.clear_message();
+    keep_only_replicated(outcome);
     digest.add(outcome.SerializeAsString());
   }
 }

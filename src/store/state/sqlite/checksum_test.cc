@@ -60,7 +60,8 @@ TEST_F(ComparedState, HasTheSameRunningHashAfterARefusalWithAnotherMessage) {
   const log::Command refused = commands.publish("none/shop/default/a", "1", "text");
   log::Outcome outcome = run(refused);
   ASSERT_THAT(outcome, IsRefused(Code::not_found));
-  outcome.set_message("other words");
+  outcome.set_reason("other");
+  outcome.set_values(R"({"text":"other words"})");
   const auto other = other_node(
       fmt::format("UPDATE answered SET outcome = x'{}' WHERE sequence = (SELECT max(sequence) FROM answered)",
                   to_hex(outcome.SerializeAsString())));

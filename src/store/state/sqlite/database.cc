@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <sqlite3.h>
 
+#include "store/state/sqlite/errors.h"
 #include "store/state/sqlite/page_checksums.h"
 
 namespace cc::state {
@@ -97,33 +98,29 @@ bool Database::in_transaction() const {
 
 Error error_of(const SQLite::Exception& exception, const Path& file) {
   constexpr int kPrimaryCode = 0xff;
-  const std::string said = fmt::format("{}: {}", file.string(), exception.what());
+  const std::string name = file.string();
+  const std::string_view cause = exception.what();
   switch (exception.getErrorCode() & kPrimaryCode) {
     case SQLITE_FULL:
-      return {Code::unavailable, said + ": make room on the disk; writes then continue automatically"};
+      return errors::StateDiskFull{.file = name, .cause = cause};
     case SQLITE_IOERR:
-      return {Code::unavailable, said + ": the disk has failed or is full; see the system log"};
+      return errors::StateDiskFailed{.file = name, .cause = cause};
     case SQLITE_READONLY:
     case SQLITE_CANTOPEN:
     case SQLITE_PERM:
-      return {Code::unavailable,
-              said + ": the file and its folder must exist and be writable for the user of the node"};
+      return errors::StateNotWritable{.file = name, .cause = cause};
     case SQLITE_BUSY:
     case SQLITE_LOCKED:
-      return {Code::unavailable, said + ": another program has locked the file; stop it"};
+      return errors::StateLocked{.file = name, .cause = cause};
     case SQLITE_INTERRUPT:
-      return {Code::timeout,
-              "the query exceeds the time limit of the request (setting server.timeout): request less data"};
+      return errors::QueryTooSlow{};
     case SQLITE_NOMEM:
-      return {Code::exhausted, said};
+      return {Code::exhausted, fmt::format("{}: {}", name, cause)};
     case SQLITE_CORRUPT:
     case SQLITE_NOTADB:
-      return {Code::corruption, said +
-                                    ": the file is damaged. Stop the node, and move it away together with its -wal and "
-                                    "-shm files: the next start rebuilds the state from the log, or gets it from "
-                                    "another node. If neither is possible, restore a backup"};
+      return errors::StateDamaged{.file = name, .cause = cause};
     default:
-      return {Code::internal, said};
+      return {Code::internal, fmt::format("{}: {}", name, cause)};
   }
 }
 

@@ -18,6 +18,7 @@
 #include "base/result.h"
 #include "base/system/file.h"
 #include "store/state/sqlite/deferred_writes.h"
+#include "store/state/sqlite/errors.h"
 
 namespace cc::state {
 
@@ -157,7 +158,7 @@ auto guarded(const Path& file, Body&& body) -> decltype(body()) {
   } catch (const SQLite::Exception& exception) {
     return fail(error_of(exception, file));
   } catch (const std::bad_alloc&) {
-    return fail(Code::exhausted, "not enough memory to work on " + file.string());
+    return fail(errors::StateOutOfMemory{.file = file.string()});
   }
 }
 

@@ -1,6 +1,5 @@
 #include "store/state/sqlite/inspect_file.h"
 
-#include <fmt/format.h>
 #include <sqlite3.h>
 
 #include "base/async/check_stop.h"
@@ -10,6 +9,7 @@
 #include "store/state/apply/apply_cursor.h"
 #include "store/state/apply/release_rows.h"
 #include "store/state/sqlite/database.h"
+#include "store/state/sqlite/errors.h"
 #include "store/state/sqlite/migrations.h"
 #include "store/state/sqlite/reader_pool.h"
 
@@ -104,7 +104,7 @@ Result<StateSummary> verify_state(const Path& file, const std::stop_token& stop)
     TRYV(migrate(database, file));
     TRYV(check_stop(stop));
     if (Rows rows = database.query("PRAGMA integrity_check(1)"); !rows.next() || rows.view(0) != "ok")
-      return fail(Code::corruption, "the state's file is damaged: " + rows.text(0));
+      return fail(errors::StateCheckFailed{.finding = rows.text(0)});
     std::uint64_t read = 0;
     for (Rows rows = select_releases<", c.key FROM release JOIN config c ON c.number = release.config">(database);
          rows.next();) {
@@ -114,8 +114,7 @@ Result<StateSummary> verify_state(const Path& file, const std::stop_token& stop)
     }
     const StateSummary contents = count(database);
     if (read != contents.releases) {
-      return fail(Code::corruption,
-                  fmt::format("{} of {} releases belong to no config", contents.releases - read, contents.releases));
+      return fail(errors::ReleasesWithoutConfig{.count = contents.releases - read, .all = contents.releases});
     }
     return contents;
   });

@@ -6,6 +6,7 @@
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/sqlite/database.h"
+#include "store/state/sqlite/errors.h"
 
 namespace cc::state {
 namespace {
@@ -104,9 +105,7 @@ Result<> keep_an_administrator(ApplyContext& context, const LaterAccess& later) 
     TRYV(apply(context, grant));
   }
   if (added) return {};
-  return fail(Code::conflict,
-              "no administrator would be left: those of the backup have been removed, and the current ones have no "
-              "password. Create an administrator with a password, and restore again");
+  return fail(errors::RestoreLeavesNoAdministrator{});
 }
 
 Result<> limit_users_to(ApplyContext& context, const LaterAccess& later) {

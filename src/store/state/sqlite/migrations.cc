@@ -9,6 +9,7 @@
 
 #include "embedded/state_migrations.h"
 #include "model/unreleased_format.h"
+#include "store/state/sqlite/errors.h"
 #include "store/state/sqlite/schema_version.h"
 
 namespace cc::state {
@@ -63,15 +64,10 @@ Result<> check_schema(Database& database, const Path& file, std::span<const Migr
   if (application == kUnreleasedApplicationId)
     return fail(Code::corruption, unreleased_format(file.string(), "a node with an empty data_dir"));
   if (empty ? application != 0 || version != 0 : application != kApplicationId) {
-    return fail(Code::corruption, fmt::format("{} is not a state of config-center: move it away, or set DATA_DIR to "
-                                              "another folder",
-                                              file.string()));
+    return fail(errors::NotAStateFile{.file = file.string()});
   }
   if (const std::int64_t newest = number_of(steps.back().first); version > newest) {
-    return fail(Code::corruption,
-                fmt::format("{} has schema {}, written by a newer version of config-center (this one knows {}): run "
-                            "that version or a newer one, or restore a backup made by this one",
-                            file.string(), version, newest));
+    return fail(errors::StateSchemaTooNew{.file = file.string(), .version = version, .known = newest});
   }
   return {};
 }
@@ -94,11 +90,7 @@ Result<> migrate(Database& database, const Path& file, std::uint32_t known_versi
   }
   // A release can apply commands differently although it has the same schema.
   if (const std::uint64_t used = database.number("SELECT version FROM position"); used > known_version) {
-    return fail(
-        Code::corruption,
-        fmt::format("{} uses version {} of the log's commands, written by a newer version of config-center (this one "
-                    "knows {}): run that version or a newer one, or restore a backup made by this one",
-                    file.string(), used, known_version));
+    return fail(errors::StateCommandsTooNew{.file = file.string(), .version = used, .known = known_version});
   }
   return {};
 }

@@ -4,11 +4,11 @@
 #include <mutex>
 #include <tuple>
 
-#include <fmt/format.h>
 #include <sqlite3.h>
 
 #include "base/async/check_stop.h"
 #include "store/state/sqlite/database.h"
+#include "store/state/sqlite/errors.h"
 #include "store/state/sqlite/migrations.h"
 #include "store/state/sqlite/reader_pool.h"
 
@@ -28,7 +28,7 @@ Path restored(const Path& file) {
 Result<> remove_file(const Path& file) {
   std::error_code error;
   std::filesystem::remove(file, error);
-  if (error) return fail(Code::unavailable, fmt::format("remove {}: {}", file.string(), error.message()));
+  if (error) return fail(errors::StateNotRemoved{.file = file.string(), .cause = error.message()});
   return {};
 }
 
@@ -46,7 +46,7 @@ Result<> verify(const Path& file, std::uint32_t known_version, const std::stop_t
     TRYV(migrate(database, file, known_version));
     TRYV(check_stop(stop));
     if (Rows rows = database.query("PRAGMA integrity_check(1)"); !rows.next() || rows.view(0) != "ok")
-      return fail(Code::corruption, "the snapshot is damaged: use another copy");
+      return fail(errors::StateSnapshotDamaged{});
     return {};
   });
   if (!verified) TRYV(check_stop(stop));  // instead of the error of the interrupted query

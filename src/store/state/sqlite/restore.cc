@@ -13,6 +13,7 @@
 #include "store/state/apply/release_rows.h"
 #include "store/state/change_requests/change_request_rows.h"
 #include "store/state/gray/gray_rows.h"
+#include "store/state/sqlite/errors.h"
 #include "store/state/sqlite/migrations.h"
 #include "store/state/sqlite/reader_pool.h"
 
@@ -199,16 +200,9 @@ Result<> must_include_all_changes(const ChangesSince& since, const RestoreOption
       replaced.revision <= since.revision)
     return {};
   if (how.seen == RestoreOptions::Seen::nothing_newer) {
-    return fail(Code::conflict,
-                fmt::format("clients can have newer data than the backup: this node is at revision {}, the backup at "
-                            "{}. Restore without --nothing-newer",
-                            replaced.revision, since.revision));
+    return fail(errors::NodeNewerThanBackup{.revision = replaced.revision, .backup = since.revision});
   }
-  return fail(Code::conflict,
-              fmt::format("the data have changed since the comparison: this node is at revision {}, the comparison at "
-                          "{}. Stop all nodes, repeat config-center backup compare on this node, and restore all nodes "
-                          "with the result",
-                          replaced.revision, since.revision));
+  return fail(errors::NodeChangedSinceComparison{.revision = replaced.revision, .comparison = since.revision});
 }
 
 }  // namespace
@@ -219,12 +213,12 @@ Result<ChangesSince> changed_since(const Path& file, const Position& earlier, Wa
     database->execute("BEGIN");  // reads one state; ended by closing the connection
     const Position position = read_position(*database);
     if (position.cluster_id != earlier.cluster_id) {
-      return fail(Code::conflict, fmt::format("{} is of another cluster: {}, not {}", file.string(),
-                                              position.cluster_id, earlier.cluster_id));
+      return fail(errors::ComparedStateOfOtherCluster{
+          .file = file.string(), .cluster = position.cluster_id, .expected = earlier.cluster_id});
     }
     if (position.revision < earlier.revision) {
-      return fail(Code::conflict, fmt::format("{} is older: it is at revision {}, not yet at {}", file.string(),
-                                              position.revision, earlier.revision));
+      return fail(errors::ComparedStateOlder{
+          .file = file.string(), .revision = position.revision, .expected = earlier.revision});
     }
     const ApplyCursor cursor = read_cursor(*database);
     ChangesSince since = nothing_since(*database, cursor);
@@ -266,10 +260,10 @@ Result<Position> restore_state(const Path& file, const RestoreOptions& how) {
             : unknown(database, cursor, how.made, far_above(cursor.position.applied, how.replaced.applied));
     if (how.seen == Seen::at_least) add_known_changes(since, how.since);
     if (since.cluster_id != cursor.position.cluster_id || since.from != cursor.position.revision) {
-      return fail(Code::conflict,
-                  fmt::format("the changes since revision {} of cluster {} do not belong to this backup, which is of "
-                              "revision {} of cluster {}: compare with this backup",
-                              since.from, since.cluster_id, cursor.position.revision, cursor.position.cluster_id));
+      return fail(errors::ComparisonOfOtherBackup{.revision = since.from,
+                                                  .cluster = since.cluster_id,
+                                                  .backup_revision = cursor.position.revision,
+                                                  .backup_cluster = cursor.position.cluster_id});
     }
     TRYV(must_include_all_changes(since, how));
     database.execute("BEGIN IMMEDIATE");

@@ -4,6 +4,8 @@
 #include "model/sealed.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/json_text.h"
+#include "store/state/errors.h"
+#include "store/state/subscriptions/errors.h"
 #include "store/state/subscriptions/read_subscriptions.h"
 
 namespace cc::state {
@@ -20,13 +22,13 @@ std::optional<Subscription> find_subscription(Database& db, const std::string& n
 
 Result<Subscription> require_subscription(ApplyContext& context, const std::string& name) {
   auto found = find_subscription(context.db, name);
-  if (!found) return fail(Code::not_found, fmt::format("there is no subscription {}", name));
+  if (!found) return fail(errors::SubscriptionNotFound{.name = name});
   return *std::move(found);
 }
 
 Result<> require_application(ApplyContext& context, const std::string& name) {
   if (context.db.query("SELECT 1 FROM application WHERE name = ?", name).next()) return {};
-  return fail(Code::not_found, fmt::format("there is no application {}", name));
+  return fail(errors::ApplicationNotFound{.name = name});
 }
 
 // Without the address, which often contains a token.
@@ -61,7 +63,7 @@ Result<> check(ApplyContext& context, const log::PutSubscription& what) {
   TRYV(parse_message_form(what.form()));
   TRYV(parse_language(what.language()));
   if (!is_sealed(what.address()) || (!what.secret().empty() && !is_sealed(what.secret())))
-    return fail(Code::invalid_argument, "the address and the secret of a subscription are kept encrypted only");
+    return fail(errors::SubscriptionNotEncrypted{});
   return {};
 }
 
@@ -72,9 +74,7 @@ Result<> check_room_for_subscription(ApplyContext& context, const log::PutSubscr
       "SELECT count(*) FROM subscription WHERE environment = ? AND application = ? AND name <> ? AND until = 0",
       what.environment(), what.application(), what.name());
   if (!rows.next() || rows.number(0) < most) return {};
-  return fail(
-      Code::exhausted,
-      fmt::format("this scope has {} subscriptions, which is the maximum: delete some, or choose another scope", most));
+  return fail(errors::TooManySubscriptions{.limit = most});
 }
 
 void remove_subscription(Database& db, const std::string& name) {
@@ -121,7 +121,7 @@ Result<> apply(ApplyContext& context, const log::PutSubscription& what) {
   const auto before = find_subscription(context.db, what.name());
   context.set_action(before ? "subscription.update" : "subscription.create", what.name());
   if ((before ? before->revision : 0) != what.after())
-    return context.refuse_outdated(fmt::format("the subscription {} was changed", what.name()));
+    return context.refuse_outdated(errors::SubscriptionWasChanged{.name = what.name()});
   TRYV(check(context, what));
   TRYV(check_room_for_subscription(context, what));
   context.outcome.set_created(!before);
@@ -165,8 +165,7 @@ Result<> apply(ApplyContext& context, const log::RepeatDeliveries& what) {
   TRY(const Subscription subscription, require_subscription(context, what.name()));
   for (const std::uint64_t first : what.deliveries()) {
     if (!context.db.query("SELECT 1 FROM delivery WHERE subscription = ? AND first = ?", what.name(), first).next()) {
-      return fail(Code::not_found, fmt::format("the subscription {} has no delivery {}; the newest {} are kept",
-                                               what.name(), first, kKeptDeliveries));
+      return fail(errors::DeliveryNotFound{.name = what.name(), .number = first, .kept = kKeptDeliveries});
     }
   }
   int repeated = 0;

@@ -1,8 +1,7 @@
 // Queries for subscriptions and their deliveries.
 #include <limits>
 
-#include <fmt/format.h>
-
+#include "store/state/errors.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
 #include "store/state/subscriptions/read_subscriptions.h"
@@ -30,7 +29,7 @@ Result<Page<Delivery>> Queries::deliveries(const std::string& subscription, std:
   const std::string wanted(state ? to_string(*state) : "");
   return query([&](Database& db) -> Result<Page<Delivery>> {
     if (!db.query("SELECT 1 FROM subscription WHERE name = ? AND until = 0", subscription).next())
-      return fail(Code::not_found, fmt::format("there is no subscription {}", subscription));
+      return fail(errors::SubscriptionNotFound{.name = subscription});
     Page<Delivery> found;
     Rows rows = db.query("SELECT " CC_DELIVERY_COLUMNS
                          " FROM delivery WHERE subscription = ?1 AND first < ?2 AND (?3 = '' OR state = ?3) ORDER BY "
