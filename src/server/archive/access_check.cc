@@ -1,7 +1,6 @@
 #include "server/archive/access_check.h"
 
-#include <fmt/format.h>
-
+#include "server/archive/errors.h"
 #include "server/archive/primary.h"
 #include "server/archive/schema.h"
 
@@ -20,16 +19,13 @@ Result<> check_privileges(Connection& connection, const std::string& server) {
   const auto row = found[0];
   const bool read_only = row[0].as<bool>(), has_schema = row[1].as<bool>(), may_create = row[2].as<bool>();
   if (read_only) {
-    return fail(
-        Code::permission_denied,
-        fmt::format("PostgreSQL at {} permits only reading: check default_transaction_read_only and its disk", server));
+    return fail(errors::DatabaseReadOnly{.server = server});
   }
   if (!may_create) {
     const std::string privilege =
         has_schema ? "USAGE, CREATE ON SCHEMA config_center" : "CREATE ON DATABASE " + row[3].as<std::string>();
-    return fail(Code::permission_denied,
-                fmt::format("PostgreSQL at {} does not let the user create tables. Run as the owner: GRANT {} TO {}",
-                            server, privilege, row[4].as<std::string>()));
+    return fail(
+        errors::DatabaseCreateDenied{.server = server, .privilege = privilege, .user = row[4].as<std::string>()});
   }
   TRYV(schema_version(connection));
   return {};

@@ -5,10 +5,9 @@
 #include <mutex>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "base/crypto/crypto.h"
 #include "server/archive/differences.h"
+#include "server/archive/errors.h"
 #include "server/archive/logger.h"
 #include "server/archive/pool.h"
 #include "server/archive/primary.h"
@@ -83,7 +82,7 @@ struct Archive::Impl {
       auto answer = pool.with(server, limit(until), [&](Connection& connection) -> Result<T> {
         connection.begin("REPEATABLE READ READ ONLY");
         TRY(const auto position, read_position(connection));
-        if (!position) return fail(Code::unavailable, "the archive no longer exists");
+        if (!position) return fail(errors::ArchiveGone{});
         TRY(T found, question(connection, position->written));
         connection.commit();
         return found;
@@ -273,10 +272,7 @@ Result<Answer<ReleasePtr>> Archive::release(const state::Queries& here, const Co
       });
   if (!answer || !answer->value) return from_here(std::move(own));
   if (const Release& found = *answer->value; sha256_hex(found.content) != found.sha256) {
-    return fail(Code::corruption,
-                fmt::format("the content of {} version {} in the archive differs from the published one; see "
-                            "config-center archive verify",
-                            found.key_text, found.version));
+    return fail(errors::ArchiveContentDiffers{.key = found.key_text, .version = found.version});
   }
   return *answer;
 }
@@ -319,11 +315,9 @@ Result<Archive::Verified> Archive::verify(const state::FeedPosition& after, cons
   return impl_->pool.with(server, limit, [&](Connection& connection) -> Result<Verified> {
     connection.begin("REPEATABLE READ READ ONLY");
     TRY(const auto position, read_position(connection));
-    if (!position) return fail(Code::unavailable, "there is no archive yet");
+    if (!position) return fail(errors::ArchiveNotCreated{});
     if (position->rebuilding()) {
-      return fail(Code::unavailable,
-                  "the archive is being rebuilt and cannot be compared yet. See its progress with config-center "
-                  "archive status");
+      return fail(errors::ArchiveRebuilding{});
     }
     const std::lock_guard lock(impl_->reading);
     TRY(state::FeedBatch here, impl_->feed.read(after, {}, until));
@@ -352,7 +346,7 @@ Result<> Archive::rebuild(const Deadline& until) {
   const Limit limit{.until = impl_->clock.now() + until.left(), .cancelled = {}};
   return impl_->pool.with(server, limit, [&](Connection& connection) -> Result<> {
     TRY(const auto position, read_position(connection));
-    if (!position) return fail(Code::unavailable, "there is no archive yet");
+    if (!position) return fail(errors::ArchiveNotCreated{});
     state::FeedNewest newest;
     {
       const std::lock_guard lock(impl_->reading);

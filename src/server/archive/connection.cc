@@ -9,8 +9,10 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "base/errors.h"
 #include "base/system/host_port.h"
 #include "base/text/text.h"
+#include "server/archive/errors.h"
 
 namespace cc::archive {
 namespace {
@@ -73,7 +75,7 @@ Result<std::vector<Server>> parse_servers(std::string_view hosts, std::uint16_t 
   std::vector<Server> servers;
   for (const std::string_view part : split(hosts, ',')) {
     const std::string_view text = trim(part);
-    if (text.empty()) return fail(Code::invalid_argument, "a host between two commas is empty");
+    if (text.empty()) return fail(errors::DatabaseHostEmpty{});
     Server server{.host = std::string(text), .port = port};
     const bool bare_ipv6 = std::ranges::count(text, ':') > 1 && !text.starts_with('[');
     if (text.contains(':') && !bare_ipv6) {
@@ -188,32 +190,40 @@ std::string storable(std::string_view text) {
   return printable(text);
 }
 
+Error no_primary(const std::vector<Error>& troubles) {
+  Error error =
+      errors::ArchivePrimaryUnreachable{.cause = troubles.empty() ? ErrorValue("") : ErrorValue(troubles.front())};
+  for (std::size_t i = 1; i < troubles.size(); ++i)
+    error = std::move(error).with_advice(errors::AfterSemicolon{.text = troubles[i]});
+  return error;
+}
+
 Error error_of(const std::exception& exception, const std::string& where) {
-  const auto said = [&](Code code, std::string_view advice = {}) -> Error {
-    return {code, fmt::format("PostgreSQL at {}: {}{}", where, one_line(exception.what()), advice)};
+  const auto said = [&](Code code, const std::optional<Phrase>& advice = {}) {
+    Error error = errors::DatabaseFailed{.server = where, .cause = one_line(exception.what())};
+    error.code = code;
+    return advice ? std::move(error).with_advice(*advice) : std::move(error);
   };
   if (dynamic_cast<const std::bad_alloc*>(&exception) != nullptr)
-    return {Code::exhausted, "not enough memory for the connection to PostgreSQL at " + where};
-  if (dynamic_cast<const PoolExhausted*>(&exception) != nullptr) return {Code::exhausted, exception.what()};
+    return errors::DatabaseConnectionNoMemory{.server = where};
+  if (const auto* full = dynamic_cast<const PoolExhausted*>(&exception)) return full->error;
   if (dynamic_cast<const pqxx::broken_connection*>(&exception) != nullptr) {
     const std::string_view what = exception.what();
     if (what.contains("authentication failed") || what.contains("no password supplied"))
-      return said(Code::permission_denied, ": check database.username, database.password and pg_hba.conf");
+      return said(Code::permission_denied, errors::DatabaseLoginAdvice{});
     if (what.contains("database") && what.contains("does not exist"))
-      return said(Code::unavailable, ": create it (CREATE DATABASE), or correct database.database");
+      return said(Code::unavailable, errors::DatabaseMissingAdvice{});
     return said(Code::unavailable);
   }
   // libpqxx 6 gives these two no SQLSTATE.
   if (dynamic_cast<const pqxx::insufficient_privilege*>(&exception) != nullptr) {
-    return said(Code::permission_denied,
-                ": the user of database.username must own the schema config_center and its tables, or have CREATE on "
-                "the database");
+    return said(Code::permission_denied, errors::DatabasePrivilegeAdvice{});
   }
   if (dynamic_cast<const pqxx::transaction_rollback*>(&exception) != nullptr) return said(Code::unavailable);
   if (const auto* sql = dynamic_cast<const pqxx::sql_error*>(&exception)) {
     const std::string& state = sql->sqlstate();
-    if (state == "53100") return said(Code::unavailable, ": free some space on the disk of the database");
-    if (state == "25006") return said(Code::unavailable, ": the server is a replica, or was made read-only");
+    if (state == "53100") return said(Code::unavailable, errors::DatabaseDiskAdvice{});
+    if (state == "25006") return said(Code::unavailable, errors::DatabaseReplicaAdvice{});
     if (state == "57014" || state == "55P03") return said(Code::timeout);
     constexpr std::array<std::string_view, 4> kPassing{"08", "40", "53", "57"};  // classes: connection, rollback, …
     if (std::ranges::any_of(kPassing, [&](std::string_view each) { return state.starts_with(each); }))

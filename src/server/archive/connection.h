@@ -95,11 +95,15 @@ class Array {
 std::string storable(std::string_view text);
 
 struct PoolExhausted : std::runtime_error {
-  using std::runtime_error::runtime_error;
+  explicit PoolExhausted(Error why) : std::runtime_error(why.message), error(std::move(why)) {}
+  Error error;
 };
 
 // Converts an error of PostgreSQL or the network to an Error, with advice.
 Error error_of(const std::exception& exception, const std::string& where);
+
+// `troubles`: why each server is not the primary.
+Error no_primary(const std::vector<Error>& troubles);
 
 // Runs `body`, which returns a Result, and converts exceptions of libpqxx to Errors. `where`: the server.
 template <class Body>

@@ -6,6 +6,7 @@
 
 #include "base/crypto/crypto.h"
 #include "server/archive/dump_rows.h"
+#include "server/archive/errors.h"
 #include "server/archive/primary.h"
 #include "server/archive/schema.h"
 
@@ -44,12 +45,7 @@ Result<Extent> extent_at(Connection& connection, const Server& server) {
 }
 
 std::unexpected<Error> archive_exists(const Extent& there) {
-  return fail(
-      Code::already_exists,
-      fmt::format(
-          "the database at {} already has an archive, up to revision {}. To rename and replace it, add --replace. "
-          "If the history was already restored with another node, nothing is left to do",
-          there.server, there.revision));
+  return fail(errors::ArchiveExists{.server = there.server, .revision = there.revision});
 }
 
 bool may_rename_schema(Connection& connection) {
@@ -122,8 +118,7 @@ Result<ArchiveSnapshot> ArchiveSnapshot::hold(const Options& options, const Cloc
   TRY(Primary primary, Primary::find(options, clock, soon(clock)));
   auto impl = std::make_unique<Impl>(Impl{.primary = std::move(primary), .clock = clock});
   const auto no_archive = [&] {
-    return fail(Code::unavailable, fmt::format("the database at {} has no archive yet: no node has created one",
-                                               impl->primary.server().to_string()));
+    return fail(errors::DatabaseWithoutArchive{.server = impl->primary.server().to_string()});
   };
   TRYV(impl->primary.with(soon(clock), [&](Connection& connection) -> Result<> {
     connection.begin_long();
@@ -155,10 +150,8 @@ Result<> trial_restore_dump(const Options& options, const Dump& dump, const Cloc
   return primary.with(for_a_dump(clock, stop), [&](Connection& connection) -> Result<> {
     connection.begin_long();
     if (!connection.run("SELECT has_database_privilege(current_database(), 'TEMPORARY')")[0][0].as<bool>()) {
-      return fail(Code::permission_denied,
-                  fmt::format("the user may not create temporary tables at {}. Allow it: GRANT TEMPORARY ON DATABASE "
-                              "\"{}\" TO \"{}\"",
-                              primary.server().to_string(), options.database, options.username));
+      return fail(errors::DatabaseTemporaryDenied{
+          .server = primary.server().to_string(), .database = options.database, .user = options.username});
     }
     connection.run("SET LOCAL search_path = pg_temp");
     TRYV(load_rows(connection, dump));
@@ -185,14 +178,13 @@ Result<RestoredDump> restore_dump(const Options& options, const Dump& dump, bool
     TRY(out.extent, extent_at(connection, primary.server()));
     return out;
   });
-  if (!restored) return fail(std::move(restored).error().with_context("the database is unchanged"));
+  if (!restored) return fail(std::move(restored).error().with_context(errors::DatabaseUnchanged{}));
   auto committed = primary.with(for_a_dump(clock), [](Connection& connection) -> Result<> {
     connection.commit();
     return {};
   });
   if (committed) return restored;
-  return fail(std::move(committed).error().with_context(
-      "the history is restored completely or not at all; see config-center archive status"));
+  return fail(std::move(committed).error().with_context(errors::ArchiveRestoreUnknown{}));
 }
 
 }  // namespace cc::archive

@@ -52,6 +52,6 @@ class DumpReader {
   GzipFile file_;
 };
 
-std::unexpected<Error> damaged_dump(std::string_view why);
+std::unexpected<Error> damaged_dump(const ErrorValue& why);
 
 }  // namespace cc::archive

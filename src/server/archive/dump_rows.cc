@@ -10,6 +10,7 @@
 
 #include "base/text/text.h"
 #include "server/archive/dump_file.h"
+#include "server/archive/errors.h"
 #include "server/archive/schema.h"
 
 namespace cc::archive {
@@ -44,7 +45,7 @@ Result<> create_partitions(Connection& connection, std::string_view months) {
   if (months.empty()) return {};
   for (const std::string_view month : split(months, ' ')) {
     const auto start = parse_time(fmt::format("{}-01T00:00:00Z", month));
-    if (!start) return damaged_dump("a month is invalid");
+    if (!start) return damaged_dump(errors::DumpMonthInvalid{});
     const std::chrono::year_month_day day(std::chrono::floor<std::chrono::days>(*start));
     create_partition(connection, day.year() / day.month());
   }
@@ -53,7 +54,7 @@ Result<> create_partitions(Connection& connection, std::string_view months) {
 
 Result<> load_table(Connection& connection, std::string_view table, DumpReader& from) {
   TRY(const std::string name, from.read_after("table"));
-  if (name != table) return damaged_dump(fmt::format("the table {} is missing", table));
+  if (name != table) return damaged_dump(errors::DumpTableMissing{.table = table});
   const std::string insert =
       fmt::format("INSERT INTO \"{0}\" SELECT * FROM json_populate_recordset(NULL::\"{0}\", $1)", table);
   std::string batch, line;
@@ -71,8 +72,7 @@ Result<> load_table(Connection& connection, std::string_view table, DumpReader& 
   flush();
   const auto count = connection.run(fmt::format("SELECT count(*) FROM \"{}\"", table))[0][0].as<std::uint64_t>();
   if (line == fmt::format("rows {}", count)) return {};
-  return damaged_dump(
-      fmt::format("the table {} has {} rows, but the dump says \"{}\"", table, count, printable(line, 40)));
+  return damaged_dump(errors::DumpRowCountDiffers{.table = table, .count = count, .line = printable(line, 40)});
 }
 
 }  // namespace
@@ -95,7 +95,7 @@ Result<> load_rows(Connection& connection, const Dump& dump) {
   TRY(DumpReader file, DumpReader::open(dump.file));
   TRY(const std::string schema, file.read_after("schema"));
   const std::uint64_t version = parse_uint(schema, "the version").value_or(0);
-  if (version == 0) return damaged_dump("its version is invalid");
+  if (version == 0) return damaged_dump(errors::DumpVersionInvalid{});
   TRYV(require_known_schema(version));
   migrate_tables(connection, 0, version);
   TRY(const std::string months, file.read_after("months"));
@@ -106,10 +106,7 @@ Result<> load_rows(Connection& connection, const Dump& dump) {
   migrate_tables(connection, version, newest_schema_version());
   const auto cluster_id = connection.run("SELECT coalesce(max(cluster_id), '') FROM position")[0][0].as<std::string>();
   if (!cluster_id.empty() && cluster_id == dump.cluster_id) return {};
-  return fail(Code::conflict,
-              fmt::format("the dump contains the archive of another cluster, \"{}\", but the backup is of {}: it is "
-                          "not used",
-                          printable(cluster_id, 100), dump.cluster_id));
+  return fail(errors::ArchiveDumpOfOtherCluster{.other = printable(cluster_id, 100), .own = dump.cluster_id});
 }
 
 }  // namespace cc::archive

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include <fmt/format.h>
+#include "server/archive/errors.h"
 
 namespace cc::archive {
 
@@ -30,8 +30,7 @@ std::unique_ptr<Connection> Pool::find_or_make_room(std::size_t server, const Li
   const auto room = [&] { return taken_ < options_.size; };
   const bool found = given_back_.wait_for(lock, limit.cancelled, limit.until - clock_.now(), room);
   if (!found) {
-    throw PoolExhausted(
-        fmt::format("all {} connections are in use: raise database.pool_size, or try again later", options_.size));
+    throw PoolExhausted(errors::DatabasePoolExhausted{.size = options_.size});
   }
   ++taken_;
   const Mono now = clock_.now();

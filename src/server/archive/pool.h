@@ -12,6 +12,7 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "server/archive/connection.h"
+#include "server/archive/errors.h"
 #include "server/archive/watchdog.h"
 
 namespace cc::archive {
@@ -95,7 +96,7 @@ auto Pool::with(std::size_t server, const Limit& limit, const Body& body)
   });
   // libpq would blame the server for the connection that the watchdog has closed.
   if (!result && result.error().code == Code::unavailable && clock_.now() >= limit.until)
-    result.error().message = "PostgreSQL at " + where + " does not answer in time";
+    return fail(errors::DatabaseTimedOut{.server = where});
   return result;
 }
 

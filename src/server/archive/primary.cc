@@ -1,6 +1,6 @@
 #include "server/archive/primary.h"
 
-#include <fmt/format.h>
+#include "server/archive/errors.h"
 
 namespace cc::archive {
 
@@ -18,7 +18,7 @@ Result<Primary> Primary::find(const Options& options, const Clock& clock, const 
   out.watchdog_ = std::make_unique<Watchdog>(clock);
   Access access = access_of(options);
   access.connect_timeout = 10;  // a backup runs at idle priority, and may need longer
-  std::string said;
+  std::vector<Error> troubles;
   for (const Server& server : servers) {
     const auto is_one = guarded(server.to_string(), [&]() -> Result<> {
       out.server_ = server;
@@ -28,14 +28,14 @@ Result<Primary> Primary::find(const Options& options, const Clock& clock, const 
         const bool replica = connection.run("SELECT pg_is_in_recovery()")[0][0].as<bool>();
         connection.commit();
         if (!replica) return {};
-        return fail(Code::unavailable, server.to_string() + " is a replica");
+        return fail(errors::DatabaseIsReplica{.server = server.to_string()});
       });
     });
     if (is_one) return out;
     if (servers.size() == 1) return fail(is_one.error());
-    said += fmt::format("{}{}", said.empty() ? "" : "; ", is_one.error().message);
+    troubles.push_back(is_one.error());
   }
-  return fail(Code::unavailable, "no primary of the archive is reachable: " + said);
+  return fail(no_primary(troubles));
 }
 
 }  // namespace cc::archive

@@ -2,10 +2,9 @@
 
 #include <algorithm>
 
-#include <fmt/format.h>
-
 #include "base/async/backoff.h"
 #include "base/async/interruptible_sleep.h"
+#include "server/archive/errors.h"
 #include "server/archive/logger.h"
 #include "store/state/feed/projection_throttle.h"
 
@@ -138,11 +137,7 @@ Result<Position> Projection::begin(Connection& connection) {
   TRY(const auto position, read_position(connection));
   if (!position) return fail(Code::internal, "the archive has no position although it was written");
   if (position->cluster_id != here.cluster_id) {
-    return fail(
-        Code::conflict,
-        fmt::format("the database has the archive of another cluster, {}; this cluster is {}. Nothing is written: "
-                    "give each cluster its own database, or drop the schema config_center there",
-                    position->cluster_id, here.cluster_id));
+    return fail(errors::ArchiveOfOtherCluster{.other = position->cluster_id, .own = here.cluster_id});
   }
   if (position->rebuilding()) {
     kLog.info("rebuilding the archive from the history that this node still has");
@@ -193,11 +188,10 @@ Result<Projection::Step> Projection::write_some(std::size_t server, Position& po
 
 Result<> Projection::check_history(const Position& position, const state::FeedBatch& batch) const {
   if (!precedes(batch.newest, position.at)) return {};
-  return fail(
-      Code::conflict,
-      fmt::format("the archive is ahead of the state of this node: it has release {} and audit record {}, the state {} "
-                  "and {}. If the cluster was restored to an earlier time, run: config-center archive rebuild",
-                  position.at.release, position.at.audit, batch.newest.release, batch.newest.audit));
+  return fail(errors::ArchiveAhead{.release = position.at.release,
+                                   .audit = position.at.audit,
+                                   .own_release = batch.newest.release,
+                                   .own_audit = batch.newest.audit});
 }
 
 // Called while there is nothing to write. Returns whether the archive is unchanged: a rebuild may have been
@@ -205,7 +199,7 @@ Result<> Projection::check_history(const Position& position, const state::FeedBa
 Result<bool> Projection::check_server(std::size_t server, const Position& position, const std::stop_token& stop) {
   const ServerState seen = servers_.look(server, stop);
   if (!seen.answers) return fail(Code::unavailable, seen.trouble);
-  if (!seen.primary) return fail(Code::unavailable, pool_.servers()[server].to_string() + " is no longer the primary");
+  if (!seen.primary) return fail(errors::DatabaseNoLongerPrimary{.server = pool_.servers()[server].to_string()});
   return seen.position && seen.position->at == position.at;
 }
 

@@ -5,6 +5,7 @@
 #include "base/text/text.h"
 #include "embedded/archive_migrations.h"
 #include "model/unreleased_format.h"
+#include "server/archive/errors.h"
 
 namespace cc::archive {
 namespace {
@@ -40,9 +41,7 @@ Result<std::uint64_t> schema_version(Connection& connection) {
 
 Result<> require_known_schema(std::uint64_t version) {
   if (version <= newest_schema_version()) return {};
-  return fail(Code::unavailable, fmt::format("the archive has schema version {}, but this program knows only {}: "
-                                             "install the version of config-center that wrote it",
-                                             version, newest_schema_version()));
+  return fail(errors::ArchiveSchemaNewer{.version = version, .known = newest_schema_version()});
 }
 
 Result<bool> needs_migration(Connection& connection) {

@@ -5,9 +5,8 @@
 #include <algorithm>
 #include <numeric>
 
-#include <fmt/format.h>
-
 #include "base/async/interruptible_sleep.h"
+#include "server/archive/errors.h"
 
 namespace cc::archive {
 namespace {
@@ -69,15 +68,15 @@ Result<std::size_t> Servers::find_primary(const std::stop_token& stop) {
   std::vector<std::size_t> order(before.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
   std::ranges::partition(order, [&](std::size_t i) { return before[i].answers && before[i].primary; });
-  std::string found;
+  std::vector<Error> troubles;
   for (const std::size_t server : order) {
     if (stop.stop_requested()) break;
     const ServerState state = look(server, stop);
     if (state.primary) return server;
-    found += fmt::format("{}{}", found.empty() ? "" : "; ",
-                         state.answers ? pool_.servers()[server].to_string() + " is a replica" : state.trouble);
+    troubles.push_back(state.answers ? Error(errors::DatabaseIsReplica{.server = pool_.servers()[server].to_string()})
+                                     : Error{.message = state.trouble});
   }
-  return fail(Code::unavailable, "no primary of the archive is reachable: " + found);
+  return fail(no_primary(troubles));
 }
 
 std::vector<std::size_t> Servers::readers(const state::FeedPosition& needed) {

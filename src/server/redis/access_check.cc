@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "server/redis/errors.h"
 #include "server/redis/keys.h"
 
 namespace cc::redis {
@@ -29,10 +30,8 @@ Result<> check_commands(Redis& redis, const Keys& keys) {
   TRY(const std::vector<Reply> replies, redis.exchange());
   for (const Reply& reply : replies) {
     if (reply.kind != Reply::Kind::error) continue;
-    return fail(Code::permission_denied,
-                fmt::format("Redis at {} refuses a command: {}; the nodes must be able to write the keys and channels "
-                            "{}*",
-                            to_string(redis.address()), printable(reply.text, 300), keys.prefix));
+    return fail(errors::RedisCommandRefused{
+        .server = to_string(redis.address()), .reply = printable(reply.text, 300), .prefix = keys.prefix});
   }
   return {};
 }
@@ -45,9 +44,7 @@ Result<CheckedAccess> check_access(const Servers& servers, std::string_view key_
   // Some managed services do not permit INFO, which the nodes do not need.
   const auto info = primary.redis.ask({"INFO"});
   if (info && info->text.contains("cluster_enabled:1")) {
-    return fail(Code::invalid_argument,
-                fmt::format("Redis at {} runs in cluster mode, which is not supported: use a server without it",
-                            checked.primary));
+    return fail(errors::RedisClusterMode{.server = checked.primary});
   }
   if (info && info->text.contains("maxmemory_policy:allkeys")) {
     checked.warning = fmt::format(

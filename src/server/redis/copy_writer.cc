@@ -7,6 +7,7 @@
 #include "base/async/backoff.h"
 #include "base/async/interruptible_sleep.h"
 #include "base/text/text.h"
+#include "server/redis/errors.h"
 #include "server/redis/full_sync.h"
 #include "server/redis/logger.h"
 #include "server/redis/release_commands.h"
@@ -43,7 +44,7 @@ void CopyWriter::run(const std::stop_token& stop, std::uint64_t term) {
     const auto ended = follow(stop, term);
     if (stop.stop_requested()) break;
     if (status_.writes() != writes) backoff.reset();
-    const Error why = ended ? Error{.message = "the writer has stopped"} : ended.error();
+    const Error why = ended ? Error(errors::EdgeCopyWriterStopped{}) : ended.error();
     status_.change([](ProjectionStatus& status) { ++status.errors; });
     if (status_.set_write_error(why.message)) {
       if (why.code == Code::permission_denied) {
@@ -138,7 +139,7 @@ Result<bool> CopyWriter::is_of_this_history(const Position& found, const Deadlin
   TRY(Position state, position_of_state(feed_, until));
   if (found.release > state.release || found.revision > state.revision) {
     // A former leader may have written changes that this node's state does not have yet.
-    if (!source_.catch_up()) return fail(Code::unavailable, "this node does not have all committed changes yet");
+    if (!source_.catch_up()) return fail(errors::EdgeCopyNodeBehind{});
     TRY(state, position_of_state(feed_, until));
     if (found.release > state.release || found.revision > state.revision) return false;
   }

@@ -7,6 +7,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "server/redis/errors.h"
 #include "server/redis/logger.h"
 #include "server/redis/release_commands.h"
 
@@ -45,7 +46,7 @@ class FullSync {
     const std::string& other = replies[2].text;
     const auto term = parse_uint(std::string_view(other).substr(0, other.find(' ')), "the term");
     if (position != found) return moved();
-    if (term && *term > term_) return fail(Code::conflict, "a newer leader is creating the edge copy");
+    if (term && *term > term_) return fail(errors::EdgeCopyNewerLeader{});
     redis_.begin();
     redis_.add({"DEL", keys_.position()});
     redis_.add({"SET", keys_.filling(), mark_, "PX", kMarkMs});
@@ -101,7 +102,7 @@ class FullSync {
   std::size_t count() const { return published_.size(); }
 
  private:
-  static std::unexpected<Error> moved() { return fail(Code::conflict, "another node has written to the edge copy"); }
+  static std::unexpected<Error> moved() { return fail(errors::EdgeCopyWrittenByOther{}); }
 
   // Begins a transaction that succeeds only if the mark has not changed.
   Result<> begin() {

@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "base/text/text.h"
+#include "server/redis/errors.h"
 
 namespace cc::redis {
 namespace {
@@ -62,10 +63,8 @@ state::FeedPosition after(const Position& position) {
 
 Result<> belongs_to(const Position& position, const std::string& cluster_id, const Keys& keys) {
   if (position.cluster_id == cluster_id) return {};
-  return fail(Code::permission_denied,
-              fmt::format("the keys with the prefix {} are the copy of another cluster, {} (this one is {}): set "
-                          "another cache.key_prefix for this cluster, or delete these keys",
-                          keys.prefix, printable(position.cluster_id, 100), cluster_id));
+  return fail(errors::EdgeCopyOfOtherCluster{
+      .prefix = keys.prefix, .other = printable(position.cluster_id, 100), .own = cluster_id});
 }
 
 }  // namespace cc::redis

@@ -6,7 +6,9 @@
 
 #include <fmt/format.h>
 
+#include "base/errors.h"
 #include "base/text/text.h"
+#include "server/redis/errors.h"
 
 namespace cc::redis {
 namespace {
@@ -16,9 +18,7 @@ Result<std::vector<std::string>> replicas_of(Redis& redis) {
   TRY(const Reply role, redis.ask({"ROLE"}));
   const std::string is = role.items.empty() ? "unknown" : role.items.front().text;
   if (is != "master") {
-    return fail(Code::unavailable, fmt::format("Redis at {} is no primary (its role is {}): use the primary's address, "
-                                               "or let Sentinels find it (cache.sentinels)",
-                                               to_string(redis.address()), printable(is, 50)));
+    return fail(errors::RedisNotPrimary{.server = to_string(redis.address()), .role = printable(is, 50)});
   }
   std::vector<std::string> replicas;
   if (role.items.size() < 3) return replicas;
@@ -44,15 +44,15 @@ Result<HostAndPort> ask_sentinel(const HostAndPort& sentinel, const Servers& ser
     if (port && *port <= 65535)
       return HostAndPort{.host = reply.items[0].text, .port = static_cast<std::uint16_t>(*port)};
   }
-  return fail(Code::unavailable, fmt::format("the Sentinel at {} knows no primary {} (cache.sentinel_primary)",
-                                             to_string(sentinel), printable(servers.sentinel_primary)));
+  return fail(
+      errors::SentinelKnowsNoPrimary{.sentinel = to_string(sentinel), .name = printable(servers.sentinel_primary)});
 }
 
 // Asks the Sentinels one after the other, until more than half of all have named the same server.
 Result<HostAndPort> ask_sentinels(const Servers& servers, const ExchangeTimeout& timeout) {
   ExchangeTimeout of_one = timeout;
   of_one.each /= 3;  // leaves time for the next Sentinel
-  std::string said;
+  std::optional<Error> none;
   std::map<std::string, std::pair<std::size_t, HostAndPort>> named;
   for (const HostAndPort& sentinel : servers.sentinels) {
     auto address = ask_sentinel(sentinel, servers, of_one);
@@ -61,10 +61,11 @@ Result<HostAndPort> ask_sentinels(const Servers& servers, const ExchangeTimeout&
       which = *std::move(address);
       if (2 * ++times > servers.sentinels.size()) return which;
     } else {
-      said += fmt::format("{}{}", said.empty() ? "no Sentinel names a primary: " : "; ", address.error().message);
+      none = none ? std::move(*none).with_advice(errors::AfterSemicolon{.text = address.error()})
+                  : Error(errors::SentinelsNameNoPrimary{.cause = address.error()});
     }
   }
-  if (named.empty()) return fail(Code::unavailable, std::move(said));
+  if (named.empty()) return fail(none.value_or(errors::SentinelsNameNoPrimary{.cause = ""}));
   return std::ranges::max_element(named, {}, [](const auto& each) { return each.second.first; })->second.second;
 }
 
@@ -81,8 +82,7 @@ Result<> still_primary(Redis& redis, const Servers& servers, const ExchangeTimeo
   if (servers.sentinels.empty()) return {};
   const auto address = ask_sentinels(servers, timeout);
   if (!address || to_string(*address) == to_string(redis.address())) return {};
-  return fail(Code::unavailable,
-              fmt::format("the primary is now {}, no longer {}", to_string(*address), to_string(redis.address())));
+  return fail(errors::RedisPrimaryMoved{.now = to_string(*address), .before = to_string(redis.address())});
 }
 
 }  // namespace cc::redis

@@ -10,11 +10,11 @@
 #include <optional>
 #include <utility>
 
-#include <fmt/format.h>
 #include <hiredis/hiredis.h>
 
 #include "base/async/deadline.h"
 #include "base/text/text.h"
+#include "server/redis/errors.h"
 
 namespace cc::redis {
 namespace {
@@ -72,17 +72,19 @@ struct Redis::Impl {
   std::size_t asked = 0;  // commands that were added and not answered
   bool refused = false;   // out of memory in hiredis
 
-  std::unexpected<Error> failed(std::string_view why) const {
-    return fail(Code::unavailable, fmt::format("Redis at {}: {}", to_string(address), printable(why, 300)));
+  std::unexpected<Error> failed(const ErrorValue& why) const {
+    return fail(errors::RedisFailed{.server = to_string(address), .cause = why});
   }
   // An error that Redis has returned.
   std::unexpected<Error> refused_by_redis(std::string_view why) const {
     const bool password = why.starts_with("NOAUTH") || why.starts_with("WRONGPASS") || why.starts_with("ERR AUTH");
-    return failed(fmt::format(
-        "{}{}", why,
-        password ? "; set its password in cache.password (for a Sentinel in cache.sentinel_password)" : ""));
+    auto refusal = failed(printable(why, 300));
+    if (!password) return refusal;
+    return fail(std::move(refusal).error().with_advice(errors::RedisPasswordAdvice{}));
   }
-  std::unexpected<Error> broken() const { return failed(context->err != 0 ? context->errstr : "no connection"); }
+  std::unexpected<Error> broken() const {
+    return context->err != 0 ? failed(printable(context->errstr)) : failed(errors::RedisNoConnection{});
+  }
 
   Deadline deadline() const { return {timeout.clock, timeout.clock.now() + timeout.each, timeout.stop}; }
 
@@ -92,7 +94,7 @@ struct Redis::Impl {
       pollfd socket{.fd = context->fd, .events = events, .revents = 0};
       const auto left = until.left();
       if (left == milliseconds::zero())
-        return failed(timeout.stop.stop_requested() ? "no longer needed" : "does not answer in time");
+        return timeout.stop.stop_requested() ? failed(errors::RedisNoLongerNeeded{}) : failed(errors::RedisTimedOut{});
       const int ready = ::poll(&socket, 1, static_cast<int>(std::min(left, kSlice).count()));
       if (ready > 0) return {};
       if (ready < 0 && errno != EINTR) return failed(std::strerror(errno));
@@ -101,7 +103,7 @@ struct Redis::Impl {
 
   Result<> open(const Deadline& until) {
     context.reset(redisConnectNonBlock(address.host.c_str(), address.port));
-    if (!context) return failed("no memory");
+    if (!context) return failed(errors::RedisNoMemory{});
     if (context->err != 0) return broken();
     TRYV(wait_for(POLLOUT, until));
     int error = 0;
@@ -113,14 +115,14 @@ struct Redis::Impl {
   }
 
   Result<> encrypt(const Deadline& until) {
-    if (auto begun = stream->encrypt(tls, address.host); !begun) return failed(begun.error().message);
+    if (auto begun = stream->encrypt(tls, address.host); !begun) return failed(begun.error());
     for (;;) {
       const auto moved = stream->handshake();
-      if (!moved) return failed(moved.error().message);
+      if (!moved) return failed(moved.error());
       if (moved->wait_for == 0) return {};
       // A server without TLS keeps waiting for the end of a line.
-      if (const auto waited = wait_for(moved->wait_for, until); !waited)
-        return fail(Code::unavailable, waited.error().message + "; does it use TLS? See cache.tls.enabled");
+      if (auto waited = wait_for(moved->wait_for, until); !waited)
+        return fail(std::move(waited).error().with_advice(errors::RedisTlsAdvice{}));
     }
   }
 
@@ -144,21 +146,22 @@ struct Redis::Impl {
     const Deadline until = deadline();
     std::vector<Reply> replies;
     replies.reserve(asked);
-    if (refused) return failed("no memory");
+    if (refused) return failed(errors::RedisNoMemory{});
     std::string_view left = output;
     while (replies.size() < asked) {
       short events = 0;
       if (!left.empty()) {
         const auto sent = stream->send(left);
-        if (!sent) return failed(sent.error().message);
+        if (!sent) return failed(sent.error());
         left.remove_prefix(sent->bytes);
         events = left.empty() ? short{0} : std::max(sent->wait_for, short{POLLOUT});
       }
       std::array<char, 16u << 10> buffer;
       const auto got = stream->receive(buffer.data(), buffer.size());
-      if (!got) return failed(got.error().message);
+      if (!got) return failed(got.error());
       if (got->bytes == 0) TRYV(wait_for(static_cast<short>(events | got->wait_for), until));
-      if (redisReaderFeed(context->reader, buffer.data(), got->bytes) != REDIS_OK) return failed("no memory");
+      if (redisReaderFeed(context->reader, buffer.data(), got->bytes) != REDIS_OK)
+        return failed(errors::RedisNoMemory{});
       TRYV(take_replies(replies));
     }
     output.clear();

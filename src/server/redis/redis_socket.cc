@@ -8,34 +8,34 @@
 #include <cerrno>
 #include <cstring>
 
-#include <fmt/format.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
+#include "server/redis/errors.h"
+
 namespace cc::redis {
 namespace {
 
-constexpr std::string_view kClosed = "the server has closed the connection";
-
-std::string openssl_reason() {
+Error openssl_reason() {
   std::array<char, 256> reason{};
   const unsigned long code = ERR_get_error();
   ERR_clear_error();
-  if (code == 0) return std::string(kClosed);
-  if (ERR_GET_REASON(code) == SSL_R_WRONG_VERSION_NUMBER) return "the server does not use TLS; see cache.tls.enabled";
+  if (code == 0) return errors::RedisConnectionClosed{};
+  if (ERR_GET_REASON(code) == SSL_R_WRONG_VERSION_NUMBER) return errors::RedisWithoutTls{};
   ERR_error_string_n(code, reason.data(), reason.size());
-  return reason.data();
+  return {.code = Code::unavailable, .message = reason.data()};
 }
 
 std::unexpected<Error> unreadable(std::string_view setting, const std::string& file) {
-  return fail(Code::unavailable, fmt::format("{}: read {}: {}", setting, file, openssl_reason()));
+  return fail(errors::RedisTlsFileUnreadable{.setting = setting, .file = file, .cause = openssl_reason()});
 }
 
 Result<RedisSocket::Moved> moved_by_system(ssize_t count, short wait_for) {
   if (count > 0) return RedisSocket::Moved{.bytes = static_cast<std::size_t>(count)};
   if (count < 0 && (errno == EAGAIN || errno == EINTR)) return RedisSocket::Moved{.wait_for = wait_for};
-  return fail(Code::unavailable, count == 0 ? std::string(kClosed) : std::strerror(errno));
+  if (count == 0) return fail(errors::RedisConnectionClosed{});
+  return fail(Code::unavailable, std::strerror(errno));
 }
 
 }  // namespace
@@ -47,7 +47,7 @@ void RedisSocket::FreeSession::operator()(ssl_st* session) const noexcept {
 Result<> RedisSocket::encrypt(const Tls& tls, const std::string& host) {
   ERR_clear_error();
   const std::unique_ptr<SSL_CTX, void (*)(SSL_CTX*)> context(SSL_CTX_new(TLS_client_method()), SSL_CTX_free);
-  if (!context) return fail(Code::unavailable, openssl_reason());
+  if (!context) return fail(openssl_reason());
   SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION);
   SSL_CTX_set_options(context.get(), SSL_OP_IGNORE_UNEXPECTED_EOF);
   SSL_CTX_set_mode(context.get(), SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
@@ -64,7 +64,7 @@ Result<> RedisSocket::encrypt(const Tls& tls, const std::string& host) {
       return unreadable("cache.tls.key_file", tls.key_file);
   }
   session_.reset(SSL_new(context.get()));
-  if (!session_) return fail(Code::unavailable, openssl_reason());
+  if (!session_) return fail(openssl_reason());
   SSL_set_fd(session_.get(), socket_);
   std::array<unsigned char, sizeof(in6_addr)> address{};
   const bool is_address = ::inet_pton(AF_INET, host.c_str(), address.data()) == 1 ||
@@ -87,7 +87,7 @@ Result<RedisSocket::Moved> RedisSocket::result_of(int result, std::size_t bytes)
     case SSL_ERROR_WANT_WRITE:
       return Moved{.wait_for = POLLOUT};
     default:
-      return fail(Code::unavailable, openssl_reason());
+      return fail(openssl_reason());
   }
 }
 
@@ -97,8 +97,7 @@ Result<RedisSocket::Moved> RedisSocket::handshake() {
   const int result = SSL_do_handshake(session_.get());
   if (const long verified = SSL_get_verify_result(session_.get()); result != 1 && verified != X509_V_OK) {
     ERR_clear_error();
-    return fail(Code::unavailable, fmt::format("its certificate is not trusted: {}; see cache.tls.ca_file",
-                                               X509_verify_cert_error_string(verified)));
+    return fail(errors::RedisCertificateUntrusted{.cause = X509_verify_cert_error_string(verified)});
   }
   return result_of(result, 0);
 }
