@@ -19,6 +19,7 @@
 #include "base/clock.h"
 #include "base/system/exec_arguments.h"
 #include "base/text/text.h"
+#include "client/agent/errors.h"
 
 namespace cc::agent {
 namespace {
@@ -32,10 +33,10 @@ Result<> send_signal(const Action& action) {
   if (!text) return fail(std::move(text).error());
   const auto process = parse_uint(trim(*text), "process");
   if (!process || *process <= 1) {
-    return fail(Code::invalid_argument, fmt::format("{} contains no process ID", action.pid_file.string()));
+    return fail(errors::PidFileInvalid{.file = action.pid_file.string()});
   }
   if (::kill(static_cast<pid_t>(*process), action.signal) == 0) return {};
-  return fail(Code::internal, fmt::format("process {}: {}", *process, std::system_category().message(errno)));
+  return fail(errors::SignalNotSent{.process = *process, .cause = std::system_category().message(errno)});
 }
 
 // Captures the output of a command in a memory file. A pipe would stay open if the command starts a service.
@@ -81,7 +82,7 @@ Result<pid_t> start_command(const std::vector<std::string>& command, const Proce
   posix_spawnattr_destroy(&attributes);
   posix_spawn_file_actions_destroy(&files);
   if (error == 0) return child;
-  return fail(Code::not_found, fmt::format("start {}: {}", command.front(), std::system_category().message(error)));
+  return fail(errors::CommandNotStarted{.program = command.front(), .cause = std::system_category().message(error)});
 }
 
 }  // namespace
@@ -101,7 +102,7 @@ Result<int> parse_signal(std::string_view name) {
     const char* const known = ::sigabbrev_np(signal);
     if ((known != nullptr && bare == known) || name == std::to_string(signal)) return signal;
   }
-  return fail(Code::invalid_argument, fmt::format("\"{}\" is not a signal; use for example HUP, USR1 or TERM", name));
+  return fail(errors::UnknownSignal{.name = name});
 }
 
 std::string Action::text() const {
@@ -120,16 +121,16 @@ Result<> carry_out(const Action& action, std::chrono::milliseconds at_most, cons
     if (mono_now() >= until) {
       ::kill(-child, SIGKILL);
       ::waitpid(child, &status, 0);
-      return fail(Code::timeout, fmt::format("not finished within {}, so it was killed", format_duration(at_most)));
+      return fail(errors::CommandKilled{.limit = format_duration(at_most)});
     }
     std::this_thread::sleep_for(kBetweenLooks);
   }
   if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return {};
   const std::string said = output.last();
-  return fail(Code::internal, fmt::format("{}{}{}",
-                                          WIFEXITED(status) ? fmt::format("exit status {}", WEXITSTATUS(status))
-                                                            : fmt::format("ended by {}", signal_name(WTERMSIG(status))),
-                                          said.empty() ? "" : ": ", said));
+  Error error = WIFEXITED(status) ? Error(errors::CommandExitStatus{.status = WEXITSTATUS(status)})
+                                  : Error(errors::CommandEndedBySignal{.signal = signal_name(WTERMSIG(status))});
+  if (said.empty()) return fail(std::move(error));
+  return fail(std::move(error).with_advice(errors::CommandOutput{.output = said}));
 }
 
 }  // namespace cc::agent

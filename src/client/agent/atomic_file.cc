@@ -7,23 +7,24 @@
 
 #include <cerrno>
 
-#include <fmt/format.h>
 #include <grp.h>
 #include <pwd.h>
 
 #include "base/text/text.h"
+#include "client/agent/errors.h"
 
 namespace cc::agent {
 namespace {
 
 constexpr unsigned kModeBits = 07777;
 
-std::unexpected<Error> failed(std::string_view doing, const Path& path, int error) {
+std::unexpected<Error> failed(const ErrorValue& doing, const Path& path, int error) {
   const Code code = error == ENOSPC || error == EDQUOT    ? Code::exhausted
                     : error == EACCES || error == EPERM   ? Code::permission_denied
                     : error == ENOENT || error == ENOTDIR ? Code::not_found
                                                           : Code::internal;
-  return fail(code, fmt::format("{} {}: {}", doing, path.string(), std::system_category().message(error)));
+  return fail(code, errors::AgentFileFailed{
+                        .doing = doing, .path = path.string(), .cause = std::system_category().message(error)});
 }
 
 // Resolves a symbolic link. Returns the path itself if nothing exists there.
@@ -37,7 +38,7 @@ Result<> write_all(int fd, std::string_view content, const Path& path) {
   while (!content.empty()) {
     const ssize_t count = ::write(fd, content.data(), content.size());
     if (count < 0 && errno == EINTR) continue;
-    if (count < 0) return failed("write", path, errno);
+    if (count < 0) return failed(errors::AgentFileWrite{}, path, errno);
     content.remove_prefix(static_cast<std::size_t>(count));
   }
   return {};
@@ -59,11 +60,11 @@ WantedAccess wanted_access(const Path& target, const Access& access) {
 
 Result<> give_access(int fd, const WantedAccess& wanted, const Path& path) {
   struct stat made{};
-  if (::fstat(fd, &made) != 0) return failed("read", path, errno);
+  if (::fstat(fd, &made) != 0) return failed(errors::AgentFileRead{}, path, errno);
   if ((made.st_uid != wanted.user || made.st_gid != wanted.group) && ::fchown(fd, wanted.user, wanted.group) != 0) {
-    return failed(fmt::format("set the owner {}:{} of", wanted.user, wanted.group), path, errno);
+    return failed(errors::AgentFileOwner{.user = wanted.user, .group = wanted.group}, path, errno);
   }
-  if (::fchmod(fd, wanted.mode) != 0) return failed("set the mode of", path, errno);
+  if (::fchmod(fd, wanted.mode) != 0) return failed(errors::AgentFileMode{}, path, errno);
   return {};
 }
 
@@ -77,14 +78,14 @@ Result<> parse_owner(std::string_view text, Access& access) {
     access.user = static_cast<uid_t>(*number);
   } else if (!user.empty()) {
     const passwd* const known = ::getpwnam(user.c_str());
-    if (known == nullptr) return fail(Code::not_found, fmt::format("there is no user \"{}\" on this system", user));
+    if (known == nullptr) return fail(errors::SystemUserNotFound{.name = user});
     access.user = known->pw_uid;
   }
   if (const auto number = parse_uint(group, "group")) {
     access.group = static_cast<gid_t>(*number);
   } else if (!group.empty()) {
     const struct group* const known = ::getgrnam(group.c_str());
-    if (known == nullptr) return fail(Code::not_found, fmt::format("there is no group \"{}\" on this system", group));
+    if (known == nullptr) return fail(errors::SystemGroupNotFound{.name = group});
     access.group = known->gr_gid;
   }
   return {};
@@ -96,12 +97,12 @@ Result<AtomicFile> AtomicFile::write(const Path& path, std::string_view content,
   if (target.extension() != path.extension()) beside += path.extension();
   ::unlink(beside.c_str());  // from a process that was killed
   const int fd = ::open(beside.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
-  if (fd < 0) return failed("create", beside, errno);
+  if (fd < 0) return failed(errors::AgentFileCreate{}, beside, errno);
   AtomicFile made(target, beside);
   Result<> written = write_all(fd, content, beside);
   if (written) written = give_access(fd, wanted_access(target, access), beside);
-  if (written && ::fsync(fd) != 0) written = failed("sync", beside, errno);
-  if (::close(fd) != 0 && written) written = failed("write", beside, errno);
+  if (written && ::fsync(fd) != 0) written = failed(errors::AgentFileSync{}, beside, errno);
+  if (::close(fd) != 0 && written) written = failed(errors::AgentFileWrite{}, beside, errno);
   if (!written) return fail(std::move(written).error());
   return made;
 }
@@ -113,8 +114,8 @@ AtomicFile::~AtomicFile() {
 Result<> AtomicFile::replace() {
   if (::rename(beside_.c_str(), target_.c_str()) != 0) {
     const int error = errno;
-    auto why = failed("replace", target_, error);
-    if (error == EBUSY) why.error().message += "; the file is a mount point: mount its folder instead";
+    auto why = failed(errors::AgentFileReplace{}, target_, error);
+    if (error == EBUSY) return fail(std::move(why).error().with_advice(errors::AgentFileIsMountPoint{}));
     return why;
   }
   beside_.clear();
@@ -134,7 +135,7 @@ Result<FileBackup> FileBackup::read(const Path& path) {
 
 Result<> FileBackup::restore() const {
   if (!content_) {
-    if (::unlink(target_.c_str()) != 0 && errno != ENOENT) return failed("delete", target_, errno);
+    if (::unlink(target_.c_str()) != 0 && errno != ENOENT) return failed(errors::AgentFileDelete{}, target_, errno);
     return {};
   }
   if (is_up_to_date(target_, *content_, access_)) return {};

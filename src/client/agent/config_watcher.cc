@@ -9,10 +9,9 @@
 #include <random>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "base/async/backoff.h"
 #include "base/clock.h"
+#include "client/agent/errors.h"
 #include "client/agent/logger.h"
 
 namespace cc::agent {
@@ -63,11 +62,14 @@ Result<FirstConfigs> first_configs(ServerPool& servers, const std::vector<std::s
       // A random time between half and all of `pause`, so that many instances do not reconnect at the same time.
       wait_readable({stop}, pause / 2 + pause / 2 * random() / decltype(random)::max());
       if (stop < 0 || !is_readable(stop)) continue;
-      return fail(Code::unavailable, "stopped before a server responded");
+      return fail(errors::AgentStoppedEarly{});
     }
     auto kept = copy.load();
     if (!kept) {
-      return fail(configs.error().code, fmt::format("{}; {}", first_line(configs.error()), kept.error().message));
+      // The answer of a proxy can be a whole page.
+      const Error& error = configs.error();
+      const ErrorValue cause = error.message.contains('\n') ? ErrorValue(first_line(error)) : ErrorValue(error);
+      return fail(error.code, errors::AgentWithoutConfigs{.cause = cause, .copy = kept.error()});
     }
     log.warn("no server responds; using the last copy of the configs",
              {{"revision", kept->revision}, {"copy", copy.file().string()}, {"reason", first_line(configs.error())}});

@@ -9,6 +9,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "client/agent/errors.h"
 
 namespace cc::agent {
 namespace {
@@ -36,8 +37,7 @@ Result<Config> read_config(ServerPool& servers, const std::string& key, Revision
   if (revision != 0) target += fmt::format("?min_revision={}", revision);
   TRY(http::ClientResponse answer, servers.ask({.target = std::move(target)}));
   if (!answer.header("X-Config-Masked").empty()) {
-    return fail(Code::permission_denied,
-                fmt::format("no permission to read the secret config {}: use an access key of the application", key));
+    return fail(errors::AgentSecretDenied{.key = key});
   }
   return Config{.key = key,
                 .format = parse_format(answer.header("X-Config-Format")).value_or(Format::text),
@@ -71,7 +71,7 @@ Result<ChangedConfigs> changes_of(const std::string& body) {
     }
     return changes;
   } catch (const std::exception& e) {
-    return fail(Code::internal, fmt::format("unexpected response; is this a config-center server? ({})", e.what()));
+    return fail(errors::AgentUnexpectedResponse{.cause = e.what()});
   }
 }
 
@@ -183,9 +183,8 @@ Result<> LastCopy::save(const Configs& configs) const {
 }
 
 Result<Configs> LastCopy::load() const {
-  if (file_.empty()) return fail(Code::not_found, "saving a copy is disabled");
-  if (!std::filesystem::exists(file_))
-    return fail(Code::not_found, fmt::format("there is no copy in {}", file_.string()));
+  if (file_.empty()) return fail(errors::AgentCopyDisabled{});
+  if (!std::filesystem::exists(file_)) return fail(errors::AgentCopyNotFound{.file = file_.string()});
   TRY(const std::string text, read_file(file_));
   try {
     const json::value root = json::parse(text);
@@ -201,7 +200,7 @@ Result<Configs> LastCopy::load() const {
     }
     return configs;
   } catch (const std::exception& e) {
-    return fail(Code::corruption, fmt::format("the copy in {} is damaged: {}", file_.string(), e.what()));
+    return fail(errors::AgentCopyDamaged{.file = file_.string(), .cause = e.what()});
   }
 }
 

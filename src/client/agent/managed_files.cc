@@ -11,6 +11,7 @@
 #include "base/crypto/crypto.h"
 #include "client/agent/config_watcher.h"
 #include "client/agent/environment_variables.h"
+#include "client/agent/errors.h"
 #include "client/agent/logger.h"
 #include "client/agent/merged_configs.h"
 #include "client/agent/template.h"
@@ -34,11 +35,9 @@ unsigned mode_of_new_files() {
 
 Result<> find_missing(const FileSettings& file, const Configs& configs) {
   for (const std::string& name : file.configs) {
-    if (!is_prefix(name) && !configs.by_key.contains(name))
-      return fail(Code::not_found, fmt::format("there is no config {}", name));
+    if (!is_prefix(name) && !configs.by_key.contains(name)) return fail(errors::AgentConfigNotFound{.name = name});
   }
-  if (select(configs, file.configs).empty())
-    return fail(Code::not_found, fmt::format("there are no configs below {}", fmt::join(file.configs, ", ")));
+  if (select(configs, file.configs).empty()) return fail(errors::AgentPrefixesEmpty{.prefixes = file.configs});
   return {};
 }
 
@@ -138,8 +137,7 @@ std::optional<ManagedFiles::Change> ManagedFiles::prepare(const FileSettings& fi
     const auto right =
         carry_out(file.check, settings_.command_timeout, {{"CONFIG_CENTER_FILE", next->path().string()}});
     if (!right) {
-      return Change{&file, fail(Code::invalid_argument, fmt::format("the check \"{}\" rejected the new content: {}",
-                                                                    file.check.text(), right.error().message))};
+      return Change{&file, fail(errors::AgentCheckRejected{.check = file.check.text(), .cause = right.error()})};
     }
   }
   return Change{&file, std::move(next)};

@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "client/agent/errors.h"
 #include "documents/keys/source_selection.h"
 
 namespace cc::agent {
@@ -36,10 +37,7 @@ class ConfigSelector {
     const auto config = configs_.by_key.find(key);
     if (config == configs_.by_key.end()) return SelectedDocuments();
     if (!has_flat_keys(config->second.format)) {
-      return fail(Code::invalid_argument,
-                  fmt::format("{} has the format {}, which has no keys. Formats with keys: properties, yaml, json and "
-                              "toml. To change the format: config-center publish --format",
-                              key, to_string(config->second.format)));
+      return fail(errors::AgentFormatWithoutKeys{.key = key, .format = to_string(config->second.format)});
     }
     // select_sources() searches only for names with a known extension.
     const std::optional<std::string_view> stem = source_stem(key);

@@ -11,13 +11,12 @@
 #include <random>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "base/clock.h"
 #include "base/system/exec_arguments.h"
 #include "client/agent/action.h"
 #include "client/agent/config_watcher.h"
 #include "client/agent/environment_variables.h"
+#include "client/agent/errors.h"
 #include "client/agent/logger.h"
 #include "client/agent/merged_configs.h"
 #include "client/agent/process_group.h"
@@ -191,7 +190,7 @@ class Supervisor {
 
 Result<Environment> first_variables(const ProgramSettings& settings, const FirstConfigs& first) {
   auto variables = variables_for(settings, first.configs);
-  if (!variables && first.from_disk) variables.error().message += " (from the last copy: no server responds)";
+  if (!variables && first.from_disk) return fail(std::move(variables).error().with_advice(errors::AgentFromLastCopy{}));
   return variables;
 }
 
@@ -199,8 +198,9 @@ Result<Environment> first_variables(const ProgramSettings& settings, const First
 
 Result<Environment> variables_for(const ProgramSettings& settings, const Configs& configs) {
   for (const std::string& name : settings.configs) {
-    if (select(configs, std::vector{name}).empty())
-      return fail(Code::not_found, fmt::format("there is no config {}{}", is_prefix(name) ? "below " : "", name));
+    if (!select(configs, std::vector{name}).empty()) continue;
+    if (is_prefix(name)) return fail(errors::AgentPrefixEmpty{.prefix = name});
+    return fail(errors::AgentConfigNotFound{.name = name});
   }
   TRY(const MergedConfigs merged, merge_configs(configs, settings.configs, settings.profiles));
   for (const std::string& warning : merged.warnings)

@@ -3,6 +3,8 @@
 #include <random>
 #include <utility>
 
+#include "client/agent/errors.h"
+
 namespace cc::agent {
 
 bool is_temporary(const Error& error) {
@@ -24,7 +26,7 @@ Result<http::Client*> ServerPool::client() {
                                              .timeout = options_.timeout,
                                              .headers = http::instance_headers()}));
   const std::scoped_lock lock(mutex_);
-  if (interrupted_) return fail(Code::unavailable, "stopped");
+  if (interrupted_) return fail(errors::AgentStopped{});
   return &client_.emplace(std::move(made));
 }
 

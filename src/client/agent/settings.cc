@@ -7,11 +7,12 @@
 #include <set>
 #include <utility>
 
-#include <fmt/format.h>
 #include <yaml-cpp/yaml.h>
 
+#include "base/errors.h"
 #include "base/text/text.h"
 #include "client/agent/configs.h"
+#include "client/agent/errors.h"
 
 namespace cc::agent {
 namespace {
@@ -22,15 +23,14 @@ Result<std::vector<std::string>> texts_of(const YAML::Node& node) {
   if (node.IsScalar()) return std::vector<std::string>{node.Scalar()};
   std::vector<std::string> all;
   for (const YAML::Node& each : node) {
-    if (!node.IsSequence() || !each.IsScalar())
-      return fail(Code::invalid_argument, "must be a text or a list of texts");
+    if (!node.IsSequence() || !each.IsScalar()) return fail(errors::AgentSettingNotTexts{});
     all.push_back(each.Scalar());
   }
   return all;
 }
 
 Result<std::string> text_in(const YAML::Node& node) {
-  if (!node.IsScalar()) return fail(Code::invalid_argument, "must be a single value");
+  if (!node.IsScalar()) return fail(errors::AgentSettingNotSingle{});
   return node.Scalar();
 }
 
@@ -44,7 +44,7 @@ Result<> put(T& into, Result<T> value) {
 // "nginx -s reload" runs in a shell, [nginx, -s, reload] without a shell.
 Result<std::vector<std::string>> command_in(const YAML::Node& node) {
   TRY(std::vector<std::string> words, texts_of(node));
-  if (words.empty() || words.front().empty()) return fail(Code::invalid_argument, "must be a command");
+  if (words.empty() || words.front().empty()) return fail(errors::AgentSettingNotCommand{});
   return node.IsScalar() ? shell_command(words.front()) : words;
 }
 
@@ -53,7 +53,7 @@ Result<unsigned> mode_in(const YAML::Node& node) {
   unsigned mode = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), mode, 8);
   if (error != std::errc() || end != text.data() + text.size() || mode > kLargestMode)
-    return fail(Code::invalid_argument, fmt::format("\"{}\" is not a valid mode; use for example 0640", text));
+    return fail(errors::AgentSettingNotMode{.text = text});
   return mode;
 }
 
@@ -63,7 +63,7 @@ Result<Make> make_in(const YAML::Node& node) {
       {"env", Make::variables}, {"properties", Make::properties}, {"json", Make::json}, {"yaml", Make::yaml}};
   for (const auto& [name, make] : kKnown)
     if (text == name) return make;
-  return fail(Code::invalid_argument, fmt::format("\"{}\" is not one of env, properties, json and yaml", text));
+  return fail(errors::AgentSettingNotFormat{.text = text});
 }
 
 // Reads the members of a mapping by name, and collects all errors.
@@ -75,7 +75,7 @@ class SettingsReader {
   explicit SettingsReader(std::string file) : file_(std::move(file)) {}
 
   void read(const YAML::Node& mapping, const Members& members) {
-    if (!mapping.IsMap()) return add(mapping, "must be a mapping");
+    if (!mapping.IsMap()) return add(mapping, errors::AgentSettingNotMapping{});
     for (const auto& each : mapping) {
       const std::string name = each.first.IsScalar() ? each.first.Scalar() : "";
       const auto known = members.find(name);
@@ -84,27 +84,29 @@ class SettingsReader {
         for (const auto& [member, read] : members)
           names.push_back(member);
         const std::string_view near = closest_match(name, names);
-        add(each.first, near.empty() ? fmt::format("unknown key \"{}\"; known: {}", name, fmt::join(names, ", "))
-                                     : fmt::format("unknown key \"{}\"; did you mean \"{}\"?", name, near));
+        if (near.empty()) {
+          add(each.first, errors::AgentSettingUnknown{.key = name, .known = names});
+        } else {
+          add(each.first, errors::AgentSettingMisspelled{.key = name, .near = near});
+        }
       } else if (!each.second.IsNull()) {
-        if (auto done = known->second(each.second); !done)
-          add(each.second, fmt::format("{}: {}", name, done.error().message));
+        if (auto done = known->second(each.second); !done) add(each.second, std::move(done).error().with_context(name));
       }
     }
   }
 
-  void add(const YAML::Node& at, std::string_view message) { add_line(at.Mark().line, message); }
-  void add_line(int line, std::string_view message) {
-    mistakes_ += fmt::format("{}{} line {}: {}", mistakes_.empty() ? "" : "\n", file_, std::max(line, 0) + 1, message);
+  void add(const YAML::Node& at, const ErrorValue& problem) { add_line(at.Mark().line, problem); }
+  void add_line(int line, const ErrorValue& problem) {
+    Error one = errors::InvalidAgentSettings{.file = file_, .line = std::max(line, 0) + 1, .problem = problem};
+    verdict_ =
+        fail(verdict_ ? std::move(one) : std::move(verdict_).error().with_advice(errors::OnNextLine{.text = one}));
   }
 
-  Result<> verdict() const {
-    if (mistakes_.empty()) return {};
-    return fail(Code::invalid_argument, mistakes_);
-  }
+  Result<> verdict() const { return verdict_; }
 
  private:
-  std::string file_, mistakes_;
+  std::string file_;
+  Result<> verdict_;
 };
 
 void read_file_settings(SettingsReader& reader, const YAML::Node& node, FileSettings& file) {
@@ -143,7 +145,7 @@ void read_file_settings(SettingsReader& reader, const YAML::Node& node, FileSett
                   return put(file.on_change.signal, parse_signal(text));
                 }},
                {"pid_file", text_to(file.on_change.pid_file)}});
-  if (const auto right = check_file(file); !right) reader.add(node, right.error().message);
+  if (const auto right = check_file(file); !right) reader.add(node, right.error());
 }
 
 }  // namespace
@@ -156,17 +158,15 @@ std::vector<std::string> AgentSettings::all_configs() const {
 }
 
 Result<> check_file(const FileSettings& file) {
-  const auto wrong = [](std::string message) { return fail(Code::invalid_argument, std::move(message)); };
-  if (file.path.empty()) return wrong("path is missing: the file to write");
-  if (!file.path.is_absolute()) return wrong(fmt::format("{} must be an absolute path", file.path.string()));
-  if (file.configs.empty()) return wrong("config is missing: the key of a config, such as dev/shop/default/nginx.conf");
+  if (file.path.empty()) return fail(errors::AgentPathMissing{});
+  if (!file.path.is_absolute()) return fail(errors::AgentPathRelative{.path = file.path.string()});
+  if (file.configs.empty()) return fail(errors::AgentConfigMissing{});
   for (const std::string& name : file.configs)
     TRYV(check_name_of_configs(name));
   if (file.make == Make::copy && (file.configs.size() != 1 || is_prefix(file.configs.front())))
-    return wrong("several configs require a template or a format (env, properties, json or yaml)");
-  if (file.on_change.signal != 0 && file.on_change.pid_file.empty())
-    return wrong("signal requires pid_file: the file with the process ID");
-  if (file.on_change.signal != 0 && !file.on_change.command.empty()) return wrong("use either command or signal");
+    return fail(errors::AgentSeveralConfigs{});
+  if (file.on_change.signal != 0 && file.on_change.pid_file.empty()) return fail(errors::AgentSignalWithoutPidFile{});
+  if (file.on_change.signal != 0 && !file.on_change.command.empty()) return fail(errors::AgentCommandAndSignal{});
   return {};
 }
 
@@ -176,10 +176,7 @@ Result<> check_last_path(const std::vector<FileSettings>& files) {
   const bool is_replaced = std::ranges::any_of(
       files, [&](const FileSettings& other) { return other.path == last.path && other.configs != last.configs; });
   if (last.path.empty() || !is_replaced) return {};
-  return fail(Code::invalid_argument,
-              fmt::format("{} is there twice: to write several configs to one file, use configs with a template or a "
-                          "format",
-                          last.path.string()));
+  return fail(errors::AgentPathTwice{.path = last.path.string()});
 }
 
 Result<AgentSettings> parse_agent_settings(const std::string& text, const std::string& file_name) {
@@ -209,15 +206,15 @@ Result<AgentSettings> parse_agent_settings(const std::string& text, const std::s
                        {"command_timeout", duration_to(settings.command_timeout)},
                        {"profiles", [&](const YAML::Node& value) { return put(settings.profiles, texts_of(value)); }},
                        {"files", [&](const YAML::Node& value) -> Result<> {
-                          if (!value.IsSequence()) return fail(Code::invalid_argument, "must be a list");
+                          if (!value.IsSequence()) return fail(errors::AgentSettingNotList{});
                           for (const YAML::Node& each : value) {
                             read_file_settings(reader, each, settings.files.emplace_back());
                             if (const auto right = check_last_path(settings.files); !right)
-                              reader.add(each, right.error().message);
+                              reader.add(each, right.error());
                           }
                           return {};
                         }}});
-    if (settings.files.empty()) reader.add(root, "files is missing: the list of files to update");
+    if (settings.files.empty()) reader.add(root, errors::AgentFilesMissing{});
   } catch (const YAML::Exception& e) {
     reader.add_line(e.mark.line, e.msg);
   }

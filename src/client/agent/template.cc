@@ -3,16 +3,16 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
-#include <set>
 #include <utility>
 #include <vector>
 
 #include <boost/json.hpp>
-#include <fmt/format.h>
 #include <kainjow/mustache.hpp>
 
+#include "base/errors.h"
 #include "base/text/text.h"
 #include "client/agent/environment_variables.h"
+#include "client/agent/errors.h"
 #include "documents/keys/nested_keys.h"
 
 namespace cc::agent {
@@ -69,7 +69,7 @@ Result<data> tree_of(const FlatKeys& keys) {
     each.value.insert(0, 1, '=');
   boost::system::error_code error;
   const json::value root = json::parse(nested_json(marked), error, {}, {.max_depth = kMostNestedLevels});
-  if (error) return fail(Code::internal, fmt::format("cannot nest the keys: {}", error.message()));
+  if (error) return fail(errors::TemplateKeysNotNested{.cause = error.message()});
   return data_of(root);
 }
 
@@ -92,27 +92,34 @@ class TemplateContext final : public mustache::basic_context<std::string> {
     const std::string bare = name.substr(1, name.size() - (is_optional ? 2 : 1));
     const data* const found = bare.ends_with('*') ? all_below(bare) : find(bare);
     if (found == nullptr && !is_optional) {
-      problems_.insert(
-          fmt::format("there is no \"{0}\" (if it is optional, write {{{{#{0}?}}}} … {{{{/{0}?}}}})", bare));
+      note(errors::TemplateSectionNotFound{.name = bare});
     }
     const bool is_false =
         found != nullptr && found->is_string() && (found->string_value().empty() || found->string_value() == "false");
     return is_false ? &false_ : found;
   }
   const data* get_partial(const std::string& name) const override {
-    problems_.insert(fmt::format("{{{{> {}}}}}: including other templates is not supported", name));
+    note(errors::TemplatePartial{.name = name});
     return nullptr;
   }
 
-  const std::set<std::string>& problems() const { return problems_; }
+  // One error with all problems, sorted.
+  Result<> verdict() const {
+    Result<> all;
+    for (const auto& [message, problem] : problems_)
+      all = fail(all ? problem : std::move(all).error().with_advice(errors::AfterSemicolon{.text = problem}));
+    return all;
+  }
 
  private:
+  void note(const Error& problem) const { problems_.emplace(problem.message, problem); }
+
   const data* variable(const std::string& name) const {
     const data* const found = find(name);
     if (found == nullptr) {
-      problems_.insert(fmt::format("there is no \"{}\"", name));
+      note(errors::TemplateKeyNotFound{.name = name});
     } else if (!found->is_string()) {
-      problems_.insert(fmt::format("\"{0}\" is not a single value: use {{{{#{0}}}}} … {{{{/{0}}}}}", name));
+      note(errors::TemplateKeyNotSingle{.name = name});
     }
     return found;
   }
@@ -161,18 +168,18 @@ class TemplateContext final : public mustache::basic_context<std::string> {
   std::map<std::string, data, std::less<>> whole_names_;
   std::vector<const data*> items_;  // of the enclosing sections
   mutable std::map<std::string, std::unique_ptr<data>, std::less<>> lists_;
-  mutable std::set<std::string> problems_;
+  mutable std::map<std::string, Error> problems_;  // by message
 };
 
 // Replaces the position in "Unclosed tag at 1234" by the line number.
-std::string with_line(std::string message, std::string_view text) {
+Error with_line(std::string message, std::string_view text) {
   std::erase(message, kSection);
   const std::size_t at = message.rfind(" at ");
-  if (at == std::string::npos) return message;
+  if (at == std::string::npos) return errors::TemplateSyntax{.cause = message};
   const auto offset = parse_uint(std::string_view(message).substr(at + 4), "offset");
-  if (!offset) return message;
+  if (!offset) return errors::TemplateSyntax{.cause = message};
   const auto line = 1 + std::ranges::count(text.substr(0, *offset), '\n');
-  return fmt::format("line {}: {}", line, message.substr(0, at));
+  return errors::TemplateSyntaxInLine{.line = line, .cause = message.substr(0, at)};
 }
 
 }  // namespace
@@ -183,15 +190,15 @@ Result<std::string> render_template(std::string_view text, const FlatKeys& keys,
   // The library throws for some invalid templates, such as one that ends in "{{".
   try {
     mustache::mustache parsed(marked);
-    if (!parsed.is_valid()) return fail(Code::invalid_argument, with_line(parsed.error_message(), marked));
+    if (!parsed.is_valid()) return fail(with_line(parsed.error_message(), marked));
     parsed.set_custom_escape([](const std::string& value) { return value; });
     TRY(data tree, tree_of(keys));
     TemplateContext context(keys, contents, std::move(tree));
     std::string out = parsed.render(context);
-    if (context.problems().empty()) return out;
-    return fail(Code::invalid_argument, fmt::format("{}", fmt::join(context.problems(), "; ")));
+    TRYV(context.verdict());
+    return out;
   } catch (const std::exception& e) {
-    return fail(Code::invalid_argument, fmt::format("incomplete tag ({})", e.what()));
+    return fail(errors::TemplateTagIncomplete{.cause = e.what()});
   }
 }
 

@@ -10,6 +10,7 @@
 #include <fmt/ranges.h>
 
 #include "base/text/text.h"
+#include "client/importers/errors.h"
 #include "client/importers/server.h"
 #include "client/importers/source.h"
 #include "documents/import/apollo_items.h"
@@ -19,7 +20,7 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::string_view kApolloAccess = "use --token-file with a token that has read permission";
+constexpr auto kApolloAccess = errors::ApolloAccessAdvice{};
 constexpr std::size_t kApolloPage = 200;
 
 struct Namespace {
@@ -129,7 +130,7 @@ class ApolloReader {
       return fail(server_.refused("/openapi/v1/apps", portal, kApolloAccess));
     TRY(const std::optional<json::value> service, server_.find_json("/services/admin"));
     if (service) {  // the config service, which returns the address of the admin service
-      if (array_of(*service).empty()) return fail(Code::unavailable, "the config service returned no admin service");
+      if (array_of(*service).empty()) return fail(errors::ApolloAdminServiceMissing{});
       is_config_service_ = true;
       TRY(server_, Server::make(text_of(array_of(*service).front(), "homepageUrl"), options_.ca_file));
       if (!options_.token.empty()) server_.add_header("Authorization", options_.token);
@@ -227,11 +228,8 @@ class ApolloReader {
       names.push_back(name);
     }
     if (names.size() == 1 && options_.environment.empty()) return names.front();
-    return fail(
-        Code::invalid_argument,
-        fmt::format(
-            "the portal has the environments {}, but none with the name {}: select one with --source-environment",
-            printable(fmt::format("{}", fmt::join(names, ", ")), 300), printable(wanted)));
+    return fail(errors::ApolloEnvironmentNotFound{.names = printable(fmt::format("{}", fmt::join(names, ", ")), 300),
+                                                  .name = printable(wanted)});
   }
 
   Result<> read_cluster(const std::string& environment, const std::string& application, const std::string& cluster,
@@ -266,10 +264,8 @@ class ApolloReader {
     for (const auto& [name, applications] : holders) {
       if (applications.size() < 2) continue;
       if (std::ranges::any_of(applications, [&](const std::string& each) { return is_wanted(options_, each); })) {
-        return fail(Code::invalid_argument,
-                    fmt::format("the public namespace {} exists in several applications ({}), and the portal does not "
-                                "return its owner: import from the admin service instead",
-                                printable(name), printable(fmt::format("{}", fmt::join(applications, ", ")), 200)));
+        return fail(errors::ApolloNamespaceAmbiguous{
+            .name = printable(name), .applications = printable(fmt::format("{}", fmt::join(applications, ", ")), 200)});
       }
       without_owner_.insert(name);
     }
@@ -294,8 +290,7 @@ Result<ImportedConfigs> read_apollo_export(const Options& options, std::vector<Z
     names.insert(file.name.substr(file.name.rfind('/') + 1));
   TRY(const std::string product, convert_third_party_export(files, listing, all));
   if (product != "Apollo") {
-    return fail(Code::invalid_argument,
-                "not an export of Apollo's portal: it contains no file APPLICATION+CLUSTER+NAMESPACE");
+    return fail(errors::NotApolloExport{});
   }
   ImportedConfigs found;
   for (ZipEntry& file : files) {

@@ -7,6 +7,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "client/importers/errors.h"
 #include "client/importers/server.h"
 #include "client/importers/source.h"
 #include "client/importers/spring_files.h"
@@ -21,7 +22,7 @@ namespace json = boost::json;
 
 constexpr std::string_view kSpringFolder = "config/";  // default folder of Spring Cloud Consul
 constexpr std::string_view kSpringDocument = "/data";
-constexpr std::string_view kConsulAccess = "use --token-file with a token that can read these keys";
+constexpr auto kConsulAccess = errors::ConsulAccessAdvice{};
 
 struct Pair {
   std::string key, value;
@@ -36,9 +37,7 @@ Result<std::vector<Pair>> pairs_of(const json::value& all, std::string_view key,
     std::string name = text_of(each, key);
     std::optional<std::string> bytes = from_base64(text_of(each, value));
     if (name.empty() || !bytes) {
-      return fail(Code::invalid_argument,
-                  fmt::format("not an output of `consul kv export`: entry {} has no key, or its value is not Base64",
-                              out.size() + 1));
+      return fail(errors::ConsulExportEntryInvalid{.number = out.size() + 1});
     }
     out.push_back({.key = std::move(name),
                    .value = *std::move(bytes),
@@ -53,7 +52,7 @@ Result<std::vector<Pair>> exported_pairs(const std::vector<ZipEntry>& files) {
     boost::system::error_code broken;
     const json::value all = json::parse(file.content, broken);
     if (broken || !all.is_array()) {
-      return fail(Code::invalid_argument, fmt::format("{} is not an output of `consul kv export`", file.name));
+      return fail(errors::NotConsulExport{.file = file.name});
     }
     TRY(std::vector<Pair> some, pairs_of(all, "key", "value", "flags"));
     std::ranges::move(some, std::back_inserter(out));

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "base/text/text.h"
+#include "client/importers/errors.h"
 #include "client/importers/server.h"
 #include "client/importers/source.h"
 #include "documents/formats/format.h"
@@ -19,7 +20,7 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::string_view kNacosContext = "/nacos";
-constexpr std::string_view kNacosLogin = "use --user with --password-file";
+constexpr auto kNacosLogin = errors::NacosLoginAdvice{};
 constexpr std::size_t kNacosPage = 200;
 constexpr std::uint64_t kLargestExport = 4ull << 30;  // after decompression
 
@@ -41,11 +42,7 @@ Result<> keep_groups_of(const std::string& application, const NameMappings& mapp
   for (const Entry& each : entries)
     (mappings.target_of(MappingKind::nacos_group, each.group) == application ? own : others).insert(each.group);
   if (own.empty() && others.size() > 1) {
-    return fail(
-        Code::invalid_argument,
-        fmt::format("the source has several groups ({}), and none is mapped to {}: import into the environment, "
-                    "or select a group with --application",
-                    names_text(others), application));
+    return fail(errors::NacosGroupAmbiguous{.groups = names_text(others), .application = application});
   }
   if (own.empty() || others.empty()) return {};
   std::erase_if(entries, [&](const Entry& each) { return others.contains(each.group); });
@@ -104,9 +101,7 @@ Result<std::vector<Entry>> entries_of_export(std::vector<ZipEntry> files) {
   const bool are_configs_alone =
       std::ranges::all_of(files, [](const ZipEntry& each) { return std::ranges::count(each.name, '/') == 1; });
   if (!has_metadata && !are_configs_alone) {
-    return fail(
-        Code::invalid_argument,
-        "not an export of Nacos: it has neither .metadata.yml nor .meta.yml, and not all files are named GROUP/dataId");
+    return fail(errors::NotNacosExport{});
   }
   std::vector<Entry> out;
   for (ZipEntry& file : files) {
@@ -140,8 +135,8 @@ class NacosReader {
       const json::value body = json::parse(answer.body, broken);
       const std::string token = broken ? "" : text_of(body, "accessToken");
       if (answer.status != 200 || token.empty()) {
-        Error refused = server_.refused(path, answer, "check the password");
-        if (answer.status == 500) refused.message += "; Nacos 3 also returns this for a wrong password";
+        Error refused = server_.refused(path, answer, errors::NacosAccessAdvice{});
+        if (answer.status == 500) refused = std::move(refused).with_advice(errors::NacosWrongPasswordAdvice{});
         return fail(std::move(refused));
       }
       server_.add_header("Authorization", "Bearer " + token);
@@ -160,8 +155,7 @@ class NacosReader {
     }
     TRY(const std::optional<json::value> older, server_.find_json("/v1/console/namespaces", kNacosLogin));
     if (!older) {
-      return fail(Code::not_found,
-                  "not a Nacos server: use the port for applications (default: 8848), not that of the console");
+      return fail(errors::NotNacosServer{});
     }
     TRY(const std::string chosen, choose(array_of(*older, "data")));
     return paged(chosen);
@@ -228,10 +222,8 @@ class NacosReader {
     const auto& candidates = mapped.empty() ? filled : mapped;
     if (options_.environment.empty() && candidates.size() == 1)
       return take(candidates.front().first, candidates.front().second);
-    return fail(
-        Code::invalid_argument,
-        fmt::format("the server has the namespaces {}, but none with the name {}: select one with --source-environment",
-                    printable(fmt::format("{}", fmt::join(names, ", ")), 300), printable(wanted)));
+    return fail(errors::NacosSourceNamespaceNotFound{.names = printable(fmt::format("{}", fmt::join(names, ", ")), 300),
+                                                     .name = printable(wanted)});
   }
   std::string take(const std::string& id, const std::string& shown) {
     id_ = id;
@@ -244,7 +236,7 @@ class NacosReader {
     const std::string path =
         fmt::format("/v3/admin/cs/config/export?namespaceId={}&dataId=&groupName=&ids=", percent_encode(id));
     TRY(const std::optional<std::string> zip, server_.find(path, kNacosLogin));
-    if (!zip) return fail(Code::not_found, "the server cannot export configs");
+    if (!zip) return fail(errors::NacosExportUnsupported{});
     TRY(std::vector<ZipEntry> files, read_zip(*zip, kLargestExport));
     return entries_of_export(std::move(files));
   }
@@ -269,7 +261,7 @@ class NacosReader {
       const std::uint64_t total = parse_uint(text_of(answer, "totalCount"), "totalCount").value_or(0);
       if (out.size() == total) return out;
       if (items.size() < kNacosPage) {
-        return fail(Code::conflict, "configs were added or deleted in Nacos during the import: try again");
+        return fail(errors::NacosChangedDuringImport{});
       }
     }
   }

@@ -3,7 +3,9 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/errors.h"
 #include "base/text/text.h"
+#include "client/importers/errors.h"
 #include "net/http/client/url.h"
 
 namespace cc::importers {
@@ -23,8 +25,7 @@ std::string_view without_query(std::string_view path) {
 Result<Server> Server::make(const std::string& url, const std::string& ca_file) {
   const std::size_t host = url.find("://") + 3;
   if (url.find_first_of("@?#") != std::string::npos) {
-    return fail(Code::invalid_argument,
-                "the server's address contains a user, a query or a fragment: use only host, port and path");
+    return fail(errors::ImportAddressInvalid{});
   }
   const std::size_t slash = url.find('/', host);
   std::string base = slash == std::string::npos ? "" : url.substr(slash);
@@ -48,43 +49,45 @@ Result<http::ClientResponse> Server::send(std::string_view method, const std::st
       .status = response.status, .headers = std::move(response.headers), .body = std::move(response.body)};
 }
 
-Error Server::refused(const std::string& path, const http::ClientResponse& answer, std::string_view advice) const {
+Error Server::refused(const std::string& path, const http::ClientResponse& answer,
+                      const std::optional<Phrase>& advice) const {
   const bool denied = answer.status == 401 || answer.status == 403;
   const Code code = denied                 ? Code::permission_denied
                     : answer.status == 404 ? Code::not_found
                     : answer.status >= 500 ? Code::unavailable
                                            : Code::invalid_argument;
   const std::string_view text = trim(answer.body);
-  return {.code = code,
-          .message = fmt::format("{}{}{} answered {}{}{}{}", url_, base_, without_query(path), answer.status,
-                                 text.empty() ? "" : ": ", printable(text, kQuoted),
-                                 denied && !advice.empty() ? fmt::format("; {}", advice) : "")};
+  const std::string url = fmt::format("{}{}{}", url_, base_, without_query(path));
+  Error error = text.empty() ? Error(errors::ImportSourceRefused{.url = url, .status = answer.status})
+                             : Error(errors::ImportSourceRefusedWithText{
+                                   .url = url, .status = answer.status, .text = printable(text, kQuoted)});
+  error.code = code;
+  if (!denied || !advice) return error;
+  return std::move(error).with_advice(errors::AfterSemicolon{.text = *advice});
 }
 
-Result<std::optional<std::string>> Server::find(const std::string& path, std::string_view advice) {
+Result<std::optional<std::string>> Server::find(const std::string& path, const std::optional<Phrase>& advice) {
   TRY(http::ClientResponse answer, send("GET", path));
   if (answer.status == 404) return std::nullopt;
   if (answer.status != 200) return fail(refused(path, answer, advice));
   return std::move(answer.body);
 }
 
-Result<std::optional<json::value>> Server::find_json(const std::string& path, std::string_view advice) {
+Result<std::optional<json::value>> Server::find_json(const std::string& path, const std::optional<Phrase>& advice) {
   TRY(const std::optional<std::string> text, find(path, advice));
   if (!text) return std::nullopt;
   boost::system::error_code broken;
   json::value value = json::parse(*text, broken);
   if (broken) {
-    return fail(Code::invalid_argument, fmt::format("the response of {}{}{} is not JSON; is the address correct?", url_,
-                                                    base_, without_query(path)));
+    return fail(errors::ImportResponseNotJson{.url = url_ + base_ + std::string(without_query(path))});
   }
   return value;
 }
 
-Result<json::value> Server::get_json(const std::string& path, std::string_view advice) {
+Result<json::value> Server::get_json(const std::string& path, const std::optional<Phrase>& advice) {
   TRY(std::optional<json::value> value, find_json(path, advice));
   if (value) return *std::move(value);
-  return fail(Code::not_found, fmt::format("{}{}{} returned 404; is the address correct?", url_, base_,  //
-                                           without_query(path)));
+  return fail(errors::ImportSourceNotFound{.url = url_ + base_ + std::string(without_query(path))});
 }
 
 std::string text_of(const json::value& object, std::string_view member) {

@@ -33,13 +33,14 @@ class Server {
   Result<http::ClientResponse> send(std::string_view method, const std::string& path, std::string_view body = {},
                                     const Headers& more = {});
   // Returns the response with status 200, or nullopt for 404. `advice` is appended to the errors for 401 and 403.
-  Result<std::optional<std::string>> find(const std::string& path, std::string_view advice = {});
+  Result<std::optional<std::string>> find(const std::string& path, const std::optional<Phrase>& advice = {});
   // Like find(), and parses the JSON.
-  Result<std::optional<boost::json::value>> find_json(const std::string& path, std::string_view advice = {});
+  Result<std::optional<boost::json::value>> find_json(const std::string& path,
+                                                      const std::optional<Phrase>& advice = {});
   // Returns not_found for 404.
-  Result<boost::json::value> get_json(const std::string& path, std::string_view advice = {});
+  Result<boost::json::value> get_json(const std::string& path, const std::optional<Phrase>& advice = {});
 
-  Error refused(const std::string& path, const http::ClientResponse& answer, std::string_view advice) const;
+  Error refused(const std::string& path, const http::ClientResponse& answer, const std::optional<Phrase>& advice) const;
 
  private:
   Server(std::string ca_file, std::string url, std::string base)

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "base/text/text.h"
+#include "client/importers/errors.h"
 
 namespace cc::importers {
 namespace {
@@ -26,18 +27,17 @@ std::string listed(const std::set<std::string>& names) {
 
 // Selects a value of `member` in the configs: the wanted one, or the only one.
 Result<std::string> chosen(const std::vector<Config>& configs, std::string Config::* member, const std::string& wanted,
-                           std::string_view what) {
+                           const Phrase& what) {
   std::set<std::string> there;
   for (const Config& each : configs)
     there.insert(each.*member);
   if (there.contains(wanted)) return wanted;
   if (there.size() == 1) return *there.begin();
-  return fail(Code::invalid_argument, fmt::format("the source has several {}s ({}), but none with the name {}", what,
-                                                  listed(there), printable(wanted)));
+  return fail(errors::ImportSourceAmbiguous{.what = what, .names = listed(there), .name = printable(wanted)});
 }
 
 Result<> keep_one(std::vector<Config>& configs, std::string Config::* member, const std::string& wanted,
-                  std::string_view what) {
+                  const Phrase& what) {
   if (configs.empty()) return {};
   TRY(const std::string found, chosen(configs, member, wanted, what));
   std::erase_if(configs, [&](const Config& each) { return each.*member != found; });
@@ -60,8 +60,9 @@ Result<> map_to_target(ImportedConfigs& found, const ImportTarget& target) {
                                         target.environment));
     }
   }
-  TRYV(keep_one(found.configs, &Config::application, target.application, "application"));
-  return target.cluster.empty() ? Result<>() : keep_one(found.configs, &Config::cluster, target.cluster, "cluster");
+  TRYV(keep_one(found.configs, &Config::application, target.application, errors::ImportApplications{}));
+  return target.cluster.empty() ? Result<>()
+                                : keep_one(found.configs, &Config::cluster, target.cluster, errors::ImportClusters{});
 }
 
 Result<ImportedConfigs> read_source(Kind kind, const Options& options, std::vector<ZipEntry> files) {

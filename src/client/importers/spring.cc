@@ -10,6 +10,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "client/importers/errors.h"
 #include "client/importers/server.h"
 #include "client/importers/source.h"
 #include "client/importers/spring_files.h"
@@ -20,7 +21,7 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::string_view kSpringAccess = "use --user with --password-file, or --token-file";
+constexpr auto kSpringAccess = errors::SpringAccessAdvice{};
 
 // Files that describe the repository and are not configs.
 bool is_about_repository(std::string_view name) {
@@ -88,7 +89,7 @@ class SpringReader {
     const std::string path = fmt::format("/{}/{}{}", percent_encode(application), percent_encode(profile), label);
     TRY(const json::value environment, server_.get_json(path, kSpringAccess));
     if (environment.is_object() && !environment.get_object().contains("propertySources")) {
-      return fail(Code::invalid_argument, "not a response of a Spring Cloud Config server; is the address correct?");
+      return fail(errors::NotSpringServer{});
     }
     const json::array& sources = array_of(environment, "propertySources");
     const auto has_file = [&](const std::string& wanted) {
@@ -153,8 +154,7 @@ Result<ImportedConfigs> read_spring_server(const Options& options) {
   std::vector<std::string> applications = options.applications;
   if (applications.empty() && !options.target.application.empty()) applications = {options.target.application};
   if (applications.empty()) {
-    return fail(Code::invalid_argument,
-                "a Spring Cloud Config server does not list its applications: give them with --application");
+    return fail(errors::SpringApplicationsNeeded{});
   }
   TRY(Server connected, connect_to_spring(options.url, options));
   const auto server = std::make_shared<Server>(std::move(connected));
