@@ -68,6 +68,10 @@ std::string translated_report_line(std::string_view wanted, std::string_view lin
   return out;
 }
 
+ErrorLanguage language_of_errors() {
+  return g_catalog.find ? ErrorLanguage::chinese : ErrorLanguage::english;
+}
+
 }  // namespace
 
 void use_catalog(Catalog catalog) {
@@ -97,6 +101,14 @@ std::string translated_report(std::string_view context, std::string_view text) {
     lines.push_back(std::string(indent, ' ') + translated_report_line(context, line.substr(indent)));
   }
   return fmt::format("{}", fmt::join(lines, "\n"));
+}
+
+std::string translated_error(const Error& error) {
+  return sentence_of(error, language_of_errors());
+}
+
+std::string translated_phrase(const ErrorValue& phrase) {
+  return sentence_of(phrase, language_of_errors());
 }
 
 std::vector<std::string> columns(std::initializer_list<std::string_view> titles) {

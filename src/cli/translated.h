@@ -22,6 +22,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/error.h"
+
 namespace cc::cli {
 
 struct CatalogKey {
@@ -75,6 +77,10 @@ std::string translated_word(const char* context, const std::string& word);
 //   "value"   known values of the fields in these patterns, also in parentheses
 // Names before a message need no pattern: "server.tls: the TLS key …". Lines without a pattern stay English.
 std::string translated_report(std::string_view context, std::string_view text);
+
+// The sentence of an error or a phrase in the language of the catalog.
+std::string translated_error(const Error& error);
+std::string translated_phrase(const ErrorValue& phrase);
 
 // Titles of a table's columns.
 std::vector<std::string> columns(std::initializer_list<std::string_view> titles);

@@ -51,7 +51,7 @@ Result<NewMember> parse_member(const std::string& text) {
 Check node_id() {
   return [](const std::string& text) -> std::string {
     const auto valid = NodeId::parse(text, "the node");
-    return valid ? std::string() : valid.error().message;
+    return valid ? std::string() : translated_error(valid.error());
   };
 }
 

@@ -94,9 +94,9 @@ Result<> cluster_status(Session& session, bool checksum) {
 
 struct Sum {
   std::string server;
-  json::value cluster;      // cluster ID
-  json::value node;         // as printed: number, server, and checksums
-  std::string not_reached;  // error, if the server was not reached
+  json::value cluster;  // cluster ID
+  json::value node;     // as printed: number, server, and checksums
+  std::optional<Error> not_reached;
   std::string of(std::string_view name) const { return member_text(node, name); }
 };
 
@@ -131,11 +131,11 @@ Result<std::vector<Sum>> comparable_sums(Session& session, const std::vector<std
   for (;;) {
     std::vector<const Sum*> reached;
     for (Sum& sum : sums) {
-      if (!sum.not_reached.empty()) continue;
+      if (sum.not_reached) continue;
       auto asked = sum_of(session, sum.server);
       if (!asked) {
         if (!is_out_of_reach(asked.error())) return fail(std::move(asked).error());
-        sum.not_reached = asked.error().message;
+        sum.not_reached = asked.error();
         continue;
       }
       sum = *std::move(asked);
@@ -149,7 +149,8 @@ Result<std::vector<Sum>> comparable_sums(Session& session, const std::vector<std
       reached.push_back(&sum);
     }
     if (reached.empty())
-      return fail(Code::unavailable, translated("cannot reach any node: {}", sums.front().not_reached));
+      return fail(Code::unavailable, translated("cannot reach any node: {}",
+                                                translated_error(sums.front().not_reached.value_or(Error{}))));
     const auto same = [&](const Sum* sum) { return sum->of("applied") == reached.front()->of("applied"); };
     if (std::ranges::all_of(reached, same)) return sums;
     if (std::chrono::steady_clock::now() >= give_up) {
@@ -162,7 +163,7 @@ Result<std::vector<Sum>> comparable_sums(Session& session, const std::vector<std
 
 Result<> compare(Session& session, const std::vector<std::string>& servers) {
   TRY(const std::vector<Sum> sums, comparable_sums(session, servers));
-  const auto is_reached = [](const Sum& sum) { return sum.not_reached.empty(); };
+  const auto is_reached = [](const Sum& sum) { return !sum.not_reached; };
   const Sum& first = *std::ranges::find_if(sums, is_reached);
   const bool different = std::ranges::any_of(
       sums, [&](const Sum& sum) { return is_reached(sum) && sum.of("sha256") != first.of("sha256"); });
@@ -172,13 +173,13 @@ Result<> compare(Session& session, const std::vector<std::string>& servers) {
   Table table(columns({"NODE", "SERVER", "REVISION", "ENTRY", "CHECKSUM"}));
   std::string missing;
   for (const Sum& sum : sums) {
-    if (is_reached(sum)) {
+    if (!sum.not_reached) {
       nodes.push_back(sum.node);
       table.add({sum.of("node"), sum.server, sum.of("revision"), sum.of("applied"), sum.of("sha256")});
     } else {
-      nodes.push_back({{"server", sum.server}, {"not_reached", sum.not_reached}});
+      nodes.push_back({{"server", sum.server}, {"not_reached", sum.not_reached->message}});
       table.add({"-", sum.server, "-", "-", translated("not reached")});
-      missing += "\n  " + sum.not_reached;
+      missing += "\n  " + translated_error(*sum.not_reached);
     }
   }
   TRYV(

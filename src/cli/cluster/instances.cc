@@ -59,7 +59,7 @@ Result<boost::json::array> known_instances(Session& session, const Query& where)
     auto found = instances_of(session, url, where);
     if (!found) {
       last = std::move(found).error();
-      if (servers.size() > 1) fmt::print(stderr, "{}: {}\n", url, last.message);
+      if (servers.size() > 1) fmt::print(stderr, "{}: {}\n", url, translated_error(last));
       continue;
     }
     ++answered;

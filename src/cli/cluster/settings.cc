@@ -62,7 +62,7 @@ Result<> connect_to_servers(Session& session, const std::string& file) {
   for (const node::ServerAccess& each : servers) {
     items.push_back({{"server", each.name}, {"primary", each.primary}, {"warning", each.warning}});
     lines += translated("ok: a node can write to {} at {}\n", each.name, each.primary);
-    if (!each.warning.empty()) lines += translated("warning: {}\n", translated_report("error", each.warning));
+    if (!each.warning.empty()) lines += translated("warning: {}\n", translated_report("report", each.warning));
   }
   return session.print({{"servers", items}}, [&] { return lines; });
 }

@@ -49,7 +49,8 @@ Result<> check_draft(Session& session, const DraftOptions& options, const Config
 // Adds advice on --force to a conflict with another user's draft.
 Result<boost::json::value> with_way_out(Result<boost::json::value> outcome) {
   if (!outcome && outcome.error().code == Code::conflict)
-    outcome.error().message += translated(" (--if-match REVISION), or replace any draft with --force");
+    outcome = fail(std::move(outcome).error().with_advice(
+        translated(" (--if-match REVISION), or replace any draft with --force")));
   return outcome;
 }
 

@@ -106,8 +106,8 @@ Result<std::string> keep_text(const ConfigKey& key, const std::string& content) 
 // Saves the text, and adds the file name to the error.
 Error with_kept_text(Error error, const ConfigKey& key, const std::string& content) {
   const auto kept = keep_text(key, content);
-  error.message += kept ? translated("\nYour text is saved in {}", *kept) : "\n" + kept.error().message;
-  return error;
+  return std::move(error).with_advice(kept ? translated("\nYour text is saved in {}", *kept)
+                                           : "\n" + translated_error(kept.error()));
 }
 
 Result<> print_edited(Session& session, const EditOptions& options, const boost::json::value& outcome) {
@@ -142,7 +142,7 @@ Result<> edit(Session& session, const EditOptions& options) {
     auto outcome = send_edited(session, options, key, begins, content);
     if (outcome) return print_edited(session, options, *outcome);
     if (outcome.error().code == Code::invalid_argument && input_is_terminal()) {
-      fmt::print(stderr, "{}\n", outcome.error().message);
+      fmt::print(stderr, "{}\n", translated_error(outcome.error()));
       const auto answer = ask(translated("Edit it again? [Y/n] "), false);
       if (answer && !answer->starts_with('n') && !answer->starts_with('N')) continue;
     }

@@ -53,14 +53,14 @@ Result<> edit_one(Session& session, const SetOptions& options, const std::string
   if (!before) return fail(Code::not_found, translated("there is no {}", name));
   auto after = with_values(*before, values, options.add);
   if (!after && !named && after.error().code == Code::not_found) {
-    fmt::print(stderr, "{}", translated("left out: {}: {}\n", name, after.error().message));
+    fmt::print(stderr, "{}", translated("left out: {}: {}\n", name, translated_error(after.error())));
     return {};
   }
   if (!after) {
     Error error = std::move(after).error().with_context(name);
     if (error.code == Code::not_found) {
-      error.message +=
-          before->format == "properties" ? translated(" (--add adds it)") : translated("; config-center edit adds it");
+      error = std::move(error).with_advice(before->format == "properties" ? translated(" (--add adds it)")
+                                                                          : translated("; config-center edit adds it"));
     }
     return fail(std::move(error));
   }

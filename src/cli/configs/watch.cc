@@ -163,7 +163,7 @@ class Watch {
       // A random time between half and all of the pause, so that many watchers do not reconnect at the same time.
       const auto share = static_cast<unsigned char>(random_bytes(1).front());
       const milliseconds jittered = pause / 2 + pause / 2 * share / 255;
-      const std::string& message = answer.error().message;
+      const std::string message = translated_error(answer.error());
       fmt::print(stderr, "{}",
                  translated("{}; retrying in {:.1f}s\n", message.substr(0, message.find('\n')),
                             static_cast<double>(jittered.count()) / 1000));

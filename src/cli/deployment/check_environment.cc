@@ -122,7 +122,8 @@ std::vector<deploy::CheckResult> check_all(const deploy::Topology& topology, con
       all.push_back({.host = host.name,
                      .check = "connection",
                      .verdict = deploy::Verdict::fail,
-                     .message = facts[i].error().message});
+                     .message = facts[i].error().message,
+                     .error = facts[i].error()});
       continue;
     }
     std::ranges::move(deploy::check_system(topology, host, found, release), std::back_inserter(all));

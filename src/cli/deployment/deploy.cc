@@ -71,7 +71,7 @@ Result<> plan(Session& session, const DeployOptions& options) {
       if (first) text += fmt::format("{}{} ({})\n", text.empty() ? "" : "\n", host.name, host.address);
       first = false;
       text += fmt::format("  {}\n", translated_report("name", each.step));
-      const std::string message = translated_report("report", each.message);
+      const std::string message = translated_message(each.message, each.error);
       for (const std::string_view line : split(message, '\n'))
         text += fmt::format("      {}\n", line);
       changes.push_back(json_of(each));

@@ -51,7 +51,7 @@ Result<> show_deployment(Session& session, const DeploymentOptions& options) {
     const std::string seconds = fmt::format("{:.1f}", std::chrono::duration<double>(each.took).count());
     table.add({each.host, translated_report("name", each.step),
                translated_word("step", std::string(deploy::to_string(each.state))), seconds,
-               translated_report("report", each.message)});
+               translated_message(each.message, each.error)});
     steps.push_back(json_of(each));
   }
   told["steps"] = std::move(steps);
@@ -70,10 +70,11 @@ Result<> unlock(Session& session, const DeploymentOptions& options) {
   TRY(const std::string who, deploy::holder(*connection, until));
   if (who.empty())
     return session.print({{"unlocked", false}}, [] { return translated("no operation holds the lock\n"); });
-  TRYV(session.confirm(translated("remove the lock of: {}", translated_report("report", who))));
+  TRYV(session.confirm(translated("remove the lock of: {}", translated_phrase(deploy::holder_phrase(who)))));
   TRYV(deploy::break_lock(*connection, until));
-  return session.print({{"unlocked", true}, {"holder", who}},
-                       [&] { return translated("removed the lock of: {}\n", translated_report("report", who)); });
+  return session.print({{"unlocked", true}, {"holder", who}}, [&] {
+    return translated("removed the lock of: {}\n", translated_phrase(deploy::holder_phrase(who)));
+  });
 }
 
 // Finds the backup with the data that the release of `target` has left.
@@ -160,10 +161,9 @@ Result<> restore_deployment(Session& session, const DeploymentOptions& options) 
   if (!options.from_other_installation) {
     const auto changes = what_is_lost(installation, *deployment.data);
     if (!changes) {
-      return fail(
-          changes.error().code,
-          changes.error().message +
-              translated("\nto restore it anyway, add --of-another: watching clients receive all configs again"));
+      return fail(Error(changes.error())
+                      .with_advice(translated(
+                          "\nto restore it anyway, add --of-another: watching clients receive all configs again")));
     }
     fmt::print(stderr, "{}\n{}", for_output(*changes), kept_access_note());
     lost = translated("the changes listed above are lost");

@@ -2,7 +2,9 @@
 
 #include <boost/json.hpp>
 
+#include "base/errors.h"
 #include "base/text/text.h"
+#include "cli/translated.h"
 
 namespace cc::cli {
 
@@ -23,6 +25,11 @@ boost::json::object json_of(const deploy::Record& record) {
           {"seconds", std::chrono::duration<double>(record.ended - record.began).count()},
           {"result", record.result},
           {"steps", record.outcomes.size()}};
+}
+
+std::string translated_message(const std::string& message, const Error& error) {
+  const bool is_of_script = error.reason.empty() || error.is<errors::Other>();
+  return is_of_script ? translated_report("report", message) : translated_error(error);
 }
 
 }  // namespace cc::cli

@@ -1,4 +1,4 @@
-// Converts outcomes of steps and records of operations to JSON.
+// Converts outcomes of steps and records of operations to JSON and to text.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -11,5 +11,8 @@ namespace cc::cli {
 boost::json::object json_of(const deploy::Outcome& outcome);
 // Without the steps, only their number.
 boost::json::object json_of(const deploy::Record& record);
+
+// The translated message of a step or a check. The patterns are for what scripts print, also within an error.
+std::string translated_message(const std::string& message, const Error& error);
 
 }  // namespace cc::cli

@@ -8,11 +8,13 @@
 
 #include <gtest/gtest.h>
 
+#include "cli/deployment/deployment_output.h"
 #include "cli/language.h"
 #include "cli/translated.h"
 #include "operations/deploy/hosts/external_servers.h"
 #include "operations/deploy/hosts/host_check.h"
 #include "operations/deploy/hosts/verify.h"
+#include "operations/deploy/steps/deployment_lock.h"
 #include "operations/deploy/steps/deployment_order.h"
 #include "operations/deploy/steps/failover.h"
 #include "operations/deploy/steps/maintenance.h"
@@ -78,6 +80,17 @@ TEST_F(DeploymentTexts, OfAllStepsAreTranslated) {
       expect_translations_in(step.check);
     }
   }
+}
+
+TEST_F(DeploymentTexts, OfErrorsAreTranslatedByTheirReason) {
+  const Error error = deploy::read_topology("name: [a]", "t.yaml").error();
+  EXPECT_TRUE(translated_message(error.message, error).contains("t.yaml 第 1 行：name：必须是"));
+}
+
+TEST_F(DeploymentTexts, OfTheLocksHolderAreTranslated) {
+  const std::string holder = "deploy, ann@pc (process 7), since 2026-01-01T00:00:00Z";
+  EXPECT_EQ(sentence_of(deploy::holder_phrase(holder), ErrorLanguage::english), holder);
+  EXPECT_TRUE(translated_phrase(deploy::holder_phrase(holder)).contains("进程 7"));
 }
 
 TEST_F(DeploymentTexts, OfExternalServersAreTranslated) {

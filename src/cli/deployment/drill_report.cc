@@ -140,9 +140,9 @@ std::string description_of(const drill::Problem& problem) {
     case drill::Problem::Type::lost_changes:
       return translated("acknowledged changes that were lost: {}", problem.detail);
     case drill::Problem::Type::stalled:
-      return translated("during the fault: {}", translated_report("error", problem.detail));
+      return translated("during the fault: {}", translated_error(problem.error));
     case drill::Problem::Type::not_well:
-      return translated("not well after the repair: {}", translated_report("error", problem.detail));
+      return translated("not well after the repair: {}", translated_error(problem.error));
   }
   std::unreachable();
 }

@@ -53,7 +53,7 @@ Result<> move_database(Session& session, const FailoverOptions& options, const I
   if (done) return verify_installation(session, moved);
   return fail(done.error().code,
               translated("{}\nThe database has been moved, also in {}. The command to repeat is: config-center deploy",
-                         done.error().message, options.file));
+                         translated_error(done.error()), options.file));
 }
 
 Result<> failover_database(Session& session, const FailoverOptions& options) {

@@ -44,7 +44,7 @@ Result<> tell(const Session& session, const deploy::Outcome& each) {
       fmt::format("{:<10} {:<12} {}", translated_word("step", std::string(deploy::to_string(each.state))), each.host,
                   translated_report("name", each.step));
   if (each.took >= 100ms) line += fmt::format("  ({:.1f} s)", std::chrono::duration<double>(each.took).count());
-  if (const std::string message = translated_report("report", each.message); !message.empty()) {
+  if (const std::string message = translated_message(each.message, each.error); !message.empty()) {
     for (const std::string_view part : split(message, '\n'))
       line += fmt::format("\n           | {}", part);
   }
@@ -78,9 +78,11 @@ std::string failure_of(const deploy::ExecutionResult& carried, bool undo) {
   std::string why;
   bool undone = false, not_undone = false;
   for (const deploy::Outcome& each : carried.outcomes) {
-    if (each.state == State::failed && why.empty())
+    if (each.state == State::failed && why.empty()) {
+      const std::string message = translated_message(each.message, each.error);
       why = translated("{}, {}: {}", each.host, translated_report("name", each.step),
-                       translated_report("report", each.message.substr(0, each.message.find('\n'))));
+                       message.substr(0, message.find('\n')));
+    }
     undone = undone || each.state == State::undone;
     not_undone = not_undone || each.state == State::undo_failed;
   }
@@ -304,7 +306,7 @@ Result<> print_findings(Session& session, const std::vector<deploy::CheckResult>
       if (all || each.verdict != deploy::Verdict::pass)
         table.add({each.host, translated_report("name", each.check),
                    translated_word("check", std::string(deploy::to_string(each.verdict))),
-                   translated_report("report", each.message)});
+                   translated_message(each.message, each.error)});
     }
     const std::string shown = table.rows() > 0 ? table.to_text() + "\n" : "";
     return shown + translated("{} passed, {} warnings, {} failed, {} not tested\n", counts[deploy::Verdict::pass],

@@ -99,7 +99,7 @@ std::string text_of(const std::vector<deploy::Outcome>& outcomes) {
   for (const deploy::Outcome& each : outcomes) {
     text += fmt::format("{:<10} {:<12} {}\n", translated_report("name", each.stage), each.host,
                         translated_report("name", each.step));
-    const std::string message = translated_report("report", each.message);
+    const std::string message = translated_message(each.message, each.error);
     for (const std::string_view line : split(message, '\n'))
       text += fmt::format("           | {}\n", line);
   }

@@ -4,6 +4,7 @@
 
 #include "base/text/text.h"
 #include "cli/commands.h"
+#include "cli/deployment/deployment_output.h"
 #include "cli/deployment/installation.h"
 #include "cli/deployment/topology_file.h"
 #include "cli/option_checks.h"
@@ -63,7 +64,8 @@ Result<> services_status(Session& session, const ServicesOptions& options) {
     const bool good = findings[i].verdict == deploy::Verdict::pass;
     if (!good) ++bad;
     table.add({services[i].component, services[i].host, services[i].unit,
-               good ? translated("ready") : translated("not ready"), translated_report("report", findings[i].message)});
+               good ? translated("ready") : translated("not ready"),
+               translated_message(findings[i].message, findings[i].error)});
     items.push_back({{"component", services[i].component},
                      {"host", services[i].host},
                      {"service", services[i].unit},

@@ -92,7 +92,7 @@ Result<> check_topology(Session& session, const TopologyOptions& options) {
   boost::json::array notes;
   // Not an error: a topology is also checked where its secrets are not available, such as in CI.
   if (const auto files = deploy::read_local_files(topology.app, Path(options.file).parent_path()); !files)
-    notes.push_back(boost::json::string(translated_report("error", files.error().message)));
+    notes.push_back(boost::json::string(translated_error(files.error())));
   if (topology.load_balancer && !deploy::uses_proxy_protocol(topology)) {
     notes.push_back(boost::json::string(
         translated("the nodes will see all clients with the address of a load balancer: give the load balancers by IP "

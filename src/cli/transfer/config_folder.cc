@@ -239,7 +239,7 @@ Result<> write_folder(const Path& folder, const Tree& tree) {
   }
   auto listed = write_folder_listing(folder, listing);
   if (listed || listed.error().code != Code::unavailable) return listed;
-  fmt::print(stderr, "{}\n", listed.error().message);
+  fmt::print(stderr, "{}\n", translated_error(listed.error()));
   return {};
 }
 
@@ -249,7 +249,8 @@ Result<std::string> zip_of(const Tree& tree) {
   std::vector<ZipEntry> entries = tree.entries;
   if (!tree.listing.empty()) entries.push_back({std::string(kManifestFile), write_manifest(tree.listing)});
   auto zip = write_zip(entries);
-  if (!zip && zip.error().code == Code::invalid_argument) zip.error().message += translated("; export to a folder");
+  if (!zip && zip.error().code == Code::invalid_argument)
+    zip = fail(std::move(zip).error().with_advice(translated("; export to a folder")));
   return zip;
 }
 

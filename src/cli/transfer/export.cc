@@ -31,8 +31,8 @@ Result<Tree> fetch(Session& session, const std::string& environment, const std::
   const Waiting waiting(translated("exporting {}", environment + (application.empty() ? "" : "/" + application)));
   auto answer = session.call({.target = target, .wait = std::chrono::minutes(5)});
   if (!answer && answer.error().code == Code::exhausted && application.empty()) {
-    answer.error().message +=
-        translated("\nExport it in parts, which may be of different revisions, with: --by-application");
+    answer = fail(std::move(answer).error().with_advice(
+        translated("\nExport it in parts, which may be of different revisions, with: --by-application")));
   }
   TRY(const http::ClientResponse zip, std::move(answer));
   Tree tree;

@@ -134,7 +134,7 @@ Result<> write_folder_listing(const Path& folder, const ExportManifest& listing)
   if (kept) return {};
   return fail(Code::unavailable,
               translated("cannot save the revisions of this export, so an import will not detect newer changes: {}",
-                         kept.error().message));
+                         translated_error(kept.error())));
 }
 
 }  // namespace cc::cli

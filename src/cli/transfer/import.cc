@@ -271,7 +271,8 @@ Proposal proposal_of(const ImportOptions& options, const boost::json::value& out
 
 void tell_not_noted(Session& session, const Result<>& noted) {
   if (!noted)
-    session.notice = translated("{}: export again before you import this folder again", noted.error().message);
+    session.notice =
+        translated("{}: export again before you import this folder again", translated_error(noted.error()));
 }
 
 // Opens or updates a change request instead of publishing.

@@ -114,7 +114,8 @@ Result<> save_drafts(Session& session, const ImportOptions& options, const Tree&
     find_older_drafts(session, options, tree, drafts);
     if (auto done = note_drafts(options.from, options.where, noted); !done) {
       if (!session.notice.empty()) session.notice += '\n';
-      session.notice += translated("{}: export again before you import this folder again", done.error().message);
+      session.notice +=
+          translated("{}: export again before you import this folder again", translated_error(done.error()));
     }
   }
   const std::size_t count = saved.size(), equal = tree.entries.size() - count;

@@ -44,9 +44,10 @@ Error with_all_files(Error error) {
   if (errors == nullptr || !errors->is_array()) return error;
   const boost::json::array& files = errors->get_array();
   for (std::size_t i = 1; i < files.size(); ++i)
-    error.message += fmt::format("\n{}: {}", member_text(files[i], "name"), member_text(files[i], "message"));
+    error = std::move(error).with_advice(
+        fmt::format("\n{}: {}", member_text(files[i], "name"), member_text(files[i], "message")));
   const std::uint64_t count = parse_uint(member_text(details, "count"), "count").value_or(files.size());
-  if (count > files.size()) error.message += translated("\nand {} more", count - files.size());
+  if (count > files.size()) error = std::move(error).with_advice(translated("\nand {} more", count - files.size()));
   return error;
 }
 
@@ -113,14 +114,13 @@ Result<boost::json::value> send_tree(Session& session, const ImportOptions& opti
   auto outcome = send_at_once(session, options, environment, application, tree);
   if (outcome || !is_too_large(outcome.error()) || tree.entries.size() < 2) return outcome;
   if (!options.in_parts) {
-    outcome.error().message +=
+    outcome = fail(std::move(outcome).error().with_advice(
         application.empty()
-            ? translated(
-                  "\nTo import it in several revisions, each complete or not at all, add --in-parts or "
-                  "--by-application; or increase server.max_body of the nodes")
+            ? translated("\nTo import it in several revisions, each complete or not at all, add --in-parts or "
+                         "--by-application; or increase server.max_body of the nodes")
             : translated(
                   "\nTo import it in several revisions, each complete or not at all, add --in-parts; or increase "
-                  "server.max_body of the nodes");
+                  "server.max_body of the nodes")));
     return outcome;
   }
   const std::size_t files = tree.entries.size();

@@ -64,7 +64,7 @@ std::string fault_of(const importers::Config& config, const std::string& environ
     return translated("the application is missing: import {}/APPLICATION", environment);
   }
   if (const auto key = ConfigKey::parse(fmt::format("{}/{}", environment, config.path())); !key)
-    return key.error().message;
+    return translated_error(key.error());
   const auto same = before.find(config.path());
   return same == before.end() ? "" : translated("would become {}, like {}", config.path(), same->second);
 }
@@ -195,7 +195,7 @@ Result<ThirdPartySource> read_third_party(const SourceOption& option, const std:
       found.configs, [&](const importers::Config& each) { return !source.selects(each.source, each.name); });
   notes.insert(notes.end(), found.notes.begin(), found.notes.end());
   for (const std::string& note : notes)
-    fmt::print(stderr, "{}\n", visible(translated_report("error", note)));
+    fmt::print(stderr, "{}\n", visible(translated_report("report", note)));
   return source;
 }
 

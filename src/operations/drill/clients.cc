@@ -4,9 +4,8 @@
 #include <tuple>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "base/async/interruptible_sleep.h"
+#include "operations/drill/errors.h"
 #include "operations/drill/json_answer.h"
 
 namespace cc::drill {
@@ -30,9 +29,7 @@ Result<std::string> log_in(const ClientAccess& access) {
   auto token = read_json(client.send(post_json("/v1/login", {{"username", "admin"}, {"password", access.password}})),
                          [](const boost::json::value& body) { return std::string(body.at("token").as_string()); });
   if (token || token.error().code != Code::unauthenticated) return token;
-  return fail(Code::unauthenticated,
-              "the drill cannot log in as admin to move the leader: set CONFIG_CENTER_TOKEN to the token of an "
-              "administrator");
+  return fail(errors::DrillNeedsAdmin{});
 }
 
 struct Copies {
@@ -92,14 +89,14 @@ void Clients::mark() {
 
 Result<> Clients::check_delivery(bool archive, bool edge_copy) {
   std::unique_lock lock(mutex_);
-  if (marked_ == 0) return fail(Code::unavailable, fmt::format("no publish succeeds: {}", publish_error_));
-  if (watched_ < marked_) return fail(Code::unavailable, "a change does not reach the watcher");
+  if (marked_ == 0) return fail(errors::DrillPublishFails{.cause = publish_error_});
+  if (watched_ < marked_) return fail(errors::DrillWatcherStalled{});
   const std::uint64_t least = marked_revision_;
   lock.unlock();
   TRY(const Copies copies, read_json(own_.send(status_request_), copies_in));
   if (revision_ == 0) revision_ = std::max(least, copies.node_revision);
-  if (archive && copies.archive < revision_) return fail(Code::unavailable, "the archive is not up to date");
-  if (edge_copy && copies.edge_copy < revision_) return fail(Code::unavailable, "the copy in Redis is not up to date");
+  if (archive && copies.archive < revision_) return fail(errors::DrillArchiveBehind{});
+  if (edge_copy && copies.edge_copy < revision_) return fail(errors::DrillEdgeCopyBehind{});
   return {};
 }
 
@@ -131,7 +128,7 @@ Result<> Clients::publish(EntryPoints& through) {
   lock.lock();
   count(figures_.publishes, began, written.has_value());
   if (!written) {
-    publish_error_ = written.error().message;
+    publish_error_ = written.error();
     return fail(written.error());
   }
   if (written->lost) figures_.lost = figures_.lost.value_or(0) + *written->lost;

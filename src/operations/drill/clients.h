@@ -13,6 +13,7 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "operations/drill/entry_points.h"
+#include "operations/drill/errors.h"
 #include "operations/drill/traffic.h"
 #include "operations/drill/verdict.h"
 
@@ -70,7 +71,7 @@ class Clients {
   std::uint64_t sent_ = 0, watched_ = 0, mark_ = 0;  // numbers of changes
   std::uint64_t marked_ = 0, marked_revision_ = 0;   // the first acknowledged change after mark_; 0: none yet
   std::deque<Acknowledged> unwatched_;
-  std::string publish_error_ = "no response";
+  ErrorValue publish_error_ = errors::DrillNoResponse{};
   std::vector<std::jthread> threads_;  // last, so that they end first
 };
 

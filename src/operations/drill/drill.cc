@@ -4,10 +4,9 @@
 #include <tuple>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "operations/drill/alerts.h"
 #include "operations/drill/clients.h"
+#include "operations/drill/errors.h"
 
 namespace cc::drill {
 namespace {
@@ -20,7 +19,7 @@ constexpr const char* kCachePrimaries = R"(redis_instance_info{job="redis",role=
 constexpr const char* kLeaders = R"(config_center_raft_role{job="config-center",role="leader"} == 1)";
 
 std::unexpected<Error> interruption() {
-  return fail(Code::unavailable, "the drill was interrupted");
+  return fail(errors::DrillInterrupted{});
 }
 
 // Calls `attempt` until it succeeds. Otherwise returns its last error.
@@ -50,10 +49,10 @@ class Runner {
     return within(access_.patience, [&]() -> Result<> {
       TRY(const std::vector<Alert> alerts, active());
       if (const auto found = std::ranges::find_if(alerts, means_unhealthy); found != alerts.end())
-        return fail(Code::unavailable, fmt::format("the alert {} is active", found->text()));
+        return fail(errors::DrillAlertActive{.alert = found->text()});
       // After a failover, the old primary starts as a primary, until the Sentinels make it a replica.
       TRY(const auto primaries, alerts_.hosts_with(kCachePrimaries));
-      if (primaries.size() > 1) return fail(Code::unavailable, "Redis has more than one primary");
+      if (primaries.size() > 1) return fail(errors::DrillSeveralPrimaries{});
       TRYV(clients_.check_entry_points());
       TRYV(clients_.check_delivery(access_.parts.archive, access_.parts.edge_copy));
       return target_.check();
@@ -85,7 +84,7 @@ class Runner {
     if (well) {
       seen.well_after = since(repair_began);
     } else {
-      seen.trouble = well.error().message;
+      seen.trouble = well.error();
     }
     seen.ended = clock_.wall();
     seen.clients = clients_.take_figures();
@@ -106,8 +105,7 @@ class Runner {
     std::string leader;
     TRYV(within(access_.patience, [&]() -> Result<> {
       TRY(const auto leaders, alerts_.hosts_with(kLeaders));
-      if (leaders.size() != 1 || !access_.node_ids.contains(leaders.front()))
-        return fail(Code::unavailable, "Prometheus does not show one of the nodes as the leader");
+      if (leaders.size() != 1 || !access_.node_ids.contains(leaders.front())) return fail(errors::DrillNoLeader{});
       leader = leaders.front();
       return {};
     }));
@@ -151,7 +149,7 @@ class Runner {
     };
     const bool complete =
         within(fault.delay + alerts_.longest_wait(fault.required) + access_.patience, is_complete).has_value();
-    if (!delivered) seen.stalled = delivered.error().message;
+    if (!delivered) seen.stalled = delivered.error();
     // A wrong alert with the same waiting time can be one scrape later than the required ones.
     const Deadline until(clock_, clock_.now() + access_.interval);
     while (complete && !until.passed() && !listener_.interrupted()) {
@@ -171,9 +169,8 @@ class Runner {
 };
 
 Result<> refuse_unless(const Result<>& well) {
-  if (well || well.error().message == interruption().error().message) return well;
-  return fail(Code::conflict,
-              fmt::format("nothing was broken, because the installation is not healthy: {}", well.error().message));
+  if (well || well.error().is<errors::DrillInterrupted>()) return well;
+  return fail(errors::DrillInstallationUnhealthy{.cause = well.error()});
 }
 
 }  // namespace

@@ -4,7 +4,8 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
+
+#include "operations/drill/errors.h"
 
 namespace cc::drill {
 namespace {
@@ -152,7 +153,7 @@ Result<std::vector<Fault>> choose(const std::vector<Fault>& all, const std::vect
     if (std::ranges::any_of(all, [&](const Fault& each) { return has_name(each, name); })) continue;
     std::vector<std::string> known(all.size());
     std::ranges::transform(all, known.begin(), &Fault::name);
-    return fail(Code::invalid_argument, fmt::format("no fault \"{}\"; there are: {}", name, fmt::join(known, ", ")));
+    return fail(errors::DrillFaultNotFound{.name = name, .names = known});
   }
   Faults chosen;
   for (const Fault& fault : all) {

@@ -14,6 +14,7 @@
 #include "operations/deploy/hosts/verify.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/steps/systemd_services.h"
+#include "operations/drill/errors.h"
 #include "operations/drill/target.h"
 
 namespace cc::drill {
@@ -58,7 +59,7 @@ Result<std::string> output_of(const deploy::Hosts& hosts, const std::string& hos
   TRY(const ProcessResult result,
       hosts.connect(hosts.topology.host(host))
           ->run(deploy::as_root(script), {hosts.clock, hosts.clock.now() + kScriptTimeout}));
-  if (!result.good()) return fail(Code::unavailable, fmt::format("{}: {}", host, trim(result.errors)));
+  if (!result.good()) return fail(errors::DrillScriptFailed{.host = host, .output = trim(result.errors)});
   return std::string(trim(result.output));
 }
 
@@ -121,7 +122,10 @@ class InstallationTarget final : public Target {
   Result<> check() override {
     for (const deploy::CheckResult& each : deploy::verify(hosts_, deploy::health_gates(hosts_.topology, secrets_))) {
       if (each.verdict != deploy::Verdict::pass && each.verdict != deploy::Verdict::warn)
-        return fail(Code::unavailable, fmt::format("{}: {}: {}", each.host, each.check, each.message));
+        return fail(errors::DrillCheckFailed{
+            .host = each.host,
+            .check = each.check,
+            .finding = each.error.reason.empty() ? ErrorValue(each.message) : ErrorValue(each.error)});
     }
     return {};
   }

@@ -6,10 +6,10 @@
 #include <type_traits>
 
 #include <boost/json.hpp>
-#include <fmt/format.h>
 
 #include "base/result.h"
 #include "net/http/client/client.h"
+#include "operations/drill/errors.h"
 
 namespace cc::drill {
 
@@ -22,7 +22,7 @@ auto read_json(const Result<http::ClientResponse>& response, const Read& read)
   try {
     return read(boost::json::parse(response->body));
   } catch (const std::exception& e) {
-    return fail(Code::unavailable, fmt::format("cannot parse the response: {}", e.what()));
+    return fail(errors::DrillResponseUnparsable{.cause = e.what()});
   }
 }
 

@@ -2,8 +2,7 @@
 #include <filesystem>
 #include <thread>
 
-#include <fmt/format.h>
-
+#include "operations/drill/errors.h"
 #include "operations/drill/target.h"
 #include "operations/playground/supervisor.h"
 
@@ -54,15 +53,14 @@ Result<> replace_rules(pg::ComponentGroup& all, const Path& to, const Path& from
     all.files.push_back({.path = file, .content = std::move(text)});
     found = true;
   }
-  if (!found) return fail(Code::invalid_argument, fmt::format("{} has no files *.rules.yml", from.string()));
+  if (!found) return fail(errors::DrillNoRuleFiles{.folder = from.string()});
   return {};
 }
 
 Result<pg::ComponentGroup> components_for_drill(pg::Site site, std::chrono::seconds wait, const Path& rules) {
   for (const char* exporter : {"prometheus-postgres-exporter", "prometheus-redis-exporter"}) {
     if (!site.programs.has(exporter)) {
-      return fail(Code::not_found,
-                  fmt::format("a drill needs {}: install its package, or add --install", std::string_view(exporter)));
+      return fail(errors::DrillExporterMissing{.exporter = std::string_view(exporter)});
     }
   }
   // This machine is not a part of the installation: that it is busy or its disk is full says nothing about the drill.
@@ -126,8 +124,8 @@ class PlaygroundTarget final : public Target {
       found = std::ranges::find_if(statuses, [](const pg::Status& each) { return each.state != pg::State::ready; });
     if (found == statuses.end()) return {};
     const std::string& name = supervisor_.components()[static_cast<std::size_t>(found - statuses.begin())].name;
-    return fail(Code::unavailable, fmt::format("{} is not ready: {}", name,
-                                               found->why.empty() ? pg::to_string(found->state) : found->why));
+    return fail(errors::DrillComponentNotReady{.component = name,
+                                               .state = found->why.empty() ? pg::to_string(found->state) : found->why});
   }
 
   void pause(std::chrono::milliseconds time) override {

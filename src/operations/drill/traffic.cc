@@ -7,6 +7,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "operations/drill/errors.h"
 #include "operations/drill/json_answer.h"
 #include "server/identity/probe_signature.h"
 
@@ -47,7 +48,7 @@ class ConfigTraffic final : public Traffic {
 
  private:
   Result<std::uint64_t> number_in(const http::ClientResponse& response) const {
-    if (!response.body.starts_with(run_)) return fail(Code::corruption, "the config has a content of another program");
+    if (!response.body.starts_with(run_)) return fail(errors::DrillForeignContent{});
     return parse_uint(std::string_view(response.body).substr(run_.size()), "content");
   }
 

@@ -120,8 +120,8 @@ std::vector<Problem> judge(const Fault& fault, const Observation& seen) {
     problems.push_back({failed_reads, fmt::format("{} ({})", seen.clients.reads.failed, seen.clients.read_error)});
   if (const std::uint64_t lost = seen.clients.lost.value_or(0); lost > 0)
     problems.push_back({lost_changes, std::to_string(lost)});
-  if (!seen.stalled.empty()) problems.push_back({stalled, seen.stalled});
-  if (!seen.well_after) problems.push_back({not_well, seen.trouble});
+  if (seen.stalled) problems.push_back({stalled, seen.stalled->message, *seen.stalled});
+  if (!seen.well_after) problems.push_back({not_well, seen.trouble.message, seen.trouble});
   return problems;
 }
 

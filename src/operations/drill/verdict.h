@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/clock.h"
+#include "base/error.h"
 #include "operations/drill/faults.h"
 
 namespace cc::drill {
@@ -52,16 +53,17 @@ struct Observation {
   Wall broken, repaired, ended;
   ClientFigures clients;
   std::vector<FiredAlert> alerts;                       // without those that were active before the fault
-  std::string stalled;                                  // what a change did not reach during the fault; empty: nothing
+  std::optional<Error> stalled;                         // what a change did not reach during the fault; empty: nothing
   std::optional<std::chrono::milliseconds> well_after;  // since the repair began; nullopt: not well again
-  std::string trouble;                                  // why it is not well again
+  Error trouble;                                        // why it is not well again
 };
 
 struct Problem {
   enum class Type { missing_alert, undelivered_alert, wrong_alert, failed_reads, lost_changes, stalled, not_well };
   Type type;
   std::string detail;  // the alert, the number, or the reason
-  bool operator==(const Problem&) const = default;
+  Error error = {};    // of which the detail is the message
+  bool operator==(const Problem& other) const { return type == other.type && detail == other.detail; }
 };
 std::string_view to_string(Problem::Type type) noexcept;
 

@@ -68,9 +68,9 @@ TEST_F(DrillVerdict, NeverAcceptsALostChange) {
 }
 
 TEST_F(DrillVerdict, FailsIfChangesStallOrThePartDoesNotRecover) {
-  seen.stalled = "archive";
+  seen.stalled = Error{.message = "archive"};
   seen.well_after.reset();
-  seen.trouble = "down";
+  seen.trouble = Error{.message = "down"};
   EXPECT_THAT(judge(fault, seen), ElementsAre(Problem{stalled, "archive"}, Problem{not_well, "down"}));
 }
 

@@ -11,23 +11,23 @@
 #include <filesystem>
 #include <utility>
 
-#include <fmt/format.h>
 #include <pwd.h>
 
 #include "base/text/text.h"
+#include "operations/playground/errors.h"
 
 namespace cc::playground {
 namespace {
 
 constexpr unsigned kPassable = 0711;  // PostgreSQL's user may enter this folder but not list it
 
-Result<> failure(std::string_view doing, const Path& path) {
-  return fail(Code::internal, fmt::format("{} {}: {}", doing, path.string(), std::strerror(errno)));
+Result<> not_given_away(const Path& path) {
+  return fail(errors::PlaygroundOwnerNotSet{.path = path.string(), .cause = std::strerror(errno)});
 }
 
 Result<> make_folder(const Path& path, const std::optional<User>& owner) {
   TRYV(make_directories(path, 0700));
-  if (owner && ::chown(path.c_str(), owner->id, owner->group) != 0) return failure("give away", path);
+  if (owner && ::chown(path.c_str(), owner->id, owner->group) != 0) return not_given_away(path);
   return {};
 }
 
@@ -37,7 +37,7 @@ Result<Folder> Folder::make_temporary() {
   const char* place = std::getenv("TMPDIR");
   std::string pattern = Path(place != nullptr && *place != '\0' ? place : "/tmp") / "config-center-playground-XXXXXX";
   if (::mkdtemp(pattern.data()) == nullptr)
-    return fail(Code::internal, fmt::format("make the folder {}: {}", pattern, std::strerror(errno)));
+    return fail(errors::PlaygroundFolderNotMade{.folder = pattern, .cause = std::strerror(errno)});
   Folder folder(Path(pattern), true);
   ::chmod(pattern.c_str(), kPassable);
   TRYV(make_directories(folder.logs(), 0700));
@@ -49,8 +49,7 @@ Result<Folder> Folder::keep(const Path& path) {
   const Path absolute = std::filesystem::absolute(path, error).lexically_normal();
   // These characters need different escapes in YAML, SQL and the settings of Redis.
   if (absolute.string().find_first_of(" \t\n'\"\\:#{}") != std::string::npos)
-    return fail(Code::invalid_argument,
-                fmt::format("the folder {} contains blanks or special characters: use another one", path.string()));
+    return fail(errors::PlaygroundFolderName{.folder = path.string()});
   TRYV(make_directories(absolute, kPassable));
   Folder folder(absolute, false);
   TRYV(make_directories(folder.logs(), 0700));
@@ -69,14 +68,11 @@ Result<std::optional<User>> database_user(const Path& folder) {
   if (::geteuid() != 0) return std::nullopt;
   const passwd* found = ::getpwnam("postgres");
   if (found == nullptr) found = ::getpwnam("nobody");
-  if (found == nullptr)
-    return fail(Code::not_found, "PostgreSQL cannot run as root, and there is no other user for it");
+  if (found == nullptr) return fail(errors::PlaygroundNoDatabaseUser{});
   for (Path each = folder; each != each.root_path(); each = each.parent_path()) {
     struct stat status{};
     if (::stat(each.c_str(), &status) == 0 && (status.st_mode & S_IXOTH) == 0) {
-      return fail(Code::permission_denied,
-                  fmt::format("PostgreSQL cannot run as root, and other users cannot access {}: use another --folder",
-                              each.string()));
+      return fail(errors::PlaygroundFolderPrivate{.folder = each.string()});
     }
   }
   return User{.id = found->pw_uid, .group = found->pw_gid};
@@ -94,7 +90,7 @@ Result<> write(const ComponentGroup& part, const Path& logs) {
     TRYV(make_directories(file.path.parent_path(), 0700));
     TRYV(write_file(file.path, file.content, 0600));
     if (file.owner && ::chown(file.path.c_str(), file.owner->id, file.owner->group) != 0)
-      return failure("give away", file.path);
+      return not_given_away(file.path);
   }
   return {};
 }

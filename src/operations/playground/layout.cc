@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "operations/deploy/topology/ports.h"
+#include "operations/playground/errors.h"
 
 namespace cc::playground {
 namespace {
@@ -53,7 +54,7 @@ Result<Ports> free_ports(const std::vector<std::string>& names) {
     const std::string& name = names[ports.size()];
     if (!ours && is_free(port) && (!has_nacos_port(name) || is_free(deploy::nacos_port_for(port)))) ports[name] = port;
   }
-  if (ports.size() < names.size()) return fail(Code::exhausted, "there are not enough free ports");
+  if (ports.size() < names.size()) return fail(errors::PlaygroundNoFreePorts{});
   return ports;
 }
 
@@ -93,8 +94,7 @@ std::vector<std::string> port_names(unsigned nodes, bool full) {
 Result<Ports> choose_ports(const std::vector<std::string>& names, std::optional<Port> base) {
   if (!base) return free_ports(names);
   if (*base + names.size() > 64'536) {
-    return fail(Code::invalid_argument,
-                fmt::format("{} free ports are needed, but there are fewer from {} on", names.size(), *base));
+    return fail(errors::PlaygroundPortsTooHigh{.count = names.size(), .first = *base});
   }
   Ports ports;
   for (Port next = *base; const std::string& name : names)
@@ -105,12 +105,11 @@ Result<Ports> choose_ports(const std::vector<std::string>& names, std::optional<
 
 Result<> must_be_free(const Ports& ports) {
   for (const auto& [name, port] : ports) {
-    if (!is_free(port))
-      return fail(Code::already_exists, fmt::format("port {} for {} is in use by another program", port, name));
+    if (!is_free(port)) return fail(errors::PlaygroundPortTaken{.port = port, .component = name});
     // Without load balancers, a node works without this port.
     if (const Port nacos = deploy::nacos_port_for(port);
         ports.contains("haproxy1") && has_nacos_port(name) && !is_free(nacos))
-      return fail(Code::already_exists, fmt::format("port {} for {} is in use by another program", nacos, name));
+      return fail(errors::PlaygroundPortTaken{.port = nacos, .component = name});
   }
   return {};
 }
@@ -122,7 +121,7 @@ Result<std::optional<Layout>> read_layout(const Path& folder) {
   try {
     return layout_of(boost::json::parse(*text).as_object());
   } catch (const std::exception& e) {
-    return fail(Code::corruption, fmt::format("{} is not a playground: {}", file_in(folder).string(), e.what()));
+    return fail(errors::NotAPlayground{.file = file_in(folder).string(), .cause = e.what()});
   }
 }
 

@@ -19,6 +19,7 @@
 #include "base/system/exec_arguments.h"
 #include "base/system/file.h"
 #include "base/text/text.h"
+#include "operations/playground/errors.h"
 
 namespace cc::playground {
 namespace {
@@ -103,7 +104,7 @@ pid_t parent_of(pid_t process) {
 
 Result<pid_t> start(const Component& component, const Path& log) {
   const int fd = ::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
-  if (fd < 0) return fail(Code::internal, fmt::format("open {}: {}", log.string(), std::strerror(errno)));
+  if (fd < 0) return fail(errors::PlaygroundLogNotOpened{.file = log.string(), .cause = std::strerror(errno)});
   std::vector<std::string> arguments = component.arguments, environment = environment_of(component);
   const std::vector<char*> to_arguments = null_terminated_array(arguments),
                            to_environment = null_terminated_array(environment);
@@ -118,7 +119,8 @@ Result<pid_t> start(const Component& component, const Path& log) {
   if (child == 0) become(prepared);
   const int error = errno;
   ::close(fd);
-  if (child < 0) return fail(Code::exhausted, fmt::format("start {}: {}", component.name, std::strerror(error)));
+  if (child < 0)
+    return fail(errors::PlaygroundComponentNotStarted{.component = component.name, .cause = std::strerror(error)});
   ::setpgid(child, child);
   return child;
 }

@@ -13,9 +13,11 @@
 #include <fmt/ranges.h>
 
 #include "base/clock.h"
+#include "base/errors.h"
 #include "base/system/file.h"
 #include "base/system/process.h"
 #include "base/text/text.h"
+#include "operations/playground/errors.h"
 
 namespace cc::playground {
 namespace {
@@ -76,8 +78,8 @@ Result<> run_apt(std::vector<std::string> arguments) {
   const SystemClock clock;
   TRY(const ProcessResult done, run_process(arguments, "", Deadline(clock, clock.now() + std::chrono::minutes(15))));
   if (done.good()) return {};
-  return fail(Code::unavailable,
-              fmt::format("{} failed with status {}: {}", fmt::join(arguments, " "), done.status, trim(done.errors)));
+  return fail(errors::PlaygroundCommandFailed{
+      .command = fmt::to_string(fmt::join(arguments, " ")), .status = done.status, .output = trim(done.errors)});
 }
 
 }  // namespace
@@ -107,12 +109,12 @@ Programs find_programs() {
 Result<> check_installed(const Programs& programs) {
   const auto missing = programs.missing_programs(false);
   if (missing.empty()) return {};
-  std::string text = "these programs are missing:\n";
+  Error error = errors::PlaygroundProgramsMissing{};
   for (const Program& each : missing)
-    text += fmt::format("  {}, package {}\n", each.name, each.package);
-  return fail(Code::not_found,
-              fmt::format("{}Install them with --install, or: sudo apt-get install --no-install-recommends {}", text,
-                          fmt::join(packages_of(missing), " ")));
+    error = std::move(error).with_advice(
+        errors::OnIndentedLine{.text = errors::ProgramOfPackage{.program = each.name, .package = each.package}});
+  const std::string packages = fmt::to_string(fmt::join(packages_of(missing), " "));
+  return fail(std::move(error).with_advice(errors::InstallMissingPrograms{.packages = packages}));
 }
 
 Result<> install(const Programs& programs) {

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "operations/deploy/files/errors.h"
 #include "operations/deploy/topology/topology.h"
 
 namespace cc::deploy {
@@ -45,10 +46,7 @@ Result<KeyPair> keep_authority(const Path& folder, const std::string& installati
     const bool ours = is_signed_by(authority, authority.certificate);
     if (!ours || facts->until > now + kAuthorityRenewed) return authority;
   } else if (!authority.key.empty()) {
-    return fail(Code::invalid_argument,
-                fmt::format("{} exists, but ca.pem is missing: restore ca.pem, or delete both files to create a new "
-                            "authority, which all clients must then trust",
-                            (folder / "ca.key").string()));
+    return fail(errors::AuthorityCertificateMissing{.file = (folder / "ca.key").string()});
   }
   TRY(authority,
       make_certificate_authority(fmt::format("config-center {}", installation), now, kAuthorityValid, authority.key));
@@ -65,11 +63,7 @@ Result<KeyPair> keep_certificate(const Path& folder, const KeyPair& authority, c
       is_signed_by(pair, authority.certificate))
     return pair;
   if (authority.key.empty()) {
-    return fail(
-        Code::not_found,
-        fmt::format(
-            "a certificate for {} must be signed, but the authority's key ca.key is missing next to ca.pem: restore it",
-            names.front()));
+    return fail(errors::AuthorityKeyMissing{.name = names.front()});
   }
   TRY(pair, issue_certificate(authority, names, now, kValid));
   TRYV(write_pair(folder, file, pair));

@@ -3,9 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include <fmt/format.h>
-
 #include "base/text/text.h"
+#include "operations/deploy/files/errors.h"
 
 namespace cc::deploy {
 namespace {
@@ -51,13 +50,10 @@ Result<LocalFiles> read_local_files(const NodeService& app, const Path& folder) 
       if (!names_a_local_file(name, path) || files.contains(path)) continue;
       auto content = read_file(folder / path);
       if (!content) {
-        return fail(Code::invalid_argument,
-                    fmt::format("{}: {}; create it beside the topology, or give the absolute path of a file on the "
-                                "hosts",
-                                name, content.error().message));
+        return fail(errors::LocalFileUnreadable{.setting = name, .cause = content.error()});
       }
       if (trim(*content).empty() || content->contains('\0'))
-        return fail(Code::invalid_argument, fmt::format("{}: {} is empty or not a text file", name, path));
+        return fail(errors::LocalFileNotText{.setting = name, .file = path});
       files.emplace(path, *std::move(content));
     }
   }

@@ -3,10 +3,9 @@
 #include <algorithm>
 #include <array>
 
-#include <fmt/format.h>
-
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "operations/deploy/files/errors.h"
 
 namespace cc::deploy {
 namespace {
@@ -41,13 +40,12 @@ std::string made(std::size_t size) {
 
 Result<> check(const Path& file, std::string_view secret, std::size_t size) {
   if (size == kOfVrrp ? secret.size() != size : secret.size() < size) {
-    return fail(Code::invalid_argument,
-                fmt::format("{} has {} characters, but must have {}{}: delete it to generate a new one", file.string(),
-                            secret.size(), size == kOfVrrp ? "" : "at least ", size));
+    if (size == kOfVrrp)
+      return fail(errors::DeploySecretWrongLength{.file = file.string(), .length = secret.size(), .needed = size});
+    return fail(errors::DeploySecretTooShort{.file = file.string(), .length = secret.size(), .needed = size});
   }
   if (!std::ranges::all_of(secret, is_plain)) {
-    return fail(Code::invalid_argument,
-                fmt::format("{} must contain only letters and digits: delete it to generate a new one", file.string()));
+    return fail(errors::DeploySecretCharacters{.file = file.string()});
   }
   return {};
 }

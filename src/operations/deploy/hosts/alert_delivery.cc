@@ -4,10 +4,10 @@
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <yaml-cpp/yaml.h>
 
 #include "base/text/text.h"
+#include "operations/deploy/hosts/errors.h"
 
 namespace cc::deploy {
 namespace {
@@ -55,10 +55,9 @@ Result<std::map<std::string, unsigned>> receiver_types(std::string_view settings
       }
       return ways;
     }
-    return fail(Code::not_found,
-                fmt::format("Alertmanager has no receiver \"{}\"; it has: {}", receiver, fmt::join(others, ", ")));
+    return fail(errors::AlertmanagerReceiverNotFound{.name = receiver, .names = others});
   } catch (const YAML::Exception& e) {
-    return fail(Code::invalid_argument, fmt::format("cannot parse the settings of Alertmanager: {}", e.what()));
+    return fail(errors::AlertmanagerSettingsUnparsable{.cause = e.what()});
   }
 }
 

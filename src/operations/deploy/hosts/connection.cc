@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "operations/deploy/hosts/errors.h"
 #include "operations/deploy/steps/shell_script.h"
 
 namespace cc::deploy {
@@ -22,7 +23,7 @@ Result<std::string> content_of(const Path& from, const Deadline& until) {
   if (!std::filesystem::is_directory(from, error)) return read_file(from);
   TRY(ProcessResult packed, run_process({"tar", "-C", from.string(), "-cf", "-", "."}, "", until));
   if (packed.good()) return std::move(packed.output);
-  return fail(Code::unavailable, fmt::format("cannot pack {}: {}", from.string(), trim(packed.errors)));
+  return fail(errors::UploadNotPacked{.path = from.string(), .cause = trim(packed.errors)});
 }
 
 Result<> put_with(std::vector<std::string> program, const Path& from, const std::string& to, const Deadline& until) {
@@ -30,7 +31,7 @@ Result<> put_with(std::vector<std::string> program, const Path& from, const std:
   program.push_back(fmt::format("umask 077 && cat >{0}.part && mv {0}.part {0}", shell_word(to)));
   TRY(const ProcessResult finished, run_process(program, content, until));
   if (finished.good()) return {};
-  return fail(Code::unavailable, fmt::format("cannot copy {} to {}: {}", from.string(), to, trim(finished.errors)));
+  return fail(errors::UploadFailed{.from = from.string(), .to = to, .cause = trim(finished.errors)});
 }
 
 // A shell writes the output to the file, because it may be larger than memory.
@@ -43,7 +44,7 @@ Result<> get_with(const std::vector<std::string>& program, const std::string& fr
   TRY(const ProcessResult finished,
       run_process(arguments, as_root(host_script("steps", "print_file", {{"file", from}})), until));
   if (finished.good()) return {};
-  return fail(Code::unavailable, fmt::format("cannot download {}: {}", from, trim(finished.errors)));
+  return fail(errors::DownloadFailed{.path = from, .cause = trim(finished.errors)});
 }
 
 class Local final : public Connection {
@@ -60,14 +61,11 @@ class Local final : public Connection {
 };
 
 // Advice for an error message of ssh.
-std::string advice_on(std::string_view said) {
-  if (said.contains("REMOTE HOST IDENTIFICATION HAS CHANGED"))
-    return "its host key has changed: find out why, then remove the old key with ssh-keygen -R";
-  if (said.contains("Host key verification failed"))
-    return "its host key is unknown: check it with ssh-keyscan, and add it to ~/.ssh/known_hosts";
-  if (said.contains("Permission denied"))
-    return "it accepts none of your SSH keys: load one into the agent, or set ssh.key";
-  return "check its address, and try ssh";
+Phrase advice_on(std::string_view said) {
+  if (said.contains("REMOTE HOST IDENTIFICATION HAS CHANGED")) return errors::SshHostKeyChanged{};
+  if (said.contains("Host key verification failed")) return errors::SshHostKeyUnknown{};
+  if (said.contains("Permission denied")) return errors::SshKeyRefused{};
+  return errors::SshCheckAddress{};
 }
 
 class BySsh final : public Connection {
@@ -92,9 +90,10 @@ class BySsh final : public Connection {
     const ProcessResult& finished = *answered;
     if (finished.status != kStatusOfSsh) return answered;
     const std::string_view said = trim(finished.errors);
-    return fail(Code::unavailable,
-                fmt::format("{} cannot be reached: {} ({})", name_, advice_on(said),
-                            said.substr(said.rfind('\n') == std::string_view::npos ? 0 : said.rfind('\n') + 1)));
+    return fail(errors::HostUnreachable{
+        .host = name_,
+        .hint = advice_on(said),
+        .cause = said.substr(said.rfind('\n') == std::string_view::npos ? 0 : said.rfind('\n') + 1)});
   }
 
  private:

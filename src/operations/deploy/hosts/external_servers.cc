@@ -87,6 +87,7 @@ CheckResult result_of_script(const Host& host, std::string check, const Result<P
   CheckResult result{.host = host.name, .check = std::move(check), .verdict = Verdict::not_tested};
   if (!run) {
     result.message = run.error().message;
+    result.error = run.error();
     return result;
   }
   result.message = trim(trim(run->output).empty() ? run->errors : run->output);

@@ -158,7 +158,7 @@ class HostCheck {
   }
 
   void ports() {
-    for (const auto& [port, whose, place, for_clients] : ports_of(topology_, host_.name)) {
+    for (const auto& [port, owner, whose, place, for_clients] : ports_of(topology_, host_.name)) {
       if (!facts_.taken.contains(port)) {
         tell(fmt::format("port {}", port), Verdict::pass, fmt::format("free, for {}", whose));
       } else if (facts_.installed) {

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/error.h"
 #include "operations/deploy/hosts/host_facts.h"
 #include "operations/deploy/topology/topology.h"
 
@@ -17,6 +18,7 @@ struct CheckResult {
   std::string host, check;  // "memory", "port 8848", …
   Verdict verdict = Verdict::pass;
   std::string message;  // what was found, what is required, what to do
+  Error error = {};     // if the message is that of an error
 };
 
 // Checks one host. Values that could not be collected are reported as not tested.

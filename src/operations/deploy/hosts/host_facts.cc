@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "base/text/text.h"
+#include "operations/deploy/hosts/errors.h"
 #include "operations/deploy/steps/install.h"
 #include "operations/deploy/steps/shell_script.h"
 
@@ -106,8 +107,7 @@ Result<Facts> read_facts(std::string_view lines) {
     done = done || name == "done";
     read_line(facts, name, value);
   }
-  if (!done)
-    return fail(Code::invalid_argument, "the output of the check is incomplete: is the user's shell a POSIX shell?");
+  if (!done) return fail(errors::HostFactsIncomplete{});
   return facts;
 }
 

@@ -9,6 +9,7 @@
 #include "base/system/process.h"
 #include "base/text/text.h"
 #include "operations/deploy/files/monitoring.h"
+#include "operations/deploy/hosts/errors.h"
 
 namespace cc::deploy {
 namespace {
@@ -22,8 +23,7 @@ std::string replace_all(std::string text, std::string_view what, std::string_vie
 }
 
 Error without(std::string_view program) {
-  return {.code = Code::not_found,
-          .message = fmt::format("{0} is not installed here: apt-get install {1}", program, package_of(program))};
+  return errors::MonitoringProgramMissing{.program = program, .package = package_of(program)};
 }
 
 // The output of a program, whose last lines describe the error.
@@ -38,7 +38,11 @@ Result<std::string> said_by(const std::vector<std::string>& command, const Deadl
 CheckResult found(const Host& host, std::string check, const Result<std::string>& said) {
   if (said) return {.host = host.name, .check = std::move(check)};
   const Verdict verdict = said.error().code == Code::not_found ? Verdict::not_tested : Verdict::fail;
-  return {.host = host.name, .check = std::move(check), .verdict = verdict, .message = said.error().message};
+  return {.host = host.name,
+          .check = std::move(check),
+          .verdict = verdict,
+          .message = said.error().message,
+          .error = said.error()};
 }
 
 // Converts the queries of a dashboard to recording rules, since promtool only checks queries in rules.

@@ -201,6 +201,7 @@ CheckResult judge(Connection& connection, const Probe& probe, const Clock& clock
   if (!ran) {
     finding.verdict = Verdict::not_tested;
     finding.message = ran.error().message;
+    finding.error = ran.error();
   } else {
     finding.verdict = ran->good() ? Verdict::pass : ran->status == kWarns ? Verdict::warn : Verdict::fail;
     finding.message = trim(ran->output);

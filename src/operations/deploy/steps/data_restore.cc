@@ -8,8 +8,10 @@
 #include <fmt/ranges.h>
 
 #include "base/crypto/crypto.h"
+#include "base/errors.h"
 #include "base/text/text.h"
 #include "operations/deploy/files/node_service.h"
+#include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/steps/systemd_services.h"
 
@@ -68,14 +70,18 @@ std::optional<KeptBackup> kept_backup(std::string_view said, const std::string& 
 // Downloads to a new file, which appears only when it is complete.
 Result<> fetch_new(const Hosts& hosts, const KeptBackup& backup, const Path& file) {
   std::error_code error;
-  if (std::filesystem::exists(file, error))
-    return fail(Code::already_exists, file.string() + " already exists: a backup does not overwrite files");
+  if (std::filesystem::exists(file, error)) return fail(errors::FetchedBackupExists{.file = file.string()});
   const Path beside = file.string() + ".unfinished";
   const auto connection = hosts.connect(hosts.topology.host(backup.host));
   auto got = connection->get(backup.file, beside, {hosts.clock, hosts.clock.now() + kStateTimeout});
   if (got) got = move_file(beside, file);
   if (!got) std::filesystem::remove(beside, error);
   return got;
+}
+
+void add_trouble(Error& error, const std::string& host, const ErrorValue& cause) {
+  error =
+      std::move(error).with_advice(errors::OnIndentedLine{.text = errors::TroubleOfHost{.host = host, .cause = cause}});
 }
 
 }  // namespace
@@ -97,21 +103,21 @@ Stage backup_stage(const Topology& topology, const Run& run, const std::vector<s
 
 Result<KeptBackup> find_backup(const Hosts& hosts, std::uint64_t run) {
   std::optional<KeptBackup> best;
-  std::string troubles;
+  Error none = errors::DeploymentBackupNotFound{.number = run};
   for (const std::string& host : hosts.topology.app.hosts) {
     const std::string script =
         host_script("backups", "show_backup", backup_variables(hosts.topology, backup_file(hosts.topology, run)));
     const auto told = ask(hosts, host, script);
     if (!told || !told->good()) {
-      const std::string_view why = told ? trim(told->errors) : std::string_view(told.error().message);
-      troubles += fmt::format("\n  {}: {}", host, why.substr(0, why.find('\n')));
+      const std::string_view said = told ? trim(told->errors) : "";
+      add_trouble(none, host, told ? ErrorValue(said.substr(0, said.find('\n'))) : ErrorValue(told.error()));
       continue;
     }
     auto found = kept_backup(told->output, host, backup_file(hosts.topology, run));
     if (found && (!best || best->revision < found->revision)) best = std::move(found);
   }
   if (best) return *std::move(best);
-  return fail(Code::not_found, fmt::format("no node has a backup from before deployment {}:{}", run, troubles));
+  return fail(std::move(none));
 }
 
 Result<KeptBackup> upload_backup(const Hosts& hosts, const Path& file, std::uint64_t run) {
@@ -125,9 +131,9 @@ Result<KeptBackup> upload_backup(const Hosts& hosts, const Path& file, std::uint
   TRY(const ProcessResult told,
       connection->run(as_root(host_script("backups", "receive_and_verify_backup", variables)), until));
   if (!told.good())
-    return fail(Code::invalid_argument, fmt::format("{}, according to {}: {}", file.string(), host, trim(told.errors)));
+    return fail(errors::BackupRefusedByHost{.file = file.string(), .host = host, .output = trim(told.errors)});
   if (auto found = kept_backup(told.output, host, there)) return *std::move(found);
-  return fail(Code::internal, fmt::format("{}: unexpected output of the node for this backup: {}", host, told.output));
+  return fail(errors::UnexpectedBackupOutput{.host = host, .output = told.output});
 }
 
 Result<FetchedBackup> create_and_fetch_backup(const Hosts& hosts, const Path& folder) {
@@ -137,18 +143,18 @@ Result<FetchedBackup> create_and_fetch_backup(const Hosts& hosts, const Path& fo
     return told && told->good();
   });
   if (leader != nodes.end()) std::iter_swap(nodes.begin(), leader);
-  std::string troubles;
+  Error none = errors::NoNodeMadeBackup{};
   for (const std::string& host : nodes) {
     const std::string there = fmt::format("{}/taken-{}.ccbackup", backups_folder(hosts.topology), random_id());
     const ShellVariables variables = backup_variables(hosts.topology, there);
     const auto told = ask(hosts, host, host_script("backups", "create_backup", variables));
     if (!told || !told->good()) {
-      troubles += fmt::format("\n  {}: {}", host, told ? trim(told->errors) : std::string_view(told.error().message));
+      add_trouble(none, host, told ? ErrorValue(trim(told->errors)) : ErrorValue(told.error()));
       continue;
     }
     auto backup = kept_backup(told->output, host, there);
     if (!backup) {
-      troubles += fmt::format("\n  {}: unexpected output of the node: {}", host, told->output);
+      add_trouble(none, host, errors::UnexpectedNodeOutput{.output = told->output});
       continue;
     }
     const Path file = folder / (backup->name + ".ccbackup");
@@ -158,14 +164,14 @@ Result<FetchedBackup> create_and_fetch_backup(const Hosts& hosts, const Path& fo
     TRYV(removed);
     return FetchedBackup{.backup = *std::move(backup), .file = file};
   }
-  return fail(Code::unavailable, "no node could make a backup:" + troubles);
+  return fail(std::move(none));
 }
 
 Result<std::string> changed_since(const Hosts& hosts, const KeptBackup& backup) {
   const std::string script = host_script("backups", "show_changes", backup_variables(hosts.topology, backup.file));
   TRY(const ProcessResult told, ask(hosts, backup.host, script));
   if (told.good()) return told.output;
-  return fail(Code::unavailable, fmt::format("{}: {}", backup.host, trim(told.errors)));
+  return fail(errors::ScriptFailedOnHost{.host = backup.host, .output = trim(told.errors)});
 }
 
 RestoreStages stages_to_restore(const Topology& topology, const KeptBackup& backup, const Release& target,
@@ -235,7 +241,7 @@ RestoreStages stages_to_restore(const Topology& topology, const KeptBackup& back
       best = std::move(said);
       most = *revision;
     }
-    if (!best) return fail(Code::internal, "no node has reported the changes since the backup");
+    if (!best) return fail(errors::ChangesSinceBackupUnknown{});
     return write_file(since, *best, 0600);
   };
   out.before.push_back(std::move(put));

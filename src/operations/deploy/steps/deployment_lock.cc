@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/steps/step.h"
 
@@ -31,8 +32,7 @@ ShellVariables lock_variables(const std::string& holder = "") {
 
 Result<std::string> run(Connection& connection, const std::string& script, const Deadline& until) {
   TRY(const ProcessResult finished, connection.run(as_root(script), until));
-  if (!finished.good())
-    return fail(Code::unavailable, "cannot access the lock of the installation: " + std::string(trim(finished.errors)));
+  if (!finished.good()) return fail(errors::DeploymentLockUnreachable{.cause = trim(finished.errors)});
   return std::string(trim(finished.output));
 }
 
@@ -43,14 +43,21 @@ const Host& host_of_lock(const Topology& topology, std::string_view lost) {
   return first.name == lost && topology.hosts.size() > 1 ? topology.hosts[1] : first;
 }
 
+ErrorValue holder_phrase(std::string_view holder) {
+  constexpr std::string_view kProcess = " (process ", kSince = "), since ";
+  const std::size_t process = holder.rfind(kProcess), since = holder.find(kSince, process);
+  if (since == std::string_view::npos) return holder;
+  return errors::DeploymentLockHolder{.who = holder.substr(0, process),
+                                      .process = holder.substr(0, since).substr(process + kProcess.size()),
+                                      .since = holder.substr(since + kSince.size())};
+}
+
 Result<Lock> Lock::take(Connection& connection, const std::string& operation, const Clock& clock) {
   const std::string words = fmt::format("{}, {}, since {}", operation, who(), format_time(clock.wall()));
   TRY(const std::string held,
       run(connection, host_script("lock", "take_lock", lock_variables(words)), {clock, clock.now() + kLockTimeout}));
   if (held.empty()) return Lock(connection, clock, words);
-  return fail(Code::conflict, fmt::format("another operation is running: {}. Wait for it. If it no longer runs, remove "
-                                          "its lock: config-center deployment unlock",
-                                          held));
+  return fail(errors::DeploymentLocked{.holder = holder_phrase(held)});
 }
 
 Lock::~Lock() {

@@ -35,6 +35,8 @@ const Host& host_of_lock(const Topology& topology, std::string_view lost = {});
 
 // The holder of the lock; empty: it is not held.
 Result<std::string> holder(Connection& connection, const Deadline& until);
+// That text, which is stored in English, for a sentence in any language.
+ErrorValue holder_phrase(std::string_view holder);
 Result<> break_lock(Connection& connection, const Deadline& until);
 
 }  // namespace cc::deploy

@@ -7,10 +7,10 @@
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "base/text/text.h"
 #include "operations/deploy/files/node_service.h"
+#include "operations/deploy/steps/errors.h"
 
 namespace cc::deploy {
 namespace {
@@ -31,6 +31,7 @@ json::object to_json(const Record& record) {
                         {"state", to_string(each.state)},
                         {"message", each.message},
                         {"took_ms", each.took.count()}});
+    if (!each.error.reason.empty()) outcomes.back().as_object()["error"] = ErrorValue(each.error).json();
   }
   return {{"number", record.number},
           {"operation", record.operation},
@@ -52,14 +53,22 @@ std::optional<Outcome::State> state_of(std::string_view text) {
   return std::nullopt;
 }
 
+Error error_of_step(const json::object& step) {
+  const auto* error = step.if_contains("error");
+  if (error == nullptr || !error->is_object()) return {};
+  const auto* values = error->get_object().if_contains("values");
+  if (values == nullptr || !values->is_object()) return {};
+  return restore_error(Code::unavailable, text_of(error->get_object(), "reason"), values->get_object(),
+                       text_of(step, "message"));
+}
+
 Result<Record> from_json(const Path& file, std::string_view text) {
-  const auto broken = [&](std::string_view what) {
-    return fail(Code::corruption, fmt::format("{} is not a valid deployment record ({}): move it to another folder",
-                                              file.string(), what));
+  const auto broken = [&](const ErrorValue& what) {
+    return fail(errors::DeploymentRecordDamaged{.file = file.string(), .part = what});
   };
   boost::system::error_code error;
   const json::value value = json::parse(text, error);
-  if (error || !value.is_object()) return broken("no JSON");
+  if (error || !value.is_object()) return broken(errors::DeploymentRecordNotJson{});
   const json::object& from = value.get_object();
   Record record{.operation = text_of(from, "operation"),
                 .who = text_of(from, "who"),
@@ -68,7 +77,7 @@ Result<Record> from_json(const Path& file, std::string_view text) {
                 .result = text_of(from, "result")};
   const auto* number = from.if_contains("number");
   const auto began = parse_time(text_of(from, "began")), ended = parse_time(text_of(from, "ended"));
-  if (number == nullptr || !number->is_number() || !began || !ended) return broken("number, began or ended");
+  if (number == nullptr || !number->is_number() || !began || !ended) return broken(errors::DeploymentRecordHead{});
   record.number = number->to_number<std::uint64_t>();
   record.began = *began;
   record.ended = *ended;
@@ -87,7 +96,8 @@ Result<Record> from_json(const Path& file, std::string_view text) {
                                .step = text_of(step, "step"),
                                .state = *state,
                                .message = text_of(step, "message"),
-                               .took = std::chrono::milliseconds(took->get_int64())});
+                               .took = std::chrono::milliseconds(took->get_int64()),
+                               .error = error_of_step(step)});
   }
   return record;
 }
@@ -176,9 +186,8 @@ Result<Record> Records::find(std::uint64_t number) const {
   if (found != records.end()) return std::move(*found);
   std::vector<std::uint64_t> there;
   std::ranges::transform(records, std::back_inserter(there), &Record::number);
-  return fail(Code::not_found,
-              there.empty() ? fmt::format("there is no deployment record in {}", folder_.string())
-                            : fmt::format("there is no deployment {}; there are: {}", number, fmt::join(there, ", ")));
+  if (there.empty()) return fail(errors::NoDeploymentRecords{.folder = folder_.string()});
+  return fail(errors::DeploymentNotFound{.number = number, .numbers = there});
 }
 
 Result<Record> Records::last_good(std::string_view than) const {
@@ -186,7 +195,7 @@ Result<Record> Records::last_good(std::string_view than) const {
   for (Record& each : std::views::reverse(records)) {
     if (each.result == "good" && !each.state.empty() && each.state != than) return std::move(each);
   }
-  return fail(Code::not_found, "there is no earlier deployment that succeeded");
+  return fail(errors::NoGoodDeployment{});
 }
 
 Result<> Records::keep(const Record& record) const {

@@ -6,11 +6,11 @@
 #include <mutex>
 #include <optional>
 
-#include <fmt/format.h>
-
 #include "base/crypto/crypto.h"
+#include "base/errors.h"
 #include "base/text/text.h"
 #include "operations/deploy/hosts/in_parallel.h"
+#include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/shell_script.h"
 
 namespace cc::deploy {
@@ -37,6 +37,12 @@ Outcome outcome_of(const Planned& planned, State state, std::string message = {}
           .took = took};
 }
 
+Outcome outcome_of(const Planned& planned, State state, const Error& error, milliseconds took) {
+  Outcome outcome = outcome_of(planned, state, error.message, took);
+  outcome.error = error;
+  return outcome;
+}
+
 // The checks of several steps as one script. After the output of each check, a line contains its exit status.
 std::string checks_script(const std::vector<Planned>& steps, const std::string& mark) {
   std::string script;
@@ -57,19 +63,14 @@ Result<std::vector<Outcome>> check(Connection& connection, const std::vector<Pla
   TRY(const ProcessResult finished,
       connection.run(as_root(needs_systemd(steps) + checks_script(steps, mark)), {clock, clock.now() + kCheckTimeout}));
   if (finished.status == kNoSystemd) {
-    return fail(
-        Code::unavailable,
-        fmt::format(
-            "{} has no systemd, which is needed to start the services: use another host, or see docs/containers.md",
-            host));
+    return fail(errors::HostWithoutSystemd{.host = host});
   }
   std::vector<Outcome> outcomes;
   std::string_view rest = finished.output;
   for (const Planned& each : steps) {
     const auto end = rest.find("\n" + mark);
     if (end == std::string_view::npos) {
-      return fail(Code::unavailable,
-                  fmt::format("{}: cannot check which steps are done: {}", host, trim(finished.errors)));
+      return fail(errors::StepsNotChecked{.host = host, .cause = trim(finished.errors)});
     }
     const std::string message(trim(rest.substr(0, end)));
     rest.remove_prefix(end + 1 + mark.size());
@@ -87,13 +88,13 @@ Result<std::vector<Outcome>> check(Connection& connection, const std::vector<Pla
 // One line for each host, in the order of the topology.
 Error error_of_hosts(const Topology& topology, const std::map<std::string, Error>& troubles) {
   if (troubles.size() == 1) return troubles.begin()->second;
-  std::string lines;
+  Error all = errors::HostsNotChecked{.count = troubles.size(), .total = topology.hosts.size()};
+  all.code = troubles.begin()->second.code;
   for (const Host& host : topology.hosts) {
     if (const auto found = troubles.find(host.name); found != troubles.end())
-      lines += fmt::format("\n  {}", found->second.message);
+      all = std::move(all).with_advice(errors::OnIndentedLine{.text = found->second});
   }
-  return {troubles.begin()->second.code,
-          fmt::format("{} of {} hosts cannot be checked:{}", troubles.size(), topology.hosts.size(), lines)};
+  return all;
 }
 
 struct OfHost {
@@ -137,16 +138,13 @@ class StageExecutor {
       in_parallel(hosts, hosts_.at_once, [&](const OfHost& host) { run_host(host); });
     }
     if (failed_ || !stage.afterwards) return;
-    if (auto done = stage.afterwards(); !done)
-      note_failure({&stage, &stage.steps.front()}, std::move(done).error().message);
+    if (auto done = stage.afterwards(); !done) note_failure({&stage, &stage.steps.front()}, std::move(done).error());
   }
 
   void undo() {
-    in_reverse([this](Connection& host, const Planned& each) { undo(host, each, each.step->undo, "", ""); });
+    in_reverse([this](Connection& host, const Planned& each) { undo(host, each, each.step->undo, false); });
     in_reverse([this](Connection& host, const Planned& each) {
-      const bool is_only_undo = each.step->undo.empty();
-      undo(host, each, each.step->again, is_only_undo ? "" : "started again",
-           is_only_undo ? "" : "cannot start it again: ");
+      undo(host, each, each.step->again, !each.step->undo.empty());
     });
   }
 
@@ -189,9 +187,9 @@ class StageExecutor {
     }
   }
 
-  void note_failure(const Planned& planned, std::string message, milliseconds took = {}) {
+  void note_failure(const Planned& planned, const Error& error, milliseconds took = {}) {
     failed_ = true;
-    note(outcome_of(planned, State::failed, std::move(message), took));
+    note(outcome_of(planned, State::failed, error, took));
   }
 
   void put_last(std::vector<OfHost>& hosts, const std::string& script) const {
@@ -210,10 +208,10 @@ class StageExecutor {
     const std::vector<Planned>& steps = host.steps;
     const auto connection = hosts_.connect(hosts_.topology.host(host.host));
     const auto found = check(*connection, steps, hosts_.clock);
-    if (!found) return note_failure(steps.front(), found.error().message);
+    if (!found) return note_failure(steps.front(), found.error());
     for (std::size_t i = 0; i < steps.size() && !failed_; ++i) {
       if ((*found)[i].state == State::unchanged) continue;
-      if (stop_()) return note_failure(steps[i], "was not started, because the operation was stopped");
+      if (stop_()) return note_failure(steps[i], errors::StepNotStarted{});
       note(outcome_of(steps[i], State::started));
       const Mono began = hosts_.clock.now();
       const auto done = act(*connection, *steps[i].step);
@@ -223,7 +221,7 @@ class StageExecutor {
         const std::lock_guard lock(mutex_);
         done_.push_back(steps[i]);
       }
-      if (!done) return note_failure(steps[i], done.error().message, took);
+      if (!done) return note_failure(steps[i], done.error(), took);
       note(outcome_of(steps[i], State::done, "", took));
     }
   }
@@ -242,18 +240,19 @@ class StageExecutor {
     TRY(const ProcessResult finished, connection.run(as_root(script), until));
     if (finished.good()) return {};
     const std::string_view said = trim(finished.errors);
-    return fail(Code::unavailable,
-                said.empty() ? fmt::format("the script failed with status {}", finished.status) : std::string(said));
+    if (!said.empty()) return fail(Code::unavailable, std::string(said));
+    return fail(errors::ScriptFailed{.status = finished.status});
   }
 
-  void undo(Connection& host, const Planned& planned, const std::string& script, std::string_view success,
-            std::string_view failure) {
+  void undo(Connection& host, const Planned& planned, const std::string& script, bool starts_again) {
     if (script.empty()) return;
     const Mono began = hosts_.clock.now();
     const auto undone = run_script(host, script, {hosts_.clock, began + planned.step->timeout});
     const auto took = std::chrono::duration_cast<milliseconds>(hosts_.clock.now() - began);
-    note(outcome_of(planned, undone ? State::undone : State::undo_failed,
-                    undone ? std::string(success) : fmt::format("{}{}", failure, undone.error().message), took));
+    if (undone) return note(outcome_of(planned, State::undone, starts_again ? "started again" : "", took));
+    Error error = undone.error();
+    if (starts_again) error = std::move(error).with_context(errors::NotStartedAgain{});
+    note(outcome_of(planned, State::undo_failed, error, took));
   }
 
   const Hosts& hosts_;
@@ -319,17 +318,18 @@ Result<std::vector<Outcome>> plan(const Hosts& hosts, const Stages& stages) {
 Result<ExecutionResult> carry_out(const Hosts& hosts, const Stages& stages, bool undo,
                                   const std::function<bool()>& stop, const OnOutcome& tell) {
   TRY(const std::vector<Outcome> found, plan(hosts, stages));
-  std::string by_hand;
+  Result<> untouched;
   for (const Outcome& each : found) {
-    if (each.state == State::changed_by_hand) by_hand += fmt::format("\n  {}: {}", each.host, each.step);
+    if (each.state != State::changed_by_hand) continue;
+    constexpr std::string_view kFile = "file ";
+    const ErrorValue step = each.step.starts_with(kFile)
+                                ? ErrorValue(errors::FileStep{.path = each.step.substr(kFile.size())})
+                                : ErrorValue(each.step);
+    Error error = untouched ? Error(errors::FilesChangedByHand{}) : untouched.error();
+    untouched = fail(std::move(error).with_advice(
+        errors::OnIndentedLine{.text = errors::TroubleOfHost{.host = each.host, .cause = step}}));
   }
-  if (!by_hand.empty()) {
-    return fail(
-        Code::conflict,
-        fmt::format("these files were changed by hand, and would be overwritten; see the changes with config-center "
-                    "plan, move those that you need to topology.yaml, then repeat with --overwrite:{}",
-                    by_hand));
-  }
+  TRYV(untouched);
   StageExecutor running(hosts, stop, tell);
   for (const Stage& stage : stages) {
     running.run(stage, found);

@@ -28,6 +28,7 @@ struct Outcome {
   State state = State::unchanged;
   std::string message;  // the changes, or the error
   std::chrono::milliseconds took{};
+  Error error = {};  // if the message is that of an error
 };
 std::string_view to_string(Outcome::State state) noexcept;
 

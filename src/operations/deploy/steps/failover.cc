@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <ranges>
 
-#include <fmt/format.h>
-
+#include "base/errors.h"
 #include "base/text/text.h"
 #include "operations/deploy/files/cache.h"
 #include "operations/deploy/files/database.h"
+#include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/shell_script.h"
 
 namespace cc::deploy {
@@ -80,7 +80,8 @@ Step dump_step(const DesiredState& after, const Topology& before, const Host& su
 }  // namespace
 
 Result<std::string> most_advanced_replica(const Hosts& hosts, const Database& database) {
-  std::string best, troubles;
+  std::string best;
+  Error none = errors::NoReplicaReachable{};
   std::uint64_t most = 0;
   for (const std::string& replica : database.replicas) {
     const std::string script = host_script("database", "received_position", database_variables(database));
@@ -88,14 +89,16 @@ Result<std::string> most_advanced_replica(const Hosts& hosts, const Database& da
         hosts.connect(hosts.topology.host(replica))->run(as_root(script), {hosts.clock, hosts.clock.now() + 30s});
     const auto at = told && told->good() ? parse_uint(trim(told->output), "position") : parse_uint("", "position");
     if (!at) {
-      troubles += fmt::format("; {}: {}", replica, told ? trim(told->errors) : told.error().message);
+      const ErrorValue cause = told ? ErrorValue(trim(told->errors)) : ErrorValue(told.error());
+      none = std::move(none).with_advice(
+          errors::AfterSemicolon{.text = errors::TroubleOfHost{.host = replica, .cause = cause}});
     } else if (best.empty() || *at > most) {
       best = replica;
       most = *at;
     }
   }
   if (!best.empty()) return best;
-  return fail(Code::unavailable, "no replica of the database can be reached" + troubles);
+  return fail(std::move(none));
 }
 
 Stages database_failover(const DesiredState& after, const std::string& old_primary, bool lost) {

@@ -9,16 +9,15 @@
 #include "base/system/process.h"
 #include "base/text/text.h"
 #include "operations/deploy/files/node_service.h"
+#include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/package_files.h"
 #include "operations/deploy/steps/shell_script.h"
 
 namespace cc::deploy {
 namespace {
 
-std::unexpected<Error> no_package(const Path& file, std::string_view why) {
-  return fail(
-      Code::invalid_argument,
-      fmt::format("{} is not a package of config-center ({}); create one with script/package", file.string(), why));
+std::unexpected<Error> no_package(const Path& file, const ErrorValue& why) {
+  return fail(errors::NotOurPackage{.file = file.string(), .cause = why});
 }
 
 struct Manifest {
@@ -51,7 +50,7 @@ Result<Manifest> manifest_of_archive(const Path& package, const Deadline& until)
        {std::pair("name", &manifest.name), std::pair("version", &manifest.version),
         std::pair("depends", &manifest.dependencies), std::pair("architecture", &manifest.architecture)}) {
     const boost::json::value* value = error || !all.is_object() ? nullptr : all.get_object().if_contains(key);
-    if (value == nullptr || !value->is_string()) return no_package(package, fmt::format("its manifest has no {}", key));
+    if (value == nullptr || !value->is_string()) return no_package(package, errors::PackageManifestLacks{.key = key});
     *into = value->get_string();
   }
   return manifest;
@@ -80,7 +79,8 @@ Result<Release> read_release(const Path& package, const Deadline& until) {
   Release release{.package = package};
   TRY(const Manifest manifest,
       release.form() == kForms[1] ? manifest_of_archive(package, until) : manifest_of_deb(package, until));
-  if (manifest.name != "config-center") return no_package(package, fmt::format("but of {}'s", manifest.name));
+  if (manifest.name != "config-center")
+    return no_package(package, errors::PackageOfOtherProgram{.name = manifest.name});
   release.version = manifest.version;
   release.dependencies = manifest.dependencies;
   release.architecture = manifest.architecture;

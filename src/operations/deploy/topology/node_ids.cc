@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include <boost/json.hpp>
-#include <fmt/format.h>
 
 #include "base/system/host_port.h"
+#include "operations/deploy/topology/errors.h"
 
 namespace cc::deploy {
 namespace {
@@ -18,11 +18,7 @@ Result<NodeIds> NodeIds::read(const Path& file) {
   auto text = read_file(file);
   if (!text && text.error().code == Code::not_found) return NodeIds();
   if (!text) return fail(std::move(text).error());
-  const auto broken = [&] {
-    return fail(Code::corruption, fmt::format("{} does not contain the number of each node: restore it from a copy, or "
-                                              "write it from the nodes' raft.node_id",
-                                              file.string()));
-  };
+  const auto broken = [&] { return fail(errors::NodeNumbersDamaged{.file = file.string()}); };
   boost::system::error_code error;
   const json::value value = json::parse(*text, error);
   if (error || !value.is_object()) return broken();

@@ -7,6 +7,7 @@
 #include "base/text/text.h"
 #include "operations/deploy/files/cache.h"
 #include "operations/deploy/files/database.h"
+#include "operations/deploy/topology/errors.h"
 
 namespace cc::deploy {
 namespace {
@@ -67,27 +68,28 @@ std::vector<BalancedPort> balanced_ports(const Topology& topology) {
 
 std::vector<TakenPort> ports_of(const Topology& topology, std::string_view host) {
   std::vector<TakenPort> all;
-  const auto take = [&](Port port, std::string_view whose, std::string_view place, bool for_clients = false) {
+  const auto take = [&](Port port, const ErrorValue& owner, std::string_view place, bool for_clients = false) {
     all.push_back({.port = port,
-                   .whose = std::string(whose),
+                   .owner = owner,
+                   .whose = sentence_of(owner, ErrorLanguage::english),
                    .place = fmt::format("components.{}", place),
                    .for_clients = for_clients});
   };
   // Before the load balancers, so that a conflict names their setting.
   if (const NodeService& app = topology.app; is_among(host, app.hosts)) {
-    take(app.port, "the node", "app.port", true);
+    take(app.port, errors::PortOfNode{}, "app.port", true);
     for (const ProtocolPort& each : protocol_ports(app))
-      take(each.port, fmt::format("the node's port for {}", each.product), "app.settings", true);
-    take(app.raft_port, "the node's Raft", "app.raft_port");
-    take(app.metrics_port, "the node's metrics", "app.metrics_port");
+      take(each.port, errors::PortOfNodeProtocol{.product = each.product}, "app.settings", true);
+    take(app.raft_port, errors::PortOfRaft{}, "app.raft_port");
+    take(app.metrics_port, errors::PortOfMetrics{}, "app.metrics_port");
   }
   if (const auto& balancer = topology.load_balancer; balancer && is_among(host, balancer->hosts)) {
     if (topology.security.tls.enabled)
-      take(balancer->tls_port, "the load balancer's TLS", "load_balancer.tls_port", true);
-    take(balancer->port, "the load balancer", "load_balancer.port", true);
+      take(balancer->tls_port, errors::PortOfBalancerTls{}, "load_balancer.tls_port", true);
+    take(balancer->port, errors::PortOfBalancer{}, "load_balancer.port", true);
     for (const BalancedPort& each : balanced_ports(topology))
-      take(each.port, fmt::format("the load balancer's port for {}", each.to.product), each.place, true);
-    take(balancer->stats_port, "the load balancer's statistics", "load_balancer.stats_port");
+      take(each.port, errors::PortOfBalancerProtocol{.product = each.to.product}, each.place, true);
+    take(balancer->stats_port, errors::PortOfBalancerStatistics{}, "load_balancer.stats_port");
   }
   const auto& database = topology.database;
   const bool has_database = database && is_among(host, hosts_of(*database));
@@ -103,9 +105,9 @@ std::vector<TakenPort> ports_of(const Topology& topology, std::string_view host)
   if (const auto& grafana = topology.grafana; grafana && host == grafana->host)
     take(grafana->port, "Grafana", "grafana.port");
   if (const auto& exporters = topology.exporters) {
-    take(exporters->node_port, "the exporter of the host", "exporters.node_port");
-    if (has_database) take(exporters->postgres_port, "PostgreSQL's exporter", "exporters.postgres_port");
-    if (has_cache) take(exporters->redis_port, "Redis's exporter", "exporters.redis_port");
+    take(exporters->node_port, errors::PortOfHostExporter{}, "exporters.node_port");
+    if (has_database) take(exporters->postgres_port, errors::PortOfPostgresqlExporter{}, "exporters.postgres_port");
+    if (has_cache) take(exporters->redis_port, errors::PortOfRedisExporter{}, "exporters.redis_port");
   }
   return all;
 }

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/error.h"
 #include "operations/deploy/topology/topology.h"
 
 namespace cc::deploy {
@@ -38,7 +39,8 @@ std::vector<BalancedPort> balanced_ports(const Topology& topology);
 
 struct TakenPort {
   Port port = 0;
-  std::string whose;  // "the node's Raft"
+  ErrorValue owner;   // for errors
+  std::string whose;  // the same in English: "the node's Raft"
   std::string place;  // in the topology: "components.app.raft_port"
   bool for_clients = false;
 };

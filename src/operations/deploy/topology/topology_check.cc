@@ -4,12 +4,12 @@
 #include <set>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "base/text/text.h"
 #include "operations/deploy/files/database.h"
 #include "operations/deploy/files/node_files.h"
 #include "operations/deploy/topology/debian_releases.h"
+#include "operations/deploy/topology/errors.h"
 #include "operations/deploy/topology/ports.h"
 
 namespace cc::deploy {
@@ -52,9 +52,9 @@ class Check {
 
  private:
   // Adds an error, unless reading this value has already failed.
-  void wrong(std::string_view place, std::string_view message) {
+  void wrong(std::string_view place, const ErrorValue& problem) {
     if (unread_.has_error_at(place)) return;
-    errors_.add_at(place, fmt::format("{}: {}", place, message));
+    errors_.add_at(place, errors::TopologyPlace{.place = place, .problem = problem});
   }
 
   // These names are used in file names and in YAML.
@@ -63,35 +63,33 @@ class Check {
     for (std::size_t i = 0; i < topology_.monitoring.targets.size(); ++i) {
       const auto& target = topology_.monitoring.targets[i];
       const std::string place = fmt::format("monitoring.metrics.targets.{}", i + 1);
-      if (!is_plain_name(target.job))
-        wrong(place + ".job", fmt::format("\"{}\" is not a valid name: use letters, digits, - _ .", target.job));
-      if (!jobs.insert(target.job).second) wrong(place + ".job", fmt::format("there are two jobs \"{}\"", target.job));
+      if (!is_plain_name(target.job)) wrong(place + ".job", errors::TopologyNotName{.text = target.job});
+      if (!jobs.insert(target.job).second) wrong(place + ".job", errors::TopologyJobTwice{.name = target.job});
       if (!target.path.empty() && (target.path.front() != '/' || !is_one_word(target.path)))
-        wrong(place + ".path", fmt::format("\"{}\" is not a path, such as /metrics", target.path));
+        wrong(place + ".path", errors::TopologyNotUrlPath{.text = target.path});
     }
   }
 
   void names() {
-    if (!is_plain_name(topology_.name))
-      wrong("name", fmt::format("\"{}\" is not a valid name: use letters, digits, - _ .", topology_.name));
+    if (!is_plain_name(topology_.name)) wrong("name", errors::TopologyNotName{.text = topology_.name});
   }
 
   void hosts() {
-    if (topology_.hosts.empty()) wrong("hosts", "is empty");
+    if (topology_.hosts.empty()) wrong("hosts", errors::TopologyEmpty{});
     std::map<std::string, std::string> by_address;
     for (const Host& host : topology_.hosts) {
       const std::string place = "hosts." + host.name;
-      if (!is_plain_name(host.name)) wrong(place, "is not a valid name of a host: use letters, digits, - _ .");
+      if (!is_plain_name(host.name)) wrong(place, errors::TopologyNotHostName{});
       if (host.address.empty()) {
-        wrong(place, "has no address: set the one at which other hosts reach it, or local: true");
+        wrong(place, errors::TopologyNoAddress{});
       } else if (!is_one_word(host.address)) {
-        wrong(place + ".address", fmt::format("\"{}\" is not an address", host.address));
+        wrong(place + ".address", errors::TopologyNotAddress{.text = host.address});
       } else if (const auto [other, is_new] = by_address.emplace(host.address, host.name); !is_new) {
-        wrong(place + ".address", fmt::format("{} is also the address of {}", host.address, other->second));
+        wrong(place + ".address", errors::TopologyAddressTwice{.address = host.address, .host = other->second});
       }
       for (const auto& [what, text] : {std::pair("user", host.ssh.user), std::pair("jump", host.ssh.jump)}) {
         if (!text.empty() && (!is_one_word(text) || text.starts_with('-')))
-          wrong(fmt::format("{}.ssh.{}", place, what), fmt::format("\"{}\" is not valid", text));
+          wrong(fmt::format("{}.ssh.{}", place, what), errors::TopologyNotValid{.text = text});
       }
     }
   }
@@ -103,14 +101,14 @@ class Check {
     for (const Host& host : topology_.hosts)
       known.push_back(host.name);
     const std::string_view near = closest_match(name, known);
-    wrong(place, fmt::format("there is no host \"{}\"{}", name,
-                             near.empty() ? ": add it under hosts" : fmt::format("; did you mean \"{}\"?", near)));
+    if (near.empty()) return wrong(place, errors::TopologyNoHost{.name = name});
+    wrong(place, errors::TopologyMisspelledHost{.name = name, .near = near});
   }
   void members(const std::string& place, const std::vector<std::string>& names) {
     std::set<std::string> seen;
     for (const std::string& name : names) {
       member(place, name);
-      if (!seen.insert(name).second) wrong(place, fmt::format("{} is listed twice", name));
+      if (!seen.insert(name).second) wrong(place, errors::TopologyHostTwice{.host = name});
     }
   }
   void members() {
@@ -120,14 +118,14 @@ class Check {
       member("components.database.primary", database->primary);
       members("components.database.replicas", database->replicas);
       if (is_among(database->primary, database->replicas))
-        wrong("components.database.replicas", database->primary + " is already the primary");
+        wrong("components.database.replicas", errors::TopologyAlreadyPrimary{.host = database->primary});
     }
     if (const auto& cache = topology_.cache) {
       member("components.cache.primary", cache->primary);
       members("components.cache.replicas", cache->replicas);
       members("components.cache.sentinels", cache->sentinels);
       if (is_among(cache->primary, cache->replicas))
-        wrong("components.cache.replicas", cache->primary + " is already the primary");
+        wrong("components.cache.replicas", errors::TopologyAlreadyPrimary{.host = cache->primary});
     }
     if (const auto& prometheus = topology_.prometheus) member("components.prometheus.host", prometheus->host);
     if (const auto& alertmanager = topology_.alertmanager) member("components.alertmanager.host", alertmanager->host);
@@ -136,22 +134,18 @@ class Check {
 
   void counts() {
     const std::size_t nodes = topology_.app.hosts.size();
-    if (nodes == 0) wrong("components.app.hosts", "is empty");
+    if (nodes == 0) wrong("components.app.hosts", errors::TopologyEmpty{});
     if (nodes > 0 && nodes % 2 == 0) {
-      wrong("components.app.hosts",
-            fmt::format("{} nodes tolerate no more failures than {}: use an odd number", nodes, nodes - 1));
+      wrong("components.app.hosts", errors::TopologyEvenNodes{.nodes = nodes, .fewer = nodes - 1});
     }
     if (const auto& balancer = topology_.load_balancer; balancer && balancer->hosts.empty())
-      wrong("components.load_balancer.hosts", "is empty");
+      wrong("components.load_balancer.hosts", errors::TopologyEmpty{});
     if (const auto& cache = topology_.cache; cache && !cache->sentinels.empty()) {
       const std::size_t sentinels = cache->sentinels.size();
       if (sentinels < 3 || sentinels % 2 == 0) {
-        wrong("components.cache.sentinels", fmt::format("{} have no majority if one fails: use three or another odd "
-                                                        "number, on hosts that fail independently, or none",
-                                                        sentinels));
+        wrong("components.cache.sentinels", errors::TopologySentinelCount{.sentinels = sentinels});
       }
-      if (cache->replicas.empty())
-        wrong("components.cache.sentinels", "there is no replica that the Sentinels could promote");
+      if (cache->replicas.empty()) wrong("components.cache.sentinels", errors::TopologyNoReplica{});
     }
   }
 
@@ -159,11 +153,10 @@ class Check {
   void software() {
     const auto& required = topology_.requirements.software;
     if (!required.os.name.empty() && required.os.name != "debian")
-      return wrong("requirements.software.os.name",
-                   fmt::format("\"{}\" cannot be deployed to: use debian", required.os.name));
+      return wrong("requirements.software.os.name", errors::TopologyNotDebian{.system = required.os.name});
     std::vector<DebianRelease> releases(kDebianReleases.begin(), kDebianReleases.end());
     std::erase_if(releases, [&](const DebianRelease& each) { return !required.os.version.contains(each.version); });
-    if (releases.empty()) return wrong("requirements.software.os.version", "only Debian 12 and 13 can be deployed to");
+    if (releases.empty()) return wrong("requirements.software.os.version", errors::TopologyDebianVersion{});
     for (const auto& dependency : required.dependencies) {
       const bool is_postgresql = dependency.name == "postgresql";
       if (!is_postgresql && dependency.name != "redis-server") continue;
@@ -175,8 +168,8 @@ class Check {
       });
       if (!releases.empty()) continue;
       return wrong("requirements.software.dependencies",
-                   fmt::format("{} \"{}\" cannot be deployed; the allowed systems have {}", dependency.name,
-                               dependency.version.to_string(), fmt::join(offered, ", ")));
+                   errors::TopologyVersionNotOffered{
+                       .package = dependency.name, .version = dependency.version.to_string(), .offered = offered});
     }
   }
 
@@ -184,45 +177,40 @@ class Check {
   void words() {
     const std::string& folder = topology_.app.data_dir;
     if (!is_one_word(folder) || !folder.starts_with('/'))
-      wrong("components.app.data_dir",
-            fmt::format("\"{}\" is not an absolute path, or contains blanks or special characters", folder));
+      wrong("components.app.data_dir", errors::TopologyNotAbsolutePath{.text = folder});
     // systemd hides these folders from the node's unit.
     for (const std::string_view hidden : {"/home", "/root", "/run/user", "/tmp", "/var/tmp"}) {
       if (folder == hidden || folder.starts_with(std::string(hidden) + "/"))
-        wrong("components.app.data_dir",
-              fmt::format("services cannot access files below {}: use another folder", hidden));
+        wrong("components.app.data_dir", errors::TopologyHiddenFolder{.folder = hidden});
     }
     for (const auto& dependency : topology_.requirements.software.dependencies) {
       if (!is_one_word(dependency.name))
-        wrong("requirements.software.dependencies", fmt::format("\"{}\" is not a package name", dependency.name));
+        wrong("requirements.software.dependencies", errors::TopologyNotPackage{.text = dependency.name});
     }
     if (const auto& balancer = topology_.load_balancer; balancer && !balancer->interface.empty())
       if (!is_plain_name(balancer->interface))
-        wrong("components.load_balancer.interface", fmt::format("\"{}\" is not an interface", balancer->interface));
+        wrong("components.load_balancer.interface", errors::TopologyNotInterface{.text = balancer->interface});
     if (const auto& database = topology_.database) {
       for (const auto& [what, name] :
            {std::pair("database", database->database), std::pair("username", database->username)}) {
         if (!is_plain_name(name))
-          wrong(fmt::format("components.database.{}", what), fmt::format("\"{}\" is not valid", name));
+          wrong(fmt::format("components.database.{}", what), errors::TopologyNotValid{.text = name});
       }
       for (const std::string_view ours : {"port", "hba_file", "data_directory", "config_file"}) {
         if (database->settings.contains(std::string(ours)))
-          wrong("components.database.settings", fmt::format("{} is computed from the topology: omit it", ours));
+          wrong("components.database.settings", errors::TopologyComputedSetting{.setting = ours});
       }
       std::map<std::string, std::string> slots;
       for (const std::string& name : hosts_of(*database)) {
         const auto [other, is_new] = slots.emplace(replication_slot(name), name);
-        if (!is_new)
-          wrong("components.database",
-                fmt::format("{} and {} would have the same replication slot: rename one of the hosts", other->second,
-                            name));
+        if (!is_new) wrong("components.database", errors::TopologySameSlot{.first = other->second, .second = name});
       }
     }
     if (const auto& cache = topology_.cache) {
       for (const auto& [what, name] :
            {std::pair("primary_name", cache->primary_name), std::pair("max_memory", cache->max_memory)}) {
         if (!is_plain_name(name))
-          wrong(fmt::format("components.cache.{}", what), fmt::format("\"{}\" is not valid", name));
+          wrong(fmt::format("components.cache.{}", what), errors::TopologyNotValid{.text = name});
       }
     }
   }
@@ -230,7 +218,7 @@ class Check {
   void secrets(const std::string& place, const NodeSettings& settings) {
     for (const auto& [name, value] : settings) {
       if (is_secret_setting(name) && settings.contains(name + "_file"))
-        wrong(place, fmt::format("{0} and {0}_file are both set: remove one of them", name));
+        wrong(place, errors::TopologySecretTwice{.setting = name});
     }
     // With another address, the nodes may reach our server through a pooler that has its own passwords.
     for (const auto& [section, deployed] :
@@ -239,8 +227,7 @@ class Check {
         return settings.contains(fmt::format("{}.{}", prefix, key));
       };
       if (deployed && (has("password") || has("password_file")) && !has("host") && !has("sentinels")) {
-        wrong(place, fmt::format("the password of components.{0} is the file {1}/{0}: remove {0}.password", section,
-                                 topology_.security.secrets_dir));
+        wrong(place, errors::TopologyDeployedPassword{.section = section, .folder = topology_.security.secrets_dir});
       }
     }
   }
@@ -254,11 +241,9 @@ class Check {
     const Tls& tls = topology_.security.tls;
     for (const std::string& name : tls.names)
       if (!is_one_word(name) || name.contains('/') || name.contains(','))
-        wrong("security.tls.names", fmt::format("\"{}\" is not a host name, such as config.example.org", name));
+        wrong("security.tls.names", errors::TopologyNotDnsName{.text = name});
     if (!tls.certificate_file.empty() && !topology_.load_balancer)
-      wrong("security.tls.certificate_file",
-            "is for load balancers; without them set server.tls.certificate_file and server.tls.key_file in "
-            "components.app.settings");
+      wrong("security.tls.certificate_file", errors::TopologyCertificateWithoutBalancer{});
   }
 
   void virtual_address() {
@@ -267,18 +252,14 @@ class Check {
     constexpr std::string_view kVirtualAddress = "components.load_balancer.virtual_address";
     const std::string& text = balancer->virtual_address;
     if (!is_one_word(text) || std::ranges::count(text, '/') != 1)
-      wrong(kVirtualAddress, fmt::format("\"{}\" is not an address with a prefix length, such as 10.0.0.10/24", text));
-    if (balancer->hosts.size() < 2)
-      wrong(kVirtualAddress, "a virtual address needs two load balancers: add a second host");
-    if (balancer->interface.empty())
-      wrong("components.load_balancer",
-            "interface is missing: set the network interface for the virtual address, such as eth0");
+      wrong(kVirtualAddress, errors::TopologyNotVirtualAddress{.text = text});
+    if (balancer->hosts.size() < 2) wrong(kVirtualAddress, errors::TopologyOneBalancer{});
+    if (balancer->interface.empty()) wrong("components.load_balancer", errors::TopologyNoInterface{});
     if (balancer->router_id < 1 || balancer->router_id > 255)
-      wrong("components.load_balancer.router_id", "must be from 1 to 255");
+      wrong("components.load_balancer.router_id", errors::TopologyRouterId{});
     const std::string address = text.substr(0, text.find('/'));
     for (const Host& host : topology_.hosts) {
-      if (host.address == address)
-        wrong(kVirtualAddress, fmt::format("is the address of {}: use a free one", host.name));
+      if (host.address == address) wrong(kVirtualAddress, errors::TopologyVirtualAddressTaken{.host = host.name});
     }
   }
 
@@ -286,18 +267,16 @@ class Check {
     if (!topology_.grafana) return;
     const std::string &url = topology_.grafana->repository, &fingerprint = topology_.grafana->key_fingerprint;
     if (!is_one_word(url) || !(url.starts_with("https://") || url.starts_with("http://")))
-      wrong("components.grafana.repository",
-            fmt::format("\"{}\" is not a URL, such as https://mirror.example.org/grafana", url));
+      wrong("components.grafana.repository", errors::TopologyNotUrl{.text = url});
     if (fingerprint.size() != 40 || fingerprint.find_first_not_of("0123456789ABCDEFabcdef") != std::string::npos)
-      wrong("components.grafana.key_fingerprint", "must be 40 hexadecimal digits without blanks");
+      wrong("components.grafana.key_fingerprint", errors::TopologyNotFingerprint{});
   }
 
   void protocols() {
     for (const auto& [host, settings] : topology_.app.host_settings) {
       for (const std::string_view name : kProtocolPortSettings) {
         if (settings.contains(std::string(name)))
-          wrong("components.app.host_settings",
-                fmt::format("{} must be the same on all nodes: move it to components.app.settings", name));
+          wrong("components.app.host_settings", errors::TopologySettingPerHost{.setting = name});
       }
     }
     const auto& balancer = topology_.load_balancer;
@@ -307,25 +286,24 @@ class Check {
          {std::pair("apollo", balancer->apollo_port), std::pair("spring", balancer->spring_port)}) {
       if (port != 0 && !settings.contains(fmt::format("protocols.{}_port", protocol)))
         wrong(fmt::format("components.load_balancer.{}_port", protocol),
-              fmt::format("the nodes have no such port: set protocols.{}_port in components.app.settings", protocol));
+              errors::TopologyNoProtocolPort{.protocol = protocol});
     }
     if (!serves_nacos(topology_.app)) return;
     for (const auto& [place, port] : {std::pair("components.load_balancer.tls_port", balancer->tls_port),
                                       std::pair("components.load_balancer.port", balancer->port),
                                       std::pair("components.app.port", topology_.app.port)}) {
-      if (nacos_port_for(port) == 0)
-        wrong(place, "clients of Nacos need the port 1000 above it: use a lower port, or set protocols.nacos to false");
+      if (nacos_port_for(port) == 0) wrong(place, errors::TopologyNoNacosPort{});
     }
   }
 
   void ports() {
     for (const Host& host : topology_.hosts) {
-      std::map<Port, std::string_view> taken;
+      std::map<Port, ErrorValue> taken;
       const std::vector<TakenPort> all = ports_of(topology_, host.name);
       for (const TakenPort& each : all) {
-        const auto [other, is_new] = taken.emplace(each.port, each.whose);
+        const auto [other, is_new] = taken.emplace(each.port, each.owner);
         if (!is_new)
-          wrong(each.place, fmt::format("port {1} on {0} is already used by {2}", host.name, each.port, other->second));
+          wrong(each.place, errors::TopologyPortTaken{.port = each.port, .host = host.name, .owner = other->second});
       }
     }
   }

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <yaml-cpp/yaml.h>
+
+#include "operations/deploy/topology/errors.h"
 
 namespace cc::deploy {
 namespace {
@@ -19,9 +19,7 @@ bool replace_scalar(std::string& text, const YAML::Node& node, std::string_view 
 }
 
 std::unexpected<Error> by_hand(std::string_view list) {
-  return fail(
-      Code::invalid_argument,
-      fmt::format("components.{} cannot be changed automatically: edit it, then run config-center deploy", list));
+  return fail(errors::TopologyListNotEditable{.list = list});
 }
 
 // Finds the list of that name. Throws the exceptions of yaml-cpp.
@@ -72,8 +70,7 @@ std::string without_host(std::string text, const YAML::Node& list, std::size_t w
 Result<std::string> with_primary(std::string_view text, const Topology& topology, const std::string& to) {
   const Database& database = *topology.database;
   if (!is_among(to, database.replicas)) {
-    return fail(Code::invalid_argument, fmt::format("\"{}\" is not a replica of the database; replicas: {}", to,
-                                                    fmt::join(database.replicas, ", ")));
+    return fail(errors::NotADatabaseReplica{.host = to, .replicas = database.replicas});
   }
   std::string changed(text);
   try {
@@ -90,12 +87,9 @@ Result<std::string> with_primary(std::string_view text, const Topology& topology
       if (swap(primary_first ? replica : primary) && swap(primary_first ? primary : replica)) return changed;
     }
   } catch (const YAML::Exception& exception) {
-    return fail(Code::invalid_argument, fmt::format("cannot parse the topology: {}", exception.what()));
+    return fail(errors::TopologyUnparsable{.cause = exception.what()});
   }
-  return fail(
-      Code::invalid_argument,
-      fmt::format("the topology cannot be changed automatically: edit it to make {} the primary and {} a replica", to,
-                  database.primary));
+  return fail(errors::TopologyPrimaryNotEditable{.primary = to, .replica = database.primary});
 }
 
 Result<std::string> with_database_on(std::string_view text, const Topology& topology,
@@ -108,11 +102,9 @@ Result<std::string> with_database_on(std::string_view text, const Topology& topo
                                   hosts.front()))
       return changed;
   } catch (const YAML::Exception& exception) {
-    return fail(Code::invalid_argument, fmt::format("cannot parse the topology: {}", exception.what()));
+    return fail(errors::TopologyUnparsable{.cause = exception.what()});
   }
-  return fail(Code::invalid_argument,
-              "components.database cannot be changed automatically: it needs a plain primary and a list of replicas, "
-              "which may be []");
+  return fail(errors::TopologyDatabaseNotEditable{});
 }
 
 Result<std::string> with_hosts(std::string_view text, std::string_view list, const std::vector<std::string>& hosts) {
@@ -122,8 +114,7 @@ Result<std::string> with_hosts(std::string_view text, std::string_view list, con
       const YAML::Node node = find_list(changed, list);
       if (!node.IsSequence()) return by_hand(list);
       for (const YAML::Node& member : node) {
-        if (member.Scalar() == host)
-          return fail(Code::invalid_argument, fmt::format("components.{} already contains {}", list, host));
+        if (member.Scalar() == host) return fail(errors::TopologyListHasHost{.list = list, .host = host});
       }
       changed = with_host(std::move(changed), node, host);
     }
@@ -142,8 +133,7 @@ Result<std::string> without_hosts(std::string_view text, std::string_view list, 
       std::size_t which = 0;
       while (which < node.size() && node[which].Scalar() != host)
         ++which;
-      if (which == node.size())
-        return fail(Code::invalid_argument, fmt::format("components.{} does not contain {}", list, host));
+      if (which == node.size()) return fail(errors::TopologyListLacksHost{.list = list, .host = host});
       changed = without_host(std::move(changed), node, which);
     }
   } catch (const YAML::Exception&) {

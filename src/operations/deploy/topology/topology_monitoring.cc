@@ -7,9 +7,8 @@
 #include <optional>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "base/text/text.h"
+#include "operations/deploy/topology/errors.h"
 
 namespace cc::deploy {
 namespace {
@@ -25,7 +24,7 @@ constexpr std::array<std::string_view, 5> kSecrets{"auth_password", "auth_secret
 Result<Type> type_of(std::string_view text) {
   const auto found = std::ranges::find(kTypes, text, &std::pair<std::string_view, Type>::first);
   if (found != kTypes.end()) return found->second;
-  return fail(Code::invalid_argument, fmt::format("unknown type \"{}\": use email, slack, webhook or pagerduty", text));
+  return fail(errors::UnknownReceiverType{.type = text});
 }
 
 // A duration as Prometheus and Alertmanager read it: whole numbers with units, from the largest, such as "1h30m".
@@ -57,7 +56,7 @@ std::optional<std::chrono::milliseconds> read_prometheus_duration(YamlFields& fi
   if (!fields.has(name)) return {};
   fields.read(name, into);
   const auto duration = prometheus_duration(into);
-  if (!duration) fields.wrong(name, "must be a duration, such as 15s, 1h30m or 15d");
+  if (!duration) fields.wrong(name, errors::TopologyNotDuration{});
   return duration;
 }
 
@@ -67,8 +66,9 @@ void check_ranges(YamlFields& fields, std::string_view name, std::string_view qu
   for (std::size_t at = query.find('['); interval && at != std::string_view::npos; at = query.find('[', at + 1)) {
     const std::string_view text = trim(query.substr(at + 1, query.find(']', at) - at - 1));
     if (const auto range = prometheus_duration(text); range && range->count() > 0 && *range < 2 * *interval) {
-      return fields.wrong(name, fmt::format("the range [{}] is too short for a scrape_interval of {}: use at least {}",
-                                            text, monitoring.scrape_interval, format_duration(2 * *interval)));
+      return fields.wrong(
+          name, errors::TopologyRangeTooShort{
+                    .range = text, .interval = monitoring.scrape_interval, .least = format_duration(2 * *interval)});
     }
   }
 }
@@ -77,7 +77,7 @@ void read_metrics(YamlFields& fields, Monitoring& monitoring) {
   // The product's rules have ranges from 5 minutes, which need four samples to survive a failed scrape.
   if (const auto interval = read_prometheus_duration(fields, "scrape_interval", monitoring.scrape_interval);
       interval && (*interval < std::chrono::seconds(1) || *interval > std::chrono::minutes(1))) {
-    fields.wrong("scrape_interval", "use 1s to 1m: the alert rules need several samples in 5 minutes");
+    fields.wrong("scrape_interval", errors::TopologyScrapeInterval{});
   }
   read_prometheus_duration(fields, "retention_period", monitoring.retention);
   fields.list("targets", [&](YamlFields& at) {
@@ -100,12 +100,10 @@ void read_receiver(YamlFields& at, Monitoring& monitoring) {
   at.read("config", receiver.config);
   for (const std::string_view secret : kSecrets) {
     if (receiver.config.contains(std::string(secret)))
-      at.wrong(
-          "config",
-          fmt::format("{0} is a secret: store it in a file on the host of Alertmanager, and set {0}_file", secret));
+      at.wrong("config", errors::TopologyReceiverSecret{.key = secret});
   }
   const bool unique = std::ranges::count(monitoring.receivers, receiver.name, &Monitoring::Receiver::name) == 1;
-  if (!unique) at.wrong("name", fmt::format("there are two receivers \"{}\"", receiver.name));
+  if (!unique) at.wrong("name", errors::TopologyReceiverTwice{.name = receiver.name});
 }
 
 void read_route(YamlFields& at, const Monitoring& monitoring, Monitoring::Route& route) {
@@ -113,7 +111,7 @@ void read_route(YamlFields& at, const Monitoring& monitoring, Monitoring::Route&
   at.read("receiver", route.receiver);
   if (std::ranges::find(monitoring.receivers, route.receiver, &Monitoring::Receiver::name) ==
       monitoring.receivers.end()) {
-    at.wrong("receiver", fmt::format("there is no receiver \"{}\" in monitoring.alerts.receivers", route.receiver));
+    at.wrong("receiver", errors::TopologyNoReceiver{.name = route.receiver});
   }
   at.read("group_by", route.group_by);
   at.read("matchers", route.matchers);
@@ -164,7 +162,7 @@ void read_dashboards(YamlFields& fields, Monitoring& monitoring) {
           check_ranges(at, "panels", query.text, monitoring);
       monitoring.dashboards.push_back(*std::move(dashboard));
     } else {
-      at.wrong("panels", dashboard.error().message);
+      at.wrong("panels", dashboard.error());
     }
   });
 }

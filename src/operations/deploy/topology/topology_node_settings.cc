@@ -5,6 +5,8 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "operations/deploy/topology/errors.h"
+
 namespace cc::deploy {
 namespace {
 
@@ -33,10 +35,10 @@ void read_as_settings(YamlFields& fields, std::string_view section, std::initial
     join_credentials(found);
     for (const auto& each : found) {
       if (each.first != name) {
-        fields.wrong(key, "must be a single value");
+        fields.wrong(key, errors::TopologyNotSingle{});
         break;
       }
-      if (!into.insert(each).second) fields.wrong(key, "it is also set in components.app.settings: set it once");
+      if (!into.insert(each).second) fields.wrong(key, errors::TopologySettingTwice{});
     }
   }
 }
@@ -61,7 +63,7 @@ void read_external_cache(YamlFields& fields, GivenSettings& settings) {
                    {"host", "port", "username", "password_file", "key_prefix", "sentinels", "sentinel_primary",
                     "sentinel_password_file"},
                    settings);
-  if (fields.has("host") && fields.has("sentinels")) fields.wrong("host", "the Sentinels name the primary: omit it");
+  if (fields.has("host") && fields.has("sentinels")) fields.wrong("host", errors::TopologyHostWithSentinels{});
   fields.section("tls", [&](YamlFields& at) {
     read_as_settings(at, "cache.tls", {"enabled", "ca_file", "certificate_file", "key_file"}, settings);
   });
@@ -72,7 +74,7 @@ void read_external_cache(YamlFields& fields, GivenSettings& settings) {
 
 void read_node_settings(YamlFields& fields, std::string_view name, std::map<std::string, std::string>& into) {
   fields.read_settings(name, "", into);
-  if (into.erase("") > 0) fields.wrong(name, "must be a mapping of names to values");
+  if (into.erase("") > 0) fields.wrong(name, errors::TopologyNotMapping{});
   join_credentials(into);
 }
 
@@ -80,7 +82,7 @@ void read_backup(YamlFields& fields, NodeService& app) {
   read_as_settings(fields, "backup", {"archive", "priority"}, app.settings);
   const auto archive = app.settings.find("backup.archive");
   if (archive != app.settings.end() && archive->second != "referenced" && archive->second != "included")
-    fields.wrong("archive", "use referenced or included");
+    fields.wrong("archive", errors::TopologyNotArchiveMode{});
   const auto read_section = [&](std::string_view section, std::initializer_list<std::string_view> keys) {
     fields.section(
         section, [&](YamlFields& at) { read_as_settings(at, fmt::format("backup.{}", section), keys, app.settings); });
@@ -95,9 +97,9 @@ void read_backup(YamlFields& fields, NodeService& app) {
 void read_external(YamlFields& fields, Topology& topology) {
   GivenSettings& settings = topology.app.settings;
   if (fields.section("database", [&](YamlFields& at) { read_external_database(at, settings); }) && topology.database)
-    fields.wrong("database", "components.database deploys PostgreSQL: remove one of the two");
+    fields.wrong("database", errors::TopologyTwoDatabases{});
   if (fields.section("cache", [&](YamlFields& at) { read_external_cache(at, settings); }) && topology.cache)
-    fields.wrong("cache", "components.cache deploys Redis: remove one of the two");
+    fields.wrong("cache", errors::TopologyTwoCaches{});
 }
 
 }  // namespace cc::deploy

@@ -1,12 +1,12 @@
 // Reads topology.yaml, section by section. topology_check.cc checks that the sections fit together.
 #include <algorithm>
 
-#include <fmt/format.h>
 #include <yaml-cpp/yaml.h>
 
 #include "base/text/text.h"
 #include "documents/formats/format.h"
 #include "operations/deploy/files/node_files.h"
+#include "operations/deploy/topology/errors.h"
 #include "operations/deploy/topology/topology.h"
 #include "operations/deploy/topology/topology_check.h"
 #include "operations/deploy/topology/topology_monitoring.h"
@@ -140,8 +140,7 @@ Result<Requirements::Dependency::Type> parse_type(std::string_view text) {
   if (text == "cache") return DependencyType::cache;
   if (text == "message_queue") return DependencyType::message_queue;
   if (text == "monitoring") return DependencyType::monitoring;
-  return fail(Code::invalid_argument,
-              fmt::format("unknown type of dependency \"{}\": use database, cache, message_queue or monitoring", text));
+  return fail(errors::UnknownDependencyType{.type = text});
 }
 
 void read_requirements(YamlFields& fields, Requirements& requirements) {
@@ -199,7 +198,7 @@ void read_container(YamlFields& fields, Container& container) {
     port.host_port = port.container_port;
     at.read("host_port", port.host_port);
     at.read("protocol", port.protocol);
-    if (port.protocol != "tcp" && port.protocol != "udp") at.wrong("protocol", "use tcp or udp");
+    if (port.protocol != "tcp" && port.protocol != "udp") at.wrong("protocol", errors::TopologyNotProtocol{});
   });
   fields.list("volumes", [&](YamlFields& at) {
     auto& volume = container.volumes.emplace_back();
@@ -217,7 +216,7 @@ void read_container(YamlFields& fields, Container& container) {
     if (!command.empty() && (command[0] == "CMD" || (command[0] == "CMD-SHELL" && command.size() <= 2)))
       command.erase(command.begin());
     if (command.empty() || trim(command[0]).empty() || command[0].contains('\n'))
-      at.wrong("command", "must be one line, or a list of a program and its arguments");
+      at.wrong("command", errors::TopologyNotCommand{});
     at.read("interval", container.health_check.interval);
     at.read("timeout", container.health_check.timeout);
     at.read("retries", container.health_check.retries);
@@ -227,7 +226,7 @@ void read_container(YamlFields& fields, Container& container) {
 Result<Tls::PlainHttp> parse_plain_http(std::string_view text) {
   if (text == "refuse") return Tls::PlainHttp::refuse;
   if (text == "serve") return Tls::PlainHttp::serve;
-  return fail(Code::invalid_argument, "use refuse or serve");
+  return fail(errors::UnknownPlainHttpMode{});
 }
 
 void read_security(YamlFields& fields, Security& security) {
@@ -239,7 +238,7 @@ void read_security(YamlFields& fields, Security& security) {
     at.read("certificate_file", security.tls.certificate_file);
     at.read("key_file", security.tls.key_file);
     if (security.tls.certificate_file.empty() != security.tls.key_file.empty())
-      at.wrong("certificate_file", "certificate_file and key_file must be set together");
+      at.wrong("certificate_file", errors::TopologyCertificateWithoutKey{});
   });
 }
 
@@ -309,23 +308,21 @@ bool has_edge_copy(const Topology& topology) {
 Result<Topology> read_topology(std::string_view text, std::string_view file) {
   // Checked first, because yaml-cpp does not terminate for some invalid input.
   if (const auto checked = check_format(Format::yaml, text); !checked)
-    return fail(Code::invalid_argument, fmt::format("{} {}", file, checked.error().message));
+    return fail(errors::TopologyNotYaml{.file = file, .cause = checked.error()});
   Topology topology;
-  YamlErrors errors{std::string(file)};
+  YamlErrors found{std::string(file)};
   try {
     const YAML::Node root = YAML::Load(std::string(text));
     if (!root.IsMap()) {
-      return fail(Code::invalid_argument, fmt::format("{} line 1: a topology consists of sections, such as \"hosts:\"; "
-                                                      "to create one: config-center topology init",
-                                                      file));
+      return fail(errors::TopologyWithoutSections{.file = file});
     }
-    YamlFields fields(errors, root, "");
+    YamlFields fields(found, root, "");
     read_all(fields, topology);
   } catch (const YAML::Exception& e) {
-    return fail(Code::invalid_argument, fmt::format("{} line {}: {}", file, e.mark.line + 1, e.msg));
+    return fail(errors::InvalidTopology{.file = file, .line = e.mark.line + 1, .problem = e.msg});
   }
-  check(topology, errors);
-  TRYV(errors.verdict());
+  check(topology, found);
+  TRYV(found.verdict());
   return topology;
 }
 

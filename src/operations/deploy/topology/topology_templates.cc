@@ -1,8 +1,7 @@
 #include "operations/deploy/topology/topology_templates.h"
 
-#include <fmt/format.h>
-
 #include "embedded/topologies.h"
+#include "operations/deploy/topology/errors.h"
 
 namespace cc::deploy {
 
@@ -11,13 +10,13 @@ std::span<const std::pair<std::string_view, std::string_view>> topology_template
 }
 
 Result<std::string_view> topology_template(std::string_view name) {
-  std::string names;
+  std::vector<std::string_view> names;
   for (const auto& [file, text] : embedded::topologies) {
     const std::string_view known = file.substr(0, file.find('.'));
     if (known == name) return text;
-    names += fmt::format("{}{}", names.empty() ? "" : ", ", known);
+    names.push_back(known);
   }
-  return fail(Code::not_found, fmt::format("there is no template \"{}\"; existing: {}", name, names));
+  return fail(errors::TopologyTemplateNotFound{.name = name, .names = names});
 }
 
 }  // namespace cc::deploy

@@ -9,6 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "base/text/text.h"
+#include "operations/deploy/topology/errors.h"
 
 namespace cc::deploy {
 namespace {
@@ -61,8 +62,7 @@ Result<VersionRange> VersionRange::parse(std::string_view text) {
       break;
     }
     if (!is_version(condition) || numbers_of(condition).empty()) {
-      return fail(Code::invalid_argument,
-                  fmt::format("\"{}\" is not a version condition, such as >=15, <18 or 12", whole));
+      return fail(errors::InvalidVersionCondition{.text = whole});
     }
     range.conditions_.push_back({.relation = relation, .version = numbers_of(condition)});
   }

@@ -5,7 +5,9 @@
 
 #include <fmt/format.h>
 
+#include "base/errors.h"
 #include "base/text/text.h"
+#include "operations/deploy/topology/errors.h"
 
 namespace cc::deploy {
 namespace {
@@ -33,25 +35,26 @@ std::optional<std::string> comma_separated(const YAML::Node& node) {
 
 }  // namespace
 
-void YamlErrors::add(int line, std::string message) {
-  found_.emplace(line, std::move(message));
+void YamlErrors::add(int line, const ErrorValue& problem) {
+  found_.emplace(line, problem);
 }
 
-void YamlErrors::add_at(std::string_view place, std::string message) {
+void YamlErrors::add_at(std::string_view place, const ErrorValue& problem) {
   told_.emplace(place);
   for (std::string_view at = place;; at = at.substr(0, at.rfind('.'))) {
-    if (const auto known = lines_.find(at); known != lines_.end()) return add(known->second, std::move(message));
+    if (const auto known = lines_.find(at); known != lines_.end()) return add(known->second, problem);
     if (!at.contains('.')) break;
   }
-  add(1, std::move(message));
+  add(1, problem);
 }
 
 Result<> YamlErrors::verdict() const {
-  if (found_.empty()) return {};
-  std::string text;
-  for (const auto& [line, message] : found_)
-    text += fmt::format("{}{} line {}: {}", text.empty() ? "" : "\n", file_, line, message);
-  return fail(Code::invalid_argument, std::move(text));
+  Result<> all;
+  for (const auto& [line, problem] : found_) {
+    Error one = errors::InvalidTopology{.file = file_, .line = line, .problem = problem};
+    all = fail(all ? std::move(one) : std::move(all).error().with_advice(errors::OnNextLine{.text = one}));
+  }
+  return all;
 }
 
 YamlFields::YamlFields(YamlErrors& errors, const YAML::Node& mapping, std::string place)
@@ -63,9 +66,11 @@ YamlFields::~YamlFields() {
     if (asked_.contains(name)) continue;
     const std::vector<std::string_view> known(asked_.begin(), asked_.end());
     const std::string_view near = closest_match(name, known);
-    errors_.add(line_of(each.first),
-                near.empty() ? fmt::format("unknown key \"{}\"; known: {}", place_of(name), fmt::join(known, ", "))
-                             : fmt::format("unknown key \"{}\"; did you mean \"{}\"?", place_of(name), near));
+    if (near.empty()) {
+      errors_.add(line_of(each.first), errors::TopologyUnknownKey{.key = place_of(name), .known = known});
+    } else {
+      errors_.add(line_of(each.first), errors::TopologyMisspelledKey{.key = place_of(name), .near = near});
+    }
   }
 }
 
@@ -92,20 +97,20 @@ bool YamlFields::has(std::string_view name) {
   return member(name).IsDefined();
 }
 
-void YamlFields::wrong(std::string_view name, std::string_view message) {
-  errors_.add_at(place_of(name), fmt::format("{}: {}", place_of(name), message));
+void YamlFields::wrong(std::string_view name, const ErrorValue& problem) {
+  errors_.add_at(place_of(name), errors::TopologyPlace{.place = place_of(name), .problem = problem});
 }
 
 void YamlFields::require(std::string_view name, std::string_view example) {
   if (has(name)) return;
-  errors_.add_at(place_of(name), fmt::format("{} is missing; example: {}", place_of(name), example));
+  errors_.add_at(place_of(name), errors::TopologyKeyMissing{.key = place_of(name), .example = example});
 }
 
 bool YamlFields::scalar(std::string_view name, std::string& text) {
   const YAML::Node node = member(name);
   if (!node.IsDefined()) return false;
   if (!node.IsScalar()) {
-    wrong(name, "must be a single value");
+    wrong(name, errors::TopologyNotSingle{});
     return false;
   }
   text = node.Scalar();
@@ -122,7 +127,7 @@ void YamlFields::read(std::string_view name, bool& into) {
   if (text == "true" || text == "false") {
     into = text == "true";
   } else {
-    wrong(name, fmt::format("\"{}\" is not true or false", text));
+    wrong(name, errors::TopologyNotBoolean{.text = text});
   }
 }
 
@@ -133,7 +138,7 @@ void YamlFields::read(std::string_view name, std::uint16_t& port) {
   if (number && *number >= 1 && *number <= 65535) {
     port = static_cast<std::uint16_t>(*number);
   } else {
-    wrong(name, fmt::format("\"{}\" is not a port: use a number from 1 to 65535", text));
+    wrong(name, errors::TopologyNotPort{.text = text});
   }
 }
 
@@ -141,7 +146,7 @@ void YamlFields::read(std::string_view name, std::uint64_t& into) {
   std::string text;
   if (!scalar(name, text)) return;
   const auto number = parse_uint(text, name);
-  number ? void(into = *number) : wrong(name, fmt::format("\"{}\" is not a whole number", text));
+  number ? void(into = *number) : wrong(name, errors::TopologyNotInteger{.text = text});
 }
 
 void YamlFields::read(std::string_view name, double& into) {
@@ -150,14 +155,14 @@ void YamlFields::read(std::string_view name, double& into) {
   double number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   const bool good = error == std::errc() && end == text.data() + text.size() && number >= 0;
-  good ? void(into = number) : wrong(name, fmt::format("\"{}\" is not a number of at least 0", text));
+  good ? void(into = number) : wrong(name, errors::TopologyNotNumber{.text = text});
 }
 
 void YamlFields::read(std::string_view name, std::chrono::milliseconds& into) {
   std::string text;
   if (!scalar(name, text)) return;
   const auto duration = parse_duration(text);
-  duration ? void(into = *duration) : wrong(name, duration.error().message);
+  duration ? void(into = *duration) : wrong(name, duration.error());
 }
 
 void YamlFields::read(std::string_view name, std::vector<std::string>& into) {
@@ -168,16 +173,16 @@ void YamlFields::read(std::string_view name, std::vector<std::string>& into) {
     into.push_back(node.Scalar());
   } else if (node.IsSequence()) {
     for (const YAML::Node& each : node)
-      each.IsScalar() ? into.push_back(each.Scalar()) : wrong(name, "the items of the list must be single values");
+      each.IsScalar() ? into.push_back(each.Scalar()) : wrong(name, errors::TopologyItemsNotSingle{});
   } else {
-    wrong(name, "must be a list, such as [a, b]");
+    wrong(name, errors::TopologyNotListOfValues{});
   }
 }
 
 void YamlFields::read(std::string_view name, std::map<std::string, std::string>& into) {
   const YAML::Node node = member(name);
   if (!node.IsDefined()) return;
-  node.IsMap() ? flatten(node, "", into) : wrong(name, "must be a mapping of names to values");
+  node.IsMap() ? flatten(node, "", into) : wrong(name, errors::TopologyNotMapping{});
 }
 
 void YamlFields::read_settings(std::string_view name, const std::string& as, std::map<std::string, std::string>& into) {
@@ -185,7 +190,7 @@ void YamlFields::read_settings(std::string_view name, const std::string& as, std
   if (!node.IsDefined()) return;
   if (node.IsMap()) return flatten(node, as, into, true);
   const auto text = comma_separated(node);
-  text ? void(into[as] = *text) : wrong(name, "the items of the list must be single values");
+  text ? void(into[as] = *text) : wrong(name, errors::TopologyItemsNotSingle{});
 }
 
 void YamlFields::flatten(const YAML::Node& mapping, const std::string& above, std::map<std::string, std::string>& into,
@@ -199,9 +204,9 @@ void YamlFields::flatten(const YAML::Node& mapping, const std::string& above, st
       rules.SetStyle(YAML::EmitterStyle::Flow);
       into.emplace(name, YAML::Dump(rules));
     } else if (const auto text = comma_separated(each.second); text && (with_lists || each.second.IsScalar())) {
-      if (!into.emplace(name, *text).second) errors_.add(line_of(each.first), name + " is set twice");
+      if (!into.emplace(name, *text).second) errors_.add(line_of(each.first), errors::TopologyKeyTwice{.key = name});
     } else {
-      errors_.add(line_of(each.first), fmt::format("{} must be a single value", name));
+      errors_.add(line_of(each.first), errors::TopologyKeyNotSingle{.key = name});
     }
   }
 }
@@ -210,7 +215,7 @@ bool YamlFields::section(std::string_view name, const std::function<void(YamlFie
   const YAML::Node node = member(name);
   if (!node.IsDefined()) return false;
   if (!node.IsMap()) {
-    wrong(name, "must be a section with members");
+    wrong(name, errors::TopologyNotSection{});
     return false;
   }
   YamlFields fields(errors_, node, place_of(name));
@@ -221,13 +226,13 @@ bool YamlFields::section(std::string_view name, const std::function<void(YamlFie
 void YamlFields::each(std::string_view name, const std::function<void(const std::string& key, YamlFields&)>& read_one) {
   const YAML::Node node = member(name);
   if (!node.IsDefined()) return;
-  if (!node.IsMap()) return wrong(name, "must be a mapping with names");
+  if (!node.IsMap()) return wrong(name, errors::TopologyNotNamed{});
   for (const auto& one : node) {
     const std::string key = one.first.IsScalar() ? one.first.Scalar() : "";
     const std::string place = fmt::format("{}.{}", place_of(name), key);
     errors_.note(place, line_of(one.first));
     if (!one.second.IsMap() && !one.second.IsNull()) {
-      errors_.add(line_of(one.first), fmt::format("{} must be a section with members", place));
+      errors_.add(line_of(one.first), errors::TopologyKeyNotSection{.key = place});
       continue;
     }
     YamlFields fields(errors_, one.second.IsMap() ? one.second : YAML::Node(YAML::NodeType::Map), place);
@@ -238,12 +243,12 @@ void YamlFields::each(std::string_view name, const std::function<void(const std:
 void YamlFields::list(std::string_view name, const std::function<void(YamlFields&)>& read_one) {
   const YAML::Node node = member(name);
   if (!node.IsDefined()) return;
-  if (!node.IsSequence()) return wrong(name, "must be a list");
+  if (!node.IsSequence()) return wrong(name, errors::TopologyNotList{});
   for (std::size_t i = 0; i < node.size(); ++i) {
     const std::string place = fmt::format("{}.{}", place_of(name), i + 1);
     errors_.note(place, line_of(node[i]));
     if (!node[i].IsMap()) {
-      errors_.add(line_of(node[i]), fmt::format("{} must have members, such as {{name: …}}", place));
+      errors_.add(line_of(node[i]), errors::TopologyItemNotMapping{.key = place});
       continue;
     }
     YamlFields fields(errors_, node[i], place);

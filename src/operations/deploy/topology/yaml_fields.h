@@ -22,9 +22,9 @@ class YamlErrors {
  public:
   explicit YamlErrors(std::string file) : file_(std::move(file)) {}
 
-  void add(int line, std::string message);
+  void add(int line, const ErrorValue& problem);
   // Adds an error at the line of the place, or of the nearest parent with a line.
-  void add_at(std::string_view place, std::string message);
+  void add_at(std::string_view place, const ErrorValue& problem);
   bool has_error_at(std::string_view place) const { return told_.contains(place); }
   void note(std::string place, int line) { lines_.emplace(std::move(place), line); }
 
@@ -34,7 +34,7 @@ class YamlErrors {
  private:
   std::string file_;
   std::map<std::string, int, std::less<>> lines_;
-  std::multimap<int, std::string> found_;
+  std::multimap<int, ErrorValue> found_;
   std::set<std::string, std::less<>> told_;  // places with an error
 };
 
@@ -63,7 +63,7 @@ class YamlFields {
     std::string text;
     if (!scalar(name, text)) return;
     auto value = read_text(text);
-    value ? void(into = *std::move(value)) : wrong(name, value.error().message);
+    value ? void(into = *std::move(value)) : wrong(name, value.error());
   }
 
   // Returns the member's value as YAML text.
@@ -76,7 +76,7 @@ class YamlFields {
   void each(std::string_view name, const std::function<void(const std::string& key, YamlFields&)>& read_one);
   void list(std::string_view name, const std::function<void(YamlFields&)>& read_one);
 
-  void wrong(std::string_view name, std::string_view message);
+  void wrong(std::string_view name, const ErrorValue& problem);
   std::string place_of(std::string_view name) const;
 
  private:
