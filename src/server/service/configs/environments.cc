@@ -17,6 +17,7 @@
 #include "server/service/on_worker.h"
 #include "server/service/propose.h"
 #include "store/proto/command.pb.h"
+#include "store/state/apply/errors.h"
 #include "store/state/apply/freezes.h"
 
 namespace cc::service {
