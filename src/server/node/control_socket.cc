@@ -11,9 +11,11 @@
 #include <cerrno>
 #include <utility>
 
+#include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "base/error_json.h"
 #include "base/system/descriptor.h"
 #include "base/text/text.h"
 #include "server/identity/password.h"
@@ -137,8 +139,7 @@ void ControlSocket::run(const std::stop_token& stop) {
     const auto request = receive_packet(caller.get());
     if (!request) continue;
     const auto done = answer_to({.log = log_, .clock = clock_, .by = who.uid}, *request, stop);
-    const std::string answer =
-        done ? "ok" : fmt::format("{}{}{}", to_string(done.error().code), '\0', done.error().message);
+    const std::string answer = done ? "ok" : boost::json::serialize(error_json(done.error()));
     ::send(caller.get(), answer.data(), answer.size(), MSG_NOSIGNAL);
   }
 }
@@ -165,9 +166,10 @@ Result<> ask_node(const Path& data_dir, const std::string& request) {
     return socket_failure(errors::ControlSocketWrite{}, data_dir);
   TRY(const std::string answer, receive_packet(socket.get()));
   if (answer == "ok") return {};
-  const std::size_t end = answer.find('\0');
-  if (end == std::string::npos) return fail(Code::internal, "cannot parse the response of the node");
-  return fail(code_of(answer.substr(0, end)), answer.substr(end + 1));
+  boost::system::error_code broken;
+  auto error = error_from_json(boost::json::parse(answer, broken));
+  if (!error) return fail(Code::internal, "cannot parse the response of the node");
+  return fail(*std::move(error));
 }
 
 }  // namespace

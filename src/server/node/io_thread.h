@@ -46,8 +46,8 @@ struct Shared {
   archive::Archive* archive;  // null without an archive
   http::ResourceUsage& usage;
   std::shared_ptr<http::TlsContext> tls;
-  std::function<std::string()> waits_for;  // the reason why there is no cluster yet; thread-safe
-  const redis::EdgeCopy* edge = nullptr;   // null without Redis
+  std::function<Phrase()> waits_for;      // the reason why there is no cluster yet; thread-safe
+  const redis::EdgeCopy* edge = nullptr;  // null without Redis
   service::RateLimiters& rates;
   service::Instances& instances;
   const service::RecentMetrics& recent_metrics;

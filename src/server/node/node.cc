@@ -489,7 +489,7 @@ std::uint16_t Node::metrics_port() const {
 }
 
 std::string Node::waits_for() const {
-  return impl_->shared->waits_for();
+  return sentence_of(impl_->shared->waits_for(), ErrorLanguage::english);
 }
 std::string Node::cluster_id() const {
   return impl_->cluster_id();

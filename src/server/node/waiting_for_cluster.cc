@@ -1,7 +1,5 @@
 #include "server/node/waiting_for_cluster.h"
 
-#include <fmt/format.h>
-
 #include "server/node/errors.h"
 
 namespace cc::node {
@@ -13,28 +11,27 @@ Task<http::Response> answered(http::Response response) {
 
 }  // namespace
 
-std::string waits_for(const consensus::Status& log, bool joins) {
-  if (!log.trouble.empty()) return fmt::format("the log cannot be written: {}", log.trouble);
+Phrase waits_for(const consensus::Status& log, bool joins) {
+  if (!log.trouble.empty()) return errors::WaitsForWritableLog{.cause = log.trouble};
   if (log.servers.empty()) {
-    if (!joins) return "waiting for " + log.waits_for;
-    return fmt::format("a running group has to add this node, {}: config-center cluster add, on one of its nodes",
-                       log.node_id);
+    if (!joins) return errors::WaitsForPeers{.what = log.waits_for};
+    return errors::WaitsToBeAdded{.node = log.node_id.text()};
   }
-  if (log.leader_id == log.node_id) return "the cluster is being created";
-  if (!log.leader_id.empty())
-    return fmt::format("waiting for the leader, node {}, to create or send the cluster", log.leader_id);
-  std::vector<std::string> others;
+  if (log.leader_id == log.node_id) return errors::WaitsForClusterCreation{};
+  if (!log.leader_id.empty()) return errors::WaitsForLeader{.node = log.leader_id.text()};
+  std::vector<Phrase> others;
   for (const auto& server : log.servers) {
-    if (server.id != log.node_id) others.push_back(fmt::format("node {} at {}", server.id, server.address));
+    if (server.id != log.node_id)
+      others.push_back(errors::WaitsForNode{.node = server.id.text(), .address = server.address});
   }
-  return fmt::format("electing a leader needs more than half of the nodes; the others are {}", fmt::join(others, ", "));
+  return errors::WaitsForMajority{.others = others};
 }
 
-Error not_serving(const std::string& waits_for) {
+Error not_serving(const Phrase& waits_for) {
   return errors::NodeNotReadyYet{.waits_for = waits_for};
 }
 
-void add_waiting_routes(http::Router& router, const std::function<std::string()>& waits_for) {
+void add_waiting_routes(http::Router& router, const std::function<Phrase()>& waits_for) {
   using http::Method;
   router.add(Method::get, "/livez", [](http::Request&) { return answered(http::Response::text(200, "ok\n")); });
   router.add(Method::get, "/readyz", [waits_for](http::Request&) {

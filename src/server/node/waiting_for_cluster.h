@@ -12,11 +12,11 @@
 namespace cc::node {
 
 // Why the node has no cluster yet, as text. `joins`: the setting raft.join.
-std::string waits_for(const consensus::Status& log, bool joins);
+Phrase waits_for(const consensus::Status& log, bool joins);
 
-Error not_serving(const std::string& waits_for);
+Error not_serving(const Phrase& waits_for);
 
 // /livez responds with 200, /readyz with 503 and the reason, everything else with unavailable.
-void add_waiting_routes(http::Router& router, const std::function<std::string()>& waits_for);
+void add_waiting_routes(http::Router& router, const std::function<Phrase()>& waits_for);
 
 }  // namespace cc::node

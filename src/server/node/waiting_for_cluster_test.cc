@@ -23,32 +23,36 @@ consensus::Status group_of_three() {
                       {.id = 3, .address = "c:1", .membership = Membership::voter}}};
 }
 
+std::string waiting_text(const consensus::Status& log, bool joins) {
+  return sentence_of(waits_for(log, joins), ErrorLanguage::english);
+}
+
 TEST(WaitsFor, ReportsWhatTheLogWaitsFor) {
-  EXPECT_EQ(waits_for({.node_id = 1, .waits_for = "node 2 at b:1"}, false), "waiting for node 2 at b:1");
+  EXPECT_EQ(waiting_text({.node_id = 1, .waits_for = "node 2 at b:1"}, false), "waiting for node 2 at b:1");
 }
 
 TEST(WaitsFor, NamesTheOtherNodesWithoutALeader) {
-  EXPECT_THAT(waits_for(group_of_three(), false),
+  EXPECT_THAT(waiting_text(group_of_three(), false),
               AllOf(HasSubstr("more than half"), HasSubstr("node 2 at b:1, node 3 at c:1"), Not(HasSubstr("a:1"))));
 }
 
 TEST(WaitsFor, NamesTheLeaderThatCreatesTheCluster) {
   auto status = group_of_three();
   status.leader_id = 2;
-  EXPECT_THAT(waits_for(status, false), HasSubstr("node 2"));
+  EXPECT_THAT(waiting_text(status, false), HasSubstr("node 2"));
   status.leader_id = 1;
-  EXPECT_EQ(waits_for(status, false), "the cluster is being created");
+  EXPECT_EQ(waiting_text(status, false), "the cluster is being created");
 }
 
 TEST(WaitsFor, ExplainsHowToAddAJoiningNode) {
-  EXPECT_THAT(waits_for({.node_id = 4}, true), AllOf(HasSubstr("4"), HasSubstr("config-center cluster add")));
+  EXPECT_THAT(waiting_text({.node_id = 4}, true), AllOf(HasSubstr("4"), HasSubstr("config-center cluster add")));
   auto added = group_of_three();
   added.leader_id = 2;
-  EXPECT_THAT(waits_for(added, true), HasSubstr("node 2"));
+  EXPECT_THAT(waiting_text(added, true), HasSubstr("node 2"));
 }
 
 TEST(WaitsFor, ReportsErrorsOfTheLog) {
-  EXPECT_THAT(waits_for({.node_id = 1, .trouble = "no room"}, false), HasSubstr("no room"));
+  EXPECT_THAT(waiting_text({.node_id = 1, .trouble = "no room"}, false), HasSubstr("no room"));
 }
 
 http::Response ask(const http::Router& router, http::Method method, std::string target) {
