@@ -4,7 +4,7 @@
 
 #include "base/text/text.h"
 #include "embedded/archive_migrations.h"
-#include "model/unreleased_format.h"
+#include "model/errors.h"
 #include "server/archive/errors.h"
 
 namespace cc::archive {
@@ -17,8 +17,8 @@ std::uint64_t number_of(std::string_view file) {
 // The versions before the first release also numbered their schemas from 1, but in a table with another name.
 Result<> refuse_unreleased(Connection& connection) {
   if (!has_table(connection, "schema_version")) return {};
-  return fail(Code::unavailable, unreleased_format("the archive in the schema config_center",
-                                                   "a new installation with another database, or rename that schema"));
+  return fail(Code::unavailable,
+              errors::UnreleasedFormat{.what = errors::UnreleasedArchive{}, .target = errors::IntoOtherDatabase{}});
 }
 
 }  // namespace

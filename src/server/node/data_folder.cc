@@ -12,7 +12,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "model/unreleased_format.h"
+#include "model/errors.h"
 #include "server/node/errors.h"
 #include "store/state/sqlite/schema_version.h"
 
@@ -58,8 +58,8 @@ Result<> check_folder_format(const Path& path) {
   const bool has_log = has_files(path / "raft") || has_files(path / "restoring" / "raft");
   if (origin == state::FileOrigin::unreleased ||
       (origin == state::FileOrigin::unknown && has_log && !has_entry(path, kFormatFile))) {
-    return fail(Code::corruption,
-                unreleased_format("the data folder " + path.string(), "a node with an empty data_dir"));
+    return fail(errors::UnreleasedFormat{.what = errors::UnreleasedDataFolder{.path = path.string()},
+                                         .target = errors::IntoEmptyNode{}});
   }
   return {};
 }

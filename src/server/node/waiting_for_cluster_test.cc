@@ -70,7 +70,7 @@ http::Response ask(const http::Router& router, http::Method method, std::string 
 
 TEST(WaitingRoutes, ReportALiveProcessThatIsNotReady) {
   http::Router router;
-  add_waiting_routes(router, [] { return "node 2"; });
+  add_waiting_routes(router, [] { return waits_for({.node_id = 1, .waits_for = "node 2"}, false); });
   EXPECT_EQ(ask(router, http::Method::get, "/livez").status, 200u);
   const auto ready = ask(router, http::Method::get, "/readyz?for=writes");
   EXPECT_EQ(ready.status, 503u);

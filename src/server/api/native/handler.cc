@@ -12,6 +12,7 @@
 #include "model/quote.h"
 #include "model/sealed.h"
 #include "net/http/message/etag.h"
+#include "server/api/errors.h"
 #include "server/api/native/responses.h"
 #include "server/api/session_cookie.h"
 #include "server/service/secrets/secret_visibility.h"
@@ -68,7 +69,7 @@ Result<Revision> revision_of(std::string_view if_match) {
   for (const std::string_view tag : {service::kMaskedTag, kTagOfValues})
     if (revision.ends_with(tag)) revision.remove_suffix(tag.size());
   revision = revision.substr(0, revision.find(kTagOfGray));
-  return parse_uint(revision, "the revision in If-Match");
+  return parse_uint(revision, errors::RevisionInIfMatch{});
 }
 
 // curl -d and many libraries send JSON with the content type of a form by default: it is accepted as JSON. Browsers are

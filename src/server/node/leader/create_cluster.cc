@@ -3,6 +3,7 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "server/identity/password.h"
+#include "server/node/errors.h"
 #include "server/node/leader/wait_for_log.h"
 #include "store/proto/command.pb.h"
 #include "store/sealing/keyring.h"
@@ -85,7 +86,7 @@ Result<> propose(const CreateClusterOptions& start, const GeneratedPassword& fir
   if (outcome.code() == 0) return {};
   const auto code = static_cast<Code>(outcome.code() - 1);
   if (code == Code::already_exists) return {};  // another node has created it
-  return fail(code, "create the cluster: " + state::refusal_of(outcome).message);
+  return fail(state::refusal_of(outcome).with_context(errors::CreatingTheCluster{}));
 }
 
 }  // namespace

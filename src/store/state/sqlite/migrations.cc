@@ -8,7 +8,7 @@
 #include <sqlite3.h>
 
 #include "embedded/state_migrations.h"
-#include "model/unreleased_format.h"
+#include "model/errors.h"
 #include "store/state/sqlite/errors.h"
 #include "store/state/sqlite/schema_version.h"
 
@@ -62,7 +62,7 @@ Result<> check_schema(Database& database, const Path& file, std::span<const Migr
   const auto version = static_cast<std::int64_t>(database.number("PRAGMA user_version"));
   const bool empty = database.number("SELECT count(*) FROM sqlite_master") == 0;
   if (application == kUnreleasedApplicationId)
-    return fail(Code::corruption, unreleased_format(file.string(), "a node with an empty data_dir"));
+    return fail(errors::UnreleasedFormat{.what = file.string(), .target = errors::IntoEmptyNode{}});
   if (empty ? application != 0 || version != 0 : application != kApplicationId) {
     return fail(errors::NotAStateFile{.file = file.string()});
   }

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "server/api/errors.h"
 #include "server/api/native/change_requests/change_request_json.h"
 #include "server/api/native/gray/gray_body.h"
 #include "server/api/native/handler.h"
@@ -31,7 +32,7 @@ Result<service::ChangeRequestChange> change_in(const service::Context& context, 
 }
 
 Result<std::uint64_t> number_of(const http::Request& request) {
-  return parse_uint(request.captures.front(), "the number of the change request");
+  return parse_uint(request.captures.front(), errors::NumberOfChangeRequest{});
 }
 
 // The revision in If-Match: the contents that the user has seen.
