@@ -66,6 +66,10 @@ CREATE TABLE release (
   time timestamptz NOT NULL,
   rolled_back_from bigint,                   -- a version
   size bigint NOT NULL,
+  draft_author text NOT NULL DEFAULT '',     -- the author of the draft, if another user published it
+  warnings text NOT NULL DEFAULT '',         -- JSON: the warnings when it was published
+  change_request bigint NOT NULL DEFAULT 0,  -- its number; 0: none
+  emergency text NOT NULL DEFAULT '',        -- the reason of an emergency change
   content bytea NOT NULL                     -- convert_from(content, 'UTF8') shows it as text
 );
 CREATE INDEX release_of_config ON release (key, id);

@@ -1,3 +1,6 @@
 cc_library(archive EXTERNAL PkgConfig::pqxx PkgConfig::zlib)
 file(GLOB migrations CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/sql/archive/*.sql)
 cc_embed(cc_archive archive_migrations ${migrations})
+if(TARGET archive_test)
+  target_include_directories(archive_test PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
+endif()

@@ -6,10 +6,22 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
-#include "server/archive/connection.h"
+#include "server/archive/columns.h"
+#include "store/state/queries/read_audit.h"
+#include "store/state/sqlite/release_columns.h"
 
 namespace cc::archive {
 namespace {
+
+// A value as the archive stores it, for people.
+template <class T>
+std::string shown_value(const T& value) {
+  if constexpr (std::same_as<T, Wall>) {
+    return format_time(value);
+  } else {
+    return std::optional<std::string>(Sql<T>::text(value)).value_or("");
+  }
+}
 
 // Collects the fields that differ.
 class Comparison {
@@ -18,6 +30,12 @@ class Comparison {
   void field(std::string_view name, const T& here, const T& archived) {
     if (here == archived) return;
     text_ += fmt::format("{}{} is \"{}\", in the archive \"{}\"", text_.empty() ? "" : "; ", name, here, archived);
+  }
+  void columns(const auto& table, const auto& here, const auto& archived) {
+    table.for_each([&](const auto& column) {
+      if (here.*column.member != archived.*column.member)
+        field(column.name, shown_value(here.*column.member), shown_value(archived.*column.member));
+    });
   }
   const std::string& text() const { return text_; }
 
@@ -45,17 +63,7 @@ std::string compare(const state::FeedRelease& a, const state::FeedRelease& b) {
   const Release& archived = *b.release;
   Comparison of;
   of.field("key", here.key_text, archived.key_text);
-  of.field("version", here.version, archived.version);
-  of.field("revision", here.revision, archived.revision);
-  of.field("deleted", here.deleted, archived.deleted);
-  of.field("format", to_string(here.format), to_string(archived.format));
-  of.field("secret", here.secret, archived.secret);
-  of.field("md5", here.md5, archived.md5);
-  of.field("sha256", here.sha256, archived.sha256);
-  of.field("author", storable(here.author), archived.author);
-  of.field("comment", storable(here.comment), archived.comment);
-  of.field("time", format_time(here.time), format_time(archived.time));
-  of.field("rolled_back_from", here.rolled_back_from.value_or(0), archived.rolled_back_from.value_or(0));
+  of.columns(state::kReleaseTable, here, archived);
   // Contents may be long or secret: only checksums are shown.
   if (here.content != archived.content) of.field("content's sha256", here.sha256, sha256_hex(archived.content));
   return of.text();
@@ -63,18 +71,7 @@ std::string compare(const state::FeedRelease& a, const state::FeedRelease& b) {
 
 std::string compare(const AuditRecord& here, const AuditRecord& archived) {
   Comparison of;
-  of.field("time", format_time(here.time), format_time(archived.time));
-  of.field("actor", storable(here.actor), archived.actor);
-  of.field("address", storable(here.address), archived.address);
-  of.field("request id", storable(here.request_id), archived.request_id);
-  of.field("action", storable(here.action), archived.action);
-  of.field("target", storable(here.target), archived.target);
-  of.field("outcome", storable(here.outcome), archived.outcome);
-  of.field("message", storable(here.message), archived.message);
-  of.field("before", storable(here.before), archived.before);
-  of.field("after", storable(here.after), archived.after);
-  of.field("revision", here.revision, archived.revision);
-  of.field("count", here.count, archived.count);
+  of.columns(state::kAuditTable, here, archived);
   return of.text();
 }
 

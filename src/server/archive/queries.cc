@@ -2,40 +2,25 @@
 
 #include <fmt/format.h>
 
-#include "base/text/text.h"
+#include "server/archive/columns.h"
+#include "store/state/queries/read_audit.h"
+#include "store/state/sqlite/release_columns.h"
 
 namespace cc::archive {
 namespace {
 
-#define CC_MILLISECONDS(time) "(extract(epoch FROM " time ") * 1000)::bigint"
-#define CC_RELEASE_COLUMNS                                                                             \
-  "id, key, version, revision, deleted, format, size, md5, sha256, author, comment, " CC_MILLISECONDS( \
-      "time") ", coalesce(rolled_back_from, 0), secret"
-#define CC_AUDIT_COLUMNS  \
-  "id, " CC_MILLISECONDS( \
-      "time") ", actor, address, request_id, action, target, outcome, message, before, after, revision, count"
-
-Wall wall(std::int64_t milliseconds) {
-  return Wall(std::chrono::milliseconds(milliseconds));
+// `more`: further columns, after a comma.
+std::string select_releases(std::string_view more, std::string_view where) {
+  return fmt::format("SELECT {}, id, key{} FROM release WHERE {}", select_list(state::kReleaseTable), more, where);
 }
-std::string epoch_milliseconds(Wall time) {
-  return std::to_string(time.time_since_epoch().count());
+
+std::string select_audits(std::string_view where) {
+  return fmt::format("SELECT {} FROM audit WHERE {}", select_list(state::kAuditTable), where);
 }
 
 ReleaseInfo info_of(const pqxx::row& row) {
-  ReleaseInfo info{.key_text = row[1].as<std::string>(),
-                   .version = row[2].as<Version>(),
-                   .revision = row[3].as<Revision>(),
-                   .deleted = row[4].as<bool>(),
-                   .format = parse_format(row[5].as<std::string>()).value_or(Format::text),
-                   .size = row[6].as<std::uint64_t>(),
-                   .md5 = row[7].as<std::string>(),
-                   .sha256 = row[8].as<std::string>(),
-                   .author = row[9].as<std::string>(),
-                   .comment = row[10].as<std::string>(),
-                   .time = wall(row[11].as<std::int64_t>())};
-  info.secret = row[13].as<bool>();
-  if (const auto from = row[12].as<Version>(); from != 0) info.rolled_back_from = from;
+  ReleaseInfo info = read_row(state::kReleaseTable, row);
+  info.key_text = row["key"].as<std::string>();
   return info;
 }
 
@@ -48,31 +33,17 @@ std::string from_hex(std::string_view text) {
   return bytes;
 }
 
-// Column 14 has the content, in hexadecimal.
-ReleasePtr release_of(const pqxx::row& row) {
-  const ReleaseInfo info = info_of(row);
-  auto release = std::make_shared<Release>();
-  release->key = ConfigKey::of(parts_of(info.key_text));
-  static_cast<ReleaseInfo&>(*release) = info;
-  release->etag = fmt::format("\"{}\"", info.revision);
-  release->content = from_hex(row[14].c_str());
-  return release;
-}
-
-AuditRecord record_of(const pqxx::row& row) {
-  return {.id = row[0].as<std::uint64_t>(),
-          .time = wall(row[1].as<std::int64_t>()),
-          .actor = row[2].as<std::string>(),
-          .address = row[3].as<std::string>(),
-          .request_id = row[4].as<std::string>(),
-          .action = row[5].as<std::string>(),
-          .target = row[6].as<std::string>(),
-          .outcome = row[7].as<std::string>(),
-          .message = row[8].as<std::string>(),
-          .before = row[9].as<std::string>(),
-          .after = row[10].as<std::string>(),
-          .revision = row[11].as<Revision>(),
-          .count = row[12].as<std::uint64_t>()};
+std::vector<state::FeedRelease> find_releases(Connection& connection, std::string_view where, const Values& values) {
+  std::vector<state::FeedRelease> found;
+  for (const auto& row : connection.run(select_releases(", encode(content, 'hex') AS content", where), values)) {
+    auto release = std::make_shared<Release>();
+    static_cast<ReleaseInfo&>(*release) = info_of(row);
+    release->key = ConfigKey::of(parts_of(release->key_text));
+    release->etag = fmt::format("\"{}\"", release->revision);
+    release->content = from_hex(row["content"].c_str());
+    found.push_back({.id = row["id"].as<std::uint64_t>(), .release = std::move(release)});
+  }
+  return found;
 }
 
 // Escapes text for LIKE.
@@ -90,10 +61,9 @@ std::string literally(std::string_view text) {
 std::vector<Numbered<ReleaseInfo>> query_history(Connection& connection, const std::string& key, std::uint64_t before,
                                                  std::size_t at_most) {
   std::vector<Numbered<ReleaseInfo>> found;
-  for (const auto& row :
-       connection.run("SELECT " CC_RELEASE_COLUMNS " FROM release WHERE key = $1 AND id < $2 ORDER BY id DESC LIMIT $3",
-                      {key, std::to_string(before), std::to_string(at_most)}))
-    found.push_back({.id = row[0].as<std::uint64_t>(), .item = info_of(row)});
+  for (const auto& row : connection.run(select_releases("", "key = $1 AND id < $2 ORDER BY id DESC LIMIT $3"),
+                                        {key, std::to_string(before), std::to_string(at_most)}))
+    found.push_back({.id = row["id"].as<std::uint64_t>(), .item = info_of(row)});
   return found;
 }
 
@@ -114,7 +84,7 @@ std::vector<AuditRecord> query_audit(Connection& connection, const state::AuditF
     where += fmt::format(" OR target LIKE ${})", values.size());
   }
   const auto add_time = [&](std::string_view condition, Wall time) {
-    add(condition, epoch_milliseconds(time));
+    add(condition, Sql<Wall>::text(time));
     where += "::bigint * interval '1 millisecond' + 'epoch'::timestamptz";
   };
   if (filter.from) add_time("time >=", *filter.from);
@@ -122,32 +92,16 @@ std::vector<AuditRecord> query_audit(Connection& connection, const state::AuditF
   values.push_back(std::to_string(at_most));
   std::vector<AuditRecord> found;
   for (const auto& row :
-       connection.run(fmt::format("SELECT " CC_AUDIT_COLUMNS " FROM audit WHERE {} ORDER BY id DESC LIMIT ${}", where,
-                                  values.size()),
-                      values))
-    found.push_back(record_of(row));
+       connection.run(select_audits(fmt::format("{} ORDER BY id DESC LIMIT ${}", where, values.size())), values))
+    found.push_back(read_row(state::kAuditTable, row));
   return found;
 }
 
 ReleasePtr query_release(Connection& connection, const ConfigKey& key, Version version) {
-  const auto rows =
-      connection.run("SELECT " CC_RELEASE_COLUMNS
-                     ", encode(content, 'hex') FROM release WHERE key = $1 AND version = $2 AND NOT deleted",
-                     {key.to_string(), std::to_string(version)});
-  return rows.empty() ? nullptr : release_of(rows[0]);
+  const auto found = find_releases(connection, "key = $1 AND version = $2 AND NOT deleted",
+                                   {key.to_string(), std::to_string(version)});
+  return found.empty() ? nullptr : found.front().release;
 }
-
-namespace {
-
-std::vector<state::FeedRelease> find_releases(Connection& connection, const std::string& where, const Values& values) {
-  std::vector<state::FeedRelease> found;
-  for (const auto& row :
-       connection.run("SELECT " CC_RELEASE_COLUMNS ", encode(content, 'hex') FROM release WHERE " + where, values))
-    found.push_back({.id = row[0].as<std::uint64_t>(), .release = release_of(row)});
-  return found;
-}
-
-}  // namespace
 
 std::vector<state::FeedRelease> query_releases(Connection& connection, std::uint64_t after, std::uint64_t until) {
   return find_releases(connection, "id > $1 AND id <= $2 ORDER BY id", {std::to_string(after), std::to_string(until)});
@@ -155,10 +109,9 @@ std::vector<state::FeedRelease> query_releases(Connection& connection, std::uint
 
 std::vector<AuditRecord> query_audits(Connection& connection, std::uint64_t after, std::uint64_t until) {
   std::vector<AuditRecord> found;
-  for (const auto& row :
-       connection.run("SELECT " CC_AUDIT_COLUMNS " FROM audit WHERE id > $1 AND id <= $2 ORDER BY id, time",
-                      {std::to_string(after), std::to_string(until)}))
-    found.push_back(record_of(row));
+  for (const auto& row : connection.run(select_audits("id > $1 AND id <= $2 ORDER BY id, time"),
+                                        {std::to_string(after), std::to_string(until)}))
+    found.push_back(read_row(state::kAuditTable, row));
   return found;
 }
 

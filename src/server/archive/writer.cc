@@ -4,12 +4,30 @@
 #include <chrono>
 #include <map>
 
+#include "server/archive/columns.h"
+#include "store/state/queries/read_audit.h"
+#include "store/state/sqlite/release_columns.h"
+
 namespace cc::archive {
 namespace {
 
-void add_time(Array& array, Wall time) {
-  array.add(std::to_string(time.time_since_epoch().count()));
-}
+using state::column;
+
+// For reports. The columns of the primary key come first.
+constexpr auto kArchivedEnvironments = state::partial_table_of<Environment>(
+    "environment", column("name", &Environment::name),  //
+    column("description", &Environment::description), column("revision", &Environment::revision),
+    column("created", &Environment::created));
+constexpr auto kArchivedApplications = state::partial_table_of<Application>(
+    "application", column("name", &Application::name),  //
+    column("department", &Application::department), column("owner", &Application::owner),
+    column("description", &Application::description), column("revision", &Application::revision),
+    column("created", &Application::created));
+constexpr auto kArchivedClusters =
+    state::partial_table_of<Cluster>("cluster", column("environment", &Cluster::environment),  //
+                                     column("application", &Cluster::application), column("name", &Cluster::name),
+                                     column("description", &Cluster::description),
+                                     column("revision", &Cluster::revision), column("created", &Cluster::created));
 
 // Removes rows that are written again during a rebuild.
 template <class Items, class Id>
@@ -25,36 +43,15 @@ void remove_again(Connection& connection, const std::string& table, const Items&
   if (any) connection.run("DELETE FROM " + table + " WHERE id = ANY($1::bigint[])", {ids.take()});
 }
 
-// Uses arrays, so that each statement is complete: a leader that hangs during a COPY would lock the position forever,
-// because PostgreSQL has no time limit for that.
 void insert_releases(Connection& connection, const std::vector<state::FeedRelease>& releases) {
-  Array id, key, version, revision, deleted, format, secret, md5, sha256, author, comment, time, from, size, content;
-  for (const auto& [number, release] : releases) {
-    id.add(number);
-    key.add(release->key_text);
-    version.add(release->version);
-    revision.add(release->revision);
-    deleted.add(release->deleted ? "t" : "f");
-    format.add(to_string(release->format));
-    secret.add(release->secret ? "t" : "f");
-    md5.add(release->md5);
-    sha256.add(release->sha256);
-    author.add(storable(release->author));
-    comment.add(storable(release->comment));
-    add_time(time, release->time);
-    release->rolled_back_from ? from.add(*release->rolled_back_from) : from.add_null();
-    size.add(release->content.size());
-    content.add_bytes(release->content);
-  }
-  connection.run(
-      "INSERT INTO release (id, key, version, revision, deleted, format, secret, md5, sha256, author, comment, time, "
-      "rolled_back_from, size, content) "
-      "SELECT a, b, c, d, e, f, g, h, i, j, k, 'epoch'::timestamptz + l * interval '1 millisecond', m, n, o FROM "
-      "unnest($1::bigint[], $2::text[], $3::bigint[], $4::bigint[], $5::boolean[], $6::text[], $7::boolean[], "
-      "$8::text[], $9::text[], $10::text[], $11::text[], $12::bigint[], $13::bigint[], $14::bigint[], $15::bytea[]) "
-      "AS t (a, b, c, d, e, f, g, h, i, j, k, l, m, n, o)",
-      {id.take(), key.take(), version.take(), revision.take(), deleted.take(), format.take(), secret.take(), md5.take(),
-       sha256.take(), author.take(), comment.take(), time.take(), from.take(), size.take(), content.take()});
+  using state::FeedRelease;
+  BulkInsert insert("release");
+  insert.add("id", releases, &FeedRelease::id)
+      .add("key", releases, [](const FeedRelease& each) { return each.release->key_text; })
+      .add_all(state::kReleaseTable, releases,
+               [](const FeedRelease& each) -> const ReleaseInfo& { return *each.release; })
+      .add("content", releases, [](const FeedRelease& each) { return Bytea{each.release->content}; });
+  connection.run(insert.statement(), insert.values());
 }
 
 void put_configs(Connection& connection, const std::vector<state::FeedRelease>& releases) {
@@ -85,94 +82,24 @@ void put_configs(Connection& connection, const std::vector<state::FeedRelease>& 
 }
 
 void insert_audits(Connection& connection, const std::vector<AuditRecord>& audits) {
-  Array id, time, actor, address, request_id, action, target, outcome, message, before, after, revision, count;
-  for (const AuditRecord& record : audits) {
-    id.add(record.id);
-    add_time(time, record.time);
-    actor.add(storable(record.actor));
-    address.add(storable(record.address));
-    request_id.add(storable(record.request_id));
-    action.add(storable(record.action));
-    target.add(storable(record.target));
-    outcome.add(storable(record.outcome));
-    message.add(storable(record.message));
-    before.add(storable(record.before));
-    after.add(storable(record.after));
-    revision.add(record.revision);
-    count.add(record.count);
-  }
-  connection.run(
-      "INSERT INTO audit (id, time, actor, address, request_id, action, target, outcome, message, before, after, "
-      "revision, count) "
-      "SELECT a, 'epoch'::timestamptz + b * interval '1 millisecond', c, d, e, f, g, h, i, j, k, l, m FROM "
-      "unnest($1::bigint[], $2::bigint[], $3::text[], $4::text[], $5::text[], $6::text[], $7::text[], $8::text[], "
-      "$9::text[], $10::text[], $11::text[], $12::bigint[], $13::bigint[]) "
-      "AS t (a, b, c, d, e, f, g, h, i, j, k, l, m)",
-      {id.take(), time.take(), actor.take(), address.take(), request_id.take(), action.take(), target.take(),
-       outcome.take(), message.take(), before.take(), after.take(), revision.take(), count.take()});
+  BulkInsert insert("audit");
+  insert.add_all(state::kAuditTable, audits);
+  connection.run(insert.statement(), insert.values());
 }
 
-// Replaces all environments, applications and clusters.
+void replace_rows(Connection& connection, const auto& table, std::size_t key_columns, const auto& records) {
+  BulkInsert insert(table.name);
+  insert.add_all(table, records);
+  Values keys = insert.values();
+  keys.resize(key_columns);
+  connection.run(insert.delete_others_statement(key_columns), keys);
+  connection.run(insert.upsert_statement(key_columns), insert.values());
+}
+
 void put_hierarchy(Connection& connection, const state::ConfigHierarchy& hierarchy) {
-  {
-    Array name, description, revision, created;
-    for (const Environment& each : hierarchy.environments) {
-      name.add(each.name);
-      description.add(storable(each.description));
-      revision.add(each.revision);
-      add_time(created, each.created);
-    }
-    const Values values{name.take(), description.take(), revision.take(), created.take()};
-    connection.run("DELETE FROM environment WHERE name <> ALL ($1::text[])", {values[0]});
-    connection.run(
-        "INSERT INTO environment SELECT a, b, c, 'epoch'::timestamptz + d * interval '1 millisecond' FROM "
-        "unnest($1::text[], $2::text[], $3::bigint[], $4::bigint[]) AS t (a, b, c, d) ON CONFLICT (name) DO UPDATE SET "
-        "description = excluded.description, revision = excluded.revision, created = excluded.created "
-        "WHERE environment.revision <> excluded.revision",
-        values);
-  }
-  {
-    Array name, department, owner, description, revision, created;
-    for (const Application& each : hierarchy.applications) {
-      name.add(each.name);
-      department.add(storable(each.department));
-      owner.add(storable(each.owner));
-      description.add(storable(each.description));
-      revision.add(each.revision);
-      add_time(created, each.created);
-    }
-    const Values values{name.take(),        department.take(), owner.take(),
-                        description.take(), revision.take(),   created.take()};
-    connection.run("DELETE FROM application WHERE name <> ALL ($1::text[])", {values[0]});
-    connection.run(
-        "INSERT INTO application SELECT a, b, c, d, e, 'epoch'::timestamptz + f * interval '1 millisecond' FROM "
-        "unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::bigint[], $6::bigint[]) AS t (a, b, c, d, e, f) "
-        "ON CONFLICT (name) DO UPDATE SET department = excluded.department, owner = excluded.owner, "
-        "description = excluded.description, revision = excluded.revision, created = excluded.created "
-        "WHERE application.revision <> excluded.revision",
-        values);
-  }
-  Array environment, application, name, description, revision, created;
-  for (const Cluster& each : hierarchy.clusters) {
-    environment.add(each.environment);
-    application.add(each.application);
-    name.add(each.name);
-    description.add(storable(each.description));
-    revision.add(each.revision);
-    add_time(created, each.created);
-  }
-  const Values values{environment.take(), application.take(), name.take(),
-                      description.take(), revision.take(),    created.take()};
-  connection.run(
-      "DELETE FROM cluster WHERE (environment, application, name) NOT IN (SELECT * FROM unnest($1::text[], $2::text[], "
-      "$3::text[]))",
-      {values[0], values[1], values[2]});
-  connection.run(
-      "INSERT INTO cluster SELECT a, b, c, d, e, 'epoch'::timestamptz + f * interval '1 millisecond' FROM "
-      "unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::bigint[], $6::bigint[]) AS t (a, b, c, d, e, f) "
-      "ON CONFLICT (environment, application, name) DO UPDATE SET description = excluded.description, "
-      "revision = excluded.revision, created = excluded.created WHERE cluster.revision <> excluded.revision",
-      values);
+  replace_rows(connection, kArchivedEnvironments, 1, hierarchy.environments);
+  replace_rows(connection, kArchivedApplications, 1, hierarchy.applications);
+  replace_rows(connection, kArchivedClusters, 3, hierarchy.clusters);
 }
 
 }  // namespace

@@ -36,19 +36,11 @@ void tell(log::Published& published, const Draft& draft) {
 }  // namespace
 
 std::optional<Draft> find_draft(Database& database, const std::string& key) {
-  Rows rows = database.query(
-      "SELECT format, base_version, revision, md5, author, time, content, size, secret FROM draft WHERE key = ?", key);
+  Rows rows = select_columns<kDraftTable, ", content FROM draft WHERE key = ?">(database, key);
   if (!rows.next()) return std::nullopt;
-  return Draft{.key = key,
-               .format = parse_format(rows.view(0)).value_or(Format::text),
-               .content = rows.text(6),
-               .size = rows.number(7),
-               .base_version = rows.number(1),
-               .revision = rows.number(2),
-               .md5 = rows.text(3),
-               .author = rows.text(4),
-               .time = rows.time(5),
-               .secret = rows.flag(8)};
+  Draft draft = kDraftTable.read(rows);
+  draft.content = rows.view(kDraftTable.kColumns);
+  return draft;
 }
 
 void discard(ApplyContext& context, const Draft& draft) {
@@ -86,15 +78,10 @@ Result<PlannedDraft> plan_draft(ApplyContext& context, const log::SaveDraft& wha
 void store(ApplyContext& context, PlannedDraft& planned) {
   Draft& draft = planned.draft;
   draft.revision = context.revision();
+  draft.time = context.now();
   // Not the cluster: a client with a list of labels reads from the first cluster that exists.
   ensure_application(context, planned.key.application);
-  context.db.run(
-      "INSERT INTO draft VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (key) DO UPDATE SET format = "
-      "excluded.format, base_version = excluded.base_version, revision = excluded.revision, md5 = excluded.md5, author "
-      "= excluded.author, time = excluded.time, size = excluded.size, content = excluded.content, secret = "
-      "excluded.secret",
-      draft.key, std::string(to_string(draft.format)), draft.base_version, draft.revision, draft.md5, draft.author,
-      context.command.time_ms(), draft.size, Blob{draft.content}, draft.secret);
+  put_row<kDraftTable, "content">(context.db, draft, Blob{draft.content});
   if (!planned.before) context.outcome.set_created(true);
   tell(*context.outcome.add_published(), draft);
 }

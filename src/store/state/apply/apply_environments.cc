@@ -1,35 +1,79 @@
-// Environments, applications and clusters.
+// Environments, applications and clusters: their columns, and the commands that change them.
 #include <fmt/format.h>
 
 #include "base/text/text.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/change_rules.h"
+#include "store/state/apply/environment_rows.h"
 #include "store/state/apply/errors.h"
 #include "store/state/apply/freezes.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/errors.h"
 #include "store/state/refusal.h"
+#include "store/state/sqlite/columns.h"
 
 namespace cc::state {
 namespace {
 
-std::string describe(const std::string& description) {
-  return json_text({{"description", description}});
-}
-
-struct StoredEnvironment {
-  std::string description, color;
-  std::uint64_t order = 0;
-  bool production = false;
-  std::string refuse_warnings;
-  std::uint64_t approvals = 0;
-  std::string freezes;  // a serialized log::Freezes
-  bool operator==(const StoredEnvironment&) const = default;
+struct FreezesCodec {
+  struct Bytes {
+    operator Blob() const { return {bytes}; }
+    std::string bytes;
+  };
+  static void read(const Rows& rows, int at, std::vector<Freeze>& value) { value = read_freezes(rows.view(at)); }
+  static Bytes write(const std::vector<Freeze>& value) { return {write_freezes(value)}; }
 };
 
-boost::json::array describe_freezes(const std::string& freezes) {
+constexpr auto kEnvironmentTable = table_of<Environment>(
+    "environment", column("name", &Environment::name),  //
+    column("description", &Environment::description), column("revision", &Environment::revision),
+    column("created", &Environment::created), column("ordinal", &Environment::order),
+    column("color", &Environment::color), column("production", &Environment::production),
+    column<CommasCodec>("refuse_warnings", &Environment::refuse_warnings), column("approvals", &Environment::approvals),
+    column<FreezesCodec>("freezes", &Environment::freezes));
+
+constexpr auto kApplicationTable = table_of<Application>(
+    "application", column("name", &Application::name),  //
+    column("department", &Application::department), column("owner", &Application::owner),
+    column("description", &Application::description), column("revision", &Application::revision),
+    column("created", &Application::created), column<CommasCodec>("readers", &Application::readers));
+
+constexpr auto kClusterTable =
+    table_of<Cluster>("cluster", column("environment", &Cluster::environment),  //
+                      column("application", &Cluster::application), column("name", &Cluster::name),
+                      column("description", &Cluster::description), column("revision", &Cluster::revision),
+                      column("created", &Cluster::created));
+
+// A record that the command creates.
+template <class Record>
+Record new_record(const ApplyContext& context, const std::string& name) {
+  Record record;
+  record.name = name;
+  record.created = context.now();
+  return record;
+}
+
+Cluster new_cluster(const ApplyContext& context, const std::string& environment, const std::string& application,
+                    const std::string& name) {
+  auto cluster = new_record<Cluster>(context, name);
+  cluster.environment = environment;
+  cluster.application = application;
+  return cluster;
+}
+
+template <const auto& Table>
+void save_record(ApplyContext& context, auto record) {
+  record.revision = context.revision();
+  put_row<Table>(context.db, record);
+}
+
+std::string describe(const Cluster& cluster) {
+  return json_text({{"description", cluster.description}});
+}
+
+boost::json::array describe_freezes(const std::vector<Freeze>& freezes) {
   boost::json::array all;
-  for (const Freeze& freeze : read_freezes(freezes)) {
+  for (const Freeze& freeze : freezes) {
     boost::json::object one{{"reason", freeze.reason}};
     if (freeze.weekly) {
       one["weekly"] = to_string(*freeze.weekly);
@@ -44,26 +88,21 @@ boost::json::array describe_freezes(const std::string& freezes) {
 }
 
 // Fields without a value are left out.
-std::string describe(const StoredEnvironment& environment) {
+std::string describe(const Environment& environment) {
   boost::json::object object{{"description", environment.description}};
   if (environment.order != 0) object["order"] = environment.order;
   if (!environment.color.empty()) object["color"] = environment.color;
   if (environment.production) object["production"] = true;
-  if (!environment.refuse_warnings.empty()) object["refuse_warnings"] = environment.refuse_warnings;
+  if (!environment.refuse_warnings.empty()) object["refuse_warnings"] = CommasCodec::write(environment.refuse_warnings);
   if (environment.approvals != 0) object["approvals"] = environment.approvals;
   if (!environment.freezes.empty()) object["freezes"] = describe_freezes(environment.freezes);
   return json_text(object);
 }
 
-struct StoredApplication {
-  std::string department, owner, description, readers;
-  bool operator==(const StoredApplication&) const = default;
-};
-
-std::string describe(const StoredApplication& application) {
+std::string describe(const Application& application) {
   boost::json::object object{
       {"department", application.department}, {"owner", application.owner}, {"description", application.description}};
-  if (!application.readers.empty()) object["readers"] = application.readers;
+  if (!application.readers.empty()) object["readers"] = CommasCodec::write(application.readers);
   return json_text(object);
 }
 
@@ -106,54 +145,28 @@ std::vector<std::string> environments(Database& db) {
   return names;
 }
 
-std::optional<StoredEnvironment> find_environment(Database& db, const std::string& name) {
-  Rows rows = db.query(
-      "SELECT description, color, ordinal, production, refuse_warnings, approvals, freezes FROM environment WHERE "
-      "name = ?",
-      name);
-  if (!rows.next()) return std::nullopt;
-  return StoredEnvironment{.description = rows.text(0),
-                           .color = rows.text(1),
-                           .order = rows.number(2),
-                           .production = rows.flag(3),
-                           .refuse_warnings = rows.text(4),
-                           .approvals = rows.number(5),
-                           .freezes = rows.text(6)};
+std::optional<Environment> find_environment(Database& db, const std::string& name) {
+  return find_row<kEnvironmentTable, "WHERE name = ?">(db, name);
 }
 
 // Removes past freeze times when the others are changed.
-Result<std::string> changed_freezes(const ApplyContext& context, const log::PutEnvironment& what,
-                                    const std::string& before) {
-  log::Freezes freezes;
-  if (what.has_freezes()) {
-    freezes = what.freezes();
-  } else {
-    freezes.ParseFromString(before);
-  }
+Result<std::vector<Freeze>> changed_freezes(const ApplyContext& context, const log::PutEnvironment& what,
+                                            std::vector<Freeze> freezes) {
+  if (what.has_freezes()) freezes.clear();
+  for (const log::Freeze& each : what.freezes().all())
+    freezes.push_back(freeze_of(each));
   for (const log::Freeze& each : what.add_freezes())
-    *freezes.add_all() = each;
-  log::Freezes kept;
-  for (const log::Freeze& each : freezes.all()) {
-    if (each.has_weekly() || each.until_ms() > context.command.time_ms()) *kept.add_all() = each;
-  }
-  constexpr int kMostFreezes = 100;
-  if (kept.all_size() > kMostFreezes) return fail(errors::TooManyFreezeTimes{.limit = kMostFreezes});
-  return kept.SerializeAsString();
+    freezes.push_back(freeze_of(each));
+  std::erase_if(freezes, [&](const Freeze& each) { return !each.weekly && each.until <= context.now(); });
+  constexpr std::size_t kMostFreezes = 100;
+  if (freezes.size() > kMostFreezes) return fail(errors::TooManyFreezeTimes{.limit = kMostFreezes});
+  return freezes;
 }
 
-std::optional<std::string> cluster_description(Database& db, const std::string& environment,
-                                               const std::string& application, const std::string& name) {
-  Rows rows = db.query("SELECT description FROM cluster WHERE environment = ? AND application = ? AND name = ?",
-                       environment, application, name);
-  if (!rows.next()) return std::nullopt;
-  return rows.text(0);
-}
-
-std::optional<StoredApplication> find_application(Database& db, const std::string& name) {
-  Rows rows = db.query("SELECT department, owner, description, readers FROM application WHERE name = ?", name);
-  if (!rows.next()) return std::nullopt;
-  return StoredApplication{
-      .department = rows.text(0), .owner = rows.text(1), .description = rows.text(2), .readers = rows.text(3)};
+std::optional<Cluster> find_cluster(Database& db, const std::string& environment, const std::string& application,
+                                    const std::string& name) {
+  return find_row<kClusterTable, "WHERE environment = ? AND application = ? AND name = ?">(db, environment, application,
+                                                                                           name);
 }
 
 // For the audit record: the grants and keys that were removed with an environment or application; "" if there were
@@ -184,6 +197,38 @@ Result<> check_cluster_change_allowed(ApplyContext& context, const std::string& 
 
 }  // namespace
 
+std::vector<Environment> all_environments(Database& db) {
+  return all_rows<kEnvironmentTable, "ORDER BY name">(db);
+}
+
+std::vector<Application> all_applications(Database& db) {
+  return all_rows<kApplicationTable, "ORDER BY name">(db);
+}
+
+std::optional<Application> find_application(Database& db, const std::string& name) {
+  return find_row<kApplicationTable, "WHERE name = ?">(db, name);
+}
+
+void walk_applications(Database& db, const std::string& after, const std::function<bool(Application)>& each) {
+  for (Rows rows = select_rows<kApplicationTable, "WHERE name > ? ORDER BY name">(db, after); rows.next();) {
+    if (!each(kApplicationTable.read(rows))) return;
+  }
+}
+
+std::vector<Cluster> find_clusters(Database& db, const std::string& environment, const std::string& application) {
+  std::vector<Cluster> found;
+  // One range of the primary key for each environment: there are few.
+  for (const std::string& each : environment.empty() ? environments(db) : std::vector{environment}) {
+    Rows rows = application.empty()
+                    ? select_rows<kClusterTable, "WHERE environment = ? ORDER BY application, name">(db, each)
+                    : select_rows<kClusterTable, "WHERE environment = ? AND application = ? ORDER BY name">(
+                          db, each, application);
+    while (rows.next())
+      found.push_back(kClusterTable.read(rows));
+  }
+  return found;
+}
+
 Result<> require_environment(ApplyContext& context, const std::string& name) {
   if (context.db.query("SELECT 1 FROM environment WHERE name = ?", name).next()) return {};
   const auto there_are = environments(context.db);
@@ -192,9 +237,9 @@ Result<> require_environment(ApplyContext& context, const std::string& name) {
 }
 
 void ensure_application(ApplyContext& context, const std::string& name) {
-  const int made = context.db.run("INSERT OR IGNORE INTO application VALUES (?, '', '', '', ?, ?, '')", name,
-                                  context.revision(), context.command.time_ms());
-  if (made != 0) context.audit_change("application.create", name, "", "{}");
+  if (context.db.query("SELECT 1 FROM application WHERE name = ?", name).next()) return;
+  save_record<kApplicationTable>(context, new_record<Application>(context, name));
+  context.audit_change("application.create", name, "", "{}");
 }
 
 void ensure_application_and_cluster(ApplyContext& context, const std::string& environment,
@@ -205,8 +250,7 @@ void ensure_application_and_cluster(ApplyContext& context, const std::string& en
           .next())
     return;
   ensure_application(context, application);
-  context.db.run("INSERT INTO cluster VALUES (?, ?, ?, '', ?, ?)", environment, application, cluster,
-                 context.revision(), context.command.time_ms());
+  save_record<kClusterTable>(context, new_cluster(context, environment, application, cluster));
   context.audit_change("cluster.create", fmt::format("{}/{}/{}", environment, application, cluster), "", "{}");
 }
 
@@ -215,12 +259,12 @@ Result<> apply(ApplyContext& context, const log::PutEnvironment& what) {
   context.set_action(before && !what.create_only() ? "environment.update" : "environment.create", what.name());
   if (before && what.create_only()) return fail(errors::EnvironmentExists{.name = what.name()});
   context.outcome.set_created(!before);
-  StoredEnvironment after = before.value_or(StoredEnvironment{});
+  Environment after = before.value_or(new_record<Environment>(context, what.name()));
   if (what.has_description()) after.description = what.description();
   if (what.has_order()) after.order = what.order();
   if (what.has_color()) after.color = what.color();
   if (what.has_production()) after.production = what.production();
-  if (what.has_refuse_warnings()) after.refuse_warnings = what.refuse_warnings();
+  if (what.has_refuse_warnings()) after.refuse_warnings = CommasCodec::parse(what.refuse_warnings());
   if (what.has_approvals()) after.approvals = what.approvals();
   if (what.has_freezes() || !what.add_freezes().empty()) {
     TRY(after.freezes, changed_freezes(context, what, after.freezes));
@@ -229,16 +273,9 @@ Result<> apply(ApplyContext& context, const log::PutEnvironment& what) {
     context.audit_unchanged();
     return {};
   }
-  context.db.run(
-      "INSERT INTO environment VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (name) DO UPDATE SET description = "
-      "excluded.description, revision = excluded.revision, ordinal = excluded.ordinal, color = excluded.color, "
-      "production = excluded.production, refuse_warnings = excluded.refuse_warnings, approvals = excluded.approvals, "
-      "freezes = excluded.freezes",
-      what.name(), after.description, context.revision(), context.command.time_ms(), after.order, after.color,
-      after.production, after.refuse_warnings, after.approvals, Blob{after.freezes});
+  save_record<kEnvironmentTable>(context, after);
   context.cursor.change_rules = read_change_rules(context.db);
-  if (before.value_or(StoredEnvironment{}).refuse_warnings != after.refuse_warnings)
-    context.cursor.changes.identity = true;
+  if (before.value_or(Environment{}).refuse_warnings != after.refuse_warnings) context.cursor.changes.identity = true;
   context.audit_change(before ? describe(*before) : "", describe(after));
   return {};
 }
@@ -271,21 +308,16 @@ Result<> apply(ApplyContext& context, const log::PutApplication& what) {
   context.set_action(before && !what.create_only() ? "application.update" : "application.create", what.name());
   if (before && what.create_only()) return fail(errors::ApplicationExists{.name = what.name()});
   context.outcome.set_created(!before);
-  StoredApplication after = before.value_or(StoredApplication{});
+  Application after = before.value_or(new_record<Application>(context, what.name()));
   if (what.has_department()) after.department = what.department();
   if (what.has_owner()) after.owner = what.owner();
   if (what.has_description()) after.description = what.description();
-  if (what.has_readers()) after.readers = what.readers();
+  if (what.has_readers()) after.readers = CommasCodec::parse(what.readers());
   if (before == after) {
     context.audit_unchanged();
     return {};
   }
-  context.db.run(
-      "INSERT INTO application VALUES (?, ?, ?, ?, ?, ?, ?) ON CONFLICT (name) DO UPDATE SET department = "
-      "excluded.department, owner = excluded.owner, description = excluded.description, revision = excluded.revision, "
-      "readers = excluded.readers",
-      what.name(), after.department, after.owner, after.description, context.revision(), context.command.time_ms(),
-      after.readers);
+  save_record<kApplicationTable>(context, after);
   context.cursor.changes.identity = true;                  // permissions can depend on its department
   if (before && before->department != after.department) {  // can pause or resume them
     context.db.run("UPDATE subscription SET revision = ? WHERE application = ?", context.revision(), what.name());
@@ -328,31 +360,29 @@ Result<> apply(ApplyContext& context, const log::DeleteApplication& what) {
 }
 
 Result<> apply(ApplyContext& context, const log::PutCluster& what) {
-  const auto before = cluster_description(context.db, what.environment(), what.application(), what.name());
+  const auto before = find_cluster(context.db, what.environment(), what.application(), what.name());
   context.set_action(before && !what.create_only() ? "cluster.update" : "cluster.create",
                      fmt::format("{}/{}/{}", what.environment(), what.application(), what.name()));
   if (before && what.create_only()) return fail(errors::ClusterExists{.name = context.target()});
   TRYV(require_environment(context, what.environment()));
   context.outcome.set_created(!before);
-  const std::string description = what.has_description() ? what.description() : before.value_or("");
-  if (before == description) {
+  Cluster after = before.value_or(new_cluster(context, what.environment(), what.application(), what.name()));
+  if (what.has_description()) after.description = what.description();
+  if (before == after) {
     context.audit_unchanged();
     return {};
   }
   if (!before) TRYV(check_cluster_change_allowed(context, what.environment(), what.application(), what.name()));
   ensure_application(context, what.application());
-  context.db.run(
-      "INSERT INTO cluster VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT (environment, application, name) DO UPDATE SET "
-      "description = excluded.description, revision = excluded.revision",
-      what.environment(), what.application(), what.name(), description, context.revision(), context.command.time_ms());
-  context.audit_change(before ? describe(*before) : "", describe(description));
+  save_record<kClusterTable>(context, after);
+  context.audit_change(before ? describe(*before) : "", describe(after));
   return {};
 }
 
 Result<> apply(ApplyContext& context, const log::DeleteCluster& what) {
   const std::string place = fmt::format("{}/{}/{}", what.environment(), what.application(), what.name());
   context.set_action("cluster.delete", place);
-  const auto before = cluster_description(context.db, what.environment(), what.application(), what.name());
+  const auto before = find_cluster(context.db, what.environment(), what.application(), what.name());
   if (!before) return fail(errors::NoClusterToDelete{.name = place});
   TRYV(require_empty(count_below(context.db, place + "/"), errors::DeletedCluster{.name = place}));
   TRYV(check_cluster_change_allowed(context, what.environment(), what.application(), what.name()));

@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 
 #include "store/state/change_requests/change_request_rows.h"
-#include "store/state/queries/read_access_keys.h"
 #include "store/state/queries/read_grants.h"
+#include "store/state/sqlite/columns.h"
 #include "store/state/subscriptions/read_subscriptions.h"
 
 namespace cc::state {
@@ -74,7 +74,7 @@ std::vector<CreatedAccessKey> find_keys_created_by(ApplyContext& context, const 
       user, context.command.time_ms());
   while (rows.next()) {
     keys.push_back({.id = rows.text(0),
-                    .scopes = scopes_of_key(rows.text(1), items_of_key_column(rows.view(2))),
+                    .scopes = scopes_of_key(rows.text(1), LinesCodec::parse(rows.view(2))),
                     .for_pipeline = rows.flag(3)});
   }
   return keys;

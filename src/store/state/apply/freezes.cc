@@ -4,7 +4,6 @@
 #include "store/state/sqlite/database.h"
 
 namespace cc::state {
-namespace {
 
 Freeze freeze_of(const log::Freeze& stored) {
   Freeze freeze{.from = wall(stored.from_ms()), .until = wall(stored.until_ms()), .reason = stored.reason()};
@@ -17,8 +16,6 @@ Freeze freeze_of(const log::Freeze& stored) {
     weekly.offsets.push_back({.from = wall(offset.from_ms()), .ahead = std::chrono::seconds(offset.seconds())});
   return freeze;
 }
-
-}  // namespace
 
 void put(const Freeze& freeze, log::Freeze& into) {
   into.set_reason(freeze.reason);
@@ -45,6 +42,13 @@ std::vector<Freeze> read_freezes(std::string_view bytes) {
   for (const log::Freeze& each : stored.all())
     freezes.push_back(freeze_of(each));
   return freezes;
+}
+
+std::string write_freezes(const std::vector<Freeze>& freezes) {
+  log::Freezes stored;
+  for (const Freeze& each : freezes)
+    put(each, *stored.add_all());
+  return stored.SerializeAsString();
 }
 
 }  // namespace cc::state

@@ -29,9 +29,36 @@ bool is_essential(std::string_view bytes) {
       return command.change_grant().revoke();
     case log::Command::kRecordAudit:
       return !command.record_audit().unlocked_user().empty();
-    default:
-      return false;
+    case log::Command::kInitializeCluster:
+    case log::Command::kPutEnvironment:
+    case log::Command::kPutApplication:
+    case log::Command::kPutCluster:
+    case log::Command::kSaveDraft:
+    case log::Command::kPublishConfigs:
+    case log::Command::kRollBackConfig:
+    case log::Command::kCreateAccessKey:
+    case log::Command::kRaiseVersion:
+    case log::Command::kWriteProbe:
+    case log::Command::kPutKeyring:
+    case log::Command::kPutChangeRequest:
+    case log::Command::kReviewChangeRequest:
+    case log::Command::kPublishChangeRequest:
+    case log::Command::kScheduleChangeRequest:
+    case log::Command::kPutGrayRelease:
+    case log::Command::kStepGrayRelease:
+    case log::Command::kRecordGrayRead:
+    case log::Command::kPutSubscription:
+    case log::Command::kRepeatDeliveries:
+    case log::Command::kRecordDeliveries:
+    case log::Command::kPutSchema:
+    case log::Command::kPutEnvironmentKeys:
+    case log::Command::kPromoteConfigs:
+    case log::Command::kPutMapping:
+    case log::Command::kDeleteMapping:
+    case log::Command::WHAT_NOT_SET:
+      break;
   }
+  return false;
 }
 
 }  // namespace cc::state

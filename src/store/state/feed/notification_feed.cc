@@ -64,7 +64,7 @@ Result<NotificationFeed::Changes> NotificationFeed::changes(std::uint64_t after,
     Changes changes{.until = after};
     Rows rows = db.query("SELECT " CC_AUDIT_COLUMNS " FROM audit WHERE id > ? ORDER BY id LIMIT ?", after, at_most);
     while (rows.next())
-      changes.records.push_back(read_audit(rows));
+      changes.records.push_back(kAuditTable.read(rows));
     if (!changes.records.empty()) changes.until = changes.records.back().id;
     changes.all = changes.records.size() < at_most;
     return changes;

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "store/state/apply/apply_cursor.h"
+#include "store/state/apply/environment_rows.h"
 #include "store/state/apply/release_rows.h"
 #include "store/state/queries/read_audit.h"
-#include "store/state/queries/read_environments.h"
 #include "store/state/sqlite/reader_pool.h"
 
 namespace cc::state {
@@ -38,7 +38,7 @@ void read_audits(Database& db, FeedBatch& batch, std::uint64_t after, const Feed
   Rows rows = db.query(CC_ALL_AUDITS("id > ?1") " ORDER BY id", after);
   while (rows.next()) {
     if (batch.audits.size() == limits.audits) return;
-    batch.audits.push_back(read_audit(rows));
+    batch.audits.push_back(kAuditTable.read(rows));
     batch.until.audit = batch.audits.back().id;
   }
   batch.until.audit = std::max(after, batch.newest.audit);
@@ -53,17 +53,9 @@ bool may_change_hierarchy(const FeedBatch& batch) {
 }
 
 ConfigHierarchy read_hierarchy(Database& db) {
-  ConfigHierarchy hierarchy;
-  Rows environments = db.query("SELECT " CC_ENVIRONMENT_COLUMNS " FROM environment ORDER BY name");
-  while (environments.next())
-    hierarchy.environments.push_back(read_environment(environments));
-  Rows applications = db.query("SELECT " CC_APPLICATION_COLUMNS " FROM application ORDER BY name");
-  while (applications.next())
-    hierarchy.applications.push_back(read_application(applications));
-  Rows clusters = db.query("SELECT " CC_CLUSTER_COLUMNS " FROM cluster c ORDER BY environment, application, name");
-  while (clusters.next())
-    hierarchy.clusters.push_back(read_cluster(clusters));
-  return hierarchy;
+  return {.environments = all_environments(db),
+          .applications = all_applications(db),
+          .clusters = find_clusters(db, "", "")};
 }
 
 // The newest revision that is complete with this batch: a revision may have several releases and records.

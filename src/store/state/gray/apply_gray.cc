@@ -36,13 +36,7 @@ bool only_pauses(const log::PutGrayRelease& what, const log::PublishConfigs::One
 }
 
 void write(ApplyContext& context, const GrayRelease& gray, const std::string& content) {
-  context.db.run(
-      "INSERT OR REPLACE INTO gray_release VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, "
-      "?, ?, ?)",
-      gray.key, gray.name, gray.begun, gray.revision, gray.content_revision, gray.base_version, to_text(gray.rule),
-      to_text(gray.steps), milliseconds(gray.due), gray.held, gray.problem, std::string(to_string(gray.format)),
-      gray.secret, gray.md5, gray.sha256, gray.author, gray.comment, milliseconds(gray.started), gray.size,
-      Blob{content}, gray.change_request, gray.reviewed, gray.content_id, gray.steps_by, gray.was_read);
+  put_row<kGrayTable, "content">(context.db, gray, Blob{content});
 }
 
 // The number of slots of the gray release. `before`: the number that it has; 0: none yet.

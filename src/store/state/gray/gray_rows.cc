@@ -107,31 +107,12 @@ Revision end_reviewed_releases(ApplyContext& context, const Release& release) {
 
 }  // namespace
 
-GrayRelease read_gray_release(const Rows& rows) {
-  return {.key = rows.text(0),
-          .name = rows.text(1),
-          .rule = whole(parse_rule(rows.view(6))),
-          .format = parse_format(rows.view(11)).value_or(Format::text),
-          .secret = rows.flag(12),
-          .size = rows.number(18),
-          .md5 = rows.text(13),
-          .sha256 = rows.text(14),
-          .author = rows.text(15),
-          .comment = rows.text(16),
-          .base_version = rows.number(5),
-          .begun = rows.number(2),
-          .revision = rows.number(3),
-          .content_revision = rows.number(4),
-          .content_id = rows.number(21),
-          .started = rows.time(17),
-          .steps = whole(parse_steps(rows.view(7))),
-          .steps_by = rows.text(22),
-          .due = rows.time(8),
-          .held = rows.flag(9),
-          .problem = rows.text(10),
-          .change_request = rows.number(19),
-          .reviewed = rows.number(20),
-          .was_read = rows.flag(23)};
+void GrayCodec::read(const Rows& rows, int at, GrayRule& value) {
+  value = whole(parse_rule(rows.view(at)));
+}
+
+void GrayCodec::read(const Rows& rows, int at, GraySteps& value) {
+  value = whole(parse_steps(rows.view(at)));
 }
 
 void sort_as_tried(std::vector<GrayRelease>& releases) {
@@ -140,10 +121,7 @@ void sort_as_tried(std::vector<GrayRelease>& releases) {
 }
 
 std::vector<GrayRelease> find_gray_releases(Database& database, const std::string& key) {
-  std::vector<GrayRelease> found;
-  for (Rows rows = database.query("SELECT " CC_GRAY_COLUMNS " FROM gray_release WHERE key = ? ORDER BY number", key);
-       rows.next();)
-    found.push_back(read_gray_release(rows));
+  auto found = all_rows<kGrayTable, "WHERE key = ? ORDER BY number">(database, key);
   sort_as_tried(found);
   return found;
 }
@@ -151,11 +129,10 @@ std::vector<GrayRelease> find_gray_releases(Database& database, const std::strin
 std::vector<GrayRelease> find_gray_members(Database& database, const std::string& name, std::uint64_t change_request) {
   std::vector<GrayRelease> members;
   // The condition on `rule` avoids reading the contents of all others, which are stored before the last columns.
-  Rows rows =
-      database.query("SELECT " CC_GRAY_COLUMNS " FROM gray_release WHERE name = ? AND instr(rule, ?) > 0 ORDER BY key",
-                     name, fmt::format(R"("change_request":{})", change_request));
+  Rows rows = select_rows<kGrayTable, "WHERE name = ? AND instr(rule, ?) > 0 ORDER BY key">(
+      database, name, fmt::format(R"("change_request":{})", change_request));
   while (rows.next()) {
-    GrayRelease found = read_gray_release(rows);
+    GrayRelease found = kGrayTable.read(rows);
     if (found.rule.change_request == change_request) members.push_back(std::move(found));
   }
   return members;

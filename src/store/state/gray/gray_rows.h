@@ -10,15 +10,31 @@
 
 #include "model/gray.h"
 #include "store/state/apply/apply_context.h"
-#include "store/state/sqlite/database.h"
+#include "store/state/sqlite/columns.h"
 
 namespace cc::state {
 
-#define CC_GRAY_COLUMNS                                                                                            \
-  "key, name, number, revision, content_revision, base_version, rule, steps, due, held, problem, format, secret, " \
-  "md5, sha256, author, comment, started, size, change_request, reviewed, content_id, steps_by, was_read"
-// Throws SQLite::Exception if the row is damaged.
-GrayRelease read_gray_release(const Rows& rows);
+// read() throws SQLite::Exception if the text is damaged.
+struct GrayCodec {
+  static void read(const Rows& rows, int at, GrayRule& value);
+  static void read(const Rows& rows, int at, GraySteps& value);
+  static std::string write(const auto& value) { return to_text(value); }
+};
+// Without `together_with`. The table also has the content.
+inline constexpr auto kGrayTable = table_of<GrayRelease, 1>(
+    "gray_release", column("key", &GrayRelease::key),  //
+    column("name", &GrayRelease::name), column("number", &GrayRelease::begun),
+    column("revision", &GrayRelease::revision), column("content_revision", &GrayRelease::content_revision),
+    column("base_version", &GrayRelease::base_version), column<GrayCodec>("rule", &GrayRelease::rule),
+    column<GrayCodec>("steps", &GrayRelease::steps), column("due", &GrayRelease::due),
+    column("held", &GrayRelease::held), column("problem", &GrayRelease::problem),
+    column("format", &GrayRelease::format), column("secret", &GrayRelease::secret), column("md5", &GrayRelease::md5),
+    column("sha256", &GrayRelease::sha256), column("author", &GrayRelease::author),
+    column("comment", &GrayRelease::comment), column("started", &GrayRelease::started),
+    column("size", &GrayRelease::size), column("change_request", &GrayRelease::change_request),
+    column("reviewed", &GrayRelease::reviewed), column("content_id", &GrayRelease::content_id),
+    column("steps_by", &GrayRelease::steps_by), column("was_read", &GrayRelease::was_read));
+
 // The gray releases of a config, in the order in which their rules are checked.
 std::vector<GrayRelease> find_gray_releases(Database& database, const std::string& key);
 void sort_as_tried(std::vector<GrayRelease>& releases);  // for gray releases of one config

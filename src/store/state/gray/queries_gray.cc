@@ -29,13 +29,12 @@ Result<std::vector<GrayRelease>> Queries::gray_releases(const std::string& key, 
       found.insert(found.end(), std::make_move_iterator(of_config.begin()), std::make_move_iterator(of_config.end()));
       of_config.clear();
     };
-    for (Rows rows = db.query("SELECT " CC_GRAY_COLUMNS " FROM gray_release WHERE key >= ? ORDER BY key, number", key);
-         rows.next();) {
+    for (Rows rows = select_rows<kGrayTable, "WHERE key >= ? ORDER BY key, number">(db, key); rows.next();) {
       const std::string_view there = rows.view(0);
       if (prefix ? !there.starts_with(key) : there != key) break;
       if (visible && !visible(ConfigKey::of(parts_of(there)))) continue;
       if (!of_config.empty() && of_config.front().key != there) take_config();
-      of_config.push_back(read_gray_release(rows));
+      of_config.push_back(kGrayTable.read(rows));
     }
     take_config();
     if (!prefix) put_other_members(db, visible, found);
@@ -46,10 +45,8 @@ Result<std::vector<GrayRelease>> Queries::gray_releases(const std::string& key, 
 Result<std::vector<GrayRelease>> Queries::gray_releases_with_steps() const {
   return query_committed([&](Database& db) -> Result<std::vector<GrayRelease>> {
     std::vector<GrayRelease> found;
-    for (Rows rows = db.query("SELECT " CC_GRAY_COLUMNS
-                              " FROM gray_release WHERE due <> 0 AND held = 0 ORDER BY due, key, name");
-         rows.next();)
-      found.push_back(read_gray_release(rows));
+    for (Rows rows = select_rows<kGrayTable, "WHERE due <> 0 AND held = 0 ORDER BY due, key, name">(db); rows.next();)
+      found.push_back(kGrayTable.read(rows));
     return found;
   });
 }

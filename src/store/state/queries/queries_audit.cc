@@ -40,7 +40,8 @@ Result<Page<AuditRecord>> Queries::audit(const AuditFilter& filter, const PageRe
     Rows rows = db.query(CC_ALL_AUDITS("id < ?1 AND id > ?2") " ORDER BY id DESC", before, newer_than);
     const auto name = [](const AuditRecord& record) { return std::to_string(record.id); };
     while (rows.next()) {
-      if (matches(filter, target_begins, rows) && !add_to_page(found, page.limit, kByRecord, read_audit(rows), name))
+      if (matches(filter, target_begins, rows) &&
+          !add_to_page(found, page.limit, kByRecord, kAuditTable.read(rows), name))
         break;
     }
     return found;

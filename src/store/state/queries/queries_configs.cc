@@ -208,28 +208,21 @@ Result<Page<Draft>> Queries::drafts(const ConfigFilter& filter, const PageReques
   return query([&](Database& db) -> Result<Page<Draft>> {
     Page<Draft> found;
     const auto drafts_from = [&](const std::string& key) {
-      return db.query(
-          "SELECT key, format, base_version, revision, md5, author, time, size, content, secret FROM draft WHERE key "
-          ">= ? "
-          "ORDER BY key",
-          key);
+      return select_columns<kDraftTable, ", content FROM draft WHERE key >= ? ORDER BY key">(db, key);
     };
     KeyRange(filter).walk(after, drafts_from, [&](const Rows& rows) {
       const std::string_view key = rows.view(0);
       if (!is_visible(visible, key)) return true;
+      const std::string_view stored = rows.view(kDraftTable.kColumns);
       std::optional<std::string> opened;
-      if (filter.open && is_sealed(rows.view(8))) opened = filter.open(key, rows.view(8)).value_or("");
-      const std::string_view content = opened ? std::string_view(*opened) : rows.view(8);
+      if (filter.open && is_sealed(stored)) opened = filter.open(key, stored).value_or("");
+      const std::string_view content = opened ? std::string_view(*opened) : stored;
       if (filter.in == ConfigFilter::In::content && !content.contains(filter.text)) return true;
-      Draft draft{.key = std::string(key),
-                  .format = parse_format(rows.view(1)).value_or(Format::text),
-                  .size = opened ? opened->size() : rows.number(7),
-                  .base_version = rows.number(2),
-                  .revision = rows.number(3),
-                  .md5 = opened ? md5_hex(*opened) : rows.text(4),
-                  .author = rows.text(5),
-                  .time = rows.time(6),
-                  .secret = rows.flag(9)};
+      Draft draft = kDraftTable.read(rows);
+      if (opened) {
+        draft.size = opened->size();
+        draft.md5 = md5_hex(*opened);
+      }
       return add_to_page(found, page.limit, kByKey, std::move(draft), [](const Draft& each) { return each.key; });
     });
     return found;

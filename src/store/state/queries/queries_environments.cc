@@ -1,26 +1,25 @@
 // Queries for environments, applications, clusters and totals.
 
+#include "store/state/apply/environment_rows.h"
 #include "store/state/errors.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
-#include "store/state/queries/read_environments.h"
 #include "store/state/sqlite/checksum.h"
+#include "store/state/sqlite/columns.h"
 
 namespace cc::state {
 namespace {
 
 constexpr char kByApplication = 'a';
 
+constexpr auto kEnvironmentKeysTable = table_of<EnvironmentKeys>(
+    "environment_keys", column("application", &EnvironmentKeys::application),  //
+    column<LinesCodec>("patterns", &EnvironmentKeys::patterns), column("revision", &EnvironmentKeys::revision));
+
 }  // namespace
 
 Result<std::vector<Environment>> Queries::environments() const {
-  return query([](Database& db) -> Result<std::vector<Environment>> {
-    std::vector<Environment> found;
-    Rows rows = db.query("SELECT " CC_ENVIRONMENT_COLUMNS " FROM environment ORDER BY name");
-    while (rows.next())
-      found.push_back(read_environment(rows));
-    return found;
-  });
+  return query([](Database& db) -> Result<std::vector<Environment>> { return all_environments(db); });
 }
 
 Result<Page<Application>> Queries::applications(const PageRequest& page,
@@ -28,22 +27,20 @@ Result<Page<Application>> Queries::applications(const PageRequest& page,
   TRY(const std::string after, decode_cursor(page, kByApplication));
   return query([&](Database& db) -> Result<Page<Application>> {
     Page<Application> found;
-    Rows rows = db.query("SELECT " CC_APPLICATION_COLUMNS " FROM application WHERE name > ? ORDER BY name", after);
     const auto name = [](const Application& application) { return application.name; };
-    while (rows.next()) {
-      const Application application = read_application(rows);
-      if (visible && !visible(application.name)) continue;
-      if (!add_to_page(found, page.limit, kByApplication, application, name)) break;
-    }
+    walk_applications(db, after, [&](Application application) {
+      if (visible && !visible(application.name)) return true;
+      return add_to_page(found, page.limit, kByApplication, std::move(application), name);
+    });
     return found;
   });
 }
 
 Result<Application> Queries::application(const std::string& name) const {
   return query([&](Database& db) -> Result<Application> {
-    Rows rows = db.query("SELECT " CC_APPLICATION_COLUMNS " FROM application WHERE name = ?", name);
-    if (!rows.next()) return fail(errors::ApplicationNotFound{.name = name});
-    return read_application(rows);
+    auto found = find_application(db, name);
+    if (!found) return fail(errors::ApplicationNotFound{.name = name});
+    return *std::move(found);
   });
 }
 
@@ -59,17 +56,7 @@ Result<bool> Queries::has_releases(const std::string& application) const {
 
 Result<std::vector<EnvironmentKeys>> Queries::environment_keys() const {
   return query([](Database& db) -> Result<std::vector<EnvironmentKeys>> {
-    std::vector<EnvironmentKeys> found;
-    Rows rows = db.query("SELECT application, patterns, revision FROM environment_keys ORDER BY application");
-    while (rows.next()) {
-      EnvironmentKeys keys{.application = rows.text(0), .patterns = {}, .revision = rows.number(2)};
-      if (!rows.view(1).empty()) {
-        for (const std::string_view pattern : split(rows.view(1), '\n'))
-          keys.patterns.emplace_back(pattern);
-      }
-      found.push_back(std::move(keys));
-    }
-    return found;
+    return all_rows<kEnvironmentKeysTable, "ORDER BY application">(db);
   });
 }
 
@@ -84,26 +71,8 @@ Result<std::vector<ImportedRelease>> Queries::imported_releases(const std::strin
 }
 
 Result<std::vector<Cluster>> Queries::clusters(const std::string& environment, const std::string& application) const {
-  return query([&](Database& db) -> Result<std::vector<Cluster>> {
-    std::vector<Cluster> found;
-    // One range of the key for each environment: there are few.
-    Rows rows =
-        application.empty()
-            ? db.query("SELECT " CC_CLUSTER_COLUMNS
-                       " FROM environment e "
-                       "CROSS JOIN cluster c ON c.environment = e.name WHERE (?1 = '' OR e.name = ?1) "
-                       "ORDER BY e.name, application, c.name",
-                       environment)
-            : db.query(
-                  "SELECT " CC_CLUSTER_COLUMNS
-                  " FROM environment e "
-                  "CROSS JOIN cluster c ON c.environment = e.name AND application = ?2 WHERE (?1 = '' OR e.name = ?1) "
-                  "ORDER BY e.name, c.name",
-                  environment, application);
-    while (rows.next())
-      found.push_back(read_cluster(rows));
-    return found;
-  });
+  return query(
+      [&](Database& db) -> Result<std::vector<Cluster>> { return find_clusters(db, environment, application); });
 }
 
 Result<Queries::Checksum> Queries::checksum() const {

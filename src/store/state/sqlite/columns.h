@@ -122,6 +122,12 @@ constexpr RecordTable<Record, Columns...> table_of(std::string_view name, Column
   return {name, {columns...}};
 }
 
+// For a copy that has only some members of the record.
+template <class Record, class... Columns>
+constexpr RecordTable<Record, Columns...> partial_table_of(std::string_view name, Columns... columns) {
+  return {name, {columns...}};
+}
+
 // A part of a statement, as an argument of a template: Database finds prepared statements by the address of their text.
 template <std::size_t N>
 struct SqlPart {
@@ -150,12 +156,14 @@ consteval SqlText select_text(const auto& table, const auto&... rest) {
   return sql;
 }
 
-consteval SqlText replace_text(const auto& table) {
+consteval SqlText replace_text(const auto& table, const auto&... more) {
   SqlText names, marks, sql;
-  table.for_each([&](const auto& one) {
-    names.add(names.size == 0 ? "" : ", ", one.name);
+  const auto add = [&](std::string_view name) {
+    names.add(names.size == 0 ? "" : ", ", name);
     marks.add(marks.size == 0 ? "?" : ", ?");
-  });
+  };
+  table.for_each([&](const auto& one) { add(one.name); });
+  (add(more), ...);
   sql.add("REPLACE INTO ", table.name, " (", names.text, ") VALUES (", marks.text, ")");
   return sql;
 }
@@ -193,11 +201,12 @@ auto all_rows(Database& db, const auto&... values) {
   return found;
 }
 
-// Inserts the record, or replaces the row with its primary key.
-template <const auto& Table>
-void put_row(Database& db, const auto& record) {
-  static constexpr detail::SqlText kSql = detail::replace_text(Table);
-  Table.with_values(record, [&](const auto&... values) { db.run(kSql.text, values...); });
+// Inserts the record, or replaces the row with its primary key. `More`: columns that are not in the table, such as a
+// content that lists do not read.
+template <const auto& Table, SqlPart... More>
+void put_row(Database& db, const auto& record, const auto&... more) {
+  static constexpr detail::SqlText kSql = detail::replace_text(Table, More.text...);
+  Table.with_values(record, [&](const auto&... values) { db.run(kSql.text, values..., more...); });
 }
 
 }  // namespace cc::state

@@ -6,33 +6,43 @@
 #include <utility>
 
 #include "base/text/text.h"
+#include "store/state/apply/environment_rows.h"
 #include "store/state/apply/release_rows.h"
 #include "store/state/gray/gray_rows.h"
-#include "store/state/queries/read_access_keys.h"
-#include "store/state/queries/read_environments.h"
 #include "store/state/queries/read_grants.h"
+#include "store/state/sqlite/columns.h"
 #include "store/state/sqlite/reader_pool.h"
 
 namespace cc::state {
 namespace {
 
+struct RoleCodec {
+  static void read(const Rows& rows, int at, Role& value) { value = parse_role(rows.view(at)).value_or(Role::viewer); }
+};
+
+// Without `grants`.
+constexpr auto kUserTable = table_of<User, 1>(
+    "user", column("name", &User::name),  //
+    column("display_name", &User::display_name), column("password_hash", &User::password_hash),
+    column("disabled", &User::disabled), column("created", &User::created), column("token_epoch", &User::token_epoch),
+    column("revision", &User::revision), column("sso_account", &User::sso_account));
+
+// Without `paused`.
+constexpr auto kAccessKeyTable = table_of<AccessKey, 1>(
+    "access_key", column("id", &AccessKey::id),  //
+    column("secret_hash", &AccessKey::secret_hash), column("sealed", &AccessKey::sealed),
+    column("description", &AccessKey::description), column<LinesCodec>("applications", &AccessKey::applications),
+    column("environment", &AccessKey::environment), column<LinesCodec>("addresses", &AccessKey::addresses),
+    column("expires", &AccessKey::expires), column("revoked", &AccessKey::revoked),
+    column("created_by", &AccessKey::created_by), column("created", &AccessKey::created),
+    column("revision", &AccessKey::revision), column<RoleCodec>("role", &AccessKey::role),
+    column("secrets", &AccessKey::secrets));
+
 Result<std::vector<User>> load_users(Database& database) {
-  std::vector<User> users;
+  std::vector<User> users = all_rows<kUserTable, "ORDER BY name">(database);
   std::unordered_map<std::string, std::size_t> place;
-  Rows rows = database.query(
-      "SELECT name, display_name, password_hash, disabled, created, token_epoch, revision, sso_account FROM user "
-      "ORDER BY name");
-  while (rows.next()) {
-    place.emplace(rows.text(0), users.size());
-    users.push_back({.name = rows.text(0),
-                     .display_name = rows.text(1),
-                     .password_hash = rows.text(2),
-                     .disabled = rows.flag(3),
-                     .created = rows.time(4),
-                     .token_epoch = rows.number(5),
-                     .revision = rows.number(6),
-                     .sso_account = rows.text(7)});
-  }
+  for (std::size_t i = 0; i < users.size(); ++i)
+    place.emplace(users[i].name, i);
   Rows grants = database.query(
       "SELECT user, role, environment, application, department FROM role_grant "
       "ORDER BY user, role, environment, application, department");
@@ -46,27 +56,8 @@ Result<std::vector<User>> load_users(Database& database) {
 }
 
 std::vector<AccessKey> load_keys(Database& database) {
-  std::vector<AccessKey> keys;
-  Rows rows = database.query(
-      "SELECT id, secret_hash, description, applications, environment, addresses, expires, revoked, created_by, "
-      "created, "
-      "revision, sealed, role, secrets FROM access_key ORDER BY id");
-  while (rows.next()) {
-    AccessKey& key = keys.emplace_back();
-    key.id = rows.text(0);
-    key.secret_hash = rows.text(1);
-    key.description = rows.text(2);
-    key.applications = items_of_key_column(rows.view(3));
-    key.environment = rows.text(4);
-    key.addresses = items_of_key_column(rows.view(5));
-    if (!rows.null(6)) key.expires = rows.time(6);
-    key.revoked = rows.flag(7);
-    key.created_by = rows.text(8);
-    key.created = rows.time(9);
-    key.revision = rows.number(10);
-    key.sealed = rows.text(11);
-    key.role = parse_role(rows.view(12)).value_or(Role::viewer);
-    key.secrets = rows.flag(13);
+  std::vector<AccessKey> keys = all_rows<kAccessKeyTable, "ORDER BY id">(database);
+  for (AccessKey& key : keys) {
     const auto creator_lacks = [&](const Scope& scope) {
       return lacks_permission(database, key.created_by, Permission::manage_keys, scope.environment, scope.application);
     };
@@ -141,12 +132,8 @@ Result<Identity> load_all_identity(Database& database) {
   Rows tokens = database.query("SELECT id, expires FROM revoked_token ORDER BY id");
   while (tokens.next())
     identity.revoked_tokens.push_back({tokens.text(0), tokens.time(1)});
-  Rows applications = database.query("SELECT " CC_APPLICATION_COLUMNS " FROM application ORDER BY name");
-  while (applications.next())
-    identity.applications.push_back(read_application(applications));
-  Rows environments = database.query("SELECT " CC_ENVIRONMENT_COLUMNS " FROM environment ORDER BY name");
-  while (environments.next())
-    identity.environments.push_back(read_environment(environments));
+  identity.applications = all_applications(database);
+  identity.environments = all_environments(database);
   return identity;
 }
 

@@ -2,9 +2,8 @@
 #pragma once
 
 #include "model/subscription.h"
-#include "store/state/queries/read_environments.h"
 #include "store/state/queries/read_grants.h"
-#include "store/state/sqlite/database.h"
+#include "store/state/sqlite/columns.h"
 
 namespace cc::state {
 
@@ -27,7 +26,7 @@ inline Subscription read_subscription(Database& database, const Rows& rows) {
   return {.name = rows.text(0),
           .environment = rows.text(1),
           .application = rows.text(2),
-          .events = list_in(rows.view(3)),
+          .events = CommasCodec::parse(rows.view(3)),
           .form = parse_message_form(rows.view(4)).value_or(MessageForm::webhook),
           .language = parse_language(rows.view(5)).value_or(Language::english),
           .shows_values = rows.flag(6),

@@ -1,0 +1,145 @@
+// Records as rows of PostgreSQL, by the same tables of columns as in the state (store/state/sqlite/columns.h). The type
+// of a member decides the type of its column.
+#pragma once
+
+#include <concepts>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <type_traits>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "model/types.h"
+#include "server/archive/connection.h"
+
+namespace cc::archive {
+
+// A value for a column of the type bytea.
+struct Bytea {
+  std::string_view bytes;
+};
+
+// For each type of a member: the type in which PostgreSQL gets and returns it, and its text in that type.
+template <class T>
+struct Sql;
+template <>
+struct Sql<std::string> {
+  static constexpr std::string_view kType = "text";
+  static std::string text(const std::string& value) { return storable(value); }
+  static std::string parse(const pqxx::field& field) { return field.as<std::string>(); }
+};
+template <std::integral Number>
+struct Sql<Number> {
+  static constexpr std::string_view kType = std::same_as<Number, bool> ? "boolean" : "bigint";
+  static std::string text(Number value) { return fmt::to_string(value); }
+  static Number parse(const pqxx::field& field) { return field.as<Number>(); }
+};
+template <>
+struct Sql<Format> {
+  static constexpr std::string_view kType = "text";
+  static std::string text(Format value) { return std::string(to_string(value)); }
+  static Format parse(const pqxx::field& field) { return parse_format(field.c_str()).value_or(Format::text); }
+};
+// Milliseconds, which the statements convert from and to timestamptz.
+template <>
+struct Sql<Wall> {
+  static constexpr std::string_view kType = "bigint";
+  static std::string text(Wall value) { return fmt::to_string(value.time_since_epoch().count()); }
+  static Wall parse(const pqxx::field& field) { return Wall(std::chrono::milliseconds(field.as<std::int64_t>())); }
+};
+template <class T>
+struct Sql<std::optional<T>> {
+  static constexpr std::string_view kType = Sql<T>::kType;
+  static std::optional<std::string> text(const std::optional<T>& value) {
+    return value ? std::optional(Sql<T>::text(*value)) : std::nullopt;
+  }
+  static std::optional<T> parse(const pqxx::field& field) {
+    return field.is_null() ? std::nullopt : std::optional(Sql<T>::parse(field));
+  }
+};
+template <>
+struct Sql<Bytea> {
+  static constexpr std::string_view kType = "bytea";
+};
+
+// The list after SELECT from which read_row() reads.
+template <class Table>
+std::string select_list(const Table& table) {
+  std::string list;
+  table.for_each([&](const auto& column) {
+    constexpr bool kIsTime = std::same_as<decltype(column.member), Wall Table::Record::*>;
+    if (!list.empty()) list += ", ";
+    list += kIsTime ? fmt::format("(extract(epoch FROM {0}) * 1000)::bigint AS {0}_ms", column.name)
+                    : std::string(column.name);
+  });
+  return list;
+}
+
+// Reads the first columns of the row.
+template <class Table>
+Table::Record read_row(const Table& table, const pqxx::row& row) {
+  typename Table::Record record;
+  pqxx::row::size_type at = 0;
+  table.for_each([&](const auto& column) {
+    auto& member = record.*column.member;
+    member = Sql<std::remove_cvref_t<decltype(member)>>::parse(row[at++]);
+  });
+  return record;
+}
+
+// One INSERT for many rows, with an array for each column. Not COPY: a leader that hangs during it would lock the
+// position forever, because PostgreSQL has no time limit for that.
+class BulkInsert {
+ public:
+  explicit BulkInsert(std::string_view table) : table_(table) {}
+
+  // Adds a column. `value_of` returns its value for an item.
+  BulkInsert& add(std::string_view name, const auto& items, const auto& value_of) {
+    using Value = std::remove_cvref_t<decltype(std::invoke(value_of, *items.begin()))>;
+    Array array;
+    for (const auto& item : items) {
+      if constexpr (std::same_as<Value, Bytea>) {
+        array.add_bytes(std::invoke(value_of, item).bytes);
+      } else {
+        const std::optional<std::string> text = Sql<Value>::text(std::invoke(value_of, item));
+        text ? array.add(*text) : array.add_null();
+      }
+    }
+    columns_.push_back({.name = name, .type = Sql<Value>::kType, .is_time = std::same_as<Value, Wall>});
+    values_.push_back(array.take());
+    return *this;
+  }
+  // Adds all columns of the table. `record_of` returns a reference to the record of an item.
+  template <class RecordOf = std::identity>
+  BulkInsert& add_all(const auto& table, const auto& items, const RecordOf& record_of = {}) {
+    table.for_each([&](const auto& column) {
+      add(column.name, items, [&](const auto& item) -> const auto& { return record_of(item).*column.member; });
+    });
+    return *this;
+  }
+
+  std::string statement() const;
+  // The same, but it updates a row that has the values of the first `key_columns` columns and another `revision`.
+  std::string upsert_statement(std::size_t key_columns) const;
+  // Deletes the rows whose first `key_columns` columns are not among the values. Takes only these values.
+  std::string delete_others_statement(std::size_t key_columns) const;
+  const Values& values() const { return values_; }
+
+ private:
+  struct Column {
+    std::string_view name, type;
+    bool is_time = false;
+  };
+  std::string names(std::size_t count) const;   // of the first columns
+  std::string arrays(std::size_t count) const;  // their values as a table
+
+  std::string_view table_;
+  std::vector<Column> columns_;
+  Values values_;
+};
+
+}  // namespace cc::archive
