@@ -168,7 +168,7 @@ TEST_F(Lists, OmitTheContentOfDrafts) {
   done(commands.save_draft("prod/shop/default/b.txt", "hello", "text"));
   const auto page = queries.drafts({.environment = "dev"}, {}, {}).value();
   ASSERT_THAT(page.items, SizeIs(2));
-  EXPECT_EQ(page.items[0].key_text, "dev/shop/default/a.json");
+  EXPECT_EQ(page.items[0].key, "dev/shop/default/a.json");
   EXPECT_EQ(page.items[0].format, Format::json);
   EXPECT_EQ(page.items[0].content, "");
   EXPECT_EQ(page.items[0].size, 2);
