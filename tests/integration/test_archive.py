@@ -84,6 +84,35 @@ def place(make_postgres, make_node):
     return make
 
 
+def test_keeps_how_a_release_was_published(place, tmp_path):
+    """The history and ?version=N are the same from the node's memory, its disk and the archive."""
+    postgres, node, admin = place(**FORGETFUL)
+    admin.put("/v1/users/lilei", {"password": "a good password"}, expect=201)
+    admin.post("/v1/users/lilei/grants", {"role": "developer"}, expect=200)
+    proposed = {"title": "mode", "configs": [{"key": KEY, "content": "mode: 0644\n"}]}
+    number = log_in(node, "lilei", "a good password").post("/v1/change-requests", proposed, expect=201).json()["number"]
+    admin.put("/v1/environments/dev", {"approvals": 1}, expect=200)
+    admin.post(f"/v1/change-requests/{number}/publish", {}, headers={"X-Config-Emergency": "shop is down"}, expect=200)
+    admin.put("/v1/environments/dev", {"approvals": 0}, expect=200)
+
+    def first():
+        return admin.get(releases(KEY), query={"version": 1}, expect=200).json()
+
+    whole = first()
+    entry = {name: value for name, value in whole.items() if name != "content"}
+    assert (entry["emergency"], entry["draft_author"], entry["change_request"]) == ("shop is down", "lilei", number)
+    assert [warning["line"] for warning in entry["warnings"]] == [1]
+    assert admin.items(releases(KEY)) == [entry]
+    publish(admin, 2)
+    assert first() == whole
+    archived(admin)
+    assert verified(admin, tmp_path)["equal"]
+    publish(admin, 3, 4)
+    wait_until_forgotten(admin, 1)
+    assert first() == whole
+    assert admin.items(releases(KEY))[-1] == entry
+
+
 def test_contains_all_releases_and_audit_records(place, tmp_path):
     postgres, node, admin = place()
     publish(admin, 1, 2, 3)
