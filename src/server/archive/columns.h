@@ -1,4 +1,4 @@
-// Records as rows of PostgreSQL, by the same tables of columns as in the state (store/state/sqlite/columns.h). The type
+// Records as rows of PostgreSQL, by the same tables of columns as in the state (store/state/record_table.h). The type
 // of a member decides the type of its column.
 #pragma once
 

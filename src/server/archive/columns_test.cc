@@ -4,8 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "embedded/archive_migrations.h"
-#include "store/state/queries/read_audit.h"
-#include "store/state/sqlite/release_columns.h"
+#include "store/state/history_columns.h"
 
 namespace cc::archive {
 namespace {

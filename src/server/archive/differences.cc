@@ -7,8 +7,7 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "server/archive/columns.h"
-#include "store/state/queries/read_audit.h"
-#include "store/state/sqlite/release_columns.h"
+#include "store/state/history_columns.h"
 
 namespace cc::archive {
 namespace {

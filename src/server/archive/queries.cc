@@ -3,8 +3,7 @@
 #include <fmt/format.h>
 
 #include "server/archive/columns.h"
-#include "store/state/queries/read_audit.h"
-#include "store/state/sqlite/release_columns.h"
+#include "store/state/history_columns.h"
 
 namespace cc::archive {
 namespace {

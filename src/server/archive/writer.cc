@@ -5,8 +5,7 @@
 #include <map>
 
 #include "server/archive/columns.h"
-#include "store/state/queries/read_audit.h"
-#include "store/state/sqlite/release_columns.h"
+#include "store/state/history_columns.h"
 
 namespace cc::archive {
 namespace {
@@ -15,19 +14,16 @@ using state::column;
 
 // For reports. The columns of the primary key come first.
 constexpr auto kArchivedEnvironments = state::partial_table_of<Environment>(
-    "environment", column("name", &Environment::name),  //
-    column("description", &Environment::description), column("revision", &Environment::revision),
-    column("created", &Environment::created));
+    "environment", column("name", &Environment::name), column("description", &Environment::description),
+    column("revision", &Environment::revision), column("created", &Environment::created));
 constexpr auto kArchivedApplications = state::partial_table_of<Application>(
-    "application", column("name", &Application::name),  //
-    column("department", &Application::department), column("owner", &Application::owner),
-    column("description", &Application::description), column("revision", &Application::revision),
-    column("created", &Application::created));
-constexpr auto kArchivedClusters =
-    state::partial_table_of<Cluster>("cluster", column("environment", &Cluster::environment),  //
-                                     column("application", &Cluster::application), column("name", &Cluster::name),
-                                     column("description", &Cluster::description),
-                                     column("revision", &Cluster::revision), column("created", &Cluster::created));
+    "application", column("name", &Application::name), column("department", &Application::department),
+    column("owner", &Application::owner), column("description", &Application::description),
+    column("revision", &Application::revision), column("created", &Application::created));
+constexpr auto kArchivedClusters = state::partial_table_of<Cluster>(
+    "cluster", column("environment", &Cluster::environment), column("application", &Cluster::application),
+    column("name", &Cluster::name), column("description", &Cluster::description),
+    column("revision", &Cluster::revision), column("created", &Cluster::created));
 
 // Removes rows that are written again during a rebuild.
 template <class Items, class Id>

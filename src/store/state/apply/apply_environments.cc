@@ -25,24 +25,23 @@ struct FreezesCodec {
 };
 
 constexpr auto kEnvironmentTable = table_of<Environment>(
-    "environment", column("name", &Environment::name),  //
-    column("description", &Environment::description), column("revision", &Environment::revision),
-    column("created", &Environment::created), column("ordinal", &Environment::order),
-    column("color", &Environment::color), column("production", &Environment::production),
+    "environment", column("name", &Environment::name), column("description", &Environment::description),
+    column("revision", &Environment::revision), column("created", &Environment::created),
+    column("ordinal", &Environment::order), column("color", &Environment::color),
+    column("production", &Environment::production),
     column<CommasCodec>("refuse_warnings", &Environment::refuse_warnings), column("approvals", &Environment::approvals),
     column<FreezesCodec>("freezes", &Environment::freezes));
 
 constexpr auto kApplicationTable = table_of<Application>(
-    "application", column("name", &Application::name),  //
-    column("department", &Application::department), column("owner", &Application::owner),
-    column("description", &Application::description), column("revision", &Application::revision),
-    column("created", &Application::created), column<CommasCodec>("readers", &Application::readers));
+    "application", column("name", &Application::name), column("department", &Application::department),
+    column("owner", &Application::owner), column("description", &Application::description),
+    column("revision", &Application::revision), column("created", &Application::created),
+    column<CommasCodec>("readers", &Application::readers));
 
-constexpr auto kClusterTable =
-    table_of<Cluster>("cluster", column("environment", &Cluster::environment),  //
-                      column("application", &Cluster::application), column("name", &Cluster::name),
-                      column("description", &Cluster::description), column("revision", &Cluster::revision),
-                      column("created", &Cluster::created));
+constexpr auto kClusterTable = table_of<Cluster>(
+    "cluster", column("environment", &Cluster::environment), column("application", &Cluster::application),
+    column("name", &Cluster::name), column("description", &Cluster::description),
+    column("revision", &Cluster::revision), column("created", &Cluster::created));
 
 // A record that the command creates.
 template <class Record>

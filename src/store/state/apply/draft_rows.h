@@ -12,10 +12,9 @@ namespace cc::state {
 
 // Without the content.
 inline constexpr auto kDraftTable = table_of<Draft, 1>(
-    "draft", column("key", &Draft::key),  //
-    column("format", &Draft::format), column("size", &Draft::size), column("base_version", &Draft::base_version),
-    column("revision", &Draft::revision), column("md5", &Draft::md5), column("author", &Draft::author),
-    column("time", &Draft::time), column("secret", &Draft::secret));
+    "draft", column("key", &Draft::key), column("format", &Draft::format), column("size", &Draft::size),
+    column("base_version", &Draft::base_version), column("revision", &Draft::revision), column("md5", &Draft::md5),
+    column("author", &Draft::author), column("time", &Draft::time), column("secret", &Draft::secret));
 
 // Finds a draft with its content.
 std::optional<Draft> find_draft(Database& database, const std::string& key);

@@ -9,7 +9,8 @@
 #include "model/types.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/latest_releases.h"
-#include "store/state/sqlite/release_columns.h"
+#include "store/state/history_columns.h"
+#include "store/state/sqlite/columns.h"
 
 namespace cc::state {
 

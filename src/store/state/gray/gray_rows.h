@@ -22,12 +22,11 @@ struct GrayCodec {
 };
 // Without `together_with`. The table also has the content.
 inline constexpr auto kGrayTable = table_of<GrayRelease, 1>(
-    "gray_release", column("key", &GrayRelease::key),  //
-    column("name", &GrayRelease::name), column("number", &GrayRelease::begun),
-    column("revision", &GrayRelease::revision), column("content_revision", &GrayRelease::content_revision),
-    column("base_version", &GrayRelease::base_version), column<GrayCodec>("rule", &GrayRelease::rule),
-    column<GrayCodec>("steps", &GrayRelease::steps), column("due", &GrayRelease::due),
-    column("held", &GrayRelease::held), column("problem", &GrayRelease::problem),
+    "gray_release", column("key", &GrayRelease::key), column("name", &GrayRelease::name),
+    column("number", &GrayRelease::begun), column("revision", &GrayRelease::revision),
+    column("content_revision", &GrayRelease::content_revision), column("base_version", &GrayRelease::base_version),
+    column<GrayCodec>("rule", &GrayRelease::rule), column<GrayCodec>("steps", &GrayRelease::steps),
+    column("due", &GrayRelease::due), column("held", &GrayRelease::held), column("problem", &GrayRelease::problem),
     column("format", &GrayRelease::format), column("secret", &GrayRelease::secret), column("md5", &GrayRelease::md5),
     column("sha256", &GrayRelease::sha256), column("author", &GrayRelease::author),
     column("comment", &GrayRelease::comment), column("started", &GrayRelease::started),

@@ -13,7 +13,7 @@ namespace {
 constexpr char kByApplication = 'a';
 
 constexpr auto kEnvironmentKeysTable = table_of<EnvironmentKeys>(
-    "environment_keys", column("application", &EnvironmentKeys::application),  //
+    "environment_keys", column("application", &EnvironmentKeys::application),
     column<LinesCodec>("patterns", &EnvironmentKeys::patterns), column("revision", &EnvironmentKeys::revision));
 
 }  // namespace

@@ -1,22 +1,10 @@
 // Reads rows of the tables audit, attempt and stranger_attempt.
 #pragma once
 
-#include "model/types.h"
-#include "store/state/sqlite/columns.h"
+#include "store/state/history_columns.h"
+#include "store/state/sqlite/database.h"
 
-namespace cc::state {
-
-// Also the columns of the archive's table. The state's three tables have only some of them each: the lists below have
-// the same order, with constants for the others.
-inline constexpr auto kAuditTable =
-    table_of<AuditRecord>("audit", column("id", &AuditRecord::id),  //
-                          column("time", &AuditRecord::time), column("actor", &AuditRecord::actor),
-                          column("address", &AuditRecord::address), column("request_id", &AuditRecord::request_id),
-                          column("action", &AuditRecord::action), column("target", &AuditRecord::target),
-                          column("outcome", &AuditRecord::outcome), column("message", &AuditRecord::message),
-                          column("before", &AuditRecord::before), column("after", &AuditRecord::after),
-                          column("revision", &AuditRecord::revision), column("count", &AuditRecord::count));
-
+// In the order of kAuditTable, with constants for the columns that a table lacks.
 #define CC_AUDIT_COLUMNS \
   "id, time, actor, address, request_id, action, target, outcome, message, before, after, revision, 1"
 #define CC_ATTEMPT_COLUMNS "id, time, actor, address, request_id, action, target, outcome, message, '', '', 0, count"
@@ -24,5 +12,3 @@ inline constexpr auto kAuditTable =
 #define CC_ALL_AUDITS(condition)                                                                    \
   "SELECT " CC_AUDIT_COLUMNS " FROM audit WHERE " condition " UNION ALL SELECT " CC_ATTEMPT_COLUMNS \
   " FROM attempt WHERE " condition " UNION ALL SELECT " CC_ATTEMPT_COLUMNS " FROM stranger_attempt WHERE " condition
-
-}  // namespace cc::state

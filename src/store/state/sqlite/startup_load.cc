@@ -21,22 +21,21 @@ struct RoleCodec {
 };
 
 // Without `grants`.
-constexpr auto kUserTable = table_of<User, 1>(
-    "user", column("name", &User::name),  //
-    column("display_name", &User::display_name), column("password_hash", &User::password_hash),
-    column("disabled", &User::disabled), column("created", &User::created), column("token_epoch", &User::token_epoch),
-    column("revision", &User::revision), column("sso_account", &User::sso_account));
+constexpr auto kUserTable =
+    table_of<User, 1>("user", column("name", &User::name), column("display_name", &User::display_name),
+                      column("password_hash", &User::password_hash), column("disabled", &User::disabled),
+                      column("created", &User::created), column("token_epoch", &User::token_epoch),
+                      column("revision", &User::revision), column("sso_account", &User::sso_account));
 
 // Without `paused`.
 constexpr auto kAccessKeyTable = table_of<AccessKey, 1>(
-    "access_key", column("id", &AccessKey::id),  //
-    column("secret_hash", &AccessKey::secret_hash), column("sealed", &AccessKey::sealed),
-    column("description", &AccessKey::description), column<LinesCodec>("applications", &AccessKey::applications),
-    column("environment", &AccessKey::environment), column<LinesCodec>("addresses", &AccessKey::addresses),
-    column("expires", &AccessKey::expires), column("revoked", &AccessKey::revoked),
-    column("created_by", &AccessKey::created_by), column("created", &AccessKey::created),
-    column("revision", &AccessKey::revision), column<RoleCodec>("role", &AccessKey::role),
-    column("secrets", &AccessKey::secrets));
+    "access_key", column("id", &AccessKey::id), column("secret_hash", &AccessKey::secret_hash),
+    column("sealed", &AccessKey::sealed), column("description", &AccessKey::description),
+    column<LinesCodec>("applications", &AccessKey::applications), column("environment", &AccessKey::environment),
+    column<LinesCodec>("addresses", &AccessKey::addresses), column("expires", &AccessKey::expires),
+    column("revoked", &AccessKey::revoked), column("created_by", &AccessKey::created_by),
+    column("created", &AccessKey::created), column("revision", &AccessKey::revision),
+    column<RoleCodec>("role", &AccessKey::role), column("secrets", &AccessKey::secrets));
 
 Result<std::vector<User>> load_users(Database& database) {
   std::vector<User> users = all_rows<kUserTable, "ORDER BY name">(database);

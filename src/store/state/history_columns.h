@@ -1,8 +1,8 @@
-// The columns of a release: the same in the state (sql/state) and in the archive (sql/archive).
+// The columns of releases and audit records: the same in the state (sql/state) and in the archive (sql/archive).
 #pragma once
 
 #include "model/types.h"
-#include "store/state/sqlite/columns.h"
+#include "store/state/record_table.h"
 
 namespace cc::state {
 
@@ -16,5 +16,14 @@ inline constexpr auto kReleaseTable = table_of<ReleaseInfo, 1>(
     column("size", &ReleaseInfo::size), column("draft_author", &ReleaseInfo::draft_author),
     column("warnings", &ReleaseInfo::warnings), column("change_request", &ReleaseInfo::change_request),
     column("emergency", &ReleaseInfo::emergency));
+
+// The state has three tables, each with a part of these columns: store/state/queries/read_audit.h.
+inline constexpr auto kAuditTable = table_of<AuditRecord>(
+    "audit", column("id", &AuditRecord::id), column("time", &AuditRecord::time), column("actor", &AuditRecord::actor),
+    column("address", &AuditRecord::address), column("request_id", &AuditRecord::request_id),
+    column("action", &AuditRecord::action), column("target", &AuditRecord::target),
+    column("outcome", &AuditRecord::outcome), column("message", &AuditRecord::message),
+    column("before", &AuditRecord::before), column("after", &AuditRecord::after),
+    column("revision", &AuditRecord::revision), column("count", &AuditRecord::count));
 
 }  // namespace cc::state
