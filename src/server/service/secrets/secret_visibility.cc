@@ -21,7 +21,7 @@ ReleasePtr masked_for(const identity::Caller& caller, ReleasePtr release) {
   if (!release || !release->secret || release->deleted || may_reveal(caller, release->key)) return release;
   // Not a copy of the whole release, which has the content in several forms.
   auto masked = std::make_shared<Release>();
-  static_cast<ReleaseInfo&>(*masked) = *release;
+  static_cast<ReleaseInfo&>(*masked) = static_cast<const ReleaseInfo&>(*release);
   masked->size = 0;
   masked->md5.clear();
   masked->sha256.clear();
