@@ -205,11 +205,11 @@ Error restore_error(Code code, std::string_view reason, boost::json::object valu
   return {.code = code, .message = std::move(message), .reason = entry->reason, .values = std::move(values)};
 }
 
-boost::json::object details_of(const Error& error) {
-  if (error.details.empty()) return {};
+boost::json::object object_in(std::string_view text) {
+  if (text.empty()) return {};
   boost::system::error_code broken;
-  boost::json::value details = boost::json::parse(error.details, broken);
-  return details.is_object() ? std::move(details.get_object()) : boost::json::object();
+  boost::json::value value = boost::json::parse(text, broken);
+  return value.is_object() ? std::move(value.get_object()) : boost::json::object();
 }
 
 boost::json::object error_json(const Error& error) {

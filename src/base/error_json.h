@@ -2,7 +2,7 @@
 #pragma once
 
 #include <optional>
-#include <string>
+#include <string_view>
 
 #include <boost/json/value.hpp>
 
@@ -10,8 +10,11 @@
 
 namespace cc {
 
-// The members of Error::details; none if it is no JSON object.
-boost::json::object details_of(const Error& error);
+// The members of a JSON object; none if the text is something else.
+boost::json::object object_in(std::string_view text);
+inline boost::json::object details_of(const Error& error) {
+  return object_in(error.details);
+}
 
 // {"code","message","reason","values","details"}; the last three only if the error has them.
 boost::json::object error_json(const Error& error);

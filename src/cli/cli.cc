@@ -131,7 +131,7 @@ int run_chosen(const CLI::App& root, Session& session) {
   if (status) return *status;
   if (!is_output_closed(status.error()))
     fmt::print(stderr, "{}: {}\n", full_name(*deepest(root)),
-               escape_lines_for_terminal(translated_report("error", status.error().message)));
+               escape_lines_for_terminal(translated_error(status.error())));
   return is_wrong_usage(status.error()) ? 2 : 1;
 }
 
@@ -150,7 +150,7 @@ int print_text(const CLI::App& root, const CLI::Success& asked) {
   root.exit(asked, text, text);
   const auto written = write_output(text.str());
   if (!written && !is_output_closed(written.error()))
-    fmt::print(stderr, "config-center: {}\n", written.error().message);
+    fmt::print(stderr, "config-center: {}\n", translated_error(written.error()));
   return written ? 0 : 1;
 }
 

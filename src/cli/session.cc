@@ -11,12 +11,15 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "base/error_json.h"
 #include "base/text/text.h"
+#include "cli/errors.h"
 #include "cli/option_checks.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
+#include "model/errors.h"
 #include "server/identity/token.h"
 
 namespace cc::cli {
@@ -38,12 +41,25 @@ bool changes_something(std::string_view method) {
 
 Result<http::ClientResponse> with_advice(Result<http::ClientResponse> answer) {
   if (!answer && answer.error().code == Code::unavailable) {
-    answer.error().message += translated(
-        "\n"
-        "To start a server: config-center serve. To use another server, or several: --server URL,URL, or "
-        "CONFIG_CENTER_SERVER");
+    return fail(std::move(answer).error().with_advice(
+        translated("\n"
+                   "To start a server: config-center serve. To use another server, or several: --server URL,URL, or "
+                   "CONFIG_CENTER_SERVER")));
   }
   return answer;
+}
+
+// The server's advice to repeat a change names a header, for which the command line has an option.
+Error with_option_for_header(Error error) {
+  json::value* const all = error.values.if_contains("advice");
+  if (all == nullptr || !all->is_array()) return error;
+  for (json::value& advice : all->get_array()) {
+    if (!advice.is_object() || advice.get_object()["reason"] != json::string(errors::ChangeMayHaveBeenMade::kReason))
+      continue;
+    advice.get_object()["reason"] = errors::RepeatCommandWithKey::kReason;
+    error.message = sentence_of(error, ErrorLanguage::english);
+  }
+  return error;
 }
 
 const char* variable(const char* name) {
@@ -58,11 +74,12 @@ std::unexpected<Error> wrong_usage(std::string message) {
 }
 
 std::unexpected<Error> wrong_usage(Error error) {
-  return wrong_usage(std::move(error.message));
+  error.code = Code::invalid_argument;
+  return fail(std::move(error), std::string(kWrongUsage));
 }
 
 bool is_wrong_usage(const Error& error) {
-  return error.details == kWrongUsage;
+  return details_of(error).contains("usage");
 }
 
 std::string with_query(std::string path, const Query& query) {
@@ -246,21 +263,16 @@ Result<http::ClientResponse> Session::stream(http::ClientRequest request,
 }
 
 Error Session::error_of_answer(const http::ClientResponse& answer) {
-  Error error = http::error_of(answer);
-  constexpr std::string_view kHeader = "repeat the request with \"Idempotency-Key: ";
-  if (const std::size_t at = error.message.find(kHeader); at != std::string::npos) {
-    const std::size_t end = error.message.find('"', at + kHeader.size());
-    if (end != std::string::npos) error.message.erase(end, 1);
-    error.message.replace(at, kHeader.size(), "repeat the command with --idempotency-key ");
-  }
+  Error error = with_option_for_header(http::error_of(answer));
   if (error.code == Code::unauthenticated) {
     const std::string url = server().value_or(std::string(kDefaultServer));
     const std::string how = "config-center login" + (url == kDefaultServer ? "" : " --server " + url);
-    error.message += variable("CONFIG_CENTER_TOKEN") != nullptr
-                         ? translated(". The token is from CONFIG_CENTER_TOKEN; unset it to use the one of: {}", how)
-                         : translated(". To log in: {}", how);
-  } else if (error.code == Code::permission_denied && !error.details.contains("\"rule\":")) {
-    error.message += translated(". To see your user and permissions: config-center whoami");
+    error = std::move(error).with_advice(
+        variable("CONFIG_CENTER_TOKEN") != nullptr
+            ? translated(". The token is from CONFIG_CENTER_TOKEN; unset it to use the one of: {}", how)
+            : translated(". To log in: {}", how));
+  } else if (error.code == Code::permission_denied && !details_of(error).contains("rule")) {
+    error = std::move(error).with_advice(translated(". To see your user and permissions: config-center whoami"));
   }
   return error;
 }

@@ -16,6 +16,7 @@
 #include <fmt/format.h>
 #include <termios.h>
 
+#include "base/error_json.h"
 #include "base/system/file.h"
 #include "base/text/table.h"
 #include "cli/signals.h"
@@ -158,7 +159,7 @@ Result<> write_output(std::string_view bytes) {
 }
 
 bool is_output_closed(const Error& error) {
-  return error.details == kOutputClosed;
+  return details_of(error).contains("reader_gone");
 }
 
 Result<> write_file_or_output(const std::string& name, std::string_view content, unsigned mode) {

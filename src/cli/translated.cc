@@ -104,7 +104,8 @@ std::string translated_report(std::string_view context, std::string_view text) {
 }
 
 std::string translated_error(const Error& error) {
-  return sentence_of(error, language_of_errors());
+  // In English the server's own words are best: it may be newer than this program.
+  return language_of_errors() == ErrorLanguage::english ? error.message : sentence_of(error, language_of_errors());
 }
 
 std::string translated_phrase(const ErrorValue& phrase) {

@@ -5,6 +5,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/error_json.h"
 #include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
@@ -73,8 +74,8 @@ Result<> save(Session& session, const DraftOptions& options) {
   if (options.if_match) request.headers.emplace_back("If-Match", etag_of(*options.if_match));
   TRY(const boost::json::value outcome, with_way_out(session.call_json(std::move(request))));
   if (const auto* problem = outcome.as_object().if_contains("problem"))
-    session.notice =
-        translated("warning: the draft cannot be published in this state: {}", member_text(*problem, "message"));
+    session.notice = translated("warning: the draft cannot be published in this state: {}",
+                                translated_error(error_from_problem(*problem)));
   print_warnings(session, outcome);
   return session.print(outcome, [&] {
     const std::string base = member_text(outcome, "base_version"), revision = member_text(outcome, "revision");

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "base/error_json.h"
 #include "base/system/file.h"
 #include "cli/address.h"
 #include "cli/agent/hook.h"
@@ -113,8 +114,8 @@ Error with_kept_text(Error error, const ConfigKey& key, const std::string& conte
 Result<> print_edited(Session& session, const EditOptions& options, const boost::json::value& outcome) {
   if (!options.draft) return print_published(session, outcome);
   if (const auto* problem = outcome.as_object().if_contains("problem"))
-    session.notice =
-        translated("warning: the draft cannot be published in this state: {}", member_text(*problem, "message"));
+    session.notice = translated("warning: the draft cannot be published in this state: {}",
+                                translated_error(error_from_problem(*problem)));
   return session.print(outcome, [&] {
     return translated("saved the draft of {}: revision {}\n", options.key, member_text(outcome, "revision"));
   });

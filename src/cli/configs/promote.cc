@@ -6,6 +6,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/error_json.h"
 #include "base/text/text.h"
 #include "cli/change_requests/open_change_request.h"
 #include "cli/commands.h"
@@ -204,7 +205,7 @@ Result<> print_promotion(Session& session, const PromoteOptions& options, const 
     if (const auto* const problem = config.as_object().if_contains("problem")) {
       if (!session.notice.empty()) session.notice += '\n';
       session.notice += translated("warning: {} cannot be published in this state: {}", member_text(config, "key"),
-                                   member_text(*problem, "message"));
+                                   translated_error(error_from_problem(*problem)));
     }
   }
   const bool saved = promotion.at("saved").as_bool(), proposes = !options.change_request.empty();

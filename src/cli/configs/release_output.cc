@@ -3,6 +3,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/error_json.h"
 #include "base/text/table.h"
 #include "cli/address.h"
 #include "cli/configs/visible_diff.h"
@@ -82,7 +83,7 @@ Result<> check_draft_revision(std::string_view key, std::string_view is_at, std:
 Result<> check_refusal(const boost::json::value& outcome) {
   const boost::json::value* const refused = outcome.as_object().if_contains("refused");
   if (refused == nullptr) return {};
-  return fail(code_of(member_text(*refused, "code")), member_text(*refused, "message"));
+  return fail(error_from_json(*refused).value());
 }
 
 std::string printed_diff(std::string unified) {

@@ -3,6 +3,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/error_json.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
@@ -92,7 +93,7 @@ Result<> check_content(Session& session, const ConfigKey& key, Format format, st
                           {"reason", translated("parsers reject this or read it differently")}});
       continue;
     }
-    if (severity == "error") add_error(member_text(problem, "message"));
+    if (severity == "error") add_error(translated_error(error_from_problem(problem)));
     if (severity == "warning" && !code.empty()) warnings.push_back(problem);
   }
   if (!errors.empty()) return fail(Code::invalid_argument, std::move(errors));

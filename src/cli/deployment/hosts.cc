@@ -48,7 +48,7 @@ Result<int> execute(Session& session, const HostsOptions& options) {
                                           {installation.clock, installation.clock.now() + 10min});
     if (!finished || !finished->good()) status = 1;
     const std::string output = finished ? finished->output : "",
-                      errors = finished ? finished->errors : finished.error().message + "\n";
+                      errors = finished ? finished->errors : translated_error(finished.error()) + "\n";
     told.push_back({{"host", host.name},
                     {"status", finished ? boost::json::value(finished->status) : boost::json::value()},
                     {"output", output},
@@ -144,8 +144,8 @@ Result<> diagnose(Session& session, const HostsOptions& options) {
       const auto found = deploy::connect(installation.topology, host)
                              ->run(deploy::as_root(diagnosis(installation, host)),
                                    {installation.clock, installation.clock.now() + 2min});
-      TRYV(write_file(work / (host.name + ".txt"), found ? found->output + found->errors : found.error().message + "\n",
-                      0600));
+      TRYV(write_file(work / (host.name + ".txt"),
+                      found ? found->output + found->errors : translated_error(found.error()) + "\n", 0600));
       progress.advance();
     }
     TRY(const ProcessResult packed,

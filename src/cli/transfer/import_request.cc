@@ -7,8 +7,8 @@
 #include <vector>
 
 #include <boost/json.hpp>
-#include <fmt/format.h>
 
+#include "base/error_json.h"
 #include "base/system/zip.h"
 #include "base/text/table.h"
 #include "base/text/text.h"
@@ -37,18 +37,16 @@ Result<std::map<std::string, Tree>> by_application(Tree tree) {
 
 // The message contains the first invalid file. This adds the others, one on each line.
 Error with_all_files(Error error) {
-  boost::system::error_code none;
-  const boost::json::value details = boost::json::parse(error.details, none);
-  const boost::json::value* const errors =
-      !none && details.is_object() ? details.get_object().if_contains("errors") : nullptr;
-  if (errors == nullptr || !errors->is_array()) return error;
-  const boost::json::array& files = errors->get_array();
+  const boost::json::value details = details_of(error);
+  const boost::json::value* const listed = details.get_object().if_contains("errors");
+  if (listed == nullptr || !listed->is_array()) return error;
+  const boost::json::array& files = listed->get_array();
+  std::string others;
   for (std::size_t i = 1; i < files.size(); ++i)
-    error = std::move(error).with_advice(
-        fmt::format("\n{}: {}", member_text(files[i], "name"), member_text(files[i], "message")));
+    others += "\n" + translated_error(error_from_problem(files[i]).with_context(member_text(files[i], "name")));
   const std::uint64_t count = parse_uint(member_text(details, "count"), "count").value_or(files.size());
-  if (count > files.size()) error = std::move(error).with_advice(translated("\nand {} more", count - files.size()));
-  return error;
+  if (count > files.size()) others += translated("\nand {} more", count - files.size());
+  return std::move(error).with_advice(others);
 }
 
 // Sends one request, which imports everything or nothing.
@@ -93,7 +91,7 @@ void add_outcome(boost::json::value& to, boost::json::value from) {
 
 // Not if the server is only busy: then the same request can be sent again.
 bool is_too_large(const Error& error) {
-  return error.code == Code::exhausted && !error.details.contains("retry_after_seconds");
+  return error.code == Code::exhausted && !details_of(error).contains("retry_after_seconds");
 }
 
 // Deletions stay in the first half.

@@ -1,6 +1,7 @@
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 
+#include "base/error_json.h"
 #include "base/system/file.h"
 #include "base/text/text.h"
 #include "cli/address.h"
@@ -52,10 +53,11 @@ class Lines {
     const boost::json::value* failure = last.is_object() ? last.get_object().if_contains("error") : nullptr;
     if (!error && complete_ && failure == nullptr) return {};
     const std::uint64_t complete = count_ > 0 ? count_ - 1 : 0;
-    return fail(Code::unavailable, translated_plural(complete, "the export was interrupted after {} audit record: {}",
-                                                     "the export was interrupted after {} audit records: {}", complete,
-                                                     failure != nullptr ? member_text(*failure, "message")
-                                                                        : translated("the end is missing")));
+    return fail(Code::unavailable,
+                translated_plural(complete, "the export was interrupted after {} audit record: {}",
+                                  "the export was interrupted after {} audit records: {}", complete,
+                                  failure != nullptr ? translated_error(error_from_json(*failure).value_or(Error{}))
+                                                     : translated("the end is missing")));
   }
 
  private:

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/scope_phrase.h"
 #include "server/identity/errors.h"
 
 namespace cc::identity {
@@ -78,7 +79,7 @@ Phrase advice_for_key(const Caller& key, Permission permission) {
   if (!key.grants.empty() && key.grants.front().role != Role::viewer) {
     const Role role = key.grants.front().role;
     const auto others = std::ranges::count(key.grants, role, &Grant::role) - 1;
-    const std::string scope = key.grants.front().scope.to_string();
+    const ErrorValue scope = scope_phrase(key.grants.front().scope);
     if (others == 0) return errors::KeyHasRole{.role = to_string(role), .scope = scope};
     return errors::KeyHasRoleInSeveral{.role = to_string(role), .scope = scope, .count = others};
   }
@@ -131,13 +132,13 @@ Result<> Caller::require(Permission permission, std::string_view environment, st
   if (kind == Kind::access_key) {
     return fail(errors::AccessKeyLacksPermission{
         .name = std::string_view(name).substr(name.find(':') + 1),
-        .action = everywhere ? action : errors::ActionInScope{.action = action, .scope = scope.to_string()},
+        .action = everywhere ? action : errors::ActionInScope{.action = action, .scope = scope_phrase(scope)},
         .why = advice_for_key(*this, permission)});
   }
   const std::string_view role = to_string(least_role(permission));
   if (everywhere) return fail(errors::UserLacksPermission{.name = name, .action = action, .role = role});
   return fail(
-      errors::UserLacksPermissionInScope{.name = name, .action = action, .scope = scope.to_string(), .role = role});
+      errors::UserLacksPermissionInScope{.name = name, .action = action, .scope = scope_phrase(scope), .role = role});
 }
 
 }  // namespace cc::identity

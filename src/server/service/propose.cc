@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "model/errors.h"
 #include "model/noun.h"
 #include "server/service/await_log.h"
 #include "server/service/change_requests/emergency.h"

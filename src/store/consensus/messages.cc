@@ -3,6 +3,9 @@
 #include <memory>
 #include <utility>
 
+#include <boost/json/serialize.hpp>
+
+#include "base/error_json.h"
 #include "store/consensus/binary_encoding.h"
 #include "store/consensus/errors.h"
 
@@ -45,12 +48,13 @@ Result<Reply> decode_reply(BinaryReader in) {
   reply.index = in.get<Index>();
   const auto code = in.get<std::uint8_t>();
   std::string text(in.get_bytes());
-  std::string details(in.get_bytes());
+  const std::string_view details = in.get_bytes(), reason = in.get_bytes(), values = in.get_bytes();
   if (!in.at_end() || code > static_cast<std::uint8_t>(Code::internal) + 1) return not_understood();
   if (code == 0) {
     reply.outcome = std::move(text);
   } else {
-    reply.outcome = std::unexpected(Error{static_cast<Code>(code - 1), std::move(text), std::move(details)});
+    reply.outcome = fail(restore_error(static_cast<Code>(code - 1), reason, object_in(values), std::move(text)),
+                         std::string(details));
   }
   return reply;
 }
@@ -101,6 +105,8 @@ std::string encode(const Reply& reply) {
   out.put(static_cast<std::uint8_t>(reply.outcome ? 0 : static_cast<std::uint8_t>(reply.outcome.error().code) + 1));
   out.put(reply.outcome ? *reply.outcome : reply.outcome.error().message);
   out.put(reply.outcome ? std::string_view() : std::string_view(reply.outcome.error().details));
+  out.put(reply.outcome ? std::string_view() : reply.outcome.error().reason);
+  out.put(reply.outcome ? std::string() : boost::json::serialize(reply.outcome.error().values));
   return out.take();
 }
 

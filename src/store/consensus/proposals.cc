@@ -1,5 +1,6 @@
 #include "store/consensus/proposals.h"
 
+#include "base/error_json.h"
 #include "base/text/text.h"
 #include "store/consensus/errors.h"
 #include "store/consensus/extract_if.h"
@@ -15,7 +16,7 @@ constexpr std::size_t kMostBytesInABatch = 1u << 20;
 }  // namespace
 
 bool nothing_was_done(const Error& error) {
-  return error.details == kNothingChanged;
+  return details_of(error)["changed"] == false;
 }
 
 Error unavailable_because(const Error& why) {

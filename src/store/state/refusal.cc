@@ -19,10 +19,7 @@ log::Outcome refused_outcome(const Error& error) {
 }
 
 Error refusal_of(const log::Outcome& outcome) {
-  boost::system::error_code broken;
-  const boost::json::value values = boost::json::parse(outcome.values(), broken);
-  Error error = restore_error(static_cast<Code>(outcome.code() - 1), outcome.reason(),
-                              values.is_object() ? values.get_object() : boost::json::object());
+  Error error = restore_error(static_cast<Code>(outcome.code() - 1), outcome.reason(), object_in(outcome.values()));
   error.details = outcome.details();
   error.repeated = outcome.repeated_request();
   return error;

@@ -6,8 +6,10 @@
 #include <set>
 
 #include <boost/json/serialize.hpp>
+#include <boost/json/value_to.hpp>
 #include <fmt/format.h>
 
+#include "base/error_json.h"
 #include "base/text/text.h"
 #include "base/text/utf8.h"
 #include "net/http/errors.h"
@@ -62,13 +64,10 @@ std::string decode_parameter(std::string_view text) {
 
 // Reads the value from the error's details, if they contain it.
 std::optional<unsigned> seconds_to_wait(const Error& error) {
-  constexpr std::string_view kMember = "\"retry_after_seconds\":";
-  std::optional<unsigned> seconds;
-  if (const auto at = error.details.find(kMember); at != std::string::npos) {
-    const std::string_view number = trim(std::string_view(error.details).substr(at + kMember.size()));
-    std::from_chars(number.data(), number.data() + number.size(), seconds.emplace(1));
-  }
-  return seconds;
+  const boost::json::value seconds = details_of(error)["retry_after_seconds"];
+  if (!seconds.is_number()) return std::nullopt;
+  const auto number = boost::json::try_value_to<unsigned>(seconds);
+  return number ? *number : 1;
 }
 
 }  // namespace
@@ -293,8 +292,8 @@ Response Response::text(unsigned status, std::string body) {
 }
 
 Response Response::error(const Error& error, std::string_view request_id) {
-  const bool too_large = error.code == Code::exhausted && error.details.contains("\"limit_bytes\"");
-  const bool key_used = error.code == Code::invalid_argument && error.details.contains("\"idempotency_key\"");
+  const bool too_large = error.code == Code::exhausted && details_of(error).contains("limit_bytes");
+  const bool key_used = error.code == Code::invalid_argument && details_of(error).contains("idempotency_key");
   return Response::error(too_large ? 413 : key_used ? 422 : status_of(error.code), error, request_id);
 }
 

@@ -15,6 +15,9 @@
 #include "server/api/consul/request.h"
 #include "server/api/consul/responses.h"
 #include "server/api/consul/write.h"
+#include "server/api/errors.h"
+#include "server/service/checks/errors.h"
+#include "server/service/configs/errors.h"
 
 namespace cc::api::consul {
 namespace {
@@ -30,8 +33,9 @@ Task<http::Response> answer_of(Task<Result<http::Response>> act) {
   // For Consul's clients 404 means a missing key; here the environment of a write is missing.
   if (response.error().code == Code::not_found) response.error().code = Code::invalid_argument;
   // Tools cannot add a parameter.
-  if (response.error().message.contains("send empty=true"))
-    response.error().message += ", or start the nodes with protocols.consul_allow_empty: true";
+  if (response.error().is<errors::EmptyContentReplacesVersion>() ||
+      response.error().is<errors::EmptyContentReplacesDraft>())
+    co_return error_answer(std::move(response).error().with_advice(errors::OrAllowEmptyForConsul{}));
   co_return error_answer(response.error());
 }
 

@@ -4,6 +4,7 @@
 
 #include "base/crypto/crypto.h"
 #include "model/name_check.h"
+#include "model/scope_phrase.h"
 #include "server/identity/address.h"
 #include "server/identity/token.h"
 #include "server/service/access/errors.h"
@@ -57,7 +58,7 @@ Result<> authorise_role(Context& context, const Call& call, Role role, const Sco
   for (const Permission permission : kPermissions) {
     if (!allows(role, permission) || call.caller->may_throughout(permission, scope)) continue;
     TRYV(authorise(context, call, permission, "key.create", scope.application, scope.environment, scope.application));
-    return fail(errors::AccessKeyRoleNotHeld{.role = to_string(role), .scope = scope.to_string()});
+    return fail(errors::AccessKeyRoleNotHeld{.role = to_string(role), .scope = scope_phrase(scope)});
   }
   return {};
 }

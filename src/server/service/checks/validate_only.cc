@@ -4,8 +4,9 @@
 #include <utility>
 
 #include <boost/json.hpp>
-#include <fmt/format.h>
 
+#include "base/error_json.h"
+#include "documents/formats/errors.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/checks/errors.h"
@@ -15,16 +16,14 @@ namespace cc::service {
 namespace {
 
 Problem problem_of(Error error, bool is_error = true) {
-  Problem problem{.is_error = is_error, .message = std::move(error.message), .reason = {}};
-  boost::system::error_code none;
-  const boost::json::value details = boost::json::parse(error.details.empty() ? "{}" : error.details, none);
-  const boost::json::object* const object = none ? nullptr : details.if_object();
-  if (object != nullptr && object->contains("reason")) {
-    problem.line = object->at("line").to_number<std::size_t>();
-    problem.column = object->at("column").to_number<std::size_t>();
-    problem.reason = std::string(object->at("reason").as_string());
+  const boost::json::object details = details_of(error);
+  Problem problem{.is_error = is_error, .error = std::move(error), .reason = {}};
+  if (details.contains("reason")) {
+    problem.line = details.at("line").to_number<std::size_t>();
+    problem.column = details.at("column").to_number<std::size_t>();
+    problem.reason = std::string(details.at("reason").as_string());
   } else {
-    problem.reason = problem.message;
+    problem.reason = problem.error.message;
   }
   return problem;
 }
@@ -34,13 +33,13 @@ std::vector<Problem> all_problems(const ContentPolicy& policy, Format format, st
   std::vector<Problem> problems;
   for (lint::Problem& found : problems_in(policy, format, content, until)) {
     std::string reason = lint::sentence(found);
-    problems.push_back(
-        {.is_error = found.severity == lint::Severity::error,
-         .line = found.line,
-         .column = found.column,
-         .message = fmt::format("{}: line {}, column {}: {}", policy.key.name, found.line, found.column, reason),
-         .reason = std::move(reason),
-         .found = std::move(found)});
+    Error error = errors::SyntaxError{.line = found.line, .column = found.column, .problem = lint::description(found)};
+    problems.push_back({.is_error = found.severity == lint::Severity::error,
+                        .line = found.line,
+                        .column = found.column,
+                        .error = std::move(error).with_context(policy.key.name),
+                        .reason = std::move(reason),
+                        .found = std::move(found)});
   }
   return problems;
 }

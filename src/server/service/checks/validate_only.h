@@ -18,7 +18,7 @@ namespace cc::service {
 struct Problem {
   bool is_error = true;                         // publishing would be refused; false: a warning
   std::optional<std::size_t> line{}, column{};  // from 1; absent when the problem concerns the whole content
-  std::string message;                          // the error message of publishing
+  Error error;                                  // that of publishing
   std::string reason;                           // the message without config name and position
   std::optional<lint::Problem> found{};         // the finding of the linter; absent for other problems
 };

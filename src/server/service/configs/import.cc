@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "base/error_json.h"
 #include "base/system/zip.h"
 #include "base/text/text.h"
 #include "documents/formats/format.h"
@@ -65,12 +66,9 @@ class Faults {
  public:
   void add(std::string_view file, const Error& error) {
     if (++count_ > kMostFaultsTold) return;
-    json::object fault{{"name", printable(file)}, {"message", error.message}};
-    boost::system::error_code none;
-    if (const json::value details = json::parse(error.details, none); !none && details.is_object()) {
-      for (const auto& member : details.get_object())
-        fault[member.key()] = member.value();
-    }
+    json::object fault{{"name", printable(file)}};
+    for (const auto& member : problem_json(error))
+      fault[member.key()] = member.value();
     if (faults_.empty()) first_ = Error(error).with_context(printable(file));
     faults_.push_back(std::move(fault));
   }

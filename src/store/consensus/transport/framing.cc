@@ -5,6 +5,7 @@
 
 #include <boost/json.hpp>
 
+#include "base/error_json.h"
 #include "base/little_endian.h"
 #include "base/text/text.h"
 #include "store/consensus/transport/errors.h"
@@ -25,13 +26,20 @@ std::unexpected<Error> not_understood(const Phrase& what) {
   return fail(errors::PeerDataFormatUnknown{.what = what});
 }
 
+// Must fit into a control record.
 json::object to_json(const Error& error) {
-  return {{"code", to_string(error.code)}, {"message", printable(error.message, kLongestReason)}};
+  const std::string message = printable(error.message, kLongestReason);
+  if (json::serialize(error.values).size() > kLongestReason)
+    return error_json({.code = error.code, .message = message});
+  return error_json({.code = error.code, .message = message, .reason = error.reason, .values = error.values});
 }
 
-// Throws the exceptions of Boost.JSON.
+// Throws an exception of the standard library.
 Error error_from(const json::value& value) {
-  return {code_of(value.at("code").as_string()), printable(value.at("message").as_string(), kLongestReason)};
+  Error error = error_from_json(value).value();
+  std::string message = printable(error.message, kLongestReason);
+  if (message != error.message) return {.code = error.code, .message = std::move(message)};
+  return error;
 }
 
 }  // namespace

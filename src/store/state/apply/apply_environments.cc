@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "model/errors.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/change_rules.h"
 #include "store/state/apply/environment_rows.h"
@@ -283,7 +284,7 @@ Result<> apply(ApplyContext& context, const log::DeleteEnvironment& what) {
   context.set_action("environment.delete", what.name());
   const auto before = find_environment(context.db, what.name());
   if (!before) return require_environment(context, what.name());
-  TRYV(require_empty(count_below(context.db, what.name() + "/"), errors::DeletedEnvironment{.name = what.name()}));
+  TRYV(require_empty(count_below(context.db, what.name() + "/"), errors::NamedEnvironment{.name = what.name()}));
   TRYV(require_no_change_requests(context, what.name()));
   context.db.run("DELETE FROM environment WHERE name = ?", what.name());
   context.cursor.change_rules = read_change_rules(context.db);
@@ -335,7 +336,7 @@ Result<> apply(ApplyContext& context, const log::DeleteApplication& what) {
     held.configs += here.configs;
     held.drafts += here.drafts;
   }
-  TRYV(require_empty(held, errors::DeletedApplication{.name = what.name()}));
+  TRYV(require_empty(held, errors::NamedApplication{.name = what.name()}));
   context.db.run("DELETE FROM application WHERE name = ?", what.name());
   context.db.run("DELETE FROM cluster WHERE application = ?", what.name());
   context.db.run("DELETE FROM imported WHERE instr(key, ?) = instr(key, '/')", "/" + what.name() + "/");
@@ -383,7 +384,7 @@ Result<> apply(ApplyContext& context, const log::DeleteCluster& what) {
   context.set_action("cluster.delete", place);
   const auto before = find_cluster(context.db, what.environment(), what.application(), what.name());
   if (!before) return fail(errors::NoClusterToDelete{.name = place});
-  TRYV(require_empty(count_below(context.db, place + "/"), errors::DeletedCluster{.name = place}));
+  TRYV(require_empty(count_below(context.db, place + "/"), errors::NamedCluster{.name = place}));
   TRYV(check_cluster_change_allowed(context, what.environment(), what.application(), what.name()));
   context.db.run("DELETE FROM cluster WHERE environment = ? AND application = ? AND name = ?", what.environment(),
                  what.application(), what.name());

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "model/roles.h"
+#include "model/scope_phrase.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/dependents.h"
 #include "store/state/apply/errors.h"
@@ -207,7 +208,7 @@ Result<> apply(ApplyContext& context, const log::ChangeGrant& what) {
           .next();
   if (what.revoke()) {
     if (!there) {
-      return fail(errors::GrantNotFound{.user = what.user(), .role = what.role(), .scope = grant.scope.to_string()});
+      return fail(errors::GrantNotFound{.user = what.user(), .role = what.role(), .scope = scope_phrase(grant.scope)});
     }
     if (role == Role::admin && grant.scope == Scope{}) TRYV(require_other_administrator(context, what.user()));
     list_dependents_of_grant(context, what.user(), grant);

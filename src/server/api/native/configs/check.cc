@@ -11,7 +11,8 @@ namespace {
 json::object checked_problem_json(const service::Problem& problem) {
   json::object out = problem.found ? lint::to_json(*problem.found)
                                    : json::object{{"severity", problem.is_error ? "error" : "warning"}};
-  out["message"] = problem.message;
+  out["message"] = problem.error.message;
+  if (!problem.error.reason.empty()) out["sentence"] = ErrorValue(problem.error).json();
   out["reason"] = problem.reason;
   return out;
 }

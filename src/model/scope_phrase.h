@@ -1,0 +1,20 @@
+#pragma once
+
+#include <vector>
+
+#include "model/errors.h"
+#include "model/roles.h"
+
+namespace cc {
+
+// Scope::to_string() as a value of an error.
+inline ErrorValue scope_phrase(const Scope& scope) {
+  std::vector<Phrase> parts;
+  if (!scope.environment.empty()) parts.push_back(errors::NamedEnvironment{.name = scope.environment});
+  if (!scope.application.empty()) parts.push_back(errors::NamedApplication{.name = scope.application});
+  if (!scope.department.empty()) parts.push_back(errors::NamedDepartment{.name = scope.department});
+  if (parts.empty()) return errors::ScopeEverywhere{};
+  return parts;
+}
+
+}  // namespace cc
