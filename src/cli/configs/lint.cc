@@ -142,7 +142,7 @@ Result<int> run_lint(const Session& session, const LintOptions& options) {
     for (const lint::Problem& problem : file.problems) {
       fmt::print("{}:{}:{}: {}: {} [{}]\n", visible(file.name), problem.line, problem.column,
                  translated_word("severity", std::string(to_string(problem.severity))),
-                 visible(lint::sentence(problem)), problem.code);
+                 visible(translated_phrase(lint::description(problem))), problem.code);
     }
   }
   return status;
