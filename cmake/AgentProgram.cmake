@@ -8,6 +8,8 @@ set(names_model noun quote types)
 set(names_documents formats/format_check formats/format_yaml formats/yaml_cpp_workarounds keys/flat_json keys/flat_keys
   keys/flat_properties keys/flat_scalar keys/flat_toml keys/flat_yaml keys/nested_keys keys/properties_text
   keys/document_tree keys/merged_document keys/source_selection)
+set(names_contract operation record type)
+set(names_client call)
 set(names_agent action atomic_file config_watcher configs environment_variables managed_files merged_configs
   process_group program server_pool settings template)
 set(names_http beast_impl client/client client/url message/request_response message/response_head
@@ -15,7 +17,7 @@ set(names_http beast_impl client/client client/url message/request_response mess
 set(names_cli address agent/agent agent/agent_options agent/run cli complete completion help_format option_checks
   session signals table_output terminal translated users/credentials version yaml)
 set(sources ${PROJECT_SOURCE_DIR}/src/agent_main.cc)
-foreach(folder base model documents client/agent net/http cli)
+foreach(folder base model documents contract client client/agent net/http cli)
   get_filename_component(name ${folder} NAME)
   list(TRANSFORM names_${name} REPLACE "(.+)" "${PROJECT_SOURCE_DIR}/src/${folder}/\\1.cc" OUTPUT_VARIABLE files)
   list(APPEND sources ${files})

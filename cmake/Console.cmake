@@ -32,7 +32,7 @@ function(cc_add_console program)
   add_custom_command(OUTPUT ${out}/console.cc ${out}/console.bin
     COMMAND ${npm} run build --silent -- --outDir ${out}/dist --emptyOutDir --logLevel warn
     COMMAND ${node} ${PROJECT_SOURCE_DIR}/cmake/pack_files.mjs console ${out}/dist ${out}
-    DEPENDS ${packages} ${sources} ${settings} ${PROJECT_SOURCE_DIR}/src/server/api/native/openapi.json
+    DEPENDS ${packages} ${sources} ${settings} ${PROJECT_SOURCE_DIR}/src/contract/openapi.json
       ${PROJECT_SOURCE_DIR}/docs/connect.md ${PROJECT_SOURCE_DIR}/docs/connect.zh-CN.md
       ${PROJECT_SOURCE_DIR}/cmake/pack_files.mjs
     WORKING_DIRECTORY ${console} COMMENT "Building the web console" VERBATIM)

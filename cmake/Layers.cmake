@@ -13,8 +13,9 @@ set(CC_FOLDERS
   documents documents/lint documents/schema
   net/http net/curl net/grpc net/monitor
   store/proto store/state store/consensus store/view store/sealing
+  contract
   server/identity server/archive server/redis server/backup server/notifications server/service server/api server/node
-  client/agent client/importers
+  client client/agent client/importers
   operations/deploy operations/playground operations/drill
   cli)
 
@@ -32,20 +33,22 @@ set(CC_LAYER_state base model documents proto)
 set(CC_LAYER_consensus base model)
 set(CC_LAYER_view base model)
 set(CC_LAYER_sealing base model documents)
+set(CC_LAYER_contract base model documents lint http)
 set(CC_LAYER_identity base model)
 set(CC_LAYER_archive base model state)
 set(CC_LAYER_redis base model state)
 set(CC_LAYER_backup base model curl proto state sealing)
 set(CC_LAYER_notifications base model documents curl state sealing identity)
-set(CC_LAYER_service base model documents lint schema proto state consensus view sealing identity archive redis notifications)
-set(CC_LAYER_api base model documents http curl grpc state consensus view sealing identity archive redis notifications service)
-set(CC_LAYER_node base model documents http grpc monitor proto state consensus view sealing identity archive redis backup notifications service api)
-set(CC_LAYER_agent base model documents http)
-set(CC_LAYER_importers base model documents http curl)
+set(CC_LAYER_service base model documents lint schema proto state consensus view sealing identity archive redis notifications contract)
+set(CC_LAYER_api base model documents http curl grpc state consensus view sealing identity archive redis notifications service lint contract)
+set(CC_LAYER_node base model documents http grpc monitor proto state consensus view sealing identity archive redis backup notifications service api contract)
+set(CC_LAYER_client base model http contract)
+set(CC_LAYER_agent base model documents http contract client)
+set(CC_LAYER_importers base model documents http curl contract client)
 set(CC_LAYER_deploy base model documents monitor backup)
 set(CC_LAYER_playground base model deploy)
-set(CC_LAYER_drill base model http identity deploy playground)
-set(CC_LAYER_cli base model documents lint schema http monitor identity backup node agent importers deploy playground drill)
+set(CC_LAYER_drill base model http identity deploy playground contract client)
+set(CC_LAYER_cli base model documents lint schema http monitor identity backup node agent importers deploy playground drill contract client)
 
 set(CC_EXTERNAL_base spdlog/ sodium openssl/ boost/asio/ssl archive.h archive_entry.h boost/process zlib unicode/)
 set(CC_EXTERNAL_model absl/)

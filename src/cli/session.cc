@@ -160,7 +160,7 @@ Result<http::Client> Session::client_to(const std::string& url, const std::strin
   return made;
 }
 
-Result<http::Client*> Session::client() {
+Result<http::Client*> Session::current_client() {
   if (!client_) {
     TRY(const std::string url, server());
     TRY(const std::string bearer, token());
@@ -205,7 +205,7 @@ Result<http::ClientResponse> Session::send_to_any(const std::function<Result<htt
                                                   const std::function<bool()>& may_go_on) {
   TRY(const std::vector<std::string> all, servers());
   for (std::size_t asked = 1;; ++asked) {
-    TRY(http::Client * to, client());
+    TRY(http::Client * to, current_client());
     auto answer = ask(*to);
     const bool gone = !answer && answer.error().code == Code::unavailable;
     if (gone && all.size() > 1) use_next_server();
@@ -330,7 +330,7 @@ Result<json::value> Session::send_json(std::string_view method, const std::strin
   return call_json(json_request(method, target, body));
 }
 
-Result<json::array> Session::list(const std::string& path, Query query, const Page& page) {
+Result<json::array> Session::list(const std::string& path, Query query, const ListOptions& page) {
   json::array items;
   std::string cursor = page.cursor;
   for (;;) {
@@ -357,6 +357,38 @@ Result<json::array> Session::list(const std::string& path, Query query, const Pa
       return items;
     }
   }
+}
+
+Result<json::array> Session::read_pages(const contract::OperationInfo& operation, const void* request,
+                                        PageRequest& page, const ListOptions& options) {
+  json::array items;
+  for (page.cursor = options.cursor;;) {
+    page.limit = std::min(PageRequest::kMostItems, options.limit == 0 ? SIZE_MAX : options.limit - items.size());
+    auto response = call(client::make_request(operation, request));
+    // Only the server can check a cursor, so its error is a usage error here.
+    if (!response && response.error().code == Code::invalid_argument && !page.cursor.empty() &&
+        page.cursor == options.cursor)
+      return wrong_usage(std::move(response).error());
+    if (!response) return fail(std::move(response).error());
+    TRY(json::value body, json_of(*response));
+    json::value* const got = body.is_object() ? body.get_object().if_contains("items") : nullptr;
+    if (got == nullptr || !got->is_array())
+      return fail(Code::corruption,
+                  translated("the response of {} is not a list; is it a config-center server?", operation.path));
+    for (json::value& each : got->get_array())
+      items.push_back(std::move(each));
+    const json::value* const next = body.get_object().if_contains("next");
+    if (next == nullptr || !next->is_string() || next->get_string().empty()) return items;
+    page.cursor = next->get_string();
+    if (options.limit != 0 && items.size() >= options.limit) {
+      notice = translated("there are more; to continue: --cursor {}", page.cursor);
+      return items;
+    }
+  }
+}
+
+Result<> Session::print_table(const json::value& items, const Table& table, std::string_view when_empty) {
+  return print(items, [&] { return items.as_array().empty() ? std::string(when_empty) + "\n" : table_text(table); });
 }
 
 Result<> Session::print(const json::value& value, const std::function<std::string()>& as_text) {
@@ -471,7 +503,7 @@ void add_dry_run(CLI::App& command, Session& session) {
   command.add_flag("--dry-run", session.dry_run, "Show the changes without making them");
 }
 
-void add_page_options(CLI::App& command, Page& page) {
+void add_page_options(CLI::App& command, ListOptions& page) {
   command.add_option("--limit", page.limit, "Maximum number of items; 0: all")
       ->capture_default_str()
       ->check(whole_number())

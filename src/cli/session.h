@@ -13,7 +13,10 @@
 
 #include "base/result.h"
 #include "base/text/table.h"
+#include "cli/table_output.h"
 #include "cli/users/credentials.h"
+#include "client/call.h"
+#include "model/page.h"
 #include "net/http/client/client.h"
 
 namespace CLI {
@@ -31,7 +34,7 @@ enum class Output { table, json, yaml };
 bool is_wrong_usage(const Error& error);
 
 // The requested part of a list.
-struct Page {
+struct ListOptions {
   std::size_t limit = 0;  // 0: all
   std::string cursor;     // the end of an earlier page
 };
@@ -108,7 +111,7 @@ class Session {
   bool has_asked() const { return client_.has_value(); }
 
   // Returns the items of a paged list. If there are more than page.limit, prints to standard error how to continue.
-  Result<boost::json::array> list(const std::string& path, Query query, const Page& page);
+  Result<boost::json::array> list(const std::string& path, Query query, const ListOptions& page);
 
   // Prints `value` as JSON or YAML, or the result of `as_text`.
   Result<> print(const boost::json::value& value, const std::function<std::string()>& as_text);
@@ -123,12 +126,70 @@ class Session {
   // The same after check_change().
   Result<> print_checked(http::ClientRequest request, std::string_view what);
 
+  // --- The operations of contract/ ---
+
+  template <class Request, class Response>
+  Result<client::Received<Response>> call(const contract::Operation<Request, Response>& operation,
+                                          const std::type_identity_t<Request>& request = {}) {
+    TRY(const http::ClientResponse response, call(client::request_of(operation, request)));
+    return client::response_of(operation, response);
+  }
+
+  // Like call(); nullopt for not_found.
+  template <class Request, class Response>
+  Result<std::optional<client::Received<Response>>> find(const contract::Operation<Request, Response>& operation,
+                                                         const std::type_identity_t<Request>& request) {
+    auto found = call(operation, request);
+    if (found) return *std::move(found);
+    if (found.error().code == Code::not_found) return std::nullopt;
+    return fail(std::move(found).error());
+  }
+
+  // The items of all pages; `json` is the array of them. If there are more than options.limit, prints to standard error
+  // how to continue. Leave the request's own page as it is.
+  template <class Request, class Item>
+  Result<client::Received<std::vector<Item>>> list(const contract::Operation<Request, Page<Item>>& operation,
+                                                   std::type_identity_t<Request> request = {},
+                                                   const ListOptions& options = {}) {
+    client::Received<std::vector<Item>> all{};
+    TRY(all.json, read_pages(operation, &request, page_in(request), options));
+    TRY(static_cast<std::vector<Item>&>(all),
+        contract::from_json<std::vector<Item>>(all.json, contract::Reading::lenient, "items"));
+    return all;
+  }
+
+  // Makes a change, and prints the response or `done`. With --dry-run it checks the change, and prints that it would do
+  // `what`.
+  template <class Request, class Response>
+  Result<> change(const contract::Operation<Request, Response>& operation, const std::type_identity_t<Request>& request,
+                  std::string_view what, const std::string& done) {
+    if (dry_run) return print_checked(client::request_of(operation, request), what);
+    TRY(const auto response, call(operation, request));
+    return print(response.json, [&] { return done; });
+  }
+
+  // Prints a list; as a table with these `titles`, `row_of` returns the cells() of an item.
+  template <class Item, class RowOf>
+  Result<> print_list(const client::Received<std::vector<Item>>& items, const std::vector<std::string>& titles,
+                      const RowOf& row_of, std::string_view when_empty) {
+    Table table(titles);
+    for (const Item& item : items)
+      table.add(row_of(item));
+    return print_table(items.json, table, when_empty);
+  }
+
  private:
+  static PageRequest& page_in(PageRequest& request) { return request; }
+  static PageRequest& page_in(auto& request) { return request.page; }
+  // `page` is a part of `request`.
+  Result<boost::json::array> read_pages(const contract::OperationInfo& operation, const void* request,
+                                        PageRequest& page, const ListOptions& options);
+  Result<> print_table(const boost::json::value& items, const Table& table, std::string_view when_empty);
   Result<http::Client> client_to(const std::string& url, const std::string& bearer,
                                  http::ChooseBearer choose_bearer = {});
   // For a server without a login: uses the last login if the server belongs to the same cluster.
   Result<http::ChooseBearer> login_of_group(const std::string& url);
-  Result<http::Client*> client();
+  Result<http::Client*> current_client();
   void use_next_server();
   std::string next_idempotency_key();
   // Calls `ask` for the server, and for the next ones while it cannot be reached and `may_go_on` is true.
@@ -149,7 +210,7 @@ void add_shared_options(CLI::App& root, Session& session);
 void add_yes(CLI::App& command, Session& session);
 void add_dry_run(CLI::App& command, Session& session);
 void add_emergency(CLI::App& command, Session& session);
-void add_page_options(CLI::App& command, Page& page);
+void add_page_options(CLI::App& command, ListOptions& page);
 void add_consistency_options(CLI::App& command, ReadConsistency& read_consistency);
 // Adds the parameters for the consistency to the query.
 Query with_consistency(Query query, const ReadConsistency& read_consistency);

@@ -35,4 +35,16 @@ std::string time_text(const std::string& utc) {
                      local.tm_hour, local.tm_min, local.tm_sec);
 }
 
+std::string time_text(Wall time) {
+  return time_text(format_time(time));
+}
+
+std::string cell(Wall time) {
+  return time == Wall{} ? std::string() : time_text(time);
+}
+
+std::string flag_cell(bool flag) {
+  return flag ? translated("yes") : std::string();
+}
+
 }  // namespace cc::cli

@@ -1,9 +1,13 @@
 // Formats tables and times for a terminal. For other output, tables have all columns, and times are in UTC.
 #pragma once
 
+#include <concepts>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "base/clock.h"
 #include "base/text/table.h"
 
 namespace cc::cli {
@@ -15,5 +19,35 @@ std::string table_text(const Table& table);
 // Formats a time of the API, "2026-01-02T03:04:05.678Z". On a terminal it is local time: "2026-01-02 04:04:05" in
 // Berlin.
 std::string time_text(const std::string& utc);
+
+std::string time_text(Wall time);
+
+// A value in a table. false, nullopt and the time 0 are empty.
+inline std::string cell(std::string_view text) {
+  return std::string(text);
+}
+std::string cell(Wall time);
+std::string flag_cell(bool flag);
+template <std::integral Number>
+std::string cell(Number number) {
+  if constexpr (std::same_as<Number, bool>) {
+    return flag_cell(number);
+  } else {
+    return std::to_string(number);
+  }
+}
+template <class T>
+std::string cell(const std::optional<T>& value) {
+  return value ? cell(*value) : std::string();
+}
+// The same, but 0 is empty as well.
+inline std::string cell_if_set(std::uint64_t number) {
+  return number == 0 ? std::string() : cell(number);
+}
+
+template <class... Values>
+std::vector<std::string> cells(const Values&... values) {
+  return {cell(values)...};
+}
 
 }  // namespace cc::cli

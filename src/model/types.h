@@ -135,6 +135,18 @@ struct Environment {
   std::vector<Freeze> freezes{};
   bool operator==(const Environment&) const = default;
 };
+// Absent members stay as they are.
+struct EnvironmentChange {
+  std::string name;
+  std::optional<std::string> description{};
+  std::optional<std::uint64_t> order{};  // 0: none
+  std::optional<std::string> color{};    // "": none
+  std::optional<bool> production{};
+  std::optional<std::vector<std::string>> refuse_warnings{};  // see Environment
+  std::optional<std::uint64_t> approvals{};
+  std::optional<std::vector<Freeze>> freezes{};  // replaces all freeze times; without offsets of time zones
+  std::vector<Freeze> more_freezes{};
+};
 struct Application {
   std::string name, department, owner, description;
   Revision revision = 0;

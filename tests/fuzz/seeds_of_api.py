@@ -11,7 +11,7 @@ import zipfile
 
 HERE = pathlib.Path(__file__).resolve().parent
 CORPUS = HERE / "corpus" / "fuzz_api"
-DOCUMENT = json.loads((HERE.parents[1] / "src/server/api/native/openapi.json").read_text())
+DOCUMENT = json.loads((HERE.parents[1] / "src/contract/openapi.json").read_text())
 METHODS = ("get", "head", "put", "post", "delete")
 BETWEEN = b"\x1e"
 

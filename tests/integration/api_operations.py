@@ -7,7 +7,7 @@ from contract import METHODS
 from node import ADMIN_PASSWORD
 from zip_files import zipped
 
-DOCUMENT = json.loads((pathlib.Path(__file__).parents[2] / "src/server/api/native/openapi.json").read_text())
+DOCUMENT = json.loads((pathlib.Path(__file__).parents[2] / "src/contract/openapi.json").read_text())
 OPERATIONS = [
     (method.upper(), template) for template, item in DOCUMENT["paths"].items() for method in item if method in METHODS
 ]

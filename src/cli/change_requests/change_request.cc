@@ -35,7 +35,7 @@ struct ChangeOptions {
   GrayRollout rollout;
   std::optional<std::uint64_t> if_match;
   bool secret = false, empty = false, unschedule = false;
-  Page page;
+  ListOptions page;
 };
 
 std::string path_of_request(std::uint64_t number, std::string_view below = "") {

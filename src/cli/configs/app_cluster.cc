@@ -1,15 +1,13 @@
 #include <algorithm>
 
 #include <CLI/CLI.hpp>
-#include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/session.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
+#include "contract/places/applications.h"
 
 namespace cc::cli {
 namespace {
@@ -17,11 +15,6 @@ namespace {
 struct AppClusterOptions {
   std::string where, environment, application, name, description;
 };
-
-std::string path_of_clusters(const AppClusterOptions& options) {
-  return fmt::format("/v1/clusters/{}/{}/{}", percent_encode(options.environment), percent_encode(options.application),
-                     percent_encode(options.name));
-}
 
 std::string name_of(const AppClusterOptions& options) {
   return fmt::format("{}/{}/{}", options.environment, options.application, options.name);
@@ -31,29 +24,24 @@ Result<> list_clusters(Session& session, const AppClusterOptions& options) {
   TRY(const Where where, parse_where(options.where));
   if (!where.cluster.empty())
     return wrong_usage(translated("list the clusters of ENVIRONMENT or ENVIRONMENT/APPLICATION"));
-  TRY(const boost::json::array items,
-      session.list("/v1/clusters", {{"environment", where.environment}, {"application", where.application}}, {}));
-  return session.print_list(items,
-                            {{"ENVIRONMENT", "environment"},
-                             {"APPLICATION", "application"},
-                             {"CLUSTER", "cluster"},
-                             {"DESCRIPTION", "description"},
-                             {"CREATED", "created"}},
-                            translated("no clusters; the first publish creates one"));
+  TRY(const auto items, session.list(contract::kListClusters, {where.environment, where.application}));
+  return session.print_list(
+      items, columns({"ENVIRONMENT", "APPLICATION", "CLUSTER", "DESCRIPTION", "CREATED"}),
+      [](const Cluster& each) {
+        return cells(each.environment, each.application, each.name, each.description, each.created);
+      },
+      translated("no clusters; the first publish creates one"));
 }
 
 // `what`, `done`: the sentences for --dry-run and for the result.
 Result<> put(Session& session, const AppClusterOptions& options, const std::string& what, const std::string& done) {
-  http::ClientRequest request = json_request("PUT", path_of_clusters(options), {{"description", options.description}});
-  if (session.dry_run) return session.print_checked(std::move(request), what);
-  TRY(const boost::json::value item, session.call_json(std::move(request)));
-  return session.print(item, [&] { return done; });
+  return session.change(contract::kPutCluster,
+                        {{options.environment, options.application, options.name}, options.description}, what, done);
 }
 
 Result<bool> is_there(Session& session, const AppClusterOptions& options) {
-  TRY(const boost::json::array all,
-      session.list("/v1/clusters", {{"environment", options.environment}, {"application", options.application}}, {}));
-  return std::ranges::any_of(all, [&](const auto& each) { return member_text(each, "cluster") == options.name; });
+  TRY(const auto all, session.list(contract::kListClusters, {options.environment, options.application}));
+  return std::ranges::find(all, options.name, &Cluster::name) != all.end();
 }
 
 Result<> must_be_there(Session& session, const AppClusterOptions& options) {
@@ -72,7 +60,7 @@ Result<> add_cluster(Session& session, const AppClusterOptions& options) {
         translated("the cluster {} already exists; to change it: config-center app cluster set", name_of(options)));
   }
   // The server would create an application with a mistyped name.
-  TRYV(session.get_json("/v1/applications/" + percent_encode(options.application)));
+  TRYV(session.call(contract::kReadApplication, {options.application}));
   return put(session, options, translated("add the cluster {}", name_of(options)),
              translated("added the cluster {}\n", name_of(options)));
 }
@@ -85,11 +73,9 @@ Result<> set_cluster(Session& session, const AppClusterOptions& options) {
 
 Result<> remove_cluster(Session& session, const AppClusterOptions& options) {
   const std::string what = translated("delete the cluster {}", name_of(options));
-  http::ClientRequest request{.method = "DELETE", .target = path_of_clusters(options)};
-  if (session.dry_run) return session.print_checked(std::move(request), what);
   TRYV(session.confirm(what));
-  TRY(const boost::json::value outcome, session.call_json(std::move(request)));
-  return session.print(outcome, [&] { return translated("deleted the cluster {}\n", name_of(options)); });
+  return session.change(contract::kDeleteCluster, {options.environment, options.application, options.name}, what,
+                        translated("deleted the cluster {}\n", name_of(options)));
 }
 
 }  // namespace

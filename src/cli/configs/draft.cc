@@ -29,7 +29,7 @@ struct DraftOptions {
   std::string key, file, format, message, where;
   std::optional<std::uint64_t> if_match, draft_revision, base_version;
   bool force = false, empty = false;
-  Page page;
+  ListOptions page;
   ReadConsistency read_consistency;
 };
 

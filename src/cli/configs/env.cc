@@ -6,119 +6,89 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "base/text/text.h"
 #include "cli/commands.h"
 #include "cli/configs/time_option.h"
 #include "cli/option_checks.h"
 #include "cli/session.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
+#include "contract/places/environments.h"
 #include "model/environment_colors.h"
 
 namespace cc::cli {
 namespace {
 
 struct EnvOptions {
-  std::string name;
-  std::optional<std::string> description, color;
-  std::optional<std::uint64_t> order;
-  bool production = false, no_production = false;
-  std::vector<std::string> refuse_warnings;
-  std::optional<std::uint64_t> approvals;
-  std::vector<std::string> freezes;
-  bool no_freezes = false;
+  EnvironmentChange change;  // with the options that need no conversion
+  bool production = false, no_production = false, no_freezes = false;
+  std::vector<std::string> refuse_warnings, freezes;
 };
 
-// "none" results in an empty list.
-std::vector<std::string> without_none(const std::vector<std::string>& names) {
-  return names == std::vector<std::string>{"none"} ? std::vector<std::string>() : names;
-}
-
-Result<boost::json::object> body_of(const EnvOptions& options) {
-  boost::json::object body;
-  if (options.description) body["description"] = *options.description;
-  if (options.order) body["order"] = *options.order;
-  if (options.color) body["color"] = *options.color == "none" ? "" : *options.color;
-  if (options.production || options.no_production) body["production"] = options.production;
-  if (!options.refuse_warnings.empty())
-    body["refuse_warnings"] = boost::json::value_from(without_none(options.refuse_warnings));
-  if (options.approvals) body["approvals"] = *options.approvals;
-  boost::json::array freezes;
+Result<EnvironmentChange> environment_change(const EnvOptions& options) {
+  EnvironmentChange change = options.change;
+  if (change.color == "none") change.color = "";
+  if (options.production || options.no_production) change.production = options.production;
+  if (!options.refuse_warnings.empty()) change.refuse_warnings = options.refuse_warnings;
+  if (options.refuse_warnings == std::vector<std::string>{"none"}) change.refuse_warnings.emplace();
+  std::vector<Freeze>& freezes = options.no_freezes ? change.freezes.emplace() : change.more_freezes;
   for (const std::string& each : options.freezes) {
-    TRY(boost::json::object freeze, parse_freeze(each));
-    freezes.push_back(std::move(freeze));
+    TRY(freezes.emplace_back(), parse_freeze(each));
   }
-  if (options.no_freezes || !freezes.empty()) body[options.no_freezes ? "freezes" : "add_freezes"] = std::move(freezes);
-  return body;
-}
-
-std::string path_of_environment(const std::string& name) {
-  return "/v1/environments/" + percent_encode(name);
+  return change;
 }
 
 Result<> list_environments(Session& session) {
-  TRY(const boost::json::array items, session.list("/v1/environments", {}, {}));
-  return session.print_list(items,
-                            {{"NAME", "name"},
-                             {"ORDER", "order"},
-                             {"COLOR", "color"},
-                             {"PRODUCTION", "production"},
-                             {"DESCRIPTION", "description"},
-                             {"CREATED", "created"}},
-                            translated("no environments; to add one: config-center env add NAME"));
+  TRY(const auto items, session.list(contract::kListEnvironments));
+  return session.print_list(
+      items, columns({"NAME", "ORDER", "COLOR", "PRODUCTION", "DESCRIPTION", "CREATED"}),
+      [](const Environment& each) {
+        return cells(each.name, cell_if_set(each.order), each.color, each.production, each.description, each.created);
+      },
+      translated("no environments; to add one: config-center env add NAME"));
 }
 
-Result<> show_environment(Session& session, const EnvOptions& options) {
-  TRY(const boost::json::value item, session.get_json(path_of_environment(options.name)));
-  return session.print(item, [&] { return to_yaml(item); });
+Result<> show_environment(Session& session, const std::string& name) {
+  TRY(const auto item, session.call(contract::kReadEnvironment, {name}));
+  return session.print(item.json, [&] { return to_yaml(item.json); });
 }
 
 Result<> add_environment(Session& session, const EnvOptions& options) {
-  TRY(const bool there, session.is_there(path_of_environment(options.name)));
+  const std::string& name = options.change.name;
+  TRY(const auto there, session.find(contract::kReadEnvironment, {name}));
   if (there) {
-    return fail(
-        Code::already_exists,
-        translated("the environment \"{0}\" already exists; to change it: config-center env set {0}", options.name));
+    return fail(Code::already_exists,
+                translated("the environment \"{0}\" already exists; to change it: config-center env set {0}", name));
   }
-  TRY(const boost::json::object body, body_of(options));
-  http::ClientRequest request = json_request("PUT", path_of_environment(options.name), body);
-  if (session.dry_run)
-    return session.print_checked(std::move(request), translated("add the environment \"{}\"", options.name));
-  TRY(const boost::json::value item, session.call_json(std::move(request)));
-  return session.print(item, [&] { return translated("added the environment {}\n", options.name); });
+  TRY(const EnvironmentChange change, environment_change(options));
+  return session.change(contract::kPutEnvironment, change, translated("add the environment \"{}\"", name),
+                        translated("added the environment {}\n", name));
 }
 
 Result<> set_environment(Session& session, const EnvOptions& options) {
-  TRY(const boost::json::object body, body_of(options));
-  if (body.empty()) {
+  TRY(const EnvironmentChange change, environment_change(options));
+  if (contract::to_json(change).as_object().empty()) {
     return wrong_usage(translated(
         "no changes: give --description, --order, --color, --production, --refuse-warnings, --approvals or --freeze"));
   }
-  TRYV(session.get_json(path_of_environment(options.name)));
-  http::ClientRequest request = json_request("PUT", path_of_environment(options.name), body);
-  if (session.dry_run)
-    return session.print_checked(std::move(request), translated("change the environment \"{}\"", options.name));
-  TRY(const boost::json::value item, session.call_json(std::move(request)));
-  return session.print(item, [&] { return translated("changed the environment {}\n", options.name); });
+  TRYV(session.call(contract::kReadEnvironment, {change.name}));
+  return session.change(contract::kPutEnvironment, change, translated("change the environment \"{}\"", change.name),
+                        translated("changed the environment {}\n", change.name));
 }
 
-Result<> remove_environment(Session& session, const EnvOptions& options) {
-  const std::string what = translated("delete the environment \"{}\"", options.name);
-  http::ClientRequest request{.method = "DELETE", .target = path_of_environment(options.name)};
-  if (session.dry_run) return session.print_checked(std::move(request), what);
+Result<> remove_environment(Session& session, const std::string& name) {
+  const std::string what = translated("delete the environment \"{}\"", name);
   TRYV(session.confirm(what));
-  TRY(const boost::json::value outcome, session.call_json(std::move(request)));
-  return session.print(outcome, [&] { return translated("deleted the environment {}\n", options.name); });
+  return session.change(contract::kDeleteEnvironment, {name}, what, translated("deleted the environment {}\n", name));
 }
 
 void add_look(CLI::App& command, EnvOptions& options) {
   std::vector<std::string> colors(kEnvironmentColors.begin(), kEnvironmentColors.end());
   colors.emplace_back("none");
-  command.add_option("--description", options.description, "Description of the environment")->type_name("TEXT");
-  command.add_option("--order", options.order, "Position in lists, from 1; 0: after all others")
+  command.add_option("--description", options.change.description, "Description of the environment")->type_name("TEXT");
+  command.add_option("--order", options.change.order, "Position in lists, from 1; 0: after all others")
       ->type_name("N")
       ->check(between(0, 1'000'000));
-  command.add_option("--color", options.color, fmt::format("In the console: {}", fmt::join(colors, ", ")))
+  command.add_option("--color", options.change.color, fmt::format("In the console: {}", fmt::join(colors, ", ")))
       ->type_name("NAME")
       ->check(one_of(colors));
   command.add_flag("--production", options.production,
@@ -129,7 +99,7 @@ void add_look(CLI::App& command, EnvOptions& options) {
       ->type_name("CODE,...")
       ->delimiter(',');
   command
-      .add_option("--approvals", options.approvals,
+      .add_option("--approvals", options.change.approvals,
                   "Number of approvals that a change needs before it is published; 0: no review")
       ->type_name("N")
       ->check(between(0, 10));
@@ -149,7 +119,7 @@ void add_env(CLI::App& root, Session& session) {
   group->footer(examples({"config-center env list", "config-center env add qa --description \"quality assurance\""}));
   const auto named = [&](const std::string& name, const std::string& meaning) {
     CLI::App* command = add_command(*group, name, meaning);
-    command->add_option("name", options->name, "Name of the environment")->required()->type_name("ENV");
+    command->add_option("name", options->change.name, "Name of the environment")->required()->type_name("ENV");
     return command;
   };
 
@@ -159,7 +129,7 @@ void add_env(CLI::App& root, Session& session) {
 
   command = named("show", "Show one environment");
   command->footer(examples({"config-center env show prod"}));
-  on_run(*command, session, [&session, options] { return show_environment(session, *options); });
+  on_run(*command, session, [&session, options] { return show_environment(session, options->change.name); });
 
   command = named("add", "Add an environment");
   add_look(*command, *options);
@@ -185,7 +155,7 @@ void add_env(CLI::App& root, Session& session) {
   add_yes(*command, session);
   add_dry_run(*command, session);
   command->footer(examples({"config-center env delete qa --yes"}));
-  on_run(*command, session, [&session, options] { return remove_environment(session, *options); });
+  on_run(*command, session, [&session, options] { return remove_environment(session, options->change.name); });
 
   add_env_keys(*group, session);
 }

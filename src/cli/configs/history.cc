@@ -17,7 +17,7 @@ namespace {
 
 struct HistoryOptions {
   std::string key;
-  Page page;
+  ListOptions page;
   ReadConsistency read_consistency;
 };
 

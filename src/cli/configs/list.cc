@@ -12,7 +12,7 @@ namespace {
 struct ListOptions {
   std::string where, search;
   bool in_content = false;
-  Page page;
+  ListOptions page;
   ReadConsistency read_consistency;
 };
 

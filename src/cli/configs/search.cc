@@ -15,7 +15,7 @@ namespace {
 struct SearchOptions {
   std::string text, where;
   bool keys = false;
-  Page page;
+  ListOptions page;
   ReadConsistency read_consistency;
 };
 

@@ -99,7 +99,7 @@ Result<Wall> moment_in_zone(std::string_view text, std::string_view zone) {
 }
 
 // `rest`: an optional time zone, and the reason.
-Result<boost::json::object> single_freeze(std::string_view first, std::string_view last, std::string_view rest) {
+Result<Freeze> single_freeze(std::string_view first, std::string_view last, std::string_view rest) {
   const auto next = words(rest, 1);
   const std::string_view zone = is_zone_name(next.first) ? next.first : std::string_view();
   if (zone.empty() && (moment_without_zone(first) || moment_without_zone(last)) && may_mean_a_zone(next.first)) {
@@ -110,7 +110,7 @@ Result<boost::json::object> single_freeze(std::string_view first, std::string_vi
   TRY(const Wall from, moment_in_zone(first, zone));
   TRY(const Wall until, moment_in_zone(last, zone));
   const std::string_view reason = zone.empty() ? rest : next.second;
-  return boost::json::object{{"from", format_time(from)}, {"until", format_time(until)}, {"reason", reason}};
+  return Freeze{.from = from, .until = until, .reason = std::string(reason)};
 }
 
 }  // namespace
@@ -123,7 +123,7 @@ Result<Wall> parse_moment(std::string_view text) {
                  text));
 }
 
-Result<boost::json::object> parse_freeze(std::string_view text) {
+Result<Freeze> parse_freeze(std::string_view text) {
   const std::string_view all = trim(text);
   if (!all.empty() && all.front() >= '0' && all.front() <= '9') {
     const auto [range, rest] = words(all, 1);
@@ -133,10 +133,12 @@ Result<boost::json::object> parse_freeze(std::string_view text) {
     return single_freeze(range.substr(0, slash), range.substr(slash + 1), rest);
   }
   const auto [range, rest] = words(all, 3);
-  if (auto weekly = parse_weekly(range); !weekly) return wrong_usage(std::move(weekly).error());
+  auto weekly = parse_weekly(range);
+  if (!weekly) return wrong_usage(std::move(weekly).error());
   const auto [zone, reason] = words(rest, 1);
   if (zone.empty()) return wrong_usage(translated("\"{}\" has no time zone, such as Europe/Berlin", text));
-  return boost::json::object{{"weekly", range}, {"zone", zone}, {"reason", reason}};
+  weekly->zone = zone;
+  return Freeze{.weekly = *std::move(weekly), .reason = std::string(reason)};
 }
 
 }  // namespace cc::cli

@@ -3,10 +3,9 @@
 
 #include <string_view>
 
-#include <boost/json/object.hpp>
-
 #include "base/clock.h"
 #include "base/result.h"
+#include "model/freeze.h"
 
 namespace cc::cli {
 
@@ -14,8 +13,8 @@ namespace cc::cli {
 // it is in that time zone. Returns a usage error for other texts.
 Result<Wall> parse_moment(std::string_view text);
 
-// Converts "2026-12-24T18:00/2026-12-27T08:00 Christmas" or "Fri 16:00-Mon 08:00 Europe/Berlin weekend" to the format
-// of the API. A single freeze time can also have a zone before its reason.
-Result<boost::json::object> parse_freeze(std::string_view text);
+// Parses "2026-12-24T18:00/2026-12-27T08:00 Christmas" or "Fri 16:00-Mon 08:00 Europe/Berlin weekend".
+// A single freeze time can also have a zone before its reason.
+Result<Freeze> parse_freeze(std::string_view text);
 
 }  // namespace cc::cli

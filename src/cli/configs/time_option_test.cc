@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "base/text/text.h"
+#include "contract/places/environments.h"
 
 namespace cc::cli {
 namespace {
@@ -32,11 +33,12 @@ TEST(TimeOption, UseTheLocalTimeZoneUnlessOneIsGiven) {
 }
 
 TEST(FreezeTimes, ParseRangesAndWeeklyPeriodsWithAReason) {
-  EXPECT_EQ(parse_freeze("2026-12-24T18:00+01:00/2026-12-27T08:00+01:00 Christmas and after").value(),
-            (boost::json::object{{"from", "2026-12-24T17:00:00.000Z"},
-                                 {"until", "2026-12-27T07:00:00.000Z"},
-                                 {"reason", "Christmas and after"}}));
-  EXPECT_EQ(parse_freeze("Fri 16:00-Mon 08:00 Europe/Berlin no weekend work").value(),
+  EXPECT_EQ(
+      contract::to_json(parse_freeze("2026-12-24T18:00+01:00/2026-12-27T08:00+01:00 Christmas and after").value()),
+      (boost::json::object{{"from", "2026-12-24T17:00:00.000Z"},
+                           {"until", "2026-12-27T07:00:00.000Z"},
+                           {"reason", "Christmas and after"}}));
+  EXPECT_EQ(contract::to_json(parse_freeze("Fri 16:00-Mon 08:00 Europe/Berlin no weekend work").value()),
             (boost::json::object{
                 {"weekly", "Fri 16:00-Mon 08:00"}, {"zone", "Europe/Berlin"}, {"reason", "no weekend work"}}));
   for (const char* wrong :
@@ -45,14 +47,14 @@ TEST(FreezeTimes, ParseRangesAndWeeklyPeriodsWithAReason) {
 }
 
 TEST(FreezeTimes, UseTheZoneOfASingleRange) {
-  EXPECT_EQ(parse_freeze("2026-11-11T00:00/2026-11-12T00:00 Asia/Shanghai big sale").value(),
+  EXPECT_EQ(contract::to_json(parse_freeze("2026-11-11T00:00/2026-11-12T00:00 Asia/Shanghai big sale").value()),
             (boost::json::object{
                 {"from", "2026-11-10T16:00:00.000Z"}, {"until", "2026-11-11T16:00:00.000Z"}, {"reason", "big sale"}}));
   // Daylight saving time ends in between.
-  EXPECT_EQ(parse_freeze("2026-10-24T12:00/2026-10-25T12:00 Europe/Berlin").value(),
+  EXPECT_EQ(contract::to_json(parse_freeze("2026-10-24T12:00/2026-10-25T12:00 Europe/Berlin").value()),
             (boost::json::object{
                 {"from", "2026-10-24T10:00:00.000Z"}, {"until", "2026-10-25T11:00:00.000Z"}, {"reason", ""}}));
-  EXPECT_EQ(parse_freeze("2026-11-11T00:00/2026-11-12T00:00 CI/CD move").value().at("reason"), "CI/CD move");
+  EXPECT_EQ(parse_freeze("2026-11-11T00:00/2026-11-12T00:00 CI/CD move").value().reason, "CI/CD move");
 }
 
 TEST(FreezeTimes, RefuseAZoneThatWouldHaveNoEffect) {

@@ -19,7 +19,7 @@ struct SchemaOptions {
   std::vector<std::string> keys;
   std::optional<std::uint64_t> if_match;
   bool effective = false;
-  Page page;
+  ListOptions page;
 };
 
 std::vector<std::pair<std::string, std::string>> if_match_headers(const SchemaOptions& options) {

@@ -28,7 +28,7 @@ struct NotifyOptions {
   std::vector<std::string> events;
   bool no_values = false, values = false, resume = false;
   std::vector<std::uint64_t> deliveries;
-  Page page;
+  ListOptions page;
 };
 
 std::string path_of_subscription(const std::string& name) {

@@ -16,7 +16,7 @@ namespace {
 
 struct AuditOptions {
   std::string actor, action, target, outcome, from, to, export_file;
-  Page page{.limit = 100, .cursor = {}};
+  ListOptions page{.limit = 100, .cursor = {}};
 };
 
 Result<Query> query_of(const AuditOptions& options) {

@@ -21,7 +21,7 @@ struct KeyOptions {
   std::string id, environment, description, expires, role;
   std::vector<std::string> applications, addresses;
   bool no_secrets = false;
-  Page page;
+  ListOptions page;
 };
 
 std::string access_key_state(const json::value& key) {

@@ -25,7 +25,7 @@ struct UserOptions {
   std::optional<std::string> display_name;
   bool generate = false;
   PasswordOption password, current;
-  Page page;
+  ListOptions page;
 };
 
 constexpr std::size_t kGeneratedLength = 20;

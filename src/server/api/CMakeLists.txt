@@ -1,7 +1,5 @@
 cc_library(api EXTERNAL protobuf::libprotobuf)
-cc_embed(cc_api openapi ${CMAKE_CURRENT_SOURCE_DIR}/native/openapi.json)
 if(TARGET api_test)
   target_link_libraries(api_test PRIVATE cc_service_testing)
   target_compile_definitions(api_test PRIVATE CC_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
-  target_include_directories(api_test PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
 endif()

@@ -233,9 +233,9 @@ ProjectionStatus Archive::status(Revision here) const {
   return status;
 }
 
-Result<Answer<state::Page<ReleaseInfo>>> Archive::history(const state::Queries& here, const ConfigKey& key,
-                                                          const state::PageRequest& page, const Deadline& until) {
-  using Found = state::Page<ReleaseInfo>;
+Result<Answer<Page<ReleaseInfo>>> Archive::history(const state::Queries& here, const ConfigKey& key,
+                                                   const PageRequest& page, const Deadline& until) {
+  using Found = Page<ReleaseInfo>;
   TRY(const std::uint64_t before,
       state::decode_numbered_cursor(page, state::kByRelease, std::numeric_limits<std::int64_t>::max()));
   // The node knows all configs that ever existed.
@@ -277,9 +277,9 @@ Result<Answer<ReleasePtr>> Archive::release(const state::Queries& here, const Co
   return *answer;
 }
 
-Result<Answer<state::Page<AuditRecord>>> Archive::audit(const state::Queries& here, const state::AuditFilter& filter,
-                                                        const state::PageRequest& page, const Deadline& until) {
-  using Found = state::Page<AuditRecord>;
+Result<Answer<Page<AuditRecord>>> Archive::audit(const state::Queries& here, const state::AuditFilter& filter,
+                                                 const PageRequest& page, const Deadline& until) {
+  using Found = Page<AuditRecord>;
   TRY(const std::uint64_t before,
       state::decode_numbered_cursor(page, state::kByRecord, std::numeric_limits<std::int64_t>::max()));
   std::optional<Error> failed_here;

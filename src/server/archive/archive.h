@@ -73,12 +73,12 @@ class Archive {
 
   // Like state::Queries, including the complete history. `here` provides what is not archived yet. It provides
   // everything if no reachable server has all history that this node may have deleted.
-  Result<Answer<state::Page<ReleaseInfo>>> history(const state::Queries& here, const ConfigKey& key,
-                                                   const state::PageRequest& page, const Deadline& until);
+  Result<Answer<Page<ReleaseInfo>>> history(const state::Queries& here, const ConfigKey& key, const PageRequest& page,
+                                            const Deadline& until);
   Result<Answer<ReleasePtr>> release(const state::Queries& here, const ConfigKey& key, Version version,
                                      const Deadline& until);
-  Result<Answer<state::Page<AuditRecord>>> audit(const state::Queries& here, const state::AuditFilter& filter,
-                                                 const state::PageRequest& page, const Deadline& until);
+  Result<Answer<Page<AuditRecord>>> audit(const state::Queries& here, const state::AuditFilter& filter,
+                                          const PageRequest& page, const Deadline& until);
 
   // The result of comparing a part of this node's history with the archive.
   struct Verified {

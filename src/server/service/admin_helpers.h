@@ -20,12 +20,12 @@ Task<Result<CommitResult>> propose_done(Context& context, const Call& call, log:
 // One page of the `items` for which `shown` is true. requires: `items` are sorted by `name_of`, and these names are
 // unique.
 template <class T, class NameOf, class Shown>
-Result<state::Page<T>> page_by_name(const std::vector<T>& items, const state::PageRequest& request,
-                                    const NameOf& name_of, const Shown& shown) {
+Result<Page<T>> page_by_name(const std::vector<T>& items, const PageRequest& request, const NameOf& name_of,
+                             const Shown& shown) {
   constexpr char kByName = 'n';
   TRY(const std::string after, state::decode_cursor(request, kByName));
   auto at = after.empty() ? items.begin() : std::ranges::upper_bound(items, after, {}, name_of);
-  state::Page<T> page;
+  Page<T> page;
   for (; at != items.end(); ++at) {
     if (shown(*at) && !state::add_to_page(page, request.limit, kByName, *at, name_of)) break;
   }

@@ -20,4 +20,11 @@ struct CommitResult {
   std::vector<Dependent> dependents{};  // if the change has ended a user, a grant or an access key
 };
 
+// The item after a change that has created or changed it.
+template <class T>
+struct PutResult {
+  T item;
+  bool created = false, repeated = false;
+};
+
 }  // namespace cc::service

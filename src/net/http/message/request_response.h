@@ -14,12 +14,10 @@
 
 #include "base/async/task.h"
 #include "base/result.h"
+#include "net/http/message/method.h"
 #include "net/http/resource_usage.h"
 
 namespace cc::http {
-
-enum class Method { get, head, put, post, delete_, options, other };
-std::string_view to_string(Method method) noexcept;  // "GET", ...
 
 class Transport;
 

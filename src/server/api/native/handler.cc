@@ -87,22 +87,6 @@ Result<> json_is_sent(const http::Request& request) {
                           media.empty() ? "no type" : quote(media)));
 }
 
-Result<> check_query(const http::Request& request, std::span<const std::string_view> known) {
-  const auto unknown = request.unknown_query(known);
-  if (!unknown) {
-    // A proxy may use another one of the duplicate parameters than this node.
-    const auto repeated = request.target.contains('&') ? request.repeated_query() : std::nullopt;
-    if (!repeated) return {};
-    return fail(Code::invalid_argument,
-                fmt::format("the query parameter {} is given twice: give it once", quote(*repeated)));
-  }
-  const std::string_view near = closest_match(*unknown, {known.begin(), known.end()});
-  std::string advice = known.empty()  ? "this resource has none"
-                       : near.empty() ? fmt::format("there are: {}", fmt::join(known, ", "))
-                                      : fmt::format("did you mean \"{}\"?", near);
-  return fail(Code::invalid_argument, fmt::format("unknown query parameter {}: {}", quote(*unknown), advice));
-}
-
 // The console sends the name of its user: another user may have logged in in the same browser since, which replaces the
 // cookie.
 Result<> is_made_by(const http::Request& request, std::string_view caller) {
@@ -146,8 +130,8 @@ http::Handler without_authentication(service::Context& context, Action act) {
   };
 }
 
-Result<state::PageRequest> page_of(const http::Request& request) {
-  state::PageRequest page;
+Result<PageRequest> page_of(const http::Request& request) {
+  PageRequest page;
   if (const auto limit = request.query("limit")) {
     TRY(page.limit, parse_uint(*limit, "limit"));
     if (page.limit < 1 || page.limit > kMostItems) {
@@ -171,12 +155,17 @@ Result<ConfigKey> key_of(const http::Request& request, std::size_t first_capture
   return key;
 }
 
-Result<json::object> object_of(const http::Request& request, std::initializer_list<std::string_view> known,
-                               JsonLimits limits) {
+Result<json::object> json_object_of(const http::Request& request, JsonLimits limits) {
   TRYV(json_is_sent(request));
   if (request.body.empty()) return json::object{};
   TRY(json::value value, parse_json(request.body, limits));
   if (!value.is_object()) return fail(Code::invalid_argument, "the body must be a JSON object");
+  return std::move(value.get_object());
+}
+
+Result<json::object> object_of(const http::Request& request, std::initializer_list<std::string_view> known,
+                               JsonLimits limits) {
+  TRY(json::value value, json_object_of(request, limits));
   for (const auto& member : value.get_object()) {
     const std::string_view name = member.key();
     if (std::ranges::find(known, name) == known.end()) {
@@ -201,6 +190,22 @@ Result<std::optional<service::Expected>> expected_of(const http::Request& reques
   if (match == "*") return service::Expected::anything();
   TRY(const Revision revision, revision_of(match));
   return service::Expected(revision);
+}
+
+Result<> check_query(const http::Request& request, std::span<const std::string_view> known) {
+  const auto unknown = request.unknown_query(known);
+  if (!unknown) {
+    // A proxy may use another one of the duplicate parameters than this node.
+    const auto repeated = request.target.contains('&') ? request.repeated_query() : std::nullopt;
+    if (!repeated) return {};
+    return fail(Code::invalid_argument,
+                fmt::format("the query parameter {} is given twice: give it once", quote(*repeated)));
+  }
+  const std::string_view near = closest_match(*unknown, {known.begin(), known.end()});
+  std::string advice = known.empty()  ? "this resource has none"
+                       : near.empty() ? fmt::format("there are: {}", fmt::join(known, ", "))
+                                      : fmt::format("did you mean \"{}\"?", near);
+  return fail(Code::invalid_argument, fmt::format("unknown query parameter {}: {}", quote(*unknown), advice));
 }
 
 Result<> only_query(const http::Request& request, std::initializer_list<std::string_view> known) {

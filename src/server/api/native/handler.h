@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -38,13 +39,16 @@ http::Handler authenticated(service::Context& context, Action act);
 // The same without authentication: the call's caller is anonymous.
 http::Handler without_authentication(service::Context& context, Action act);
 
-Result<state::PageRequest> page_of(const http::Request& request);
+Result<PageRequest> page_of(const http::Request& request);
 Result<ConfigKey> key_of(const http::Request& request,
                          std::size_t first_capture = 0);  // captures env, app, cluster, name
 // Returns invalid_argument unless the body is a JSON object with members from `known` only, sent as application/json or
 // without a type; exhausted when it is larger than the limits. An empty body is an empty object.
 Result<json::object> object_of(const http::Request& request, std::initializer_list<std::string_view> known,
                                JsonLimits limits = {});
+Result<json::object> json_object_of(const http::Request& request, JsonLimits limits);  // with any members
+// invalid_argument, with the name of the first query parameter that is not in `known`, or is duplicated.
+Result<> check_query(const http::Request& request, std::span<const std::string_view> known);
 // ?name=true or false; nullopt when it is absent.
 Result<std::optional<bool>> flag_of(const http::Request& request, std::string_view name);
 // For changes: with ?dry_run=true the call only checks the change. The response is 204 or the error.
@@ -64,7 +68,7 @@ void mark_source(archive::Source source, http::Response& response);
 
 http::Response json_response(unsigned status, const json::value& body);
 template <class T, class ToJson>
-json::object page_json(const state::Page<T>& page, const ToJson& to_json) {
+json::object page_json(const Page<T>& page, const ToJson& to_json) {
   json::array items;
   for (const T& item : page.items)
     items.push_back(to_json(item));

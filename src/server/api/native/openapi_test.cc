@@ -1,6 +1,4 @@
 // Compares openapi.json with the routes of the server, in both directions, and checks its references.
-#include "embedded/openapi.h"
-
 #include <algorithm>
 #include <map>
 #include <set>
@@ -25,7 +23,7 @@ using testing::IsEmpty;
 constexpr std::array<std::string_view, 5> kMethods = {"get", "head", "put", "post", "delete"};
 
 const json::object& document() {
-  static const json::value parsed = json::parse(embedded::openapi.front().second);
+  static const json::value parsed = json::parse(TestApi().get("/openapi.json").bytes());
   return parsed.as_object();
 }
 

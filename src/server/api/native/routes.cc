@@ -1,37 +1,58 @@
 #include "server/api/native/routes.h"
 
+#include "contract/openapi.h"
+
 namespace cc::api::native {
+namespace {
+
+// The document is made once, for all threads, since all have the same routes.
+http::Response description_response(const std::vector<const contract::OperationInfo*>& operations) {
+  static const auto kDocument =
+      std::make_shared<const std::string>(json::serialize(contract::openapi_document(operations)));
+  http::Response response(200);
+  response.header("Content-Type", "application/json");
+  response.shared_body(kDocument, *kDocument);
+  return response;
+}
+
+}  // namespace
 
 void add_all_routes(http::Router& router, service::Context& context) {
-  add_config_routes(router, context);
-  add_transaction_routes(router, context);
-  add_check_routes(router, context);
-  add_compare_routes(router, context);
-  add_promote_routes(router, context);
-  add_mapping_routes(router, context);
-  add_merged_routes(router, context);
-  add_gray_routes(router, context);
-  add_schema_routes(router, context);
-  add_draft_routes(router, context);
-  add_change_request_routes(router, context);
-  add_release_routes(router, context);
-  add_revision_routes(router, context);
-  add_watch_routes(router, context);
-  add_transfer_routes(router, context);
-  add_instance_routes(router, context);
-  add_login_routes(router, context);
-  add_session_routes(router, context);
-  add_user_routes(router, context);
-  add_key_routes(router, context);
-  add_application_routes(router, context);
-  add_audit_routes(router, context);
-  add_archive_routes(router, context);
-  add_edge_routes(router, context);
-  add_encryption_routes(router, context);
-  add_metrics_routes(router, context);
-  add_backup_routes(router, context);
-  add_notification_routes(router, context);
-  add_node_routes(router, context);
+  Routes routes(router, context);
+  add_config_routes(routes);
+  add_transaction_routes(routes);
+  add_check_routes(routes);
+  add_compare_routes(routes);
+  add_promote_routes(routes);
+  add_mapping_routes(routes);
+  add_merged_routes(routes);
+  add_gray_routes(routes);
+  add_schema_routes(routes);
+  add_draft_routes(routes);
+  add_change_request_routes(routes);
+  add_release_routes(routes);
+  add_revision_routes(routes);
+  add_watch_routes(routes);
+  add_transfer_routes(routes);
+  add_instance_routes(routes);
+  add_login_routes(routes);
+  add_session_routes(routes);
+  add_user_routes(routes);
+  add_key_routes(routes);
+  add_place_routes(routes);
+  add_audit_routes(routes);
+  add_archive_routes(routes);
+  add_edge_routes(routes);
+  add_encryption_routes(routes);
+  add_metrics_routes(routes);
+  add_backup_routes(routes);
+  add_subscription_routes(routes);
+  add_node_routes(routes);
+  std::vector<const contract::OperationInfo*> operations = routes.operations();
+  operations.push_back(&contract::kReadOpenApi);
+  routes.serve(contract::kReadOpenApi, [operations](service::Context&, const service::Call&, contract::Nothing) {
+    return Result<http::Response>(description_response(operations));
+  });
 }
 
 }  // namespace cc::api::native

@@ -65,7 +65,7 @@ Result<> authorise_role(Context& context, const Call& call, Role role, const Sco
 
 }  // namespace
 
-Result<state::Page<AccessKey>> list_keys(Context& context, const Call& call, const state::PageRequest& page) {
+Result<Page<AccessKey>> list_keys(Context& context, const Call& call, const PageRequest& page) {
   if (!call.caller->may_somewhere(Permission::manage_keys))
     TRYV(authorise(context, call, Permission::manage_keys, "key.list", ""));
   return page_by_name(

@@ -17,7 +17,7 @@
 namespace cc::service {
 
 // Sorted by id. Lists only keys that the caller may manage.
-Result<state::Page<AccessKey>> list_keys(Context& context, const Call& call, const state::PageRequest& page);
+Result<Page<AccessKey>> list_keys(Context& context, const Call& call, const PageRequest& page);
 
 struct KeyRequest {
   std::vector<std::string> applications;  // none: all applications of the environment

@@ -21,7 +21,7 @@ Result<> authorise_seeing(Context& context, const Call& call, std::string_view a
 
 }  // namespace
 
-Result<state::Page<User>> list_users(Context& context, const Call& call, const state::PageRequest& page) {
+Result<Page<User>> list_users(Context& context, const Call& call, const PageRequest& page) {
   TRYV(authorise_seeing(context, call, "user.list", ""));
   return page_by_name(
       context.directory->users(), page, [](const User& user) -> const std::string& { return user.name; },

@@ -14,7 +14,7 @@
 
 namespace cc::service {
 
-Result<state::Page<User>> list_users(Context& context, const Call& call, const state::PageRequest& page);
+Result<Page<User>> list_users(Context& context, const Call& call, const PageRequest& page);
 Result<User> read_user(Context& context, const Call& call, const std::string& name);  // also the caller
 
 // Absent fields stay unchanged. A new user needs a password. This cannot change the caller's own password.

@@ -17,7 +17,7 @@ Grant in_application(Role role, std::string application) {
   return {.role = role, .scope = {.environment = {}, .application = std::move(application), .department = {}}};
 }
 
-std::vector<std::string> names_of(const state::Page<User>& page) {
+std::vector<std::string> names_of(const Page<User>& page) {
   std::vector<std::string> names;
   for (const User& user : page.items)
     names.push_back(user.name);
@@ -122,7 +122,7 @@ TEST_F(UsersTest, RejectsInvalidNamesInDeletionsAndGrants) {
 TEST_F(UsersTest, ListsByNameInPages) {
   for (const char* name : {"dora", "ann", "carl", "bob"})
     node.user(name, {});
-  state::PageRequest page{.limit = 2};
+  PageRequest page{.limit = 2};
   const auto first = list_users(node.context(), admin, page).value();
   EXPECT_THAT(names_of(first), ElementsAre("admin", "ann"));
   page.cursor = first.next;

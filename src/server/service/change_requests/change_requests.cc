@@ -297,19 +297,18 @@ Task<Result<ChangeRequestDone>> review_change_request(Context& context, const Ca
   co_return done_of(outcome);
 }
 
-Task<Result<state::Page<ShownChangeRequest>>> list_change_requests(Context& context, const Call& call,
-                                                                   ChangeRequestFilter filter,
-                                                                   state::PageRequest page) {
+Task<Result<Page<ShownChangeRequest>>> list_change_requests(Context& context, const Call& call,
+                                                            ChangeRequestFilter filter, PageRequest page) {
   CO_TRYV(authorise_somewhere(context, call, Permission::read_draft, "change_request.list", filter.environment,
                               filter.application));
-  using Found = std::pair<state::Page<ChangeRequest>, std::vector<Environment>>;
+  using Found = std::pair<Page<ChangeRequest>, std::vector<Environment>>;
   CO_TRY(Found found,
          co_await query_state(context, call, Work::scan, [&](const state::Queries& queries) -> Result<Found> {
            TRY(auto requests, queries.change_requests(filter, page, visible_to(call, Permission::read_draft)));
            TRY(auto environments, queries.environments());
            return Found(std::move(requests), std::move(environments));
          }));
-  state::Page<ShownChangeRequest> shown{.items = {}, .next = std::move(found.first.next)};
+  Page<ShownChangeRequest> shown{.items = {}, .next = std::move(found.first.next)};
   for (ChangeRequest& request : found.first.items) {
     mark_hidden(context, call, request);
     const std::uint32_t needed = needed_in(found.second, request.environment);

@@ -82,8 +82,8 @@ struct ShownChangeRequest {
   std::uint32_t needed = 0;          // required number of approvals
   std::vector<ShownConfig> configs;  // only for a single change request
 };
-Task<Result<state::Page<ShownChangeRequest>>> list_change_requests(Context& context, const Call& call,
-                                                                   ChangeRequestFilter filter, state::PageRequest page);
+Task<Result<Page<ShownChangeRequest>>> list_change_requests(Context& context, const Call& call,
+                                                            ChangeRequestFilter filter, PageRequest page);
 // `contents`: also returns the changed configs.
 Task<Result<ShownChangeRequest>> read_change_request(Context& context, const Call& call, std::uint64_t number,
                                                      bool contents);

@@ -30,8 +30,8 @@ void hide_checksums(const Context& context, AuditRecord& record) {
 
 }  // namespace
 
-Task<Result<Answer<state::Page<AuditRecord>>>> audit_records(Context& context, const Call& call,
-                                                             state::AuditFilter filter, state::PageRequest page) {
+Task<Result<Answer<Page<AuditRecord>>>> audit_records(Context& context, const Call& call, state::AuditFilter filter,
+                                                      PageRequest page) {
   // Without a slash, the target may be an environment, an application or a user.
   const std::string begins = filter.target_begins();
   const KeyParts place = filter.target.contains('/') ? parts_of(begins) : KeyParts{};

@@ -68,7 +68,7 @@ Configs configs_in(const std::vector<view::PackedPtr>& releases, const Call& cal
 // The release at that time; null when there was none.
 Result<ReleasePtr> at_moment(const HistorySource& source, const ReleasePtr& now, const Moment& at) {
   if (was_there(at, now->revision, now->time)) return now->deleted ? nullptr : now;
-  state::PageRequest page{.limit = kPageOfHistory};
+  PageRequest page{.limit = kPageOfHistory};
   for (;;) {
     TRY(const auto found, source.history(now->key, page));
     for (const ReleaseInfo& info : found.value.items) {

@@ -175,8 +175,8 @@ Task<Result<Change>> delete_config(Context& context, const Call& call, const Con
   co_return change_of(context, call, std::move(outcome));
 }
 
-Task<Result<state::Page<state::FoundConfig>>> list_configs(Context& context, const Call& call,
-                                                           state::ConfigFilter filter, state::PageRequest page) {
+Task<Result<Page<state::FoundConfig>>> list_configs(Context& context, const Call& call, state::ConfigFilter filter,
+                                                    PageRequest page) {
   CO_TRYV(authorise_somewhere(context, call, Permission::read, "config.list", filter.environment, filter.application));
   const state::Visible revealed = visible_to(call, Permission::reveal);
   filter.open = [&, keyring = context.keyring](std::string_view key, std::string_view content) {

@@ -83,8 +83,8 @@ Task<Result<Change>> delete_config(Context& context, const Call& call, const Con
                                    std::optional<Expected> expected);
 
 // Lists only configs that the caller may read.
-Task<Result<state::Page<state::FoundConfig>>> list_configs(Context& context, const Call& call,
-                                                           state::ConfigFilter filter, state::PageRequest page);
+Task<Result<Page<state::FoundConfig>>> list_configs(Context& context, const Call& call, state::ConfigFilter filter,
+                                                    PageRequest page);
 
 // A filter for Queries that selects the configs that the caller may see. Any thread may call it.
 state::Visible visible_to(const Call& call, Permission permission);

@@ -114,8 +114,8 @@ Task<Result<SavedDraft>> discard_draft(Context& context, const Call& call, const
       .key = key.to_string(), .md5 = {}, .revision = outcome.revision(), .repeated = outcome.repeated_request()};
 }
 
-Task<Result<state::Page<Draft>>> list_drafts(Context& context, const Call& call, state::ConfigFilter filter,
-                                             state::PageRequest page) {
+Task<Result<Page<Draft>>> list_drafts(Context& context, const Call& call, state::ConfigFilter filter,
+                                      PageRequest page) {
   CO_TRYV(
       authorise_somewhere(context, call, Permission::read_draft, "draft.list", filter.environment, filter.application));
   filter.open = [keyring = context.keyring](std::string_view key, std::string_view content) {

@@ -41,7 +41,6 @@ Task<Result<SavedDraft>> save_draft(Context& context, const Call& call, NewDraft
 Task<Result<SavedDraft>> discard_draft(Context& context, const Call& call, const ConfigKey& key,
                                        std::optional<Expected> expected, bool force);
 // Lists the drafts that the caller may see, without content.
-Task<Result<state::Page<Draft>>> list_drafts(Context& context, const Call& call, state::ConfigFilter filter,
-                                             state::PageRequest page);
+Task<Result<Page<Draft>>> list_drafts(Context& context, const Call& call, state::ConfigFilter filter, PageRequest page);
 
 }  // namespace cc::service

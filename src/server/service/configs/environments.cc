@@ -165,7 +165,7 @@ Result<> authorise_list(Context& context, const Call& call, std::string_view act
 
 }  // namespace
 
-Task<Result<state::Page<Environment>>> list_environments(Context& context, const Call& call, state::PageRequest page) {
+Task<Result<Page<Environment>>> list_environments(Context& context, const Call& call, PageRequest page) {
   CO_TRYV(authorise_list(context, call, "environment.list"));
   CO_TRY(auto all, co_await environments_of(context, call));
   std::ranges::sort(all, {}, place_in_list);
@@ -223,7 +223,7 @@ Task<Result<CommitResult>> delete_environment(Context& context, const Call& call
   co_return co_await propose_done(context, call, std::move(command));
 }
 
-Task<Result<state::Page<Application>>> list_applications(Context& context, const Call& call, state::PageRequest page) {
+Task<Result<Page<Application>>> list_applications(Context& context, const Call& call, PageRequest page) {
   CO_TRYV(authorise_list(context, call, "application.list"));
   // Filtered before the page is cut: its cursor contains the last name.
   const auto visible = [&](const std::string& name) { return call.caller->may_somewhere(Permission::read, "", name); };
@@ -281,8 +281,8 @@ Task<Result<CommitResult>> delete_application(Context& context, const Call& call
   co_return co_await propose_done(context, call, std::move(command));
 }
 
-Task<Result<state::Page<Cluster>>> list_clusters(Context& context, const Call& call, std::string environment,
-                                                 std::string application, state::PageRequest page) {
+Task<Result<Page<Cluster>>> list_clusters(Context& context, const Call& call, std::string environment,
+                                          std::string application, PageRequest page) {
   CO_TRYV(authorise_list(context, call, "cluster.list"));
   CO_TRY(auto all, co_await query_state(context, call, Work::scan, [&](const state::Queries& queries) {
            return queries.clusters(environment, application);

@@ -8,6 +8,7 @@
 
 #include "base/async/task.h"
 #include "base/result.h"
+#include "contract/places/applications.h"
 #include "model/types.h"
 #include "server/service/commit_result.h"
 #include "server/service/context.h"
@@ -15,47 +16,25 @@
 
 namespace cc::service {
 
-template <class T>
-struct PutResult {
-  T item;
-  bool created = false, repeated = false;
-};
+using contract::ApplicationChange;
+using contract::ClusterName;
 
 // Sorted by `order`, then by name.
-Task<Result<state::Page<Environment>>> list_environments(Context& context, const Call& call, state::PageRequest page);
+Task<Result<Page<Environment>>> list_environments(Context& context, const Call& call, PageRequest page);
 Task<Result<Environment>> read_environment(Context& context, const Call& call, std::string name);
-struct EnvironmentChange {
-  std::string name;
-  std::optional<std::string> description;
-  std::optional<std::uint64_t> order{};  // 0: none
-  std::optional<std::string> color{};    // "": none
-  std::optional<bool> production{};
-  std::optional<std::vector<std::string>> refuse_warnings{};  // see Environment
-  std::optional<std::uint64_t> approvals{};
-  std::optional<std::vector<Freeze>> freezes{};  // replaces all freeze times; without offsets of time zones
-  std::vector<Freeze> more_freezes{};
-};
 Task<Result<PutResult<Environment>>> put_environment(Context& context, const Call& call, EnvironmentChange change);
 Task<Result<CommitResult>> delete_environment(Context& context, const Call& call,
                                               std::string name);  // conflict if it is not empty
 
 // A page may be shorter than its limit, because items that the caller may not see are removed from it.
-Task<Result<state::Page<Application>>> list_applications(Context& context, const Call& call, state::PageRequest page);
+Task<Result<Page<Application>>> list_applications(Context& context, const Call& call, PageRequest page);
 Task<Result<Application>> read_application(Context& context, const Call& call, std::string name);
-struct ApplicationChange {
-  std::string name;
-  std::optional<std::string> department, owner, description;
-  std::optional<std::vector<std::string>> readers{};  // see Application
-};
 Task<Result<PutResult<Application>>> put_application(Context& context, const Call& call, ApplicationChange change);
 Task<Result<CommitResult>> delete_application(Context& context, const Call& call, std::string name);
 
-struct ClusterName {
-  std::string environment, application, name;
-};
 // Empty environment or application: any.
-Task<Result<state::Page<Cluster>>> list_clusters(Context& context, const Call& call, std::string environment,
-                                                 std::string application, state::PageRequest page);
+Task<Result<Page<Cluster>>> list_clusters(Context& context, const Call& call, std::string environment,
+                                          std::string application, PageRequest page);
 Task<Result<PutResult<Cluster>>> put_cluster(Context& context, const Call& call, ClusterName cluster,
                                              std::optional<std::string> description);
 Task<Result<CommitResult>> delete_cluster(Context& context, const Call& call, ClusterName cluster);

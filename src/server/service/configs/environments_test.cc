@@ -15,7 +15,7 @@ using testing::IsEmpty;
 class EnvironmentsTest : public testing::Test {
  protected:
   template <class T>
-  static std::vector<std::string> names_of(const Result<state::Page<T>>& page) {
+  static std::vector<std::string> names_of(const Result<Page<T>>& page) {
     std::vector<std::string> names;
     for (const T& one : page.value().items)
       names.push_back(one.name);
@@ -68,7 +68,7 @@ TEST_F(EnvironmentsTest, ListsEnvironmentsByOrderThenByName) {
   EXPECT_TRUE(put_env(node.admin(), {.name = "all", .description = {}}));
   EXPECT_THAT(environments(node.admin()), ElementsAre("test", "prod", "late", "all", "dev"));
   std::vector<std::string> one_by_one;
-  for (state::PageRequest page{.limit = 1};;) {
+  for (PageRequest page{.limit = 1};;) {
     const auto found = node.run(list_environments(node.context(), node.admin(), page)).value();
     one_by_one.push_back(found.items.at(0).name);
     if (found.next.empty()) break;

@@ -84,8 +84,8 @@ std::string Side::to_string() const {
   std::unreachable();
 }
 
-Task<Result<Answer<state::Page<ReleaseInfo>>>> history(Context& context, const Call& call, const ConfigKey& key,
-                                                       state::PageRequest page) {
+Task<Result<Answer<Page<ReleaseInfo>>>> history(Context& context, const Call& call, const ConfigKey& key,
+                                                PageRequest page) {
   CO_TRYV(authorise(context, call, Permission::read, "config.history", key));
   CO_TRY(auto found, co_await query_history(context, call, Work::query,
                                             [&](const HistorySource& source) { return source.history(key, page); }));

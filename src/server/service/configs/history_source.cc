@@ -1,8 +1,7 @@
 #include "server/service/configs/history_source.h"
 
 namespace cc::service {
-Result<Answer<state::Page<ReleaseInfo>>> HistorySource::history(const ConfigKey& key,
-                                                                const state::PageRequest& page) const {
+Result<Answer<Page<ReleaseInfo>>> HistorySource::history(const ConfigKey& key, const PageRequest& page) const {
   return archive_ != nullptr ? archive_->history(here_, key, page, until_)
                              : archive::from_here(here_.history(key, page));
 }
@@ -19,8 +18,8 @@ Result<Draft> HistorySource::draft(const ConfigKey& key) const {
   return sealing::open_draft(keyring_, std::move(draft));
 }
 
-Result<Answer<state::Page<AuditRecord>>> HistorySource::audit(const state::AuditFilter& filter,
-                                                              const state::PageRequest& page) const {
+Result<Answer<Page<AuditRecord>>> HistorySource::audit(const state::AuditFilter& filter,
+                                                       const PageRequest& page) const {
   return archive_ != nullptr ? archive_->audit(here_, filter, page, until_)
                              : archive::from_here(here_.audit(filter, page));
 }

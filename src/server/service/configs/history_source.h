@@ -22,10 +22,9 @@ class HistorySource {
       : here_(here), archive_(archive), keyring_(keyring), until_(until) {}
 
   // Like state::Queries, with contents decrypted.
-  Result<Answer<state::Page<ReleaseInfo>>> history(const ConfigKey& key, const state::PageRequest& page) const;
+  Result<Answer<Page<ReleaseInfo>>> history(const ConfigKey& key, const PageRequest& page) const;
   Result<Answer<ReleasePtr>> release(const ConfigKey& key, Version version) const;
-  Result<Answer<state::Page<AuditRecord>>> audit(const state::AuditFilter& filter,
-                                                 const state::PageRequest& page) const;
+  Result<Answer<Page<AuditRecord>>> audit(const state::AuditFilter& filter, const PageRequest& page) const;
 
   Result<Draft> draft(const ConfigKey& key) const;
 

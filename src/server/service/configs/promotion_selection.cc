@@ -81,7 +81,7 @@ Result<KnownOfTarget> look_up_target(const state::Queries& queries, const PlaceT
                                    .cluster = from.parts.cluster,
                                    .prefix = {},
                                    .text = {}};
-  state::PageRequest page{.limit = kPageOfPromotion, .cursor = {}};
+  PageRequest page{.limit = kPageOfPromotion, .cursor = {}};
   do {
     TRY(auto found, queries.drafts(filter, page, {}));
     for (Draft& draft : found.items)

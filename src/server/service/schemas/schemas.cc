@@ -131,7 +131,7 @@ Task<Result<CommitResult>> delete_schema(Context& context, const Call& call, con
   co_return co_await propose_done(context, call, std::move(command));
 }
 
-Result<state::Page<SchemaInfo>> list_schemas(Context& context, const Call& call, const state::PageRequest& page) {
+Result<Page<SchemaInfo>> list_schemas(Context& context, const Call& call, const PageRequest& page) {
   TRYV(authorise_somewhere(context, call, Permission::read, "schema.list"));
   std::vector<SchemaInfo> all;
   for (const state::Schema& each : context.schemas->all) {

@@ -53,7 +53,7 @@ struct SchemaInfo {
   std::uint64_t size = 0;
 };
 // Lists the schemas of scopes in which the caller may read configs.
-Result<state::Page<SchemaInfo>> list_schemas(Context& context, const Call& call, const state::PageRequest& page);
+Result<Page<SchemaInfo>> list_schemas(Context& context, const Call& call, const PageRequest& page);
 Result<state::Schema> read_schema(Context& context, const Call& call, const ConfigKey& pattern);
 
 // One schema that combines all schemas of a config; {} if there are none.

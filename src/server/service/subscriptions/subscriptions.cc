@@ -145,15 +145,14 @@ Task<> repeat_failing(Context& context, Call call, const Subscription& subscript
 
 }  // namespace
 
-Task<Result<state::Page<ShownSubscription>>> list_subscriptions(Context& context, const Call& call,
-                                                                state::PageRequest page) {
+Task<Result<Page<ShownSubscription>>> list_subscriptions(Context& context, const Call& call, PageRequest page) {
   CO_TRYV(authorise_somewhere(context, call, Permission::manage_applications, "subscription.list"));
   CO_TRY(const auto all, co_await query_state(context, call, Work::query,
                                               [](const state::Queries& queries) { return queries.subscriptions(); }));
   CO_TRY(auto found, page_by_name(
                          all, page, [](const Subscription& one) -> const std::string& { return one.name; },
                          [&](const Subscription& one) { return may_manage(*call.caller, one); }));
-  state::Page<ShownSubscription> out{.items = {}, .next = std::move(found.next)};
+  Page<ShownSubscription> out{.items = {}, .next = std::move(found.next)};
   for (Subscription& each : found.items)
     out.items.push_back(shown(context.keyring.get(), std::move(each)));
   co_return out;
@@ -238,8 +237,8 @@ Task<Result<TestedSubscription>> test_subscription(Context& context, const Call&
   co_return tested;
 }
 
-Task<Result<state::Page<Delivery>>> list_deliveries(Context& context, const Call& call, std::string name,
-                                                    std::optional<Delivery::State> state, state::PageRequest page) {
+Task<Result<Page<Delivery>>> list_deliveries(Context& context, const Call& call, std::string name,
+                                             std::optional<Delivery::State> state, PageRequest page) {
   CO_TRYV(co_await require_subscription(context, call, name, "subscription.read"));
   co_return co_await query_state(context, call, Work::query,
                                  [&](const state::Queries& queries) { return queries.deliveries(name, state, page); });

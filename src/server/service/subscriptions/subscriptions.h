@@ -25,8 +25,7 @@ struct ShownSubscription {
 };
 
 // Sorted by name; only those that the caller may manage.
-Task<Result<state::Page<ShownSubscription>>> list_subscriptions(Context& context, const Call& call,
-                                                                state::PageRequest page);
+Task<Result<Page<ShownSubscription>>> list_subscriptions(Context& context, const Call& call, PageRequest page);
 Task<Result<ShownSubscription>> read_subscription(Context& context, const Call& call, std::string name);
 
 // Absent members stay unchanged; a new subscription gets the defaults.
@@ -59,8 +58,8 @@ struct TestedSubscription {
 Task<Result<TestedSubscription>> test_subscription(Context& context, const Call& call, std::string name);
 
 // Latest first.
-Task<Result<state::Page<Delivery>>> list_deliveries(Context& context, const Call& call, std::string name,
-                                                    std::optional<Delivery::State> state, state::PageRequest page);
+Task<Result<Page<Delivery>>> list_deliveries(Context& context, const Call& call, std::string name,
+                                             std::optional<Delivery::State> state, PageRequest page);
 // Schedules a retry of these deliveries; without any, of all failed ones and of the one that is failing now.
 Task<Result<CommitResult>> repeat_deliveries(Context& context, const Call& call, std::string name,
                                              std::vector<std::uint64_t> deliveries);

@@ -15,6 +15,7 @@
 #include "base/system/file.h"
 #include "documents/keys/text_search.h"
 #include "model/gray.h"
+#include "model/page.h"
 #include "model/roles.h"
 #include "model/subscription.h"
 #include "model/types.h"
@@ -29,17 +30,6 @@ struct ChangeRequestFilter;
 namespace cc::state {
 
 class Database;
-
-// Pages: `limit` items after the opaque `cursor` ("" is the start); `next` is "" on the last page.
-struct PageRequest {
-  std::size_t limit = 100;  // 1 … 1000
-  std::string cursor;
-};
-template <class T>
-struct Page {
-  std::vector<T> items;
-  std::string next;
-};
 
 struct ConfigFilter {
   std::string environment, application, cluster;  // "" is any

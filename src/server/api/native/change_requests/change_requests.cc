@@ -82,7 +82,7 @@ Task<Result<http::Response>> changed_answer(service::Context& context, service::
 
 Task<Result<http::Response>> list_requests(service::Context& context, service::Call call, http::Request& request) {
   CO_TRYV(only_query_of_read(request, {"environment", "application", "status", "author", "limit", "cursor"}));
-  CO_TRY(const state::PageRequest page, page_of(request));
+  CO_TRY(const PageRequest page, page_of(request));
   ChangeRequestFilter filter{.environment = request.query("environment").value_or(""),
                              .application = request.query("application").value_or(""),
                              .author = request.query("author").value_or(""),
@@ -179,7 +179,9 @@ Task<Result<http::Response>> unschedule_request(service::Context& context, servi
 
 }  // namespace
 
-void add_change_request_routes(http::Router& router, service::Context& context) {
+void add_change_request_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   router.add(http::Method::get, "/v1/change-requests", authenticated(context, list_requests));
   router.add(http::Method::post, "/v1/change-requests", authenticated(context, open_request));
   router.add(http::Method::get, "/v1/change-requests/{number}", authenticated(context, get_request));

@@ -45,7 +45,9 @@ Task<Result<http::Response>> rebuild(service::Context& context, service::Call ca
 
 }  // namespace
 
-void add_archive_routes(http::Router& router, service::Context& context) {
+void add_archive_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   router.add(http::Method::get, "/v1/archive", authenticated(context, status));
   router.add(http::Method::get, "/v1/archive/verify", authenticated(context, verify));
   router.add(http::Method::post, "/v1/archive/rebuild", authenticated(context, rebuild));

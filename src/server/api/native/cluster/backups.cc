@@ -50,7 +50,9 @@ Task<Result<http::Response>> list_backups(service::Context& context, service::Ca
 
 }  // namespace
 
-void add_backup_routes(http::Router& router, service::Context& context) {
+void add_backup_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   router.add(http::Method::get, "/v1/backups", authenticated(context, list_backups));
 }
 

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "embedded/openapi.h"
 #include "model/quote.h"
 #include "server/api/native/handler.h"
 #include "server/api/native/json_members.h"
@@ -174,20 +173,11 @@ Task<Result<http::Response>> healthy(service::Context& context, service::Call, h
       json::object{{"status", status}, {"revision", health.revision}, {"checks", std::move(checks)}});
 }
 
-Task<Result<http::Response>> openapi(service::Context&, service::Call, http::Request& request) {
-  CO_TRYV(only_query(request, {}));
-  const std::string_view document = embedded::openapi.front().second;
-  http::Response response(200);
-  response.header("Content-Type", "application/json");
-  // Part of the program, and never freed. The pointer exists for code that identifies a body by its owner.
-  static const auto keep = std::make_shared<const char>();
-  response.shared_body(keep, document);
-  co_return response;
-}
-
 }  // namespace
 
-void add_node_routes(http::Router& router, service::Context& context) {
+void add_node_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   router.add(http::Method::get, "/v1/cluster", authenticated(context, cluster));
   router.add(http::Method::post, "/v1/cluster/members", authenticated(context, add_member));
   router.add(http::Method::put, "/v1/cluster/members/{node}", authenticated(context, change_member));
@@ -196,7 +186,6 @@ void add_node_routes(http::Router& router, service::Context& context) {
   router.add(http::Method::get, "/livez", without_authentication(context, live), http::Cost::bounded);
   router.add(http::Method::get, "/readyz", without_authentication(context, ready_for), http::Cost::bounded);
   router.add(http::Method::get, "/healthz", without_authentication(context, healthy), http::Cost::bounded);
-  router.add(http::Method::get, "/openapi.json", without_authentication(context, openapi));
 }
 
 }  // namespace cc::api::native

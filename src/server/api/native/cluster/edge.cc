@@ -15,7 +15,9 @@ Task<Result<http::Response>> edge(service::Context& context, service::Call call,
 
 }  // namespace
 
-void add_edge_routes(http::Router& router, service::Context& context) {
+void add_edge_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   router.add(http::Method::get, "/v1/edge", authenticated(context, edge));
 }
 

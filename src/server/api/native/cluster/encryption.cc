@@ -33,7 +33,9 @@ Task<Result<http::Response>> seal(service::Context& context, service::Call call,
 
 }  // namespace
 
-void add_encryption_routes(http::Router& router, service::Context& context) {
+void add_encryption_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   router.add(http::Method::get, "/v1/encryption", authenticated(context, read_encryption));
   router.add(http::Method::post, "/v1/encryption/rotate", authenticated(context, rotate));
   router.add(http::Method::post, "/v1/seal/{env}/{app}", authenticated(context, seal));

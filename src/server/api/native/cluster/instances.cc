@@ -28,7 +28,7 @@ json::object instance_json(const service::Context& context, const service::Insta
 
 Task<Result<http::Response>> list_instances(service::Context& context, service::Call call, http::Request& request) {
   CO_TRYV(only_query_of_read(request, {"key", "prefix", "limit", "cursor"}));
-  CO_TRY(const state::PageRequest page, page_of(request));
+  CO_TRY(const PageRequest page, page_of(request));
   CO_TRYV(service::authorise_somewhere(context, call, Permission::read, "instances.list"));
   const auto key = request.query("key");
   if (key && request.query("prefix")) co_return fail(Code::invalid_argument, "give key or prefix, not both");
@@ -51,7 +51,9 @@ Task<Result<http::Response>> list_instances(service::Context& context, service::
 
 }  // namespace
 
-void add_instance_routes(http::Router& router, service::Context& context) {
+void add_instance_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   router.add(http::Method::get, "/v1/instances", authenticated(context, list_instances));
 }
 

@@ -50,7 +50,9 @@ Task<Result<http::Response>> recent(service::Context& context, service::Call cal
 
 }  // namespace
 
-void add_metrics_routes(http::Router& router, service::Context& context) {
+void add_metrics_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   router.add(http::Method::get, "/v1/metrics/recent", authenticated(context, recent));
 }
 

@@ -38,7 +38,9 @@ Task<Result<http::Response>> check(service::Context& context, service::Call call
 
 }  // namespace
 
-void add_check_routes(http::Router& router, service::Context& context) {
+void add_check_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   router.add(http::Method::post, "/v1/check", authenticated(context, check));
 }
 

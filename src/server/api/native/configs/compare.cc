@@ -59,7 +59,9 @@ Task<Result<http::Response>> compare(service::Context& context, service::Call ca
 
 }  // namespace
 
-void add_compare_routes(http::Router& router, service::Context& context) {
+void add_compare_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   router.add(http::Method::get, "/v1/compare", authenticated(context, compare));
 }
 

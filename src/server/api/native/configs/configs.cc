@@ -244,7 +244,7 @@ Result<state::ConfigFilter::In> search_in(const http::Request& request) {
 Task<Result<http::Response>> list_configs(service::Context& context, service::Call call, http::Request& request) {
   CO_TRYV(
       only_query_of_read(request, {"environment", "application", "cluster", "prefix", "q", "in", "limit", "cursor"}));
-  CO_TRY(const state::PageRequest page, page_of(request));
+  CO_TRY(const PageRequest page, page_of(request));
   CO_TRY(const auto in, search_in(request));
   state::ConfigFilter filter{.environment = request.query("environment").value_or(""),
                              .application = request.query("application").value_or(""),
@@ -258,7 +258,9 @@ Task<Result<http::Response>> list_configs(service::Context& context, service::Ca
 
 }  // namespace
 
-void add_config_routes(http::Router& router, service::Context& context) {
+void add_config_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   router.add(
       http::Method::get, std::string(kPattern),
       [&context, by_version = authenticated(context, read_version), by_gray = authenticated(context, read_gray),

@@ -98,7 +98,7 @@ json::object draft_json(const Draft& draft) {
 
 Task<Result<http::Response>> list_drafts(service::Context& context, service::Call call, http::Request& request) {
   CO_TRYV(only_query_of_read(request, {"environment", "application", "cluster", "prefix", "limit", "cursor"}));
-  CO_TRY(const state::PageRequest page, page_of(request));
+  CO_TRY(const PageRequest page, page_of(request));
   state::ConfigFilter filter{.environment = request.query("environment").value_or(""),
                              .application = request.query("application").value_or(""),
                              .cluster = request.query("cluster").value_or(""),
@@ -110,7 +110,9 @@ Task<Result<http::Response>> list_drafts(service::Context& context, service::Cal
 
 }  // namespace
 
-void add_draft_routes(http::Router& router, service::Context& context) {
+void add_draft_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   constexpr auto kDraft = "/v1/drafts/{env}/{app}/{cluster}/{name...}";
   router.add(http::Method::get, kDraft, authenticated(context, get_draft));
   router.add(http::Method::put, kDraft, authenticated(context, put_draft));

@@ -51,7 +51,9 @@ Task<Result<http::Response>> delete_mapping(service::Context& context, service::
 
 }  // namespace
 
-void add_mapping_routes(http::Router& router, service::Context& context) {
+void add_mapping_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   constexpr const char* kOne = "/v1/mappings/{kind}/{name...}";
   router.add(http::Method::get, "/v1/mappings", authenticated(context, list_mappings));
   router.add(http::Method::put, kOne, authenticated(context, put_mapping));

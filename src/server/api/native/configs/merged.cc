@@ -82,7 +82,9 @@ Task<Result<http::Response>> read_merged(service::Context& context, service::Cal
 
 }  // namespace
 
-void add_merged_routes(http::Router& router, service::Context& context) {
+void add_merged_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   router.add(http::Method::get, "/v1/merged/{env}/{app}/{cluster}", authenticated(context, read_merged),
              http::Cost::bounded);
 }

@@ -168,7 +168,9 @@ Task<Result<http::Response>> put_environment_keys(service::Context& context, ser
 
 }  // namespace
 
-void add_promote_routes(http::Router& router, service::Context& context) {
+void add_promote_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   router.add(http::Method::post, "/v1/promote", authenticated(context, promote));
   router.add(http::Method::get, "/v1/environment-keys", authenticated(context, get_environment_keys));
   router.add(http::Method::put, "/v1/environment-keys", authenticated(context, put_environment_keys));

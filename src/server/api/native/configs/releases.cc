@@ -128,7 +128,7 @@ Task<Result<http::Response>> diff(service::Context& context, service::Call call,
 Task<Result<http::Response>> history(service::Context& context, service::Call call, http::Request& request,
                                      ConfigKey key) {
   CO_TRYV(only_query_of_read(request, {"limit", "cursor"}));
-  CO_TRY(const state::PageRequest page, page_of(request));
+  CO_TRY(const PageRequest page, page_of(request));
   CO_TRY(const auto found, co_await service::history(context, call, key, page));
   http::Response response = json_response(200, page_json(found.value, info_json));
   mark_source(found.source, response);
@@ -159,7 +159,9 @@ Task<Result<http::Response>> roll_back_config(service::Context& context, service
 
 }  // namespace
 
-void add_release_routes(http::Router& router, service::Context& context) {
+void add_release_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   constexpr auto kReleases = "/v1/releases/{env}/{app}/{cluster}/{name...}";
   router.add(http::Method::get, kReleases, authenticated(context, get_releases));
   router.add(http::Method::post, kReleases, authenticated(context, roll_back_config));

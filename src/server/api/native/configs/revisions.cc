@@ -100,7 +100,9 @@ Task<http::Response> watch_revisions(service::Context& context, http::Request& r
 
 }  // namespace
 
-void add_revision_routes(http::Router& router, service::Context& context) {
+void add_revision_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   router.add(http::Method::get, "/v1/revisions", std::bind_front(watch_revisions, std::ref(context)));
   router.add(http::Method::get, "/v1/revisions/{revision}", authenticated(context, get_revision));
   router.add(http::Method::post, "/v1/revisions/{revision}/rollback", authenticated(context, roll_back));

@@ -98,7 +98,9 @@ Task<Result<http::Response>> write_all(service::Context& context, service::Call 
 
 }  // namespace
 
-void add_transaction_routes(http::Router& router, service::Context& context) {
+void add_transaction_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   router.add(http::Method::post, "/v1/configs", authenticated(context, write_all));
 }
 

@@ -82,7 +82,9 @@ Task<Result<http::Response>> receive(service::Context& context, service::Call ca
 
 }  // namespace
 
-void add_transfer_routes(http::Router& router, service::Context& context) {
+void add_transfer_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   for (const char* place : {"{env}", "{env}/{app}"}) {
     router.add(http::Method::get, std::string("/v1/export/") + place, authenticated(context, send));
     router.add(http::Method::post, std::string("/v1/import/") + place, authenticated(context, receive));

@@ -88,7 +88,9 @@ http::Response changes_answer(const service::Context&, const http::Request&, ser
 
 }  // namespace
 
-void add_watch_routes(http::Router& router, service::Context& context) {
+void add_watch_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   router.add(
       http::Method::post, "/v1/watch",
       [&context](http::Request& request) {

@@ -159,7 +159,9 @@ Task<Result<http::Response>> list_gray(service::Context& context, service::Call 
 
 }  // namespace
 
-void add_gray_routes(http::Router& router, service::Context& context) {
+void add_gray_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   constexpr auto kOfConfig = "/v1/gray/{env}/{app}/{cluster}/{name...}";
   router.add(http::Method::get, "/v1/gray", authenticated(context, list_gray));
   router.add(http::Method::put, kOfConfig, authenticated(context, put_gray));

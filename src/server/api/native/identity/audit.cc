@@ -43,11 +43,11 @@ struct Export {
   service::Context& context;
   service::Call call;
   state::AuditFilter filter;
-  state::Page<AuditRecord> page;  // the next records to write
+  Page<AuditRecord> page;  // the next records to write
 };
 
 // The time limit of a request applies to each chunk. The caller's permissions may change during a long export.
-Task<Result<state::Page<AuditRecord>>> next_records(Export& all) {
+Task<Result<Page<AuditRecord>>> next_records(Export& all) {
   CO_TRY(all.call.caller, all.call.session->caller(all.context.directory, all.context.clock.wall()));
   all.call.deadline = all.context.clock.now() + all.context.timeout;
   CO_TRY(auto found, co_await service::audit_records(all.context, all.call, all.filter,
@@ -83,7 +83,7 @@ Task<Result<http::Response>> export_all(service::Context& context, service::Call
 
 Task<Result<http::Response>> list(service::Context& context, service::Call call, http::Request& request) {
   CO_TRYV(only_query_of_read(request, {"actor", "action", "target", "outcome", "from", "to", "limit", "cursor"}));
-  CO_TRY(const state::PageRequest page, page_of(request));
+  CO_TRY(const PageRequest page, page_of(request));
   state::AuditFilter filter{.actor = request.query("actor").value_or(""),
                             .action = request.query("action").value_or(""),
                             .target = request.query("target").value_or(""),
@@ -110,7 +110,9 @@ Task<Result<http::Response>> list(service::Context& context, service::Call call,
 
 }  // namespace
 
-void add_audit_routes(http::Router& router, service::Context& context) {
+void add_audit_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   router.add(http::Method::get, "/v1/audit", authenticated(context, list));
 }
 

@@ -11,7 +11,7 @@ namespace {
 
 Task<Result<http::Response>> list_keys(service::Context& context, service::Call call, http::Request& request) {
   CO_TRYV(only_query_of_read(request, {"limit", "cursor"}));
-  CO_TRY(const state::PageRequest page, page_of(request));
+  CO_TRY(const PageRequest page, page_of(request));
   CO_TRY(const auto keys, service::list_keys(context, call, page));
   co_return json_response(200, page_json(keys, key_json));
 }
@@ -69,7 +69,9 @@ Task<Result<http::Response>> revoke_key(service::Context& context, service::Call
 
 }  // namespace
 
-void add_key_routes(http::Router& router, service::Context& context) {
+void add_key_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   router.add(http::Method::get, "/v1/keys", authenticated(context, list_keys));
   router.add(http::Method::post, "/v1/keys", authenticated(context, create_key));
   router.add(http::Method::delete_, "/v1/keys/{id}", authenticated(context, revoke_key));

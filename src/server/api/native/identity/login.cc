@@ -64,7 +64,9 @@ Task<Result<http::Response>> who_am_i(service::Context& context, service::Call c
 
 }  // namespace
 
-void add_login_routes(http::Router& router, service::Context& context) {
+void add_login_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   router.add(http::Method::post, "/v1/login", without_authentication(context, log_in), http::Cost::bounded);
   router.add(http::Method::post, "/v1/login/proof", without_authentication(context, prove));
   router.add(http::Method::post, "/v1/logout", authenticated(context, log_out));

@@ -92,7 +92,9 @@ Task<Result<http::Response>> end_session(service::Context& context, service::Cal
 
 }  // namespace
 
-void add_session_routes(http::Router& router, service::Context& context) {
+void add_session_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   router.add(http::Method::get, "/v1/session", without_authentication(context, show_session));
   router.add(http::Method::post, "/v1/session", without_authentication(context, begin_session));
   router.add(http::Method::put, "/v1/session", authenticated(context, renew_session));

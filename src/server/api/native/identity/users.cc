@@ -30,7 +30,7 @@ Result<http::Response> user_answer(service::Context& context, unsigned status, c
 
 Task<Result<http::Response>> list_users(service::Context& context, service::Call call, http::Request& request) {
   CO_TRYV(only_query_of_read(request, {"limit", "cursor"}));
-  CO_TRY(const state::PageRequest page, page_of(request));
+  CO_TRY(const PageRequest page, page_of(request));
   CO_TRY(const auto users, service::list_users(context, call, page));
   co_return json_response(200, page_json(users, [&](const User& user) { return described(context, user); }));
 }
@@ -128,7 +128,9 @@ Task<Result<http::Response>> list_roles(service::Context& context, service::Call
 
 }  // namespace
 
-void add_user_routes(http::Router& router, service::Context& context) {
+void add_user_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   router.add(http::Method::get, "/v1/users", authenticated(context, list_users));
   router.add(http::Method::get, "/v1/users/{name}", authenticated(context, get_user));
   router.add(http::Method::put, "/v1/users/{name}", authenticated(context, put_user));

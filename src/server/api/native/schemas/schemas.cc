@@ -33,7 +33,7 @@ json::object unsatisfied_json(const service::Unsatisfied& config) {
 
 Task<Result<http::Response>> list_schemas(service::Context& context, service::Call call, http::Request& request) {
   CO_TRYV(only_query_of_read(request, {"limit", "cursor"}));
-  CO_TRY(const state::PageRequest page, page_of(request));
+  CO_TRY(const PageRequest page, page_of(request));
   CO_TRY(const auto found, service::list_schemas(context, call, page));
   co_return json_response(200, page_json(found, schema_json));
 }
@@ -103,7 +103,9 @@ Task<Result<http::Response>> generate_schema(service::Context& context, service:
 
 }  // namespace
 
-void add_schema_routes(http::Router& router, service::Context& context) {
+void add_schema_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   constexpr const char* kOne = "/v1/schemas/{env}/{app}/{cluster}/{name...}";
   router.add(http::Method::get, "/v1/schemas", authenticated(context, list_schemas));
   router.add(http::Method::get, kOne, authenticated(context, read_schema));

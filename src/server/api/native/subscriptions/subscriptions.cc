@@ -39,7 +39,7 @@ json::object delivery_json(const Delivery& delivery) {
 
 Task<Result<http::Response>> list_subscriptions(service::Context& context, service::Call call, http::Request& request) {
   CO_TRYV(only_query_of_read(request, {"limit", "cursor"}));
-  CO_TRY(const state::PageRequest page, page_of(request));
+  CO_TRY(const PageRequest page, page_of(request));
   CO_TRY(const auto found, co_await service::list_subscriptions(context, call, page));
   co_return json_response(200, page_json(found, subscription_json));
 }
@@ -103,7 +103,7 @@ Task<Result<http::Response>> test_subscription(service::Context& context, servic
 
 Task<Result<http::Response>> list_deliveries(service::Context& context, service::Call call, http::Request& request) {
   CO_TRYV(only_query_of_read(request, {"state", "limit", "cursor"}));
-  CO_TRY(const state::PageRequest page, page_of(request));
+  CO_TRY(const PageRequest page, page_of(request));
   std::optional<Delivery::State> state;
   if (const auto wanted = request.query("state")) {
     CO_TRY(state, parse_delivery_state(*wanted));
@@ -141,7 +141,9 @@ Task<Result<http::Response>> retry_deliveries(service::Context& context, service
 
 }  // namespace
 
-void add_notification_routes(http::Router& router, service::Context& context) {
+void add_subscription_routes(Routes& routes) {
+  http::Router& router = routes.router();
+  service::Context& context = routes.context();
   const std::string all = "/v1/notifications/subscriptions", one = all + "/{subscription}";
   router.add(http::Method::get, all, authenticated(context, list_subscriptions));
   router.add(http::Method::get, one, authenticated(context, get_subscription));

@@ -1,0 +1,46 @@
+// The typed client: requests and responses of the operations in contract/. A wrong name does not compile.
+#pragma once
+
+#include <type_traits>
+
+#include "contract/operation.h"
+#include "net/http/client/client.h"
+
+namespace cc::client {
+
+// A response, and its JSON as the server has sent it, with members that this release does not know.
+template <class Response>
+struct Received : Response {
+  boost::json::value json;
+};
+
+http::ClientRequest make_request(const contract::OperationInfo& operation, const void* request);
+// Errors: that of the response, if its status is 400 or more; corruption if its body is not of this operation.
+Result<boost::json::value> read_response(const contract::OperationInfo& operation, const http::ClientResponse& from,
+                                         void* into);
+
+// With the path, query, headers and body that the request's table gives.
+template <class Request, class Response>
+http::ClientRequest request_of(const contract::Operation<Request, Response>& operation,
+                               const std::type_identity_t<Request>& request) {
+  return make_request(operation, &request);
+}
+
+// A response without a body, such as that of a dry run, gives default values.
+template <class Request, class Response>
+Result<Received<Response>> response_of(const contract::Operation<Request, Response>& operation,
+                                       const http::ClientResponse& from) {
+  static_assert(!std::same_as<Response, contract::Raw>, "read the body of a raw response yourself");
+  Received<Response> received{};
+  TRY(received.json, read_response(operation, from, static_cast<Response*>(&received)));
+  return received;
+}
+
+template <class Request, class Response>
+Result<Received<Response>> call(http::Client& server, const contract::Operation<Request, Response>& operation,
+                                const std::type_identity_t<Request>& request) {
+  TRY(const http::ClientResponse response, server.send(request_of(operation, request)));
+  return response_of(operation, response);
+}
+
+}  // namespace cc::client

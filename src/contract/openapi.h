@@ -1,0 +1,26 @@
+// The description of the HTTP API, by OpenAPI 3.1.
+#pragma once
+
+#include <span>
+
+#include "contract/operation.h"
+
+namespace cc::contract {
+
+inline constexpr Operation<Nothing, Raw> kReadOpenApi{
+    {.path = "/openapi.json",
+     .id = "readOpenApi",
+     .tag = "Node",
+     .summary = "This document",
+     .login = Login::ignored,
+     .successes = {{{.status = 200,
+                     .description = "OpenAPI 3.1",
+                     .content =
+                         R"({"application/json": {"schema": {"type": "object"}, "example": {"openapi": "3.1.0"}}})"}}},
+     .never = {504}}};
+
+// Adds these operations, their records and their statuses to openapi_common.json, which has what all of them share.
+// Paths and schemas are sorted, so that the result does not depend on the order of the operations.
+json::object openapi_document(std::span<const OperationInfo* const> operations);
+
+}  // namespace cc::contract

@@ -1,0 +1,77 @@
+#include "contract/places/applications.h"
+
+namespace cc::contract {
+namespace {
+
+constexpr std::string_view kAboutReaders =
+    "The parsers that read the configs of the application, such as spring-boot@3.5. Only warnings that concern them "
+    "are shown.";
+
+}  // namespace
+
+Record describe(Of<Application> of) {
+  using T = Application;
+  return record(of,
+                {.name = "Application", .example = R"({"name": "order-service", "department": "sales", "owner": "zhang",
+                   "description": "takes orders", "created": "2026-01-02T03:04:05.678Z"})"},
+                member<&T::name>("name"),
+                member<&T::department>("department", "Roles can be granted for all applications of a department"),
+                member<&T::owner>("owner"), member<&T::description>("description"), member<&T::created>("created"),
+                member<&T::readers>("readers", kAboutReaders).if_set(), hidden<&T::revision>());
+}
+
+Record describe(Of<ApplicationName> of) {
+  return record(of, {}, application_in_path<&ApplicationName::name>());
+}
+
+Record describe(Of<ApplicationChange> of) {
+  using T = ApplicationChange;
+  return record(of,
+                {.name = "ApplicationChange",
+                 .description = "Absent members stay unchanged",
+                 .example = R"({"department": "sales", "owner": "zhang"})"},
+                application_in_path<&T::name>(),
+                member<&T::department>("department", "One line, without control characters"),
+                member<&T::owner>("owner", "One line, without control characters"),
+                member<&T::description>("description"), member<&T::readers>("readers", kAboutReaders));
+}
+
+Record describe(Of<Cluster> of) {
+  using T = Cluster;
+  return record(of, {.name = "Cluster", .example = R"({"environment": "prod", "application": "order-service",
+                   "cluster": "default", "description": "", "created": "2026-01-02T03:04:05.678Z"})"},
+                member<&T::environment>("environment"), member<&T::application>("application"),
+                member<&T::name>("cluster"), member<&T::description>("description"), member<&T::created>("created"),
+                hidden<&T::revision>());
+}
+
+Record describe(Of<ClusterFilter> of) {
+  using T = ClusterFilter;
+  return record(of, {}, environment_filter<&T::environment>(), application_filter<&T::application>(), flat<&T::page>());
+}
+
+Record describe(Of<ClusterName> of) {
+  using T = ClusterName;
+  return record(of, {}, environment_in_path<&T::environment>(), application_in_path<&T::application>(),
+                cluster_in_path<&T::name>());
+}
+
+Record describe(Of<ClusterChange> of) {
+  return record(of,
+                {.name = "ClusterChange",
+                 .description = "Absent members stay unchanged",
+                 .example = R"({"description": "the site in Shanghai"})"},
+                flat<&ClusterChange::cluster>(), member<&ClusterChange::description>("description"));
+}
+
+Record describe(Of<RemovedCluster> of) {
+  using T = RemovedCluster;
+  return record(
+      of,
+      {.name = "RemovedCluster",
+       .example = R"({"environment": "prod", "application": "order-service", "cluster": "shanghai", "revision": 50})"},
+      member<&T::environment>("environment"), member<&T::application>("application"), member<&T::cluster>("cluster"),
+      member<&T::revision>("revision"));
+}
+
+}  // namespace cc::contract

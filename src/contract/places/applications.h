@@ -1,0 +1,122 @@
+// Applications and their clusters.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "contract/common.h"
+
+namespace cc::contract {
+
+Record describe(Of<Application>);
+
+struct ApplicationName {
+  std::string name;
+};
+Record describe(Of<ApplicationName>);
+
+// Absent members stay as they are.
+struct ApplicationChange {
+  std::string name;
+  std::optional<std::string> department{}, owner{}, description{};
+  std::optional<std::vector<std::string>> readers{};
+};
+Record describe(Of<ApplicationChange>);
+
+inline constexpr Operation<PageRequest, Page<Application>> kListApplications{
+    {.path = "/v1/applications",
+     .id = "listApplications",
+     .tag = "Places",
+     .summary = "List applications",
+     .accepts = kConsistency,
+     .login = Login::unless_anonymous_read,
+     .successes = {{{200,
+                     "The applications in which the caller may read at least one config, by name. A page can be "
+                     "shorter than its limit."}}},
+     .never = {403}}};
+
+inline constexpr Operation<ApplicationName, Application> kReadApplication{{.path = "/v1/applications/{app}",
+                                                                           .id = "readApplication",
+                                                                           .tag = "Places",
+                                                                           .summary = "Read an application",
+                                                                           .accepts = kConsistency,
+                                                                           .login = Login::unless_anonymous_read,
+                                                                           .successes = {{{200, "The application"}}},
+                                                                           .further_errors = {404}}};
+
+inline constexpr Operation<ApplicationChange, Application> kPutApplication{
+    {.method = Method::put,
+     .path = "/v1/applications/{app}",
+     .id = "putApplication",
+     .tag = "Places",
+     .summary = "Create or change an application",
+     .accepts = kChange,
+     .successes = {{{200, "The application was changed"}, {201, "The application was created"}}},
+     .further_errors = {409}}};
+
+inline constexpr Operation<ApplicationName, Removed> kDeleteApplication{
+    {.method = Method::delete_,
+     .path = "/v1/applications/{app}",
+     .id = "deleteApplication",
+     .tag = "Places",
+     .summary = "Delete an application without configs",
+     .accepts = kChange,
+     .successes = {{{200, "Deleted, with its empty clusters", {}, R"({"name": "order-service", "revision": 50})"}}},
+     .further_errors = {404, 412}}};
+
+Record describe(Of<Cluster>);
+
+struct ClusterFilter {
+  std::string environment, application;  // empty: any
+  PageRequest page{};
+};
+Record describe(Of<ClusterFilter>);
+
+struct ClusterName {
+  std::string environment, application, name;
+};
+Record describe(Of<ClusterName>);
+
+struct ClusterChange {
+  ClusterName cluster;
+  std::optional<std::string> description{};
+};
+Record describe(Of<ClusterChange>);
+
+struct RemovedCluster {
+  std::string environment, application, cluster;
+  Revision revision = 0;
+};
+Record describe(Of<RemovedCluster>);
+
+inline constexpr Operation<ClusterFilter, Page<Cluster>> kListClusters{
+    {.path = "/v1/clusters",
+     .id = "listClusters",
+     .tag = "Places",
+     .summary = "List clusters",
+     .accepts = kConsistency,
+     .login = Login::unless_anonymous_read,
+     .successes = {{{200, "The clusters that the caller may read"}}},
+     .never = {403}}};
+
+inline constexpr Operation<ClusterChange, Cluster> kPutCluster{
+    {.method = Method::put,
+     .path = "/v1/clusters/{env}/{app}/{cluster}",
+     .id = "putCluster",
+     .tag = "Places",
+     .summary = "Create or change a cluster",
+     .accepts = kChange,
+     .successes = {{{200, "The cluster was changed"}, {201, "The cluster was created"}}},
+     .further_errors = {404}}};
+
+inline constexpr Operation<ClusterName, RemovedCluster> kDeleteCluster{{.method = Method::delete_,
+                                                                        .path = "/v1/clusters/{env}/{app}/{cluster}",
+                                                                        .id = "deleteCluster",
+                                                                        .tag = "Places",
+                                                                        .summary = "Delete a cluster without configs",
+                                                                        .accepts = kChange,
+                                                                        .successes = {{{200, "Deleted"}}},
+                                                                        .further_errors = {404, 412}}};
+
+}  // namespace cc::contract

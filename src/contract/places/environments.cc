@@ -1,0 +1,104 @@
+#include "contract/places/environments.h"
+
+#include "contract/places/errors.h"
+
+namespace cc::contract {
+
+// A Freeze as it travels.
+struct FreezeMembers {
+  std::optional<Wall> from, until;
+  std::optional<std::string> weekly, zone;
+  std::string reason;
+};
+
+Record describe(Of<FreezeMembers> of) {
+  using T = FreezeMembers;
+  return record(
+      of,
+      {.name = "Freeze",
+       .description = "A time in which published configs of an environment cannot be changed: a single one "
+                      "(from, until), or a weekly one (weekly, zone)"},
+      member<&T::from>("from"), member<&T::until>("until"), member<&T::weekly>("weekly", "Fri 16:00-Mon 08:00"),
+      member<&T::zone>("zone", "The time zone of weekly: Europe/Berlin"), member<&T::reason>("reason").defaulted());
+}
+
+namespace {
+
+FreezeMembers members_of_freeze(const Freeze& freeze) {
+  if (!freeze.weekly) return {.from = freeze.from, .until = freeze.until, .reason = freeze.reason};
+  return {.weekly = to_string(*freeze.weekly), .zone = freeze.weekly->zone, .reason = freeze.reason};
+}
+
+Result<Freeze> freeze_of_members(FreezeMembers given) {
+  if (given.weekly && given.zone && !given.from && !given.until) {
+    TRY(WeeklyRange weekly, parse_weekly(*given.weekly));
+    weekly.zone = *given.zone;
+    return Freeze{.weekly = std::move(weekly), .reason = std::move(given.reason)};
+  }
+  if (given.zone && !given.weekly) return fail(errors::FreezeZoneWithoutWeekly{});
+  if (given.weekly || !given.from || !given.until) return fail(errors::FreezeOfNeitherKind{});
+  return Freeze{.from = *given.from, .until = *given.until, .reason = std::move(given.reason)};
+}
+
+}  // namespace
+
+const Type& type_of(Of<Freeze>) {
+  return converted<Freeze, FreezeMembers, members_of_freeze, freeze_of_members>();
+}
+
+Record describe(Of<Environment> of) {
+  using T = Environment;
+  return record(
+      of, {}, member<&T::name>("name"), member<&T::description>("description"), member<&T::created>("created"),
+      member<&T::production>("production", "Whether the environment is in production use"),
+      member<&T::order>("order", "The position in lists; environments without one follow, sorted by name")
+          .if_set()
+          .schema(R"({"minimum": 1})"),
+      member<&T::color>("color").if_set().schema(
+          R"({"enum": ["red", "orange", "yellow", "green", "cyan", "blue", "purple", "pink", "gray"]})"),
+      member<&T::refuse_warnings>("refuse_warnings", "Codes of warnings that prevent publishing, or all").if_set(),
+      member<&T::approvals>(
+          "approvals", "The number of approvals by other users that a change needs, in a change request. Absent: none")
+          .if_set()
+          .schema(R"({"minimum": 1, "maximum": 10})"),
+      member<&T::freezes>("freezes").if_set(), hidden<&T::revision>());
+}
+
+Record describe(Of<EnvironmentNow> of) {
+  using T = EnvironmentNow;
+  return record(of, {.name = "Environment", .example = R"({"name": "prod", "description": "what customers use",
+                   "created": "2026-01-02T03:04:05.678Z", "production": true, "order": 3, "color": "red"})"},
+                base<Environment>(of), member<&T::frozen_until>("frozen_until", "During a freeze time: when it ends"),
+                member<&T::frozen_reason>("frozen_reason", "During a freeze time: its reason, if it has one").if_set());
+}
+
+EnvironmentNow environment_at(Environment environment, Wall now) {
+  const auto frozen = frozen_at(environment.freezes, now);
+  if (!frozen) return {std::move(environment), std::nullopt, {}};
+  return {std::move(environment), frozen->until, frozen->reason};
+}
+
+Record describe(Of<EnvironmentChange> of) {
+  using T = EnvironmentChange;
+  return record(
+      of,
+      {.name = "EnvironmentChange",
+       .description = "Absent members stay unchanged",
+       .example = R"({"description": "what customers use", "order": 3, "color": "red", "production": true})"},
+      environment_in_path<&T::name>(), member<&T::description>("description"),
+      member<&T::order>("order", "The position in lists; 0: none").schema(R"({"maximum": 1000000})"),
+      member<&T::color>("color", R"("": none)")
+          .schema(R"({"enum": ["red", "orange", "yellow", "green", "cyan", "blue", "purple", "pink", "gray", ""]})"),
+      member<&T::production>("production"),
+      member<&T::refuse_warnings>("refuse_warnings", "Codes of warnings that prevent publishing, or all; []: none"),
+      member<&T::approvals>("approvals", "The number of approvals by other users that a change needs; 0: none")
+          .schema(R"({"maximum": 10})"),
+      member<&T::freezes>("freezes", "Replaces all freeze times; []: none"),
+      member<&T::more_freezes>("add_freezes", "Freeze times to add").if_set());
+}
+
+Record describe(Of<EnvironmentName> of) {
+  return record(of, {}, environment_in_path<&EnvironmentName::name>());
+}
+
+}  // namespace cc::contract

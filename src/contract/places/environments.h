@@ -1,0 +1,68 @@
+// Environments.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "contract/common.h"
+
+namespace cc::contract {
+
+const Type& type_of(Of<Freeze>);
+Record describe(Of<Environment>);
+Record describe(Of<EnvironmentChange>);
+
+// An environment at some time.
+struct EnvironmentNow : Environment {
+  std::optional<Wall> frozen_until;
+  std::string frozen_reason;
+};
+Record describe(Of<EnvironmentNow>);
+EnvironmentNow environment_at(Environment environment, Wall now);
+
+struct EnvironmentName {
+  std::string name;
+};
+Record describe(Of<EnvironmentName>);
+
+inline constexpr Operation<PageRequest, Page<EnvironmentNow>> kListEnvironments{
+    {.path = "/v1/environments",
+     .id = "listEnvironments",
+     .tag = "Places",
+     .summary = "List environments",
+     .accepts = kConsistency,
+     .login = Login::unless_anonymous_read,
+     .successes =
+         {{{200, "The environments in which the caller may read at least one config, sorted by order, then by name"}}},
+     .never = {403}}};
+
+inline constexpr Operation<EnvironmentName, EnvironmentNow> kReadEnvironment{{.path = "/v1/environments/{env}",
+                                                                              .id = "readEnvironment",
+                                                                              .tag = "Places",
+                                                                              .summary = "Read an environment",
+                                                                              .accepts = kConsistency,
+                                                                              .login = Login::unless_anonymous_read,
+                                                                              .successes = {{{200, "The environment"}}},
+                                                                              .further_errors = {404}}};
+
+inline constexpr Operation<EnvironmentChange, EnvironmentNow> kPutEnvironment{
+    {.method = Method::put,
+     .path = "/v1/environments/{env}",
+     .id = "putEnvironment",
+     .tag = "Places",
+     .summary = "Create or change an environment",
+     .accepts = kChange,
+     .successes = {{{200, "The environment was changed"}, {201, "The environment was created"}}}}};
+
+inline constexpr Operation<EnvironmentName, Removed> kDeleteEnvironment{
+    {.method = Method::delete_,
+     .path = "/v1/environments/{env}",
+     .id = "deleteEnvironment",
+     .tag = "Places",
+     .summary = "Delete an empty environment",
+     .accepts = kChange,
+     .successes = {{{200, "Deleted, with its empty clusters"}}},
+     .further_errors = {404, 412}}};
+
+}  // namespace cc::contract

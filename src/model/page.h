@@ -1,0 +1,22 @@
+// A part of a list: `limit` items after the opaque `cursor` ("" is the start); `next` is "" on the last page.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+namespace cc {
+
+struct PageRequest {
+  static constexpr std::size_t kMostItems = 1000;
+  std::size_t limit = 100;  // 1 … kMostItems
+  std::string cursor;
+};
+
+template <class T>
+struct Page {
+  std::vector<T> items;
+  std::string next;
+};
+
+}  // namespace cc

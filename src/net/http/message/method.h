@@ -1,0 +1,11 @@
+// The methods of HTTP requests.
+#pragma once
+
+#include <string_view>
+
+namespace cc::http {
+
+enum class Method { get, head, put, post, delete_, options, other };
+std::string_view to_string(Method method) noexcept;  // "GET", ...
+
+}  // namespace cc::http

@@ -1,0 +1,78 @@
+#include "server/api/native/serve.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "server/api/native/responses.h"
+
+namespace cc::api::native {
+namespace {
+
+using In = contract::Field::In;
+
+Result<> read_query(const contract::OperationInfo& operation, const http::Request& from, void* into,
+                    service::Call& call) {
+  const auto parameters = fields_in(In::query, operation.request(), into);
+  std::vector<std::string_view> known;
+  known.reserve(parameters.size() + 3);
+  for (const auto& each : parameters)
+    known.push_back(each.field.name);
+  if ((operation.accepts & contract::kConsistency) != 0) known.insert(known.end(), {"consistency", "min_revision"});
+  if ((operation.accepts & contract::kDryRun) != 0) known.emplace_back("dry_run");
+  TRYV(check_query(from, known));
+  if ((operation.accepts & contract::kDryRun) != 0) TRYV(read_dry_run(from, call));
+  for (const auto& each : parameters)
+    TRYV(read_parameter(each, from.query(each.field.name)));
+  return {};
+}
+
+// The captures are in the order of the path, whatever that of the table is.
+const std::string& capture_of(const http::Request& request, std::string_view path, std::string_view name) {
+  const std::size_t at = std::min(path.find(fmt::format("{{{}}}", name)), path.find(fmt::format("{{{}...}}", name)));
+  return request.captures.at(static_cast<std::size_t>(std::ranges::count(path.substr(0, at), '{')));
+}
+
+}  // namespace
+
+Result<> read_request(const contract::OperationInfo& operation, const http::Request& from, JsonLimits limits,
+                      void* into, service::Call& call) {
+  const contract::Record& table = operation.request();
+  TRYV(read_query(operation, from, into, call));
+  for (const auto& each : fields_in(In::path, table, into))
+    TRYV(read_parameter(each, capture_of(from, operation.path, each.field.name)));
+  for (const auto& each : fields_in(In::header, table, into)) {
+    const std::string_view value = from.header(each.field.name);
+    TRYV(read_parameter(each, value.empty() ? std::nullopt : std::optional<std::string>(value)));
+  }
+  if (has_json_body(operation)) {
+    TRY(const json::object body, json_object_of(from, limits));
+    TRYV(read_members(table, body, into, contract::Reading::strict));
+  }
+  return run_checks(table, into);
+}
+
+http::Response write_response(const contract::OperationInfo& operation, const service::Call& call, const void* body,
+                              const ReplyHead& head) {
+  const bool only_checked = call.dry_run && (operation.accepts & contract::kDryRun) != 0;
+  const unsigned status = only_checked ? 204 : head.status != 0 ? head.status : operation.successes.front().status;
+  http::Response response = status == 204 || status == 304 || operation.response == nullptr
+                                ? http::Response(status)
+                                : json_response(status, operation.response().write(body));
+  mark_repeated(response, head.repeated && !only_checked);
+  for (const auto& [name, value] : head.headers)
+    response.header(name, value);
+  return response;
+}
+
+void Routes::add(const contract::OperationInfo& operation, http::Cost cost, Action act) {
+  const auto with_caller = operation.login == contract::Login::ignored ? without_authentication : authenticated;
+  serve_by_hand(operation, with_caller(context_, std::move(act)), cost);
+}
+
+void Routes::serve_by_hand(const contract::OperationInfo& operation, http::Handler handler, http::Cost cost) {
+  describe(operation);
+  router_.add(operation.method, std::string(operation.path), std::move(handler), cost);
+}
+
+}  // namespace cc::api::native
