@@ -28,13 +28,15 @@ function(cc_add_console program)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${console}/src/* ${console}/public/*)
   list(FILTER sources EXCLUDE REGEX "/src/api/schema\\.d\\.ts$")  # generated from openapi.json by the build
   file(GLOB settings CONFIGURE_DEPENDS ${console}/*.html ${console}/*.json ${console}/*.mjs ${console}/*.ts)
+  file(GLOB_RECURSE errors CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/errors.toml)
   set(out ${PROJECT_BINARY_DIR}/console)
   add_custom_command(OUTPUT ${out}/console.cc ${out}/console.bin
-    COMMAND ${npm} run build --silent -- --outDir ${out}/dist --emptyOutDir --logLevel warn
+    COMMAND ${CMAKE_COMMAND} -E env PYTHON=${CC_PYTHON}
+      ${npm} run build --silent -- --outDir ${out}/dist --emptyOutDir --logLevel warn
     COMMAND ${node} ${PROJECT_SOURCE_DIR}/cmake/pack_files.mjs console ${out}/dist ${out}
     DEPENDS ${packages} ${sources} ${settings} ${PROJECT_SOURCE_DIR}/src/contract/openapi.json
       ${PROJECT_SOURCE_DIR}/docs/connect.md ${PROJECT_SOURCE_DIR}/docs/connect.zh-CN.md
-      ${PROJECT_SOURCE_DIR}/cmake/pack_files.mjs
+      ${PROJECT_SOURCE_DIR}/cmake/pack_files.mjs ${PROJECT_SOURCE_DIR}/cmake/error_catalog.py ${errors}
     WORKING_DIRECTORY ${console} COMMENT "Building the web console" VERBATIM)
   # Without a target of its own, this would wait for all libraries of the program.
   add_custom_target(console_files DEPENDS ${out}/console.cc)

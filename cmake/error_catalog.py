@@ -1,7 +1,7 @@
 """Turns the files errors.toml below src/ into code. src/base/error.h says how they are written.
 
   error_catalog.py c++ FOLDER   an errors.h for each of them, and base/error_catalog.inc with all sentences
-  error_catalog.py json FILE    the Chinese sentences by reason, for the console
+  error_catalog.py json         prints the Chinese sentences by reason, for the console
 
 A file is only written if it changes, so a better sentence compiles one file."""
 
@@ -96,16 +96,17 @@ def write(file, text):
         file.write_text(text, encoding="utf-8")
 
 
-def main(language, target):
+def main(language, folder=None):
     catalog = read_catalog()
     entries = sorted(entry for some in catalog.values() for entry in some)
     if language == "json":
-        write(target, json.dumps({entry.reason: entry.chinese for entry in entries}, ensure_ascii=False))
+        print(json.dumps({entry.reason: entry.chinese for entry in entries}))
         return
+    target = pathlib.Path(folder)
     for file, some in catalog.items():
         write(target / file.relative_to(SOURCE).with_suffix(".h"), header_of(file, some))
     write(target / "base/error_catalog.inc", table_of(entries))
 
 
 if __name__ == "__main__":
-    main(sys.argv[1], pathlib.Path(sys.argv[2]))
+    main(*sys.argv[1:])

@@ -1,12 +1,25 @@
+import { execFileSync } from "node:child_process";
+import { join } from "node:path";
 import react from "@vitejs/plugin-react";
-import { defineConfig } from "vite";
+import { defineConfig, type Plugin } from "vite";
 
 // `npm run dev` asks this node; any that runs will do.
 const node = process.env["CONFIG_CENTER_SERVER"] ?? "http://127.0.0.1:8848";
 
+// The module "virtual:chinese-errors": the sentences of src/**/errors.toml by their reasons.
+const chineseErrors: Plugin = {
+  name: "chinese-errors",
+  resolveId: (id) => (id === "virtual:chinese-errors" ? "\0chinese-errors" : null),
+  load(id) {
+    if (id !== "\0chinese-errors") return null;
+    const script = join(import.meta.dirname, "../cmake/error_catalog.py");
+    return `export default ${execFileSync(process.env["PYTHON"] ?? "python3", [script, "json"], { encoding: "utf8" })}`;
+  },
+};
+
 export default defineConfig(({ command }) => ({
   base: "/console/",
-  plugins: [react()],
+  plugins: [react(), chineseErrors],
   // The server puts a new random value in place of @NONCE@ for each answer.
   html: command === "build" ? { cspNonce: "@NONCE@" } : {},
   build: {

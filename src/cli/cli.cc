@@ -73,7 +73,7 @@ std::string message_of(const CLI::ParseError& error) {
     return around(" requires ", [](const auto& a, const auto& b) { return translated("{} requires {}", a, b); });
   if (kind == "ExcludesError")
     return around(" excludes ", [](const auto& a, const auto& b) { return translated("{} excludes {}", a, b); });
-  return translated_report("error", text);
+  return translated_report("usage", text);
 }
 
 int usage_failure(const CLI::App& root, const CLI::ParseError& error) {

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/system/file.h"
 #include "cli/translated.h"
 
 namespace cc::cli {
@@ -60,16 +61,18 @@ TEST_F(Chinese, TranslatesFinishedTextsByTheirPatterns) {
   EXPECT_EQ(translated_report("name", "is new"), "is new") << "another context";
   EXPECT_EQ(translated_report("report", "was changed by hand:\n-port: 1\n+port: 2"),
             "手工修改过：\n-port: 1\n+port: 2");
-  EXPECT_EQ(translated_report("error", "2 of 3 hosts cannot be checked:\n  run ssh: Permission denied"),
-            "3 台主机中有 2 台无法检查：\n  执行 ssh：权限不足")
-      << "line by line, and values, too";
   EXPECT_EQ(translated_report("report",
                               "not reached: 7848 (the node's Raft), 5432 (PostgreSQL); check the firewalls between the "
                               "hosts"),
             "无法连接：7848（节点的 Raft）, 5432 (PostgreSQL)；请检查主机之间的防火墙");
-  EXPECT_EQ(translated_report("error", "--server-port: server.port: 99999 is too large, the maximum is 65535"),
-            "--server-port：server.port：99999 太大，最大为 65535")
-      << "after names";
+  EXPECT_EQ(translated_report("report", "db1: is new"), "db1：新文件") << "after names";
+}
+
+TEST_F(Chinese, SaysAnErrorByItsReasonWithTheWordsOfTheSystem) {
+  const Error error = read_file("/no/such/file").error();
+  EXPECT_THAT(translated_error(error), testing::StartsWith("无法读取 /no/such/file："));
+  EXPECT_THAT(translated_error(error), testing::Not(testing::HasSubstr("No such file")));
+  EXPECT_EQ(translated_error({.message = "of a newer server"}), "of a newer server");
 }
 
 TEST_F(Chinese, KeepsUntranslatedTextsInEnglish) {

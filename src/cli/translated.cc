@@ -50,7 +50,7 @@ std::string translated_report_line(std::string_view wanted, std::string_view lin
     if (translated_message != message) return fmt::format("{}：{}", line.substr(0, colon), translated_message);
   }
   for (const auto& [context, text, translation] : g_catalog.with_context) {
-    if (context != wanted && context != "error" && context != "value") continue;
+    if (context != wanted && context != "value" && context != "system") continue;
     const auto values = values_in(line, text);
     if (!values) continue;
     fmt::dynamic_format_arg_store<fmt::format_context> arguments;
@@ -60,12 +60,21 @@ std::string translated_report_line(std::string_view wanted, std::string_view lin
   }
   std::string out(line);
   for (const auto& [context, text, translation] : g_catalog.with_context) {
-    if (context != "value") continue;
+    if (context != "value" && context != "system") continue;
     const std::string in_parentheses = fmt::format(" ({})", text);  // in lists: "7848 (the node's Raft), 5432 (...)"
     if (const auto at = out.find(in_parentheses); at != std::string::npos)
       out.replace(at, in_parentheses.size(), fmt::format("（{}）", translation));
   }
   return out;
+}
+
+// Errors quote the operating system, which speaks English here.
+void translate_system_texts(boost::json::value& value) {
+  if (value.is_string()) value = translated_word("system", std::string(value.get_string()));
+  if (value.is_array()) std::ranges::for_each(value.get_array(), translate_system_texts);
+  if (!value.is_object()) return;
+  for (auto& member : value.get_object())
+    translate_system_texts(member.value());
 }
 
 ErrorLanguage language_of_errors() {
@@ -105,7 +114,11 @@ std::string translated_report(std::string_view context, std::string_view text) {
 
 std::string translated_error(const Error& error) {
   // In English the server's own words are best: it may be newer than this program.
-  return language_of_errors() == ErrorLanguage::english ? error.message : sentence_of(error, language_of_errors());
+  if (language_of_errors() == ErrorLanguage::english) return error.message;
+  Error shown = error;
+  for (auto& member : shown.values)
+    translate_system_texts(member.value());
+  return sentence_of(shown, language_of_errors());
 }
 
 std::string translated_phrase(const ErrorValue& phrase) {

@@ -73,9 +73,10 @@ std::string translated_word(const char* context, const std::string& word);
 // has for the context:
 //   "name"    names of steps and checks of a deployment
 //   "report"  what these report
-//   "error"   errors, also in reports
+//   "usage"   what CLI11 says about a wrong option
 //   "value"   known values of the fields in these patterns, also in parentheses
-// Names before a message need no pattern: "server.tls: the TLS key …". Lines without a pattern stay English.
+//   "system"  the same for texts of the operating system
+// Names before a message need no pattern: "server.tls: the certificate …". Lines without a pattern stay English.
 std::string translated_report(std::string_view context, std::string_view text);
 
 // The sentence of an error or a phrase in the language of the catalog.

@@ -49,6 +49,28 @@ def test_messages_tables_and_errors_are_in_chinese(chinese, tmp_path):
     assert "未知命令“publsh”；您是否想输入“publish”？" in unknown.stderr
 
 
+def test_errors_of_the_server_are_in_chinese(chinese, key):
+    def refusal(*words, content="a: 2\n"):
+        return chinese("publish", *words, "--file", "-", input=content, expect=1).stderr
+
+    chinese("publish", key, "--file", "-", input="a: 1\n")
+    assert re.search(f"配置 {key} 在修订号 1 之后已被修改：admin 于 .* 发布了版本 1。", refusal(key, "--if-match", "1"))
+    assert "第 2 行" in refusal(key, content="a: 1\na: 2\n")
+    assert "没有用户 nobody" in chinese("user", "disable", "nobody", expect=1).stderr
+    draft = chinese("draft", "save", key, "--file", "-", input="a: 1\na: 2\n")
+    assert "第 2 行" in draft.stderr and "duplicate" not in draft.stderr
+
+
+def test_a_repeated_refusal_has_the_same_reason_and_values(admin, key):
+    admin.publish(key, b"a: 1\n")
+    headers = {"Idempotency-Key": "refused", "If-Match": '"1"'}
+    first, again = (admin.put(f"/v1/configs/{key}", b"a: 2\n", headers=headers, expect=412) for _ in range(2))
+    error = again.json()["error"]
+    assert again.headers["X-Config-Repeated"] == "true" and error == first.json()["error"]
+    assert (error["reason"], error["values"]["key"], error["values"]["expected"]) == ("config_changed", key, 1)
+    assert error["values"]["change"]["reason"] == "change_published"
+
+
 def test_words_of_the_api_are_translated_in_tables(chinese):
     chinese("publish", "dev/words/default/a.yaml", "--file", "-", input="a: 1\n")
     opened = chinese("change", "open", "dev/words/default/a.yaml", "--file", "-", "--title", "T", input="a: 2\n")

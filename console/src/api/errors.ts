@@ -1,11 +1,14 @@
+import { loadErrors, translateError } from "../i18n";
 import type { components } from "./schema";
 
 type Body = components["schemas"]["Error"];
 
-// What a node refused. `message` is written for people, and says what to do.
+// What a node refused. `message` is English; people get messageOf().
 export class ApiError extends Error {
   readonly status: number;
   readonly code: Body["error"]["code"];
+  readonly reason: string | undefined;
+  readonly values: object | undefined;
   readonly details: Record<string, unknown>;
   readonly requestId: string;
 
@@ -14,13 +17,15 @@ export class ApiError extends Error {
     this.name = "ApiError";
     this.status = status;
     this.code = body.error.code;
+    this.reason = body.error.reason;
+    this.values = body.error.values;
     this.details = (body.error.details ?? {}) as Record<string, unknown>;
     this.requestId = body.request_id;
   }
 }
 
 export async function errorOf(response: Response): Promise<ApiError> {
-  const text = await response.text();
+  const [text] = await Promise.all([response.text(), loadErrors()]);
   try {
     const body = JSON.parse(text) as Partial<Body>;
     if (body.error) return new ApiError(response.status, body as Body);
@@ -31,6 +36,19 @@ export async function errorOf(response: Response): Promise<ApiError> {
     error: { code: "internal", message: `${response.status} ${response.statusText}`.trim() },
     request_id: response.headers.get("X-Request-Id") ?? "",
   });
+}
+
+// What to tell the user, in the current language: of anything thrown, of an error inside a response, or of a problem.
+export function messageOf(error: unknown): string {
+  if (typeof error !== "object" || error === null || !("message" in error)) return String(error);
+  return translateError("sentence" in error ? error.sentence : error) ?? String(error.message);
+}
+
+// The same for a problem of a text, without the config's name and the position: these are shown beside it.
+export function shortMessageOf({ message, reason, sentence }: components["schemas"]["Problem"]): string {
+  const short =
+    sentence && ["syntax_error", "content_refused"].includes(sentence.reason) ? sentence.values["problem"] : sentence;
+  return translateError(short) ?? (reason || message);
 }
 
 export const isConflict = (error: unknown): error is ApiError => error instanceof ApiError && error.status === 412;

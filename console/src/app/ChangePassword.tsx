@@ -3,6 +3,7 @@ import { Alert, Button, Group, Modal, PasswordInput, Stack, Text } from "@mantin
 import { useMutation } from "@tanstack/react-query";
 
 import { api, ask } from "../api/client";
+import { messageOf } from "../api/errors";
 import { logIn, useUser } from "../api/session";
 import { notifyDone } from "../components/notify";
 import { useTexts } from "../i18n";
@@ -52,7 +53,7 @@ export default function ChangePassword({ close }: { close: () => void }) {
           />
           {change.error && (
             <Alert color="red" role="alert" py="xs">
-              {change.error.message}
+              {messageOf(change.error)}
             </Alert>
           )}
           <Text size="xs" c="dimmed">

@@ -2,6 +2,7 @@ import { createRootRoute, Link } from "@tanstack/react-router";
 import { Button, Code, EmptyState } from "@mantine/core";
 import { IconError404, IconMoodSad } from "@tabler/icons-react";
 
+import { messageOf } from "../api/errors";
 import { useTexts } from "../i18n";
 import { Shell } from "./Shell";
 import { texts } from "./texts";
@@ -24,7 +25,7 @@ function Broken({ error }: { error: unknown }) {
       mt="xl"
       icon={<IconMoodSad size={40} />}
       title={t("broken")}
-      description={<Code>{error instanceof Error ? error.message : String(error)}</Code>}
+      description={<Code>{messageOf(error)}</Code>}
     >
       <Button mt="md" onClick={() => window.location.reload()}>
         {t("reload")}

@@ -1,7 +1,7 @@
 import { Alert, Button, Text } from "@mantine/core";
 import { IconAlertTriangle } from "@tabler/icons-react";
 
-import { ApiError } from "../api/errors";
+import { ApiError, messageOf } from "../api/errors";
 import { useTexts } from "../i18n";
 import { texts } from "./texts";
 
@@ -10,7 +10,7 @@ export function Failure({ error, retry, mb }: { error: unknown; retry?: () => vo
   const t = useTexts(texts);
   return (
     <Alert color="red" role="alert" icon={<IconAlertTriangle />} title={t("failed")} mb={mb}>
-      <Text size="sm">{error instanceof Error ? error.message : String(error)}</Text>
+      <Text size="sm">{messageOf(error)}</Text>
       {error instanceof ApiError && error.requestId && (
         <Text size="xs" mt={4} className="mono">
           {t("request", { id: error.requestId })}

@@ -1,6 +1,8 @@
 import { Anchor } from "@mantine/core";
 import { notifications } from "@mantine/notifications";
 
+import { messageOf } from "../api/errors";
+
 // One line that something is done, with what takes it back.
 export function notifyDone(message: string, undo?: { label: string; act: () => void }) {
   const id = notifications.show({
@@ -41,6 +43,6 @@ export function notifyFailed(error: unknown) {
     color: "red",
     withBorder: true,
     autoClose: false,
-    message: error instanceof Error ? error.message : String(error),
+    message: messageOf(error),
   });
 }

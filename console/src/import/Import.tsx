@@ -3,7 +3,7 @@ import { Alert, Button, Checkbox, Group, Loader, Modal, Select, Stack } from "@m
 import { useMutation, useQuery } from "@tanstack/react-query";
 
 import { api, ask } from "../api/client";
-import { isConflict } from "../api/errors";
+import { isConflict, messageOf } from "../api/errors";
 import { applicationsQuery, environmentsQuery, useMay } from "../api/rights";
 import { Failure } from "../components/Failure";
 import { notifyDone } from "../components/notify";
@@ -68,7 +68,7 @@ export default function Import({ app: given, close }: { app?: string; close: () 
   const result = preview.data?.result;
   const count = result ? result.published.filter((one) => !one.unchanged).length + result.deleted.length : 0;
   const error = run.error ?? preview.error;
-  const refusal = result?.refused?.message;
+  const refusal = result?.refused && messageOf(result.refused);
 
   return (
     <Modal opened onClose={close} title={given ? t("title_app", { app: given }) : t("title")} size="lg">

@@ -19,6 +19,7 @@ import { useNavigate } from "@tanstack/react-router";
 import { IconArrowRight } from "@tabler/icons-react";
 
 import { api, ask, type Schemas } from "../api/client";
+import { messageOf } from "../api/errors";
 import { parseKey } from "../api/keys";
 import { environmentsQuery, useMay } from "../api/rights";
 import { useUser } from "../api/session";
@@ -104,7 +105,7 @@ function Config({ config, environment, leftOut, toggle }: ConfigProps) {
       )}
       {config.problem && (
         <Text size="sm" c="red" mt={4}>
-          {config.problem.message}
+          {messageOf(config.problem)}
         </Text>
       )}
     </section>

@@ -36,7 +36,7 @@ Result<> check_settings(Session& session, const std::string& file) {
   const auto add = [&](const std::string& warning) {
     if (warning.empty()) return;
     warnings.emplace_back(warning);
-    lines += translated("warning: {}\n", translated_report("error", warning));
+    lines += translated("warning: {}\n", translated_report("report", warning));
   };
   for (const std::string& warning : node::warnings_of_secret_files(*settings))
     add(warning);

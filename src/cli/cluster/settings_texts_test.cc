@@ -1,7 +1,4 @@
-// The errors of src/server/node/settings are English. This test finds those about invalid values that have no
-// translation: see translated_report().
-#include <string>
-
+// An invalid value of any setting is refused in Chinese, too.
 #include <gtest/gtest.h>
 
 #include "cli/language.h"
@@ -18,8 +15,7 @@ TEST(SettingsTexts, OfInvalidValuesAreTranslated) {
     for (const char* value : {"", "0", "99999999999", "a b", "a:0", "a,,b", "a=1,a=2", "10.0.0.1/8", "0 0 31 2 *"}) {
       const auto done = setting.set(settings, value);
       if (done) continue;
-      const std::string& text = done.error().message;
-      EXPECT_NE(translated_report("error", text), text) << setting.name << ": po/zh_CN.po has no \"error\" for it";
+      EXPECT_NE(translated_error(done.error()), done.error().message) << setting.name << ": the error has no reason";
     }
   }
   use_language("");

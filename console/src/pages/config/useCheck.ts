@@ -1,6 +1,7 @@
 import { useEffect, useState } from "react";
 
 import { api, ask } from "../../api/client";
+import { shortMessageOf } from "../../api/errors";
 import { formatKey, type ConfigKey } from "../../api/keys";
 import type { Format, Problem } from "../../editor/types";
 
@@ -22,7 +23,7 @@ export function useCheck(key: ConfigKey, text: string, format: Format, isWanted:
         api.POST("/v1/check", { body: { key: formatKey(key), content: text, format }, signal: stop.signal }),
       ).then(
         ({ problems }) =>
-          setAnswer({ text, problems: problems.map((one) => ({ ...one, message: one.reason || one.message })) }),
+          setAnswer({ text, problems: problems.map((one) => ({ ...one, message: shortMessageOf(one) })) }),
         () => undefined, // publishing will say it
       );
     }, 100);

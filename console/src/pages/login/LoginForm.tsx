@@ -1,6 +1,7 @@
 import { useState, type FormEvent } from "react";
 import { Alert, Button, Divider, PasswordInput, Stack, Text, TextInput } from "@mantine/core";
 
+import { messageOf } from "../../api/errors";
 import { logIn, session } from "../../api/session";
 import { useStore } from "../../api/store";
 import { useTexts } from "../../i18n";
@@ -32,7 +33,7 @@ export function LoginForm({ user }: { user?: string }) {
     try {
       await logIn(user ?? String(fields.get("username")), String(fields.get("password")));
     } catch (error) {
-      setRefusal((error as Error).message);
+      setRefusal(messageOf(error));
       setBusy(false);
     }
   };

@@ -194,7 +194,7 @@ Task<Result<http::Response>> transact(service::Context& context, Options options
   auto operations = parse_operations(request.body);
   if (!operations) {
     if (operations.error().code == Code::invalid_argument)
-      operations.error().message.insert(0, "Failed to parse body: ");
+      co_return fail(std::move(operations).error().with_context("Failed to parse body"));
     co_return fail(std::move(operations).error());
   }
   CO_TRY(Done done, co_await carry_out(context, options, call, request, *operations));

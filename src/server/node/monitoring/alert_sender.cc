@@ -11,6 +11,7 @@
 #include "base/system/host_port.h"
 #include "base/system/local_addresses.h"
 #include "base/text/text.h"
+#include "net/monitor/errors.h"
 #include "net/monitor/runbooks.h"
 #include "server/notifications/http_and_mail_client.h"
 
@@ -62,6 +63,15 @@ std::string reason_of(const WebhookAnswer& answer) {
   return answer ? fmt::format("the response has status {}", answer->status) : answer.error().message;
 }
 
+// A list was joined into one line, which is not the line in the settings file.
+Error without_first_line(Error error) {
+  boost::json::value* const context = error.values.if_contains("context");
+  if (context == nullptr || context->as_array().back() != ErrorValue(errors::MonitoringLine{.line = 1}).json())
+    return error;
+  context->as_array().pop_back();
+  return restore_error(error.code, error.reason, std::move(error.values));
+}
+
 }  // namespace
 
 Result<std::optional<monitor::AlertRules>> alert_rules_of(const Settings& settings) {
@@ -73,10 +83,8 @@ Result<std::optional<monitor::AlertRules>> alert_rules_of(const Settings& settin
   if (!content) return fail(Code::invalid_argument, std::move(content).error().with_context("monitoring.alert_rules"));
   auto rules = monitor::parse_alert_rules(*content);
   if (!rules) {
-    // A list was joined into one line, which is not the line in the settings file.
-    constexpr std::string_view kFirstLine = "line 1: ";
-    if (is_list && rules.error().message.starts_with(kFirstLine)) rules.error().message.erase(0, kFirstLine.size());
-    return fail(std::move(rules).error().with_context(origin));
+    Error error = std::move(rules).error();
+    return fail((is_list ? without_first_line(std::move(error)) : std::move(error)).with_context(origin));
   }
   std::string addresses = settings.monitoring.alert_webhooks;
   std::ranges::replace(addresses, ',', '\n');

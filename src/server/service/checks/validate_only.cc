@@ -33,7 +33,10 @@ std::vector<Problem> all_problems(const ContentPolicy& policy, Format format, st
   std::vector<Problem> problems;
   for (lint::Problem& found : problems_in(policy, format, content, until)) {
     std::string reason = lint::sentence(found);
-    Error error = errors::SyntaxError{.line = found.line, .column = found.column, .problem = lint::description(found)};
+    const ErrorValue problem = lint::description(found);
+    Error error = errors::SyntaxError{.line = found.line, .column = found.column, .problem = problem};
+    if (found.code != lint::kSyntax)
+      error = errors::ContentRefused{.line = found.line, .column = found.column, .problem = problem};
     problems.push_back({.is_error = found.severity == lint::Severity::error,
                         .line = found.line,
                         .column = found.column,
