@@ -30,6 +30,12 @@ const Type& type_of(Of<Format>) {
       });
 }
 
+const Type& type_of(Of<std::chrono::milliseconds>) {
+  using std::chrono::milliseconds;
+  return converted<milliseconds, std::int64_t, [](milliseconds duration) { return duration.count(); },
+                   [](std::int64_t count) { return Result<milliseconds>(count); }>();
+}
+
 const Record& key_in_path() {
   static const Record kTable = checked_by<ConfigKey, check>(record(
       Of<ConfigKey>(), {}, environment_in_path<&ConfigKey::environment>(),

@@ -1,6 +1,7 @@
 // Records and parameters that many operations have.
 #pragma once
 
+#include <chrono>
 #include <optional>
 #include <string>
 
@@ -12,6 +13,7 @@ namespace cc::contract {
 
 const Type& type_of(Of<ConfigKey>);  // "prod/shop/default/application.yaml"
 const Type& type_of(Of<Format>);
+const Type& type_of(Of<std::chrono::milliseconds>);  // their number
 
 // For flat(): a ConfigKey as the parameters {env}/{app}/{cluster}/{name...}.
 const Record& key_in_path();

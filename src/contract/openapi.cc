@@ -114,7 +114,8 @@ json::object operation_object(const OperationInfo& operation, json::object& name
   const std::set<unsigned> errors = error_statuses_of(operation);
   for (const auto& [status, name] : kErrorResponses)
     if (errors.contains(status)) responses[std::to_string(status)] = reference_to("responses", name);
-  if ((operation.accepts & kDryRun) != 0) responses["204"] = reference_to("responses", "WouldBeAccepted");
+  if ((operation.accepts & kDryRun) != 0 && std::ranges::count(operation.never, 204U) == 0)
+    responses["204"] = reference_to("responses", "WouldBeAccepted");
   for (const Success& success : operation.successes) {
     if (success.status != 0) responses[std::to_string(success.status)] = success_response(operation, success, named);
   }

@@ -65,6 +65,11 @@ struct FieldOf {
     field.keywords = keywords;
     return *this;
   }
+  // In place of the usual Type. Requires: it is for the C++ type of the member.
+  FieldOf as(const Type& type) && {
+    field.type = &type;
+    return *this;
+  }
 
  private:
   FieldOf with(Field::Presence presence) {

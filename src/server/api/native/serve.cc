@@ -54,7 +54,7 @@ Result<> read_request(const contract::OperationInfo& operation, const http::Requ
 
 http::Response write_response(const contract::OperationInfo& operation, const service::Call& call, const void* body,
                               const ReplyHead& head) {
-  const bool only_checked = call.dry_run && (operation.accepts & contract::kDryRun) != 0;
+  const bool only_checked = call.dry_run && !head.also_after_dry_run && (operation.accepts & contract::kDryRun) != 0;
   const unsigned status = only_checked ? 204 : head.status != 0 ? head.status : operation.successes.front().status;
   http::Response response = status == 204 || status == 304 || operation.response == nullptr
                                 ? http::Response(status)

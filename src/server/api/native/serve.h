@@ -20,6 +20,7 @@ struct ReplyHead {
   unsigned status = 0;    // 0: the operation's first
   bool repeated = false;  // X-Config-Repeated
   std::vector<std::pair<std::string_view, std::string>> headers{};
+  bool also_after_dry_run = false;  // the status and the body are sent, and not 204
 };
 
 template <class Response>
@@ -55,7 +56,7 @@ class Routes {
 
   // `handle` is called as handle(context, call, request), or with the http::Request as a fourth argument; all live
   // until it has ended. It returns a Result, or a Task of one, with the operation's response, a Reply or PutResult of
-  // that, or an http::Response if the response is Raw.
+  // that, or a finished http::Response.
   template <class Request, class Response, class Handle>
   void serve(const contract::Operation<Request, Response>& operation, Handle handle, RouteOptions options = {}) {
     add(operation, options.cost, [&operation, handle, options](auto& context, service::Call call, auto& http) {
@@ -100,7 +101,7 @@ class Routes {
   static Result<http::Response> respond(const contract::Operation<Request, Response>& operation,
                                         const service::Call& call, Result<Done> done) {
     if (!done) return fail(std::move(done).error());
-    if constexpr (std::same_as<Response, contract::Raw>) {
+    if constexpr (std::same_as<Done, http::Response>) {
       return *std::move(done);
     } else if constexpr (std::same_as<Done, Response>) {
       return write_response(operation, call, &*done, {});
