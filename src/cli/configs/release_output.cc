@@ -29,33 +29,48 @@ std::string_view colour_of(std::string_view line) {
 
 }  // namespace
 
-Result<> print_release(Session& session, const boost::json::value& outcome, const std::string& done) {
-  print_warnings(session, outcome);
-  return session.print(outcome, [&] {
-    if (member_text(outcome, "unchanged") != "true") return done;
+Result<> print_release(Session& session, const client::Received<contract::Published>& outcome,
+                       const std::string& done) {
+  print_warnings(session, std::vector<contract::Published>{outcome});
+  return session.print(outcome.json, [&] {
+    if (!outcome.unchanged) return done;
     return translated(
         "unchanged {}: same content as version {}; nothing was published (to publish it anyway: --force)\n",
-        member_text(outcome, "key"), member_text(outcome, "version"));
+        outcome.key, outcome.version);
   });
+}
+
+Result<> print_published(Session& session, const client::Received<contract::Published>& outcome) {
+  return print_release(
+      session, outcome,
+      translated("published {}: version {}, revision {}\n", outcome.key, outcome.version, outcome.revision));
+}
+
+Result<> print_commit(Session& session, const client::Received<contract::Committed>& outcome) {
+  print_warnings(session, outcome.published);
+  return session.print(outcome.json, [&] {
+    Table table(columns({"KEY", "VERSION"}));
+    for (const contract::Published& each : outcome.published)
+      table.add(cells(each.key, each.version));
+    const std::size_t count = outcome.published.size();
+    return table.to_text() + translated_plural(count, "published {} config; revision {}\n",
+                                               "published {} configs; revision {}\n", count, outcome.revision);
+  });
+}
+
+Result<> print_release(Session& session, const boost::json::value& outcome, const std::string& done) {
+  TRY(const auto typed, contract::from_json<contract::Published>(outcome, contract::Reading::lenient));
+  return print_release(session, client::Received<contract::Published>{typed, outcome}, done);
 }
 
 Result<> print_published(Session& session, const boost::json::value& outcome) {
-  return print_release(session, outcome,
-                       translated("published {}: version {}, revision {}\n", member_text(outcome, "key"),
-                                  member_text(outcome, "version"), member_text(outcome, "revision")));
+  TRY(const auto typed, contract::from_json<contract::Published>(outcome, contract::Reading::lenient));
+  return print_published(session, client::Received<contract::Published>{typed, outcome});
 }
 
 Result<> print_commit(Session& session, const boost::json::value& outcome) {
-  print_warnings(session, outcome);
-  return session.print(outcome, [&] {
-    const boost::json::array& all = outcome.at("published").as_array();
-    Table table(columns({"KEY", "VERSION"}));
-    for (const boost::json::value& each : all)
-      table.add({member_text(each, "key"), member_text(each, "version")});
-    return table.to_text() + translated_plural(all.size(), "published {} config; revision {}\n",
-                                               "published {} configs; revision {}\n", all.size(),
-                                               member_text(outcome, "revision"));
-  });
+  TRY(const auto typed, contract::from_json<contract::Committed>(outcome, contract::Reading::lenient));
+  return print_commit(session, client::Received<contract::Committed>{typed, outcome});
 }
 
 Result<std::optional<Published>> published(Session& session, const ConfigKey& key,

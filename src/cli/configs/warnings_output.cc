@@ -14,29 +14,24 @@ namespace {
 
 constexpr std::size_t kMostTold = 20;
 
-std::string sentence(const boost::json::value& warning) {
-  lint::Problem problem{.message = member_text(warning, "message"), .write = member_text(warning, "write")};
-  for (const boost::json::value& reading : warning.at("readings").as_array()) {
-    problem.readings.push_back({.readers = boost::json::value_to<std::vector<std::string>>(reading.at("readers")),
-                                .reads = member_text(reading, "reads")});
-  }
-  return lint::sentence(problem);
+std::string sentence(const contract::Warning& warning) {
+  return lint::sentence({.message = warning.message, .readings = warning.readings, .write = warning.write});
 }
 
 class Notices {
  public:
   explicit Notices(Session& session) : session_(session) {}
 
-  void add(const std::string& key, const boost::json::array& warnings) {
-    for (const boost::json::value& warning : warnings) {
-      if (++count_ > kMostTold) continue;
-      const std::string line = member_text(warning, "line"), text = member_text(warning, "text");
-      const std::string reason = member_text(warning, "reason");  // only from POST /v1/check
-      session_.add_notice(translated("warning: {}:{}:{}: {} [{}]", key, line, member_text(warning, "column"),
-                                     visible(reason.empty() ? sentence(warning) : reason),
-                                     member_text(warning, "code")));
-      if (!text.empty()) session_.add_notice(fmt::format("{:>5} | {}", line, visible(text)));
-    }
+  void add(const std::string& key, const std::vector<contract::Warning>& warnings) {
+    for (const contract::Warning& warning : warnings)
+      add(key, warning, sentence(warning));
+  }
+
+  void add(const std::string& key, const contract::Warning& warning, const std::string& why) {
+    if (++count_ > kMostTold) return;
+    session_.add_notice(
+        translated("warning: {}:{}:{}: {} [{}]", key, warning.line, warning.column, visible(why), warning.code));
+    if (!warning.text.empty()) session_.add_notice(fmt::format("{:>5} | {}", warning.line, visible(warning.text)));
   }
 
   void finish() {
@@ -53,52 +48,68 @@ class Notices {
 
 }  // namespace
 
-void print_warnings(Session& session, const boost::json::value& outcome) {
+void print_warnings(Session& session, const std::string& key, const std::vector<contract::Warning>& warnings) {
   Notices notices(session);
+  notices.add(key, warnings);
+  notices.finish();
+}
+
+void print_warnings(Session& session, const std::vector<contract::Published>& configs) {
+  Notices notices(session);
+  for (const contract::Published& config : configs) {
+    notices.add(config.key, config.warnings);
+    for (const std::string& name : config.gray_releases)
+      session.warn_of_gray_release(config.key, name);
+  }
+  notices.finish();
+}
+
+void print_warnings(Session& session, const boost::json::value& outcome) {
+  std::vector<contract::Published> configs;
   const auto add = [&](const boost::json::value& of) {
-    const boost::json::value* const warnings = of.as_object().if_contains("warnings");
-    const bool is_schema = of.as_object().contains("pattern");
-    if (warnings != nullptr) notices.add(member_text(of, is_schema ? "pattern" : "key"), warnings->as_array());
-    if (const boost::json::value* const gray = of.as_object().if_contains("gray_releases")) {
-      for (const boost::json::value& name : gray->as_array())
-        session.warn_of_gray_release(member_text(of, "key"), std::string(name.as_string()));
-    }
+    boost::json::object known{{"key", member_text(of, of.as_object().contains("pattern") ? "pattern" : "key")}};
+    for (const std::string_view name : {"warnings", "gray_releases"})
+      if (const auto* const value = of.as_object().if_contains(name)) known[name] = *value;
+    if (auto config = contract::from_json<contract::Published>(known, contract::Reading::lenient))
+      configs.push_back(*std::move(config));
   };
   add(outcome);
   if (const boost::json::value* const published = outcome.as_object().if_contains("published")) {
     for (const boost::json::value& each : published->as_array())
       add(each);
   }
-  notices.finish();
+  print_warnings(session, configs);
 }
 
 Result<> check_content(Session& session, const ConfigKey& key, Format format, std::string_view content, bool secret) {
   TRY(const boost::json::value checked,
       session.send_json("POST", "/v1/check",
                         {{"key", key.to_string()}, {"content", content}, {"format", to_string(format)}}));
-  boost::json::array warnings;
+  TRY(const auto problems,
+      contract::from_json<std::vector<contract::Problem>>(checked.at("problems"), contract::Reading::lenient));
+  const auto is_hidden = [&](const contract::Problem& problem) {
+    return secret && !problem.code.empty() && problem.code != lint::kSyntax;
+  };
   std::string errors;  // one on each line
-  const auto add_error = [&](const std::string& message) { errors.append(errors.empty() ? "" : "\n").append(message); };
-  for (const boost::json::value& problem : checked.at("problems").as_array()) {
-    const std::string severity = member_text(problem, "severity"), code = member_text(problem, "code");
-    if (secret && !code.empty() && code != lint::kSyntax) {
-      if (severity == "error") {
-        add_error(translated("{}: line {}, column {}: violates the rule {}", key.name, member_text(problem, "line"),
-                             member_text(problem, "column"), code));
-        continue;
-      }
-      warnings.push_back({{"code", code},
-                          {"line", problem.at("line")},
-                          {"column", problem.at("column")},
-                          {"reason", translated("parsers reject this or read it differently")}});
-      continue;
-    }
-    if (severity == "error") add_error(translated_error(error_from_problem(problem)));
-    if (severity == "warning" && !code.empty()) warnings.push_back(problem);
+  for (const contract::Problem& problem : problems) {
+    if (problem.severity != "error") continue;
+    errors += errors.empty() ? "" : "\n";
+    errors += is_hidden(problem) ? translated("{}: line {}, column {}: violates the rule {}", key.name,
+                                              cell(problem.line), cell(problem.column), problem.code)
+                                 : translated_error(error_of(problem));
   }
   if (!errors.empty()) return fail(Code::invalid_argument, std::move(errors));
   Notices notices(session);
-  notices.add(key.to_string(), warnings);
+  for (const contract::Problem& problem : problems) {
+    contract::Warning warning{
+        .code = problem.code, .line = problem.line.value_or(0), .column = problem.column.value_or(0)};
+    if (is_hidden(problem)) {
+      notices.add(key.to_string(), warning, translated("parsers reject this or read it differently"));
+    } else if (problem.severity == "warning" && !problem.code.empty()) {
+      warning.text = problem.text.value_or("");
+      notices.add(key.to_string(), warning, problem.reason);
+    }
+  }
   notices.finish();
   return {};
 }

@@ -4,9 +4,15 @@
 #include <boost/json/value.hpp>
 
 #include "cli/session.h"
+#include "contract/configs/published.h"
 #include "model/types.h"
 
 namespace cc::cli {
+
+// Adds warnings to the notices after the command's output, with their lines. `key`: of the config or the schema.
+void print_warnings(Session& session, const std::string& key, const std::vector<contract::Warning>& warnings);
+// The same for all these configs, and their gray releases.
+void print_warnings(Session& session, const std::vector<contract::Published>& configs);
 
 // Adds the "warnings" of the response, and those of each config in "published", to the notices after the command's
 // output. Includes the lines with problems.

@@ -9,7 +9,7 @@
 
 namespace cc::api {
 
-void name_gray_releases(http::Response& response, const service::Change& change) {
+std::string gray_releases_text(const service::Change& change) {
   constexpr std::size_t kLongestHeader = 3000;
   std::string all;
   for (const service::Published& config : change.dry_run ? change.would_be_hidden : change.published) {
@@ -18,7 +18,11 @@ void name_gray_releases(http::Response& response, const service::Change& change)
       if (all.empty() || all.size() + one.size() <= kLongestHeader) all += all.empty() ? one : ", " + one;
     }
   }
-  if (!all.empty()) response.header("X-Config-Gray-Releases", all);
+  return all;
+}
+
+void name_gray_releases(http::Response& response, const service::Change& change) {
+  if (const std::string all = gray_releases_text(change); !all.empty()) response.header(kGrayReleasesHeader, all);
 }
 
 }  // namespace cc::api

@@ -6,7 +6,10 @@
 
 namespace cc::api {
 
-// Adds X-Config-Gray-Releases: "KEY?gray=NAME, …", as many as proxies accept. Adds nothing if there are none.
+inline constexpr std::string_view kGrayReleasesHeader = "X-Config-Gray-Releases";
+// Its value: "KEY?gray=NAME, …", as many as proxies accept.
+std::string gray_releases_text(const service::Change& change);
+// Adds the header, unless there are none.
 void name_gray_releases(http::Response& response, const service::Change& change);
 
 }  // namespace cc::api

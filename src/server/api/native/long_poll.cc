@@ -26,7 +26,7 @@ std::string events_of(const std::vector<ReleasePtr>& releases) {
     const bool last = i + 1 == releases.size() || releases[i + 1]->revision != release.revision;
     if (last) piece += fmt::format("id: {}\n", release.revision);
     piece += fmt::format("event: {}\ndata: {}\n\n", release.deleted ? "deleted" : "published",
-                         json::serialize(change_json(release)));
+                         json::serialize(contract::to_json(change_record(release))));
   }
   return piece;
 }

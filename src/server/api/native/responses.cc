@@ -48,6 +48,14 @@ http::Response dry_run_answer(const service::Change& change) {
   return response;
 }
 
+ReplyHead head_of_change(const service::Change& change) {
+  ReplyHead head{.repeated = change.repeated};
+  if (!change.dry_run) return head;
+  if (std::string all = gray_releases_text(change); !all.empty())
+    head.headers.emplace_back(kGrayReleasesHeader, std::move(all));
+  return head;
+}
+
 }  // namespace
 
 http::Response content_answer(const http::Request& request, ReleasePtr release) {
@@ -83,6 +91,37 @@ http::Response no_content_answer(const http::Request& request, std::string_view 
       request.request_id);
   response.header("X-Config-Revision", Digits(release->revision)).header("X-Config-Deleted", "true");
   return response;
+}
+
+contract::Published published_record(const service::Published& published) {
+  return {.key = published.key,
+          .version = published.version,
+          .revision = published.revision,
+          .md5 = published.md5,
+          .sha256 = published.sha256,
+          .unchanged = published.unchanged,
+          .warnings = contract::warnings_of(published.warnings),
+          .gray_releases = published.gray_releases};
+}
+
+Result<Reply<contract::Published>> published_reply(const service::Change& change) {
+  Reply<contract::Published> reply{.body = {}, .head = head_of_change(change)};
+  if (change.dry_run) return reply;
+  if (change.published.size() != 1 + change.together_with.size())
+    return fail(Code::internal,
+                "the log did not return the published configs: check that all nodes have the same version");
+  reply.body = published_record(change.published.front());
+  reply.body.emergency = change.emergency;
+  reply.body.together_with = change.together_with;
+  reply.head.status = change.published.front().first ? 201 : 200;
+  return reply;
+}
+
+Reply<contract::Committed> committed_reply(const service::Change& change) {
+  contract::Committed committed{.revision = change.revision, .published = {}, .emergency = change.emergency};
+  for (const service::Published& one : change.published)
+    committed.published.emplace_back(published_record(one)).deleted = one.deleted;
+  return {.body = std::move(committed), .head = head_of_change(change)};
 }
 
 void add_warnings(json::object& to, const std::vector<lint::Problem>& warnings) {
@@ -180,14 +219,17 @@ std::uint64_t shown_size(const Release& release) {
   return service::is_masked(release) ? 0 : release.content.size();
 }
 
-json::object change_json(const Release& release) {
-  json::object out{{"key", release.key_text},    {"revision", release.revision},
-                   {"version", release.version}, {"format", to_string(release.format)},
-                   {"secret", release.secret},   {"md5", release.md5},
-                   {"sha256", release.sha256},   {"size", shown_size(release)},
-                   {"deleted", release.deleted}};
-  if (!release.gray_name.empty()) out["gray"] = release.gray_name;
-  return out;
+contract::Change change_record(const Release& release) {
+  return {.key = release.key_text,
+          .revision = release.revision,
+          .version = release.version,
+          .format = release.format,
+          .secret = release.secret,
+          .md5 = release.md5,
+          .sha256 = release.sha256,
+          .size = shown_size(release),
+          .deleted = release.deleted,
+          .gray = release.gray_name};
 }
 
 }  // namespace cc::api::native

@@ -8,9 +8,11 @@
 #include <boost/json.hpp>
 
 #include "base/async/task.h"
+#include "contract/configs/published.h"
 #include "model/types.h"
 #include "net/http/message/request_response.h"
 #include "server/api/authentication.h"
+#include "server/api/native/serve.h"
 #include "server/service/configs/configs.h"
 
 namespace cc::api::native {
@@ -21,6 +23,13 @@ namespace json = boost::json;
 http::Response content_answer(const http::Request& request, ReleasePtr release);
 // 404; for a tombstone with its revision. `release` may be null.
 http::Response no_content_answer(const http::Request& request, std::string_view key, const ReleasePtr& release);
+
+// The only published config of the change; 201 if it is new. After a dry run: the gray releases that would hide it.
+Result<Reply<contract::Published>> published_reply(const service::Change& change);
+// The same for all configs in the commit.
+Reply<contract::Committed> committed_reply(const service::Change& change);
+contract::Published published_record(const service::Published& published);
+contract::Change change_record(const Release& release);
 
 // {"key","version","revision","md5","sha256"} of the only published config. 204 after a dry run.
 Result<http::Response> published_answer(const service::Change& change);
@@ -34,7 +43,6 @@ void mark_emergency(json::object& body, const service::Change& change);
 void mark_repeated(http::Response& response, bool repeated);
 
 json::object info_json(const ReleaseInfo& info);   // an entry of a history
-json::object change_json(const Release& release);  // the format of changes in watches
 std::uint64_t shown_size(const Release& release);  // size of the content; 0 if it is masked
 json::object published_json(const service::Published& published);
 // Adds {"warnings"}, unless the list is empty.

@@ -82,7 +82,7 @@ http::Response changes_answer(const service::Context&, const http::Request&, ser
   const auto found = watch.changes(kChangesPerAnswer);
   json::array changes;
   for (const ReleasePtr& release : found.releases)
-    changes.push_back(change_json(*release));
+    changes.push_back(contract::to_json(change_record(*release)));
   return json_response(200, {{"revision", found.revision}, {"changes", std::move(changes)}});
 }
 
