@@ -51,30 +51,30 @@ Result<std::function<bool(std::string_view)>> trusted_proxies_of(const Settings&
 
 IoThread::IoThread(const Shared& shared)
     : shared_(shared),
-      context_{.io = io_,
-               .clock = shared.clock,
-               .view = view_,
-               .directory = service::make_user_directory({}, policy_of(shared.settings)),
-               .log = shared.log,
-               .queries = shared.queries,
-               .workers = shared.workers,
-               .lockout = shared.lockout,
-               .audit = shared.audit,
-               .archive = shared.archive,
-               .flat = service::FlatConfigCache(cache_size(service::FlatConfigCache::kMostBytes))},
+      context_{{.limits = {.content = shared.settings.server.max_content,
+                           .transfer = 8 * std::min<std::uint64_t>(shared.settings.server.max_body, 1ull << 60)},
+                .jwt_secret = shared.settings.security.jwt_secret,
+                .encryption_key = shared.settings.security.encryption_key,
+                .timeout = shared.settings.server.timeout,
+                .jwt_expiration = shared.settings.security.jwt_expiration,
+                .node_version = CC_VERSION},
+               {.clock = shared.clock,
+                .log = shared.log,
+                .queries = shared.queries,
+                .workers = shared.workers,
+                .lockout = shared.lockout,
+                .audit = shared.audit,
+                .archive = shared.archive,
+                .edge = shared.edge,
+                .instances = &shared.instances,
+                .recent_metrics = &shared.recent_metrics,
+                .backups = &shared.backups,
+                .notifications = &shared.notifications},
+               io_,
+               view_,
+               service::make_user_directory({}, policy_of(shared.settings))},
       nacos_names_(std::make_shared<const api::nacos::NameMapping>(context_)) {
-  context_.limits.content = shared.settings.server.max_content;
-  context_.limits.transfer = 8 * std::min<std::uint64_t>(shared.settings.server.max_body, 1ull << 60);
-  context_.jwt_secret = shared.settings.security.jwt_secret;
-  context_.encryption_key = shared.settings.security.encryption_key;
-  context_.jwt_expiration = shared.settings.security.jwt_expiration;
-  context_.timeout = shared.settings.server.timeout;
-  context_.node_version = CC_VERSION;
-  context_.edge = shared.edge;
-  context_.instances = &shared.instances;
-  context_.recent_metrics = &shared.recent_metrics;
-  context_.backups = &shared.backups;
-  context_.notifications = &shared.notifications;
+  context_.flat = service::FlatConfigCache(cache_size(service::FlatConfigCache::kMostBytes));
   if (shared.settings.limits.requests_per_user != 0 || shared.settings.limits.requests_per_address != 0)
     context_.sessions.limit(shared.rates);
   api::native::add_all_routes(router_, context_);

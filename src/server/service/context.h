@@ -1,5 +1,4 @@
-// Everything that the services of one I/O thread need. `view` and `directory` belong to that thread; the rest is shared
-// and thread-safe.
+// Everything that the services of one I/O thread need.
 #pragma once
 
 #include <array>
@@ -78,49 +77,64 @@ struct Call {
   bool dry_run = false;         // changes are only checked: see server/service/propose.h
 };
 
-struct Context {
-  asio::io_context& io;
+// The settings that services need. They do not change while the node runs.
+struct ServiceSettings {
+  Limits limits{};
+  std::string jwt_secret;
+  std::string encryption_key{};               // the setting security.encryption_key, which decrypts the keyring
+  std::chrono::milliseconds timeout{30'000};  // for one request, except long polls
+  std::chrono::milliseconds jwt_expiration{std::chrono::hours(24)};
+  std::string node_version{};
+  std::string sso_name{};  // display name of the single sign-on provider; empty: none
+};
+
+// The parts of the node that all I/O threads share. They are thread-safe, and outlive the threads.
+struct SharedParts {
   const Clock& clock;
-  view::View& view;                      // of this I/O thread
-  identity::UserDirectoryPtr directory;  // of this I/O thread; replaced when the state changes
   consensus::Log& log;
   const state::Queries& queries;
   Workers& workers;
   identity::Lockout& lockout;
   AuditWriter& audit;
-  archive::Archive* archive = nullptr;  // null: this node has no archive
-  sealing::KeyringPtr keyring{};        // like `directory`; null: contents are not encrypted
-  std::shared_ptr<const state::Schemas> schemas = std::make_shared<const state::Schemas>();  // like `directory`
-  std::shared_ptr<const NameMappings> mappings = std::make_shared<const NameMappings>();     // like `directory`
-  Limits limits;
-  std::string jwt_secret;
-  std::string encryption_key{};               // the setting security.encryption_key, which decrypts the keyring
-  std::chrono::milliseconds timeout{30'000};  // for one request, except long polls
-  std::chrono::milliseconds jwt_expiration{std::chrono::hours(24)};
-  std::string node_version, cluster_id;
-  std::uint32_t version =
-      state::kNewestVersion;  // newest version of commands that may be proposed (store/state/command_version.h)
-  std::string sso_name;       // display name of the single sign-on provider; empty: none
-  bool draining = false;  // the node will stop soon, but still serves requests: load balancers should use another node
-  bool stopping = false;  // set by stop_waiting()
-  Sessions sessions{};
-  // Reads of existing configs by environment; notifications of watchers are not counted.
-  std::unique_ptr<CounterMap> reads = std::make_unique<CounterMap>();
-  std::array<unsigned, kKindsOfWork> working{};  // tasks on the worker threads, by type
-  unsigned imports = 0;                          // imports that are unpacked but not committed
-  std::unique_ptr<Inbox<LogAnswer>> answers = std::make_unique<Inbox<LogAnswer>>(io, take);
-  std::unique_ptr<RaftGroup> group = group_of(log);
+  archive::Archive* archive = nullptr;                    // null: this node has no archive
   const redis::EdgeCopy* edge = nullptr;                  // null: this node has no Redis
   Instances* instances = nullptr;                         // null: clients are not recorded
   const RecentMetrics* recent_metrics = nullptr;          // null: no metrics are kept
   BackupList* backups = nullptr;                          // null: this node has no backups
   const notifications::Options* notifications = nullptr;  // null: this node sends no notifications
-  RecentReads recent_reads{};
-  FlatConfigCache flat{};
-  GrayReads gray_reads{};
-  RecentProbes probes{};
+};
+
+// Its own members belong to one I/O thread, and need no locks.
+struct Context : ServiceSettings, SharedParts {
+  asio::io_context& io;
+
+  // This thread's copy of the state. The pointers are replaced when the state changes.
+  view::View& view;
+  identity::UserDirectoryPtr directory;
+  sealing::KeyringPtr keyring{};  // null: contents are not encrypted
+  std::shared_ptr<const state::Schemas> schemas = std::make_shared<const state::Schemas>();
+  std::shared_ptr<const NameMappings> mappings = std::make_shared<const NameMappings>();
+  std::string cluster_id{};
+  std::uint32_t version = state::kNewestVersion;  // of the commands that may be proposed
+
+  // Its requests.
+  bool draining = false;  // the node will stop soon, but still serves requests: load balancers should use another node
+  bool stopping = false;  // set by stop_waiting()
+  Sessions sessions{};
+  std::array<unsigned, kKindsOfWork> working{};  // tasks on the worker threads, by type
+  unsigned imports = 0;                          // imports that are unpacked but not committed
+  std::unique_ptr<Inbox<LogAnswer>> answers = std::make_unique<Inbox<LogAnswer>>(io, take);
+  std::unique_ptr<RaftGroup> group = group_of(log);
   ResponseQueues response_queues{};
   WatchMemory watch_memory{};
+
+  // Its caches and counters.
+  FlatConfigCache flat{};
+  // Reads of existing configs by environment; notifications of watchers are not counted.
+  std::unique_ptr<CounterMap> reads = std::make_unique<CounterMap>();
+  RecentReads recent_reads{};
+  GrayReads gray_reads{};
+  RecentProbes probes{};
 };
 
 // Replaces the directory. Wakes waiting requests whose session has ended or whose permissions have changed.
