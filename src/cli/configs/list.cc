@@ -9,14 +9,14 @@
 namespace cc::cli {
 namespace {
 
-struct ListOptions {
+struct ConfigListOptions {
   std::string where, search;
   bool in_content = false;
   ListOptions page;
   ReadConsistency read_consistency;
 };
 
-Result<> list_configs(Session& session, const ListOptions& options) {
+Result<> list_configs(Session& session, const ConfigListOptions& options) {
   TRY(const Where where, parse_where(options.where));
   if (options.in_content && options.search.empty()) {
     return wrong_usage(translated("--content requires --search WORDS"));
@@ -42,7 +42,7 @@ Result<> list_configs(Session& session, const ListOptions& options) {
 }  // namespace
 
 void add_list(CLI::App& root, Session& session) {
-  auto options = std::make_shared<ListOptions>();
+  auto options = std::make_shared<ConfigListOptions>();
   CLI::App* command = add_command(root, "list", "List and search published configs");
   command->add_option("where", options->where, "environment[/application[/cluster[/prefix of the name]]]; default: all")
       ->type_name("WHERE");
