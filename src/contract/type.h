@@ -178,6 +178,19 @@ std::vector<std::string_view> words_until(Enum last) {
   return words;
 }
 
+// The type of such an enum in responses. A word that only a newer server knows is read as `otherwise`.
+template <auto last, decltype(last) otherwise>
+const Type& response_word() {
+  using Enum = decltype(last);
+  constexpr auto from_word = [](const std::string& word) -> Result<Enum> {
+    for (int number = 0; number <= static_cast<int>(last); ++number)
+      if (to_string(static_cast<Enum>(number)) == word) return static_cast<Enum>(number);
+    return otherwise;
+  };
+  return converted<Enum, std::string, [](Enum value) { return to_string(value); }, from_word>(
+      [](json::object& named) { return words_schema(named, {}, {}, words_until(last)); });
+}
+
 template <class T>
 json::value to_json(const T& value) {
   return type_of(Of<T>()).write(&value);

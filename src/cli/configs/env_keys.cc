@@ -1,66 +1,58 @@
 #include <algorithm>
 
 #include <CLI/CLI.hpp>
-#include <boost/json.hpp>
 
 #include "cli/commands.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
+#include "contract/configs/environment_keys.h"
 
 namespace cc::cli {
 namespace {
-
-constexpr auto kEnvironmentKeys = "/v1/environment-keys";
 
 struct EnvKeysOptions {
   std::vector<std::string> patterns;
   std::string application;
 };
 
-Result<> print_environment_keys(Session& session, const boost::json::value& keys) {
-  return session.print(keys, [&] {
+Result<> print_environment_keys(Session& session, const client::Received<contract::AllEnvironmentKeys>& keys) {
+  return session.print(keys.json, [&] {
     Table table(columns({"APPLICATION", "KEY"}));
-    for (const boost::json::value& pattern : keys.at("patterns").as_array())
-      table.add({translated("(all)"), std::string(pattern.as_string())});
-    for (const boost::json::value& application : keys.at("applications").as_array()) {
-      for (const boost::json::value& pattern : application.at("patterns").as_array())
-        table.add({member_text(application, "application"), std::string(pattern.as_string())});
+    for (const std::string& pattern : keys.patterns)
+      table.add({translated("(all)"), pattern});
+    for (const EnvironmentKeys& each : keys.applications) {
+      for (const std::string& pattern : each.patterns)
+        table.add({each.application, pattern});
     }
     return table_text(table);
   });
 }
 
 Result<> list_environment_keys(Session& session) {
-  TRY(const boost::json::value keys, session.get_json(kEnvironmentKeys));
+  TRY(const auto keys, session.call(contract::kReadEnvironmentKeys));
   return print_environment_keys(session, keys);
 }
 
-// Null restores the defaults.
-Result<> put_environment_keys(Session& session, const EnvKeysOptions& options, boost::json::value patterns) {
-  http::ClientRequest request =
-      json_request("PUT", kEnvironmentKeys, {{"application", options.application}, {"patterns", std::move(patterns)}});
+// nullopt restores the defaults.
+Result<> put_environment_keys(Session& session, const EnvKeysOptions& options, std::optional<std::vector<std::string>> patterns) {
+  const contract::EnvironmentKeysChange change{options.application, std::move(patterns)};
   if (session.dry_run) {
-    return session.print_checked(std::move(request),
+    return session.print_checked(client::request_of(contract::kPutEnvironmentKeys, change),
                                  options.application.empty()
                                      ? translated("change the environment-specific keys for all applications")
                                      : translated("change the environment-specific keys for {}", options.application));
   }
-  TRY(const boost::json::value keys, session.call_json(std::move(request)));
+  TRY(const auto keys, session.call(contract::kPutEnvironmentKeys, change));
   return print_environment_keys(session, keys);
 }
 
 // The patterns for all applications, or those of one application.
 Result<std::vector<std::string>> current_patterns(Session& session, const EnvKeysOptions& options) {
-  TRY(const boost::json::value keys, session.get_json(kEnvironmentKeys));
-  using Patterns = std::vector<std::string>;
-  if (options.application.empty()) return boost::json::value_to<Patterns>(keys.at("patterns"));
-  for (const boost::json::value& each : keys.at("applications").as_array()) {
-    if (member_text(each, "application") == options.application)
-      return boost::json::value_to<Patterns>(each.at("patterns"));
-  }
-  return Patterns();
+  TRY(const auto keys, session.call(contract::kReadEnvironmentKeys));
+  if (options.application.empty()) return keys.patterns;
+  const auto own = std::ranges::find(keys.applications, options.application, &EnvironmentKeys::application);
+  return own != keys.applications.end() ? own->patterns : std::vector<std::string>();
 }
 
 Result<> add_patterns(Session& session, const EnvKeysOptions& options) {
@@ -69,7 +61,7 @@ Result<> add_patterns(Session& session, const EnvKeysOptions& options) {
     std::erase(patterns, each);  // the last matching pattern has priority
     patterns.push_back(each);
   }
-  return put_environment_keys(session, options, boost::json::value_from(patterns));
+  return put_environment_keys(session, options, std::move(patterns));
 }
 
 Result<> remove_patterns(Session& session, const EnvKeysOptions& options) {
@@ -81,7 +73,7 @@ Result<> remove_patterns(Session& session, const EnvKeysOptions& options) {
                                               each));
     }
   }
-  return put_environment_keys(session, options, boost::json::value_from(patterns));
+  return put_environment_keys(session, options, std::move(patterns));
 }
 
 }  // namespace
@@ -119,7 +111,7 @@ void add_env_keys(CLI::App& env, Session& session) {
 
   command = changing("reset", "Restore the default patterns; for an application, remove its patterns", false);
   command->footer(examples({"config-center env keys reset", "config-center env keys reset --app shop"}));
-  on_run(*command, session, [&session, options] { return put_environment_keys(session, *options, nullptr); });
+  on_run(*command, session, [&session, options] { return put_environment_keys(session, *options, std::nullopt); });
 }
 
 }  // namespace cc::cli

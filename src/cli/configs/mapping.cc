@@ -1,12 +1,9 @@
 #include <CLI/CLI.hpp>
-#include <boost/json.hpp>
-#include <fmt/format.h>
 
-#include "base/text/text.h"
 #include "cli/commands.h"
 #include "cli/session.h"
 #include "cli/translated.h"
-#include "model/name_mappings.h"
+#include "contract/configs/mappings.h"
 
 namespace cc::cli {
 namespace {
@@ -15,39 +12,34 @@ struct MappingOptions {
   std::string kind, name, target;
 };
 
-Result<std::string> mapping_path(const MappingOptions& options) {
+Result<MappingKind> checked_kind(const MappingOptions& options) {
   const auto kind = parse_mapping_kind(options.kind);
   if (!kind) return wrong_usage(kind.error());
   if (auto valid = check_mapped_name(*kind, options.name); !valid) return wrong_usage(std::move(valid).error());
-  return fmt::format("/v1/mappings/{}/{}", options.kind, percent_encode(options.name));
+  return kind;
 }
 
 Result<> list_mappings(Session& session) {
-  TRY(const boost::json::value answer, session.get_json("/v1/mappings"));
-  return session.print_list(answer.at("items").as_array(), {{"KIND", "kind"}, {"NAME", "name"}, {"TARGET", "target"}},
-                            translated("no mappings"));
+  TRY(const auto all, session.call(contract::kListMappings));
+  return session.print_list(
+      client::Received<std::vector<contract::ShownMapping>>{all.items, all.json.at("items")},
+      columns({"KIND", "NAME", "TARGET"}), [](const auto& each) { return cells(each.kind, each.name, each.target); },
+      translated("no mappings"));
 }
 
 Result<> set_mapping(Session& session, const MappingOptions& options) {
-  TRY(std::string path, mapping_path(options));
-  http::ClientRequest request = json_request("PUT", std::move(path), boost::json::object{{"target", options.target}});
-  if (session.dry_run) {
-    return session.print_checked(std::move(request),
-                                 translated("map {} {} to {}", options.kind, options.name, options.target));
-  }
-  TRY(const boost::json::value done, session.call_json(std::move(request)));
-  return session.print(done,
-                       [&] { return translated("mapped {} {} to {}\n", options.kind, options.name, options.target); });
+  TRY(const MappingKind kind, checked_kind(options));
+  return session.change(contract::kPutMapping, {kind, options.name, options.target},
+                        translated("map {} {} to {}", options.kind, options.name, options.target),
+                        translated("mapped {} {} to {}\n", options.kind, options.name, options.target));
 }
 
 Result<> delete_mapping(Session& session, const MappingOptions& options) {
-  TRY(std::string path, mapping_path(options));
-  http::ClientRequest request{.method = "DELETE", .target = std::move(path)};
+  TRY(const MappingKind kind, checked_kind(options));
   const std::string what = translated("delete the mapping {} {}", options.kind, options.name);
-  if (session.dry_run) return session.print_checked(std::move(request), what);
   TRYV(session.confirm(what));
-  TRY(const boost::json::value done, session.call_json(std::move(request)));
-  return session.print(done, [&] { return translated("deleted the mapping {} {}\n", options.kind, options.name); });
+  return session.change(contract::kDeleteMapping, {kind, options.name}, what,
+                        translated("deleted the mapping {} {}\n", options.kind, options.name));
 }
 
 }  // namespace

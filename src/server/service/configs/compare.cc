@@ -17,6 +17,9 @@
 namespace cc::service {
 namespace {
 
+using contract::Difference;
+using contract::Moment;
+
 constexpr std::size_t kPageOfHistory = 100;
 
 // A config at one of the two places: its published release, or its tombstone.
@@ -193,25 +196,8 @@ std::optional<std::vector<ComparedKey>> compare_keys(Format left_format, std::st
   return compared;
 }
 
-std::string_view to_string(Difference difference) noexcept {
-  switch (difference) {
-    case Difference::left_only:
-      return "left_only";
-    case Difference::right_only:
-      return "right_only";
-    case Difference::keys:
-      return "keys";
-    case Difference::text:
-      return "text";
-    case Difference::hidden:
-      return "hidden";
-    case Difference::other:
-      break;
-  }
-  return "other";
-}
-
-Task<Result<Comparison>> compare(Context& context, const Call& call, ComparedPlace left, ComparedPlace right) {
+Task<Result<Comparison>> compare(Context& context, const Call& call, contract::ComparedPlaces places) {
+  const ComparedPlace &left = places.left, &right = places.right;
   for (const ComparedPlace* place : {&left, &right}) {
     CO_TRYV(check_place(*place, context.limits));
     const std::string text = place->place + (is_config(place->place) ? "" : "/");

@@ -48,8 +48,8 @@ Task<Result<AllEnvironmentKeys>> read_environment_keys(Context& context, const C
   co_return co_await find_environment_keys(context, call);
 }
 
-Task<Result<AllEnvironmentKeys>> put_environment_keys(Context& context, const Call& call, std::string application,
-                                                      std::optional<std::vector<std::string>> patterns) {
+Task<Result<PutResult<AllEnvironmentKeys>>> put_environment_keys(Context& context, const Call& call, contract::EnvironmentKeysChange change) {
+  auto& [application, patterns] = change;
   CO_TRYV(authorise(context, call, Permission::manage_applications, "environment_keys.update",
                     application.empty() ? "*" : application, "", application));
   if (patterns) CO_TRYV(check_key_patterns(*patterns));
@@ -62,8 +62,7 @@ Task<Result<AllEnvironmentKeys>> put_environment_keys(Context& context, const Ca
     what.add_patterns(std::move(each));
   CO_TRY(const CommitResult done, co_await propose_done(context, call, std::move(command)));
   CO_TRY(AllEnvironmentKeys found, co_await find_environment_keys(context, call));
-  found.repeated = done.repeated;
-  co_return found;
+  co_return PutResult<AllEnvironmentKeys>{.item = std::move(found), .repeated = done.repeated};
 }
 
 }  // namespace cc::service

@@ -62,7 +62,7 @@ Result<std::optional<service::ChangeRequestChange>> change_request_of_promotion(
 json::object promoted_json(const service::PromotedConfig& config) {
   json::object out{{"key", config.key.to_string()},
                    {"from", config.from.to_string()},
-                   {"result", service::to_string(config.result)},
+                   {"result", to_string(config.result)},
                    {"secret", config.secret}};
   if (config.from_version) out["from_version"] = *config.from_version;
   if (config.version) out["version"] = *config.version;
@@ -130,50 +130,16 @@ Task<Result<http::Response>> promote(service::Context& context, service::Call ca
   co_return response;
 }
 
-http::Response environment_keys_answer(const service::AllEnvironmentKeys& keys) {
-  json::array applications;
-  for (const EnvironmentKeys& each : keys.applications)
-    applications.push_back(
-        json::object{{"application", each.application}, {"patterns", json::value_from(each.patterns)}});
-  http::Response response = json_response(200, {{"patterns", json::value_from(keys.patterns)},
-                                                {"default", keys.are_usual},
-                                                {"applications", std::move(applications)}});
-  mark_repeated(response, keys.repeated);
-  return response;
-}
-
-Task<Result<http::Response>> get_environment_keys(service::Context& context, service::Call call,
-                                                  http::Request& request) {
-  CO_TRYV(only_query_of_read(request, {}));
-  CO_TRY(const auto keys, co_await service::read_environment_keys(context, call));
-  co_return environment_keys_answer(keys);
-}
-
-Task<Result<http::Response>> put_environment_keys(service::Context& context, service::Call call,
-                                                  http::Request& request) {
-  CO_TRYV(only_dry_run(request, call));
-  CO_TRY(const json::object body, object_of(request, {"application", "patterns"}));
-  CO_TRY(std::string application, string_in(body, "application"));
-  const json::value* const given = body.if_contains("patterns");
-  if (given == nullptr) co_return fail(Code::invalid_argument, "give \"patterns\": a list, or null for the defaults");
-  std::optional<std::vector<std::string>> patterns;
-  if (!given->is_null()) {
-    CO_TRY(patterns, optional_strings(body, "patterns"));
-  }
-  CO_TRY(const auto keys,
-         co_await service::put_environment_keys(context, call, std::move(application), std::move(patterns)));
-  if (call.dry_run) co_return http::Response(204);
-  co_return environment_keys_answer(keys);
-}
-
 }  // namespace
 
 void add_promote_routes(Routes& routes) {
   http::Router& router = routes.router();
   service::Context& context = routes.context();
   router.add(http::Method::post, "/v1/promote", authenticated(context, promote));
-  router.add(http::Method::get, "/v1/environment-keys", authenticated(context, get_environment_keys));
-  router.add(http::Method::put, "/v1/environment-keys", authenticated(context, put_environment_keys));
+  routes.serve(contract::kReadEnvironmentKeys, [](service::Context& context, const service::Call& call, contract::Nothing) {
+    return service::read_environment_keys(context, call);
+  });
+  routes.serve(contract::kPutEnvironmentKeys, service::put_environment_keys);
 }
 
 }  // namespace cc::api::native

@@ -1,0 +1,86 @@
+#include "contract/configs/compare.h"
+
+#include <algorithm>
+
+#include "base/text/text.h"
+
+namespace cc::contract {
+namespace {
+
+std::string text_of_moment(const Moment& moment) {
+  if (const auto* const revision = std::get_if<Revision>(&moment)) return std::to_string(*revision);
+  if (const auto* const time = std::get_if<Wall>(&moment)) return format_time(*time);
+  return {};
+}
+
+}  // namespace
+
+Result<Moment> parse_moment(std::string_view text) {
+  if (!text.empty() && std::ranges::all_of(text, [](char c) { return c >= '0' && c <= '9'; })) {
+    TRY(const Revision revision, parse_uint(text, "revision"));
+    return revision;
+  }
+  TRY(const Wall time, parse_time(text));
+  return time;
+}
+
+const Type& type_of(Of<Moment>) {
+  return converted<Moment, std::string, text_of_moment, parse_moment>();
+}
+
+Record describe(Of<ComparedPlaces> of) {
+  using T = ComparedPlace;
+  static const Record kLeft = record(
+      Of<T>(), {}, in_query<&T::place>("left", "environment[/application[/cluster[/name]]]", R"("dev")").required(),
+      in_query<&T::at>("left_at", "The first one after this revision, or at this time", R"("1")"));
+  static const Record kRight = record(
+      Of<T>(), {}, in_query<&T::place>("right", "The second one, of the same kind", R"("dev")").required(),
+      in_query<&T::at>("right_at", "The second one after this revision, or at this time", R"("2026-12-24T08:00:00Z")"));
+  return record(of, {}, flat<&ComparedPlaces::left>(kLeft), flat<&ComparedPlaces::right>(kRight));
+}
+
+std::string_view to_string(Difference difference) noexcept {
+  switch (difference) {
+    case Difference::left_only:
+      return "left_only";
+    case Difference::right_only:
+      return "right_only";
+    case Difference::keys:
+      return "keys";
+    case Difference::text:
+      return "text";
+    case Difference::hidden:
+      return "hidden";
+    case Difference::other:
+      break;
+  }
+  return "other";
+}
+
+const Type& type_of(Of<Difference>) {
+  return response_word<Difference::hidden, Difference::other>();
+}
+
+Record describe(Of<ComparedKey> of) {
+  using T = ComparedKey;
+  return record(of, {}, member<&T::key>("key"), member<&T::left>("left", "Absent: the key does not exist there"),
+                member<&T::right>("right"));
+}
+
+Record describe(Of<ComparedConfig> of) {
+  using T = ComparedConfig;
+  return record(of, {}, member<&T::name>("name", "The name within both places; empty if these are configs"),
+                member<&T::difference>("difference", "left_only, right_only: the config exists in only one place. keys: see keys. text: the same keys and values in a different text. other: contents without keys. hidden: a secret config that the caller may not see."),
+                member<&T::left>("left_version").schema(R"({"minimum": 1})"),
+                member<&T::right>("right_version").schema(R"({"minimum": 1})"), member<&T::keys>("keys"));
+}
+
+Record describe(Of<Comparison> of) {
+  return record(of, {.name = "Comparison", .example = R"({"equal": 4, "configs": [
+                   {"name": "shop/default/application.yaml", "difference": "keys", "left_version": 3,
+                    "right_version": 7, "keys": [{"key": "server.port", "left": "8080", "right": "80"}]}]})"},
+                member<&Comparison::equal>("equal", "The number of equal configs"),
+                member<&Comparison::configs>("configs", "The configs that differ, by name"));
+}
+
+}  // namespace cc::contract

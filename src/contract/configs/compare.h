@@ -1,0 +1,70 @@
+// The comparison of two environments, applications, clusters or configs, each now or at an earlier time.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "contract/common.h"
+
+namespace cc::contract {
+
+using Moment = std::variant<std::monostate, Revision, Wall>;  // now; after that revision; at that time
+// Digits are a revision, other texts a time.
+Result<Moment> parse_moment(std::string_view text);
+const Type& type_of(Of<Moment>);
+
+struct ComparedPlace {
+  std::string place;  // "prod", "prod/shop", "prod/shop/default" or a config key
+  Moment at{};
+};
+
+struct ComparedPlaces {
+  ComparedPlace left, right;
+};
+Record describe(Of<ComparedPlaces>);
+
+enum class Difference {
+  left_only,
+  right_only,
+  keys,    // in `keys`
+  text,    // same keys and values, but another order, comments or layout
+  other,   // formats differ, or the format has no keys
+  hidden,  // the caller may not see the content, and therefore not whether it differs
+};
+std::string_view to_string(Difference difference) noexcept;
+const Type& type_of(Of<Difference>);
+
+struct ComparedKey {
+  std::string key;
+  std::optional<std::string> left, right;  // values; kMask for secret configs; absent if there is no such key
+};
+Record describe(Of<ComparedKey>);
+
+struct ComparedConfig {
+  std::string name;
+  Difference difference = Difference::other;
+  std::optional<Version> left, right;
+  std::vector<ComparedKey> keys{};
+};
+Record describe(Of<ComparedConfig>);
+
+struct Comparison {
+  std::uint64_t equal = 0;
+  std::vector<ComparedConfig> configs;
+};
+Record describe(Of<Comparison>);
+
+inline constexpr Operation<ComparedPlaces, Comparison> kCompare{
+    {.path = "/v1/compare",
+     .id = "compare",
+     .tag = "Configs",
+     .summary = "Compare two environments, applications, clusters or configs, now or at an earlier time",
+     .description = "If both contents have keys, these are compared: their order, comments and layout are ignored. Values of secret configs are masked; without permission to see them, the response does not show whether they differ.",
+     .accepts = kConsistency,
+     .successes = {{{200, "The differences"}}},
+     .further_errors = {404}}};
+
+}  // namespace cc::contract
