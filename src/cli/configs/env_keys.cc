@@ -35,7 +35,8 @@ Result<> list_environment_keys(Session& session) {
 }
 
 // nullopt restores the defaults.
-Result<> put_environment_keys(Session& session, const EnvKeysOptions& options, std::optional<std::vector<std::string>> patterns) {
+Result<> put_environment_keys(Session& session, const EnvKeysOptions& options,
+                              std::optional<std::vector<std::string>> patterns) {
   const contract::EnvironmentKeysChange change{options.application, std::move(patterns)};
   if (session.dry_run) {
     return session.print_checked(client::request_of(contract::kPutEnvironmentKeys, change),

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text/text.h"
+#include "contract/configs/published.h"
 
 namespace cc::contract {
 namespace {
@@ -69,10 +70,14 @@ Record describe(Of<ComparedKey> of) {
 
 Record describe(Of<ComparedConfig> of) {
   using T = ComparedConfig;
-  return record(of, {}, member<&T::name>("name", "The name within both places; empty if these are configs"),
-                member<&T::difference>("difference", "left_only, right_only: the config exists in only one place. keys: see keys. text: the same keys and values in a different text. other: contents without keys. hidden: a secret config that the caller may not see."),
-                member<&T::left>("left_version").schema(R"({"minimum": 1})"),
-                member<&T::right>("right_version").schema(R"({"minimum": 1})"), member<&T::keys>("keys"));
+  return record(
+      of, {}, member<&T::name>("name", "The name within both places; empty if these are configs"),
+      member<&T::difference>(
+          "difference",
+          "left_only, right_only: the config exists in only one place. keys: see keys. text: the same keys and values "
+          "in a different text. other: contents without keys. hidden: a secret config that the caller may not see."),
+      member<&T::left>("left_version").schema(kFromOne), member<&T::right>("right_version").schema(kFromOne),
+      member<&T::keys>("keys"));
 }
 
 Record describe(Of<Comparison> of) {

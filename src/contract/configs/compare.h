@@ -62,7 +62,9 @@ inline constexpr Operation<ComparedPlaces, Comparison> kCompare{
      .id = "compare",
      .tag = "Configs",
      .summary = "Compare two environments, applications, clusters or configs, now or at an earlier time",
-     .description = "If both contents have keys, these are compared: their order, comments and layout are ignored. Values of secret configs are masked; without permission to see them, the response does not show whether they differ.",
+     .description =
+         "If both contents have keys, these are compared: their order, comments and layout are ignored. Values of "
+         "secret configs are masked; without permission to see them, the response does not show whether they differ.",
      .accepts = kConsistency,
      .successes = {{{200, "The differences"}}},
      .further_errors = {404}}};

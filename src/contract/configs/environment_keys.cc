@@ -4,7 +4,8 @@ namespace cc::contract {
 
 Record describe(Of<EnvironmentKeys> of) {
   using T = EnvironmentKeys;
-  return record(of, {}, member<&T::application>("application"), member<&T::patterns>("patterns"), hidden<&T::revision>());
+  return record(of, {}, member<&T::application>("application"), member<&T::patterns>("patterns"),
+                hidden<&T::revision>());
 }
 
 Record describe(Of<AllEnvironmentKeys> of) {
@@ -18,11 +19,12 @@ Record describe(Of<AllEnvironmentKeys> of) {
 
 Record describe(Of<EnvironmentKeysChange> of) {
   using T = EnvironmentKeysChange;
-  return record(of,
-                {.name = "EnvironmentKeysChange",
-                 .example = R"({"application": "order-service", "patterns": ["order.region", "!docs.url"]})"},
-                member<&T::application>("application", "Absent: all applications").if_set(),
-                member<&T::patterns>("patterns", "null: restore the default; for an application, delete its patterns").or_null());
+  return record(
+      of,
+      {.name = "EnvironmentKeysChange",
+       .example = R"({"application": "order-service", "patterns": ["order.region", "!docs.url"]})"},
+      member<&T::application>("application", "Absent: all applications").if_set(),
+      member<&T::patterns>("patterns", "null: restore the default; for an application, delete its patterns").or_null());
 }
 
 }  // namespace cc::contract

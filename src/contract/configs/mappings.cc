@@ -22,7 +22,9 @@ auto mapped_name_in_path() {
 
 const Type& type_of(Of<MappingKind>) {
   return converted<MappingKind, std::string, [](MappingKind kind) { return to_string(kind); }, parse_mapping_kind>(
-      [](json::object& named) { return words_schema(named, "MappingKind", {}, words_until(MappingKind::consul_datacenter)); });
+      [](json::object& named) {
+        return words_schema(named, "MappingKind", {}, words_until(MappingKind::consul_datacenter));
+      });
 }
 
 Record describe(Of<Mapping> of) {
@@ -46,24 +48,27 @@ ShownMapping shown_mapping(const Mapping& mapping) {
 }
 
 Record describe(Of<Mappings> of) {
-  return record(of,
-                {.name = "Mappings",
-                 .example = R"({"items": [{"kind": "nacos-group", "name": "DEFAULT_GROUP", "target": "order-service"}]})"},
-                member<&Mappings::items>("items"));
+  return record(
+      of,
+      {.name = "Mappings",
+       .example = R"({"items": [{"kind": "nacos-group", "name": "DEFAULT_GROUP", "target": "order-service"}]})"},
+      member<&Mappings::items>("items"));
 }
 
 Record describe(Of<SavedMapping> of) {
-  return record(of,
-                {.name = "SavedMapping",
-                 .example = R"({"kind": "nacos-group", "name": "DEFAULT_GROUP", "target": "order-service", "revision": 43})"},
-                flat<&SavedMapping::mapping>(), member<&SavedMapping::revision>("revision"));
+  return record(
+      of,
+      {.name = "SavedMapping",
+       .example = R"({"kind": "nacos-group", "name": "DEFAULT_GROUP", "target": "order-service", "revision": 43})"},
+      flat<&SavedMapping::mapping>(), member<&SavedMapping::revision>("revision"));
 }
 
 Record describe(Of<RemovedMapping> of) {
   using T = RemovedMapping;
-  return record(of, {.name = "RemovedMapping", .example = R"({"kind": "nacos-group", "name": "DEFAULT_GROUP", "revision": 44})"},
-                member<&T::kind>("kind").schema(kIsMappingKind), member<&T::name>("name", kAboutMappedName),
-                member<&T::revision>("revision"));
+  return record(
+      of, {.name = "RemovedMapping", .example = R"({"kind": "nacos-group", "name": "DEFAULT_GROUP", "revision": 44})"},
+      member<&T::kind>("kind").schema(kIsMappingKind), member<&T::name>("name", kAboutMappedName),
+      member<&T::revision>("revision"));
 }
 
 }  // namespace cc::contract

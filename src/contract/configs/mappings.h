@@ -66,15 +66,14 @@ inline constexpr Operation<Mapping, SavedMapping> kPutMapping{
      .successes = {{{200, "The mapping was changed"}, {201, "The mapping was created"}}},
      .further_errors = {404}}};
 
-inline constexpr Operation<MappedName, RemovedMapping> kDeleteMapping{
-    {.method = Method::delete_,
-     .path = "/v1/mappings/{kind}/{name...}",
-     .id = "deleteMapping",
-     .tag = "Places",
-     .summary = "Delete a mapping",
-     .description = kAboutChangingMappings,
-     .accepts = kChange | kEmergency,
-     .successes = {{{200, "Deleted"}}},
-     .further_errors = {404}}};
+inline constexpr Operation<MappedName, RemovedMapping> kDeleteMapping{{.method = Method::delete_,
+                                                                       .path = "/v1/mappings/{kind}/{name...}",
+                                                                       .id = "deleteMapping",
+                                                                       .tag = "Places",
+                                                                       .summary = "Delete a mapping",
+                                                                       .description = kAboutChangingMappings,
+                                                                       .accepts = kChange | kEmergency,
+                                                                       .successes = {{{200, "Deleted"}}},
+                                                                       .further_errors = {404}}};
 
 }  // namespace cc::contract

@@ -38,6 +38,12 @@ auto warnings_member() {
       .if_set();
 }
 
+// For a dry run whose response has the result, in place of kDryRun.
+template <auto pointer>
+auto forecast_in_query() {
+  return in_query<pointer>("dry_run", "true: only show what would be done", "true");
+}
+
 // An error inside a successful response, such as "refused": as "error" in a failed one.
 const Type& type_of(Of<Error>);
 

@@ -15,34 +15,21 @@
 namespace cc::service {
 namespace {
 
-Problem problem_of(Error error, bool is_error = true) {
+contract::Problem problem_of(const Error& error, bool is_error = true) {
   const boost::json::object details = details_of(error);
-  Problem problem{.is_error = is_error, .error = std::move(error), .reason = {}};
-  if (details.contains("reason")) {
-    problem.line = details.at("line").to_number<std::size_t>();
-    problem.column = details.at("column").to_number<std::size_t>();
-    problem.reason = std::string(details.at("reason").as_string());
-  } else {
-    problem.reason = problem.error.message;
-  }
-  return problem;
+  const boost::json::value* const reason = details.if_contains("reason");
+  return contract::problem_of(is_error, error, reason != nullptr ? std::string(reason->as_string()) : error.message,
+                              std::nullopt);
 }
 
-std::vector<Problem> all_problems(const ContentPolicy& policy, Format format, std::string_view content,
-                                  const Deadline& until) {
-  std::vector<Problem> problems;
-  for (lint::Problem& found : problems_in(policy, format, content, until)) {
-    std::string reason = lint::sentence(found);
-    const ErrorValue problem = lint::description(found);
-    Error error = errors::SyntaxError{.line = found.line, .column = found.column, .problem = problem};
-    if (found.code != lint::kSyntax)
-      error = errors::ContentRefused{.line = found.line, .column = found.column, .problem = problem};
-    problems.push_back({.is_error = found.severity == lint::Severity::error,
-                        .line = found.line,
-                        .column = found.column,
-                        .error = std::move(error).with_context(policy.key.name),
-                        .reason = std::move(reason),
-                        .found = std::move(found)});
+std::vector<contract::Problem> all_problems(const ContentPolicy& policy, Format format, std::string_view content,
+                                            const Deadline& until) {
+  std::vector<contract::Problem> problems;
+  for (const lint::Problem& found : problems_in(policy, format, content, until)) {
+    Error error = errors::SyntaxError{.line = found.line, .column = found.column, .problem = lint::description(found)};
+    problems.push_back(contract::problem_of(found.severity == lint::Severity::error,
+                                            std::move(error).with_context(policy.key.name), lint::sentence(found),
+                                            found));
   }
   return problems;
 }
@@ -57,18 +44,18 @@ Task<Result<bool>> has_place(Context& context, const Call& call, const ConfigKey
 
 }  // namespace
 
-Task<Result<Checked>> check_config(Context& context, const Call& call, ContentToCheck wanted) {
+Task<Result<contract::Checked>> check_config(Context& context, const Call& call, contract::ContentToCheck wanted) {
   const ConfigKey& key = wanted.key;
   CO_TRYV(authorise(context, call, Permission::edit_draft, "config.check", key));
-  Checked checked{.format = wanted.format.value_or(format_of(context, key)), .problems = {}};
+  contract::Checked checked{.format = wanted.format.value_or(format_of(context, key)), .problems = {}};
   if (auto size = check_size(context.limits, wanted.content, key.name); !size) {
-    checked.problems.push_back(problem_of(std::move(size).error()));
+    checked.problems.push_back(problem_of(size.error()));
     co_return checked;
   }
   // the caller has written the content, so warnings may quote it
   const ContentPolicy policy = content_policy(context, key, false);
-  const auto find = [&](const Deadline& until) -> Result<std::vector<Problem>> {
-    std::vector<Problem> problems = all_problems(policy, checked.format, wanted.content, until);
+  const auto find = [&](const Deadline& until) -> Result<std::vector<contract::Problem>> {
+    std::vector<contract::Problem> problems = all_problems(policy, checked.format, wanted.content, until);
     TRYV(check_in_time(until));
     return problems;
   };
@@ -81,10 +68,10 @@ Task<Result<Checked>> check_config(Context& context, const Call& call, ContentTo
   if (!has_environment) {
     checked.problems.push_back(problem_of(errors::ValidatedEnvironmentNotFound{.name = key.environment}));
   }
-  if (auto name = check_new_key(context, key); !name) checked.problems.push_back(problem_of(std::move(name).error()));
+  if (auto name = check_new_key(context, key); !name) checked.problems.push_back(problem_of(name.error()));
   // Only a warning, because empty=true allows publishing.
   if (auto emptied = check_not_emptied(context, key, wanted.content); !emptied)
-    checked.problems.push_back(problem_of(std::move(emptied).error(), false));
+    checked.problems.push_back(problem_of(emptied.error(), false));
   co_return checked;
 }
 

@@ -7,9 +7,9 @@
 
 #include "base/async/task.h"
 #include "base/result.h"
+#include "contract/configs/compare.h"
 #include "model/types.h"
 #include "server/service/context.h"
-#include "contract/configs/compare.h"
 
 namespace cc::service {
 

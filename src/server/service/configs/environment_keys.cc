@@ -48,7 +48,8 @@ Task<Result<AllEnvironmentKeys>> read_environment_keys(Context& context, const C
   co_return co_await find_environment_keys(context, call);
 }
 
-Task<Result<PutResult<AllEnvironmentKeys>>> put_environment_keys(Context& context, const Call& call, contract::EnvironmentKeysChange change) {
+Task<Result<PutResult<AllEnvironmentKeys>>> put_environment_keys(Context& context, const Call& call,
+                                                                 contract::EnvironmentKeysChange change) {
   auto& [application, patterns] = change;
   CO_TRYV(authorise(context, call, Permission::manage_applications, "environment_keys.update",
                     application.empty() ? "*" : application, "", application));

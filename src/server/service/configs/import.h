@@ -7,18 +7,13 @@
 
 #include "base/async/task.h"
 #include "base/result.h"
+#include "contract/configs/transfer.h"
 #include "server/service/configs/configs.h"
 #include "server/service/context.h"
 
 namespace cc::service {
 
-struct Import {
-  std::string environment, application;  // application "": the top-level folders of the zip are applications
-  std::string zip;
-  std::string comment;
-  bool force = false;      // also replaces configs that have changed since the export, and accepts blank files
-  bool migration = false;  // the zip has the configs of another product, which may have been imported before
-};
+using contract::Import;
 
 struct Imported : Change {
   std::vector<std::string> deleted;   // keys of configs that the listing marks as removed

@@ -82,7 +82,9 @@ Result<> check_published(const schema::Schema& schema, const std::vector<view::P
     std::vector<lint::Problem> problems = problems_of_release(schema, *release, rules);
     if (problems.empty() || ++into.unsatisfied > kMostConfigsTold) continue;
     if (problems.size() > kMostProblemsTold) problems.resize(kMostProblemsTold);
-    into.configs.push_back({.key = release->key_text, .version = release->version, .problems = std::move(problems)});
+    into.configs.push_back({.key = release->key_text, .version = release->version, .problems = {}});
+    for (const lint::Problem& problem : problems)
+      into.configs.back().problems.push_back({problem.line, problem.column, lint::sentence(problem)});
   }
   return {};
 }
@@ -106,7 +108,7 @@ Task<Result<SavedSchema>> put_schema(Context& context, const Call& call, NewSche
   const auto directory = context.directory;  // the context is not for workers
   CO_TRYV(co_await on_worker(context, call, Work::parse, [&](const Deadline& until) -> Result<> {
     TRY(const schema::Schema parsed, schema::Schema::parse(wanted.content));
-    saved.warnings = schema::ignored_keywords(wanted.content);
+    saved.warnings = contract::warnings_of(schema::ignored_keywords(wanted.content));
     return check_published(parsed, configs, directory->content_rules(), until, saved);
   }));
   log::Command command;

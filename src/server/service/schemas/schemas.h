@@ -8,7 +8,7 @@
 
 #include "base/async/task.h"
 #include "base/result.h"
-#include "documents/lint/problem.h"
+#include "contract/schemas/schemas.h"
 #include "model/types.h"
 #include "server/service/commit_result.h"
 #include "server/service/configs/expected_revision.h"
@@ -23,22 +23,8 @@ struct NewSchema {
   std::optional<Expected> expected;
 };
 
-// A published config that violates a schema. It stays published.
-struct Unsatisfied {
-  std::string key;
-  Version version = 0;
-  std::vector<lint::Problem> problems;  // the first problems
-};
-
-struct SavedSchema {
-  std::string pattern;
-  Revision revision = 0;
-  bool created = false, repeated = false;
-  std::size_t checked = 0;                // published configs that match the pattern
-  std::size_t unsatisfied = 0;            // number of them that violate the schema
-  std::vector<Unsatisfied> configs;       // the first of these configs
-  std::vector<lint::Problem> warnings{};  // keywords of the schema that have no effect
-};
+using contract::SavedSchema;
+using contract::SchemaInfo;
 
 // Returns invalid_argument if the content is not a valid schema. Requires `manage_applications` for everything that the
 // pattern covers. With Call::dry_run it checks the published configs without saving the schema.
@@ -46,12 +32,6 @@ Task<Result<SavedSchema>> put_schema(Context& context, const Call& call, NewSche
 Task<Result<CommitResult>> delete_schema(Context& context, const Call& call, const ConfigKey& pattern,
                                          std::optional<Expected> expected);
 
-struct SchemaInfo {
-  std::string pattern, author;
-  Revision revision = 0;
-  Wall time{};
-  std::uint64_t size = 0;
-};
 // Lists the schemas of scopes in which the caller may read configs.
 Result<Page<SchemaInfo>> list_schemas(Context& context, const Call& call, const PageRequest& page);
 Result<state::Schema> read_schema(Context& context, const Call& call, const ConfigKey& pattern);

@@ -14,14 +14,17 @@ Result<contract::Mappings> list_mappings(service::Context& context, const servic
   return shown;
 }
 
-Task<Result<Reply<contract::SavedMapping>>> put_mapping(service::Context& context, const service::Call& call, Mapping mapping) {
+Task<Result<Reply<contract::SavedMapping>>> put_mapping(service::Context& context, const service::Call& call,
+                                                        Mapping mapping) {
   CO_TRY(const auto done, co_await service::put_mapping(context, call, mapping));
   co_return Reply{contract::SavedMapping{contract::shown_mapping(mapping), done.revision}, head_of(done)};
 }
 
-Task<Result<Reply<contract::RemovedMapping>>> delete_mapping(service::Context& context, const service::Call& call, contract::MappedName which) {
+Task<Result<Reply<contract::RemovedMapping>>> delete_mapping(service::Context& context, const service::Call& call,
+                                                             contract::MappedName which) {
   CO_TRY(const auto done, co_await service::delete_mapping(context, call, which.kind, which.name));
-  co_return Reply{contract::RemovedMapping{std::string(to_string(which.kind)), which.name, done.revision}, head_of(done)};
+  co_return Reply{contract::RemovedMapping{std::string(to_string(which.kind)), which.name, done.revision},
+                  head_of(done)};
 }
 
 }  // namespace

@@ -136,9 +136,10 @@ void add_promote_routes(Routes& routes) {
   http::Router& router = routes.router();
   service::Context& context = routes.context();
   router.add(http::Method::post, "/v1/promote", authenticated(context, promote));
-  routes.serve(contract::kReadEnvironmentKeys, [](service::Context& context, const service::Call& call, contract::Nothing) {
-    return service::read_environment_keys(context, call);
-  });
+  routes.serve(contract::kReadEnvironmentKeys,
+               [](service::Context& context, const service::Call& call, contract::Nothing) {
+                 return service::read_environment_keys(context, call);
+               });
   routes.serve(contract::kPutEnvironmentKeys, service::put_environment_keys);
 }
 

@@ -1,11 +1,8 @@
 #include <utility>
 
-#include "base/error_json.h"
 #include "base/text/text.h"
 #include "net/http/message/chunked_response.h"
 #include "server/api/native/body_check.h"
-#include "server/api/native/handler.h"
-#include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
 #include "server/service/configs/export.h"
 #include "server/service/configs/import.h"
@@ -13,23 +10,15 @@
 namespace cc::api::native {
 namespace {
 
-const std::string& environment_of(const http::Request& request) {
-  return request.captures.front();
-}
-
-std::string application_of(const http::Request& request) {
-  return request.captures.size() > 1 ? request.captures[1] : std::string();
-}
-
 Task<Result<http::Chunk>> next_of(service::Context& context, service::ExportPtr exporting) {
   CO_TRY(std::string bytes, co_await service::next_piece(context, *exporting, http::Chunk::kEnough));
   co_return http::Chunk{.bytes = std::move(bytes), .last = exporting->finished()};
 }
 
-Task<Result<http::Response>> send(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(only_query_of_read(request, {}));
-  const std::string environment = environment_of(request), application = application_of(request);
-  CO_TRY(const service::ExportPtr exporting, co_await service::export_configs(context, call, environment, application));
+Task<Result<http::Response>> send_export(service::Context& context, const service::Call& call,
+                                         contract::ExportedApplication what, http::Request& request) {
+  CO_TRY(const service::ExportPtr exporting,
+         co_await service::export_configs(context, call, what.environment, what.application));
   // One chunk, the config at its end, and the buffers of the compression.
   CO_TRYV(request.reserve_answer(2 * http::Chunk::kEnough + exporting->largest()));
   http::Response response(200);
@@ -38,57 +27,57 @@ Task<Result<http::Response>> send(service::Context& context, service::Call call,
                                          [&context, exporting] { return next_of(context, exporting); });
 }
 
-json::object imported_json(const service::Published& published) {
-  json::object out = published_json(published);
-  out["unchanged"] = published.unchanged;
-  out["format"] = published.format;
-  return out;
+std::vector<std::string> printable_names(std::vector<std::string> names) {
+  for (std::string& name : names)
+    name = printable(name);
+  return names;
 }
 
-json::array names_json(const std::vector<std::string>& names) {
-  json::array out;
-  for (const std::string& name : names)
-    out.emplace_back(printable(name));
-  return out;
+contract::Imported shown_import(const service::Imported& done, bool is_migration) {
+  contract::Imported shown{.revision = done.revision,
+                           .published = {},
+                           .deleted = printable_names(done.deleted),
+                           .left_out = printable_names(done.left_out),
+                           .as_text = printable_names(done.as_text),
+                           .compared = done.compared,
+                           .kept = is_migration ? std::optional(printable_names(done.kept)) : std::nullopt,
+                           .refusal = done.refusal,
+                           .emergency = done.emergency};
+  for (const service::Published& one : done.published) {
+    shown.published.push_back({.key = one.key,
+                               .version = one.version,
+                               .revision = one.revision,
+                               .md5 = one.md5,
+                               .sha256 = one.sha256,
+                               .warnings = contract::warnings_of(one.warnings),
+                               .gray_releases = one.gray_releases,
+                               .unchanged = one.unchanged,
+                               .format = one.format});
+  }
+  return shown;
 }
 
-Task<Result<http::Response>> receive(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(only_query(request, {"comment", "dry_run", "force", "migration"}));
-  CO_TRYV(read_dry_run(request, call));
+template <class Request>
+Task<Result<Reply<contract::Imported>>> receive_import(service::Context& context, service::Call& call, Request wanted,
+                                                       http::Request& request) {
   CO_TRYV(check_zip(request));
-  CO_TRY(const auto force, flag_of(request, "force"));
-  CO_TRY(const auto migration, flag_of(request, "migration"));
-  CO_TRY(const service::Imported imported,
-         co_await service::import_configs(context, call,
-                                          {.environment = environment_of(request),
-                                           .application = application_of(request),
-                                           .zip = std::move(request.body),
-                                           .comment = request.query("comment").value_or(""),
-                                           .force = force.value_or(false),
-                                           .migration = migration.value_or(false)}));
-  json::array published;
-  for (const service::Published& one : imported.published)
-    published.push_back(imported_json(one));
-  json::object body{{"revision", imported.revision},           {"published", std::move(published)},
-                    {"deleted", names_json(imported.deleted)}, {"left_out", names_json(imported.left_out)},
-                    {"as_text", names_json(imported.as_text)}, {"compared", imported.compared}};
-  if (migration.value_or(false)) body["kept"] = names_json(imported.kept);
-  if (imported.refusal) body["refused"] = error_json(*imported.refusal);
-  mark_emergency(body, imported);
-  http::Response response = json_response(200, body);
-  mark_repeated(response, imported.repeated);
-  co_return response;
+  call.dry_run = wanted.dry_run;
+  wanted.what.zip = std::move(request.body);
+  const bool is_migration = wanted.what.migration;
+  CO_TRY(const service::Imported done, co_await service::import_configs(context, call, std::move(wanted.what)));
+  co_return Reply{shown_import(done, is_migration), {.repeated = done.repeated}};
 }
 
 }  // namespace
 
 void add_transfer_routes(Routes& routes) {
-  http::Router& router = routes.router();
-  service::Context& context = routes.context();
-  for (const char* place : {"{env}", "{env}/{app}"}) {
-    router.add(http::Method::get, std::string("/v1/export/") + place, authenticated(context, send));
-    router.add(http::Method::post, std::string("/v1/import/") + place, authenticated(context, receive));
-  }
+  routes.serve(contract::kExportEnvironment, [](service::Context& context, const service::Call& call,
+                                                contract::EnvironmentName which, http::Request& request) {
+    return send_export(context, call, {.environment = std::move(which.name), .application = {}}, request);
+  });
+  routes.serve(contract::kExportApplication, send_export);
+  routes.serve(contract::kImportEnvironment, receive_import<contract::EnvironmentImport>);
+  routes.serve(contract::kImportApplication, receive_import<contract::ApplicationImport>);
 }
 
 }  // namespace cc::api::native

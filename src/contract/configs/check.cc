@@ -1,0 +1,22 @@
+#include "contract/configs/check.h"
+
+namespace cc::contract {
+
+Record describe(Of<ContentToCheck> of) {
+  using T = ContentToCheck;
+  return record(of, {.name = "ContentToCheck", .example = R"({"key": "prod/order-service/default/application.yaml",
+                   "content": "port: 1\nhost: a\nport: 2\n"})"},
+                member<&T::key>("key"), member<&T::content>("content").defaulted(),
+                member<&T::format>("format", "Default: that of the config, otherwise that of its name"));
+}
+
+Record describe(Of<Checked> of) {
+  return record(of, {.name = "Checked", .example = R"json({"format": "yaml", "problems": [
+                   {"severity": "error", "line": 3, "column": 5,
+                    "message": "application.yaml: line 3, column 5: duplicate key \"port\" (first on line 1)",
+                    "reason": "duplicate key \"port\" (first on line 1)", "code": "syntax", "text": "port: 2",
+                    "readings": [], "write": "", "fixable": false}]})json"},
+                member<&Checked::format>("format"), member<&Checked::problems>("problems"));
+}
+
+}  // namespace cc::contract

@@ -1,0 +1,127 @@
+// Export and import of a whole environment or application as a zip.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "contract/configs/published.h"
+#include "contract/places/environments.h"
+
+namespace cc::contract {
+
+struct ExportedApplication {
+  std::string environment, application;
+};
+Record describe(Of<ExportedApplication>);
+
+struct Import {
+  std::string environment, application;  // application "": the top-level folders of the zip are applications
+  std::string zip;
+  std::string comment;
+  bool force = false;      // also replaces configs that have changed since the export, and accepts blank files
+  bool migration = false;  // the zip has the configs of another product, which may have been imported before
+};
+
+// The two requests differ in their paths.
+struct EnvironmentImport {
+  Import what;
+  bool dry_run = false;
+};
+Record describe(Of<EnvironmentImport>);
+struct ApplicationImport {
+  Import what;
+  bool dry_run = false;
+};
+Record describe(Of<ApplicationImport>);
+
+struct ImportedConfig {
+  std::string key;
+  Version version = 0;
+  Revision revision = 0;
+  std::string md5, sha256;
+  std::vector<Warning> warnings;
+  std::vector<std::string> gray_releases;
+  bool unchanged = false;
+  std::string format;
+};
+Record describe(Of<ImportedConfig>);
+
+struct Imported {
+  Revision revision = 0;
+  std::vector<ImportedConfig> published;
+  std::vector<std::string> deleted, left_out, as_text;
+  bool compared = false;
+  std::optional<std::vector<std::string>> kept;
+  std::optional<Error> refusal;
+  bool emergency = false;
+};
+Record describe(Of<Imported>);
+
+inline constexpr std::string_view kZipContent = R"({
+  "application/zip": {"schema": {"type": "string", "format": "binary"}},
+  "application/octet-stream": {"schema": {"type": "string", "format": "binary"}}})";
+inline constexpr std::string_view kZipBody = R"({"required": true,
+  "description": "The zip. Other content types are accepted, too.",
+  "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"}}}})";
+inline constexpr Success kAllImported{200, "All changes were published in one commit; unchanged configs were skipped"};
+
+inline constexpr Operation<EnvironmentName, Raw> kExportEnvironment{
+    {.path = "/v1/export/{env}",
+     .id = "exportEnvironment",
+     .tag = "Moving",
+     .summary = "Export an environment",
+     .accepts = kConsistency,
+     .login = Login::unless_anonymous_read,
+     .successes = {{{200,
+                     "A zip with the published configs that the caller may read, as <application>/<cluster>/<name>. "
+                     "Its file .config-center.json contains their formats and revisions, and which ones are secret.",
+                     {},
+                     {},
+                     kZipContent}}},
+     .further_errors = {404, 413}}};
+
+inline constexpr Operation<ExportedApplication, Raw> kExportApplication{
+    {.path = "/v1/export/{env}/{app}",
+     .id = "exportApplication",
+     .tag = "Moving",
+     .summary = "Export an application in an environment",
+     .accepts = kConsistency,
+     .login = Login::unless_anonymous_read,
+     .successes = {{{200,
+                     "A zip with the published configs that the caller may read, as <cluster>/<name>. Its file "
+                     ".config-center.json contains their formats and revisions, and which ones are secret.",
+                     {},
+                     {},
+                     kZipContent}}},
+     .further_errors = {404, 413}}};
+
+inline constexpr Operation<EnvironmentImport, Imported> kImportEnvironment{
+    {.method = Method::post,
+     .path = "/v1/import/{env}",
+     .id = "importEnvironment",
+     .tag = "Moving",
+     .summary = "Import an environment",
+     .description =
+         "The body is a zip with <application>/<cluster>/<name>, and optionally with the file .config-center.json of "
+         "an export, which contains formats, revisions and which configs are secret; or an export of Nacos or Apollo.",
+     .accepts = kIdempotencyKey | kEmergency,
+     .body = kZipBody,
+     .successes = {kAllImported},
+     .further_errors = {404, 412}}};
+
+inline constexpr Operation<ApplicationImport, Imported> kImportApplication{
+    {.method = Method::post,
+     .path = "/v1/import/{env}/{app}",
+     .id = "importApplication",
+     .tag = "Moving",
+     .summary = "Import an application in an environment",
+     .description =
+         "The body is a zip with <cluster>/<name>, and optionally with the file .config-center.json of an export, "
+         "which contains formats, revisions and which configs are secret; or an export of Nacos or Apollo.",
+     .accepts = kIdempotencyKey | kEmergency,
+     .body = kZipBody,
+     .successes = {kAllImported},
+     .further_errors = {404, 412}}};
+
+}  // namespace cc::contract
