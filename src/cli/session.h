@@ -16,6 +16,7 @@
 #include "cli/table_output.h"
 #include "cli/users/credentials.h"
 #include "client/call.h"
+#include "contract/common.h"
 #include "model/page.h"
 #include "net/http/client/client.h"
 
@@ -41,10 +42,7 @@ struct ListOptions {
 
 using Query = std::vector<std::pair<std::string_view, std::string>>;
 
-// The required consistency of a read.
-struct ReadConsistency {
-  std::string consistency, min_revision;
-};
+using contract::ReadConsistency;
 
 // Returns path?name=value&…, encoded. Skips empty values.
 std::string with_query(std::string path, const Query& query);

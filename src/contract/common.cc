@@ -64,6 +64,11 @@ Precondition expecting(std::optional<Revision> revision) {
   return {.if_match = fmt::format("\"{}\"", *revision)};
 }
 
+Record describe(Of<ReadConsistency> of) {
+  return record(of, {}, in_query<&ReadConsistency::consistency>("consistency", {}),
+                in_query<&ReadConsistency::min_revision>("min_revision", {}));
+}
+
 Record describe(Of<PageRequest> of) {
   return checked_by<PageRequest, check_page>(
       record(of, {},

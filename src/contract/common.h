@@ -74,6 +74,12 @@ Record describe(Of<Precondition>);
 // The change requires this revision; 0: that the object does not exist; nullopt: nothing.
 Precondition expecting(std::optional<Revision> revision);
 
+// For clients: the parameters that kConsistency accepts. Empty: not sent.
+struct ReadConsistency {
+  std::string consistency, min_revision;
+};
+Record describe(Of<ReadConsistency>);
+
 // ?limit= and ?cursor=. The request of a list is this, or has it as its member `page`.
 Record describe(Of<PageRequest>);
 

@@ -73,10 +73,11 @@ json::object success_response(const OperationInfo& operation, const Success& suc
   for (const std::string_view name : split(trim(names), ' '))
     headers[name] = reference_to("headers", name);
   json::object response{{"description", success.description}, {"headers", std::move(headers)}};
+  const auto type_of_body = success.response != nullptr ? success.response : operation.response;
   if (!success.content.empty()) {
     response["content"] = json::parse(success.content);
-  } else if (operation.response != nullptr && success.status != 204 && success.status != 304) {
-    const Type& type = operation.response();
+  } else if (type_of_body != nullptr && success.status != 204 && success.status != 304) {
+    const Type& type = type_of_body();
     const json::value usual = type.example != nullptr ? type.example() : json::value();
     response["content"] =
         json_content(type.schema(named), success.example.empty() ? usual : json::parse(success.example));

@@ -45,9 +45,10 @@ const Type& type_for() {
 struct Success {
   unsigned status = 0;  // 0: no entry
   std::string_view description;
-  std::string_view headers{};  // further ones of openapi_common.json, separated by spaces
-  std::string_view example{};  // JSON; default: that of the response's record
-  std::string_view content{};  // of a Raw response: OpenAPI's "content", as JSON
+  std::string_view headers{};           // further ones of openapi_common.json, separated by spaces
+  std::string_view example{};           // JSON; default: that of the response's record
+  std::string_view content{};           // of a Raw response: OpenAPI's "content", as JSON
+  const Type& (*response)() = nullptr;  // in place of that: type_for<T> of the record with this status
 };
 
 struct OperationInfo {

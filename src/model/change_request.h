@@ -52,6 +52,7 @@ struct ChangeRequest {
   std::vector<ReviewEvent> events;               // oldest first; not in lists
   std::optional<Wall> due{};  // time of the scheduled publication, with the permissions of `scheduled_by`
   std::string scheduled_by{};
+  std::uint32_t approvals_needed = 0;  // by its environment. Set by services
 
   bool is_closed() const { return status == "published" || status == "withdrawn"; }
   // "prod/12", as in the audit log.

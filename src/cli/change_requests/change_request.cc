@@ -25,7 +25,9 @@
 namespace cc::cli {
 namespace {
 
-namespace json = boost::json;
+using contract::ChangeRequestWithContent;
+using contract::ShownConfig;
+using contract::WantedConfig;
 
 struct ChangeOptions {
   std::vector<std::string> keys, deleted, without;
@@ -38,39 +40,37 @@ struct ChangeOptions {
   ListOptions page;
 };
 
-std::string path_of_request(std::uint64_t number, std::string_view below = "") {
-  return fmt::format("/v1/change-requests/{}{}", number, below);
-}
-
 // --- open, update ---
 
-// The request body: drafts selected by key or pattern, or one config with the content of a file; and configs to delete.
-Result<json::array> configs_of(Session& session, const ChangeOptions& options) {
-  json::array configs;
+// Drafts selected by key or pattern, or one config with the content of a file; and configs to delete.
+Result<std::vector<WantedConfig>> configs_of(Session& session, const ChangeOptions& options) {
+  std::vector<WantedConfig> configs;
   if (!options.file.empty()) {
     if (options.keys.size() != 1) return wrong_usage(translated("--file requires exactly one config"));
     TRY(const ConfigKey key, parse_key(options.keys.front()));
-    TRY(const std::string content, read_content(options.file, options.empty));
-    json::object config{{"key", key.to_string()}, {"content", content}};
-    if (!options.format.empty()) config["format"] = options.format;
-    if (options.secret) config["secret"] = true;
-    if (options.empty) config["empty"] = true;
+    WantedConfig config{.key = key, .may_be_empty = options.empty};
+    TRY(config.content, read_content(options.file, options.empty));
+    if (!options.format.empty()) {
+      TRY(config.format, parse_format(options.format));
+    }
+    if (options.secret) config.secret = true;
     configs.push_back(std::move(config));
   } else {
     if (!options.format.empty() || options.secret || options.empty)
       return wrong_usage(translated("--format, --secret and --empty require --file; a draft has its own format"));
     std::set<std::string> named;
     for (const std::string& key : options.keys) {
-      TRY(const json::array drafts, matching(session, "/v1/drafts", key));
-      for (const json::value& draft : drafts) {
-        if (named.insert(member_text(draft, "key")).second)
-          configs.push_back({{"key", draft.at("key")}, {"draft_revision", draft.at("revision")}});
+      TRY(const boost::json::array drafts, matching(session, "/v1/drafts", key));
+      for (const boost::json::value& draft : drafts) {
+        if (!named.insert(member_text(draft, "key")).second) continue;
+        TRY(ConfigKey drafted, parse_key(member_text(draft, "key")));
+        configs.push_back({.key = std::move(drafted), .draft = draft.at("revision").to_number<Revision>()});
       }
     }
   }
   for (const std::string& each : options.deleted) {
     TRY(const ConfigKey key, parse_key(each));
-    configs.push_back({{"key", key.to_string()}, {"delete", true}});
+    configs.push_back({.key = key, .remove = true});
   }
   return configs;
 }
@@ -78,31 +78,18 @@ Result<json::array> configs_of(Session& session, const ChangeOptions& options) {
 Result<> open_change(Session& session, const ChangeOptions& options) {
   if (options.keys.empty() && options.deleted.empty())
     return wrong_usage(translated("give the drafts to publish, or configs to delete with --delete"));
-  TRY(json::array configs, configs_of(session, options));
-  TRY(const json::value request, session.send_json("POST", "/v1/change-requests",
-                                                   {{"title", options.title},
-                                                    {"description", options.description.value_or("")},
-                                                    {"configs", std::move(configs)}}));
-  session.notice = translated("to see the changes: config-center change show {}", member_text(request, "number"));
-  return session.print(request, [&] { return translated("opened {}\n", summary_of(request)); });
-}
-
-http::ClientRequest request_of(std::string_view method, std::string target, const json::value& body,
-                               const std::optional<std::uint64_t>& if_match) {
-  http::ClientRequest request{.method = std::string(method),
-                              .target = std::move(target),
-                              .headers = {{"Content-Type", "application/json"}},
-                              .body = json::serialize(body)};
-  if (if_match) request.headers.emplace_back("If-Match", etag_of(*if_match));
-  return request;
+  contract::NewChangeRequest wanted{.title = options.title, .description = options.description.value_or("")};
+  TRY(wanted.configs, configs_of(session, options));
+  TRY(const auto request, session.call(contract::kOpenChangeRequest, wanted));
+  session.notice = translated("to see the changes: config-center change show {}", request.number);
+  return session.print(request.json, [&] { return translated("opened {}\n", summary_of(request)); });
 }
 
 // "removed the approvals of li, wang: the contents are new\n"; "" if all approvals are still valid.
-std::string removed_approvals(const json::value& before, const json::value& after) {
+std::string removed_approvals(const ChangeRequest& before, const ChangeRequest& after) {
   std::vector<std::string_view> removed;
-  const json::array& left = after.at("approvals").as_array();
-  for (const json::value& user : before.at("approvals").as_array()) {
-    if (std::ranges::find(left, user) == left.end()) removed.push_back(user.as_string());
+  for (const std::string& user : before.approvals) {
+    if (std::ranges::count(after.approvals, user) == 0) removed.push_back(user);
   }
   if (removed.empty()) return "";
   return translated_plural(removed.size(), "removed the approval of {}, because the contents have changed\n",
@@ -110,158 +97,139 @@ std::string removed_approvals(const json::value& before, const json::value& afte
 }
 
 Result<> update_change(Session& session, const ChangeOptions& options) {
-  json::object body;
+  contract::ChangeRequestEdit edit{.description = options.description};
   std::optional<std::uint64_t> seen = options.if_match;
-  TRY(const json::value before, session.get_json(path_of_request(options.number)));
+  TRY(const auto before, session.call(contract::kReadChangeRequest, {options.number}));
   if (!options.keys.empty() || !options.deleted.empty() || !options.without.empty()) {
-    TRY(json::array configs, configs_of(session, options));
-    TRY(configs, updated_configs(before, std::move(configs), options.without));
-    body["configs"] = std::move(configs);
-    if (!seen) seen = before.at("revision").to_number<std::uint64_t>();
+    TRY(auto configs, configs_of(session, options));
+    TRY(edit.configs, updated_configs(before, std::move(configs), options.without));
+    if (!seen) seen = before.request.revision;
   }
-  if (!options.title.empty()) body["title"] = options.title;
-  if (options.description) body["description"] = *options.description;
-  TRY(const json::value request, session.call_json(request_of("PUT", path_of_request(options.number), body, seen)));
-  return session.print(
-      request, [&] { return translated("updated {}\n", summary_of(request)) + removed_approvals(before, request); });
+  if (!options.title.empty()) edit.title = options.title;
+  TRY(const auto request,
+      session.call(contract::kUpdateChangeRequest, {contract::seen_at(options.number, seen), std::move(edit)}));
+  return session.print(request.json, [&] {
+    return translated("updated {}\n", summary_of(request)) + removed_approvals(before.request, request);
+  });
 }
 
 // --- list, show ---
 
-// "li, wang"
-std::string names_text(const json::value& names) {
-  std::vector<std::string_view> all;
-  for (const json::value& name : names.as_array())
-    all.push_back(name.as_string());
-  return list_text(all);
-}
-
-std::string request_status(const json::value& request) {
-  const std::string at = member_text(request, "publish_at"), status = member_text(request, "status");
-  if (!at.empty()) return translated("at {}", time_text(at));
-  if (const json::value* const gray = request.as_object().if_contains("gray"); gray != nullptr && status == "open")
-    return translated("gray release {}", names_text(*gray));
-  return status == "sent_back" ? translated("sent back") : translated_word("status", status);
+std::string request_status(const ChangeRequest& request) {
+  if (request.due) return translated("at {}", time_text(*request.due));
+  if (!request.gray.empty() && request.status == "open") return translated("gray release {}", list_text(request.gray));
+  return request.status == "sent_back" ? translated("sent back") : translated_word("status", request.status);
 }
 
 Result<> list_changes(Session& session, const ChangeOptions& options) {
   TRY(const Where where, parse_where(options.where));
   if (!where.cluster.empty()) return wrong_usage(translated("give an environment, or environment/application"));
-  TRY(const json::array requests,
-      session.list("/v1/change-requests",
-                   {{"environment", where.environment},
-                    {"application", where.application},
-                    {"author", options.author},
-                    {"status", options.status == "sent-back" ? "sent_back" : options.status}},
-                   options.page));
-  return session.print(requests, [&] {
+  const ChangeRequestFilter filter{.environment = where.environment,
+                                   .application = where.application,
+                                   .author = options.author,
+                                   .status = options.status == "sent-back" ? "sent_back" : options.status};
+  TRY(const auto requests, session.list(contract::kListChangeRequests, {.filter = filter}, options.page));
+  return session.print(requests.json, [&] {
     if (requests.empty()) return translated("no change requests\n");
     Table table(columns({"NUMBER", "ENVIRONMENT", "TITLE", "CONFIGS", "STATUS", "APPROVALS", "AUTHOR", "UPDATED"}));
-    for (const json::value& each : requests) {
-      table.add({member_text(each, "number"), member_text(each, "environment"), member_text(each, "title"),
-                 std::to_string(each.at("configs").as_array().size()), request_status(each), approvals_of(each),
-                 member_text(each, "author"), time_text(member_text(each, "updated"))});
+    for (const ChangeRequest& each : requests) {
+      table.add(cells(each.number, each.environment, each.title, each.configs.size(), request_status(each),
+                      approvals_of(each), each.author, each.updated));
     }
     return table_text(table);
   });
 }
 
 // What the publish changes besides the text, one line for each change.
-std::string changes_besides_text(const json::value& config) {
-  const std::string key = member_text(config, "key"), was_secret = member_text(config, "published_secret");
-  if (was_secret.empty()) return "";  // the request is closed
-  if (member_text(config, "delete") == "true") return translated("{}: will be deleted\n", key);
-  const std::string format = member_text(config, "format"), before = member_text(config, "published_format");
+std::string changes_besides_text(const ShownConfig& config) {
+  if (!config.published_secret) return "";  // the request is closed
+  const std::string key = config.key.to_string();
+  if (config.remove) return translated("{}: will be deleted\n", key);
+  const std::string_view format = to_string(config.format.value_or(Format::text));
   std::string text;
-  if (before.empty()) {
+  if (!config.published_format) {
     text = translated("{}: new config in the format {}\n", key, format);
-  } else if (before != format) {
-    text = translated("{}: the format changes from {} to {}\n", key, before, format);
+  } else if (config.published_format != config.format) {
+    text = translated("{}: the format changes from {} to {}\n", key, to_string(*config.published_format), format);
   }
-  const std::string secret = member_text(config, "secret");
-  if (secret == "true" && was_secret == "false") text += translated("{}: becomes secret\n", key);
-  if (secret == "false" && was_secret == "true")
-    text += translated("{}: stops being secret; all readers will see its content\n", key);
-  return text;
+  if (!config.secret || config.secret == config.published_secret) return text;
+  return text + (*config.secret ? translated("{}: becomes secret\n", key)
+                                : translated("{}: stops being secret; all readers will see its content\n", key));
 }
 
-std::string config_text(const json::value& config) {
-  const std::string key = member_text(config, "key"), version = member_text(config, "version");
-  if (!version.empty()) return translated("{}: version {}\n", key, version);
+std::string config_text(const ShownConfig& config) {
+  const std::string key = config.key.to_string();
+  if (config.version != 0) return translated("{}: version {}\n", key, config.version);
   std::string text;
-  if (member_text(config, "outdated") == "true") {
-    const std::string published = member_text(config, "published_version");
-    text = published == "0"
+  if (config.outdated.value_or(false)) {
+    text = config.published_version == 0
                ? translated("{}: deleted after the request was opened; update the change request\n", key)
                : translated("{}: version {} was published after the request was opened; update the change request\n",
-                            key, published);
+                            key, config.published_version);
   }
   const std::string others = changes_besides_text(config);
   text += others;
-  if (member_text(config, "masked") == "true") return text + translated("{}: secret, content not shown\n", key);
-  const std::string diff = member_text(config, "diff");
-  if (!diff.empty()) return text + printed_diff(diff);
+  if (config.masked) return text + translated("{}: secret, content not shown\n", key);
+  if (config.diff && !config.diff->empty()) return text + printed_diff(*config.diff);
   return others.empty() ? text + translated("{}: no difference\n", key) : text;
 }
 
-std::string events_text(const json::array& events) {
+std::string events_text(const std::vector<ReviewEvent>& events) {
   Table table(columns({"TIME", "USER", "WHAT", "ABOUT", "TEXT"}));
-  for (const json::value& each : events) {
-    const std::string line = member_text(each, "line");
-    table.add({time_text(member_text(each, "time")), member_text(each, "user"),
-               translated_word("event", member_text(each, "what")),
-               member_text(each, "key") + (line.empty() ? "" : ":" + line), member_text(each, "text")});
+  for (const ReviewEvent& each : events) {
+    table.add(cells(each.time, each.user, translated_word("event", each.what),
+                    each.line == 0 ? each.key : fmt::format("{}:{}", each.key, each.line), each.text));
   }
   return table_text(table);
 }
 
-std::string request_text(const json::value& request) {
-  std::string text = visible(member_text(request, "title")) + "\n" +
-                     translated("{}, {}\n", summary_of(request), request_status(request));
-  if (const json::value* const ignored = request.as_object().if_contains("ignored_approvals")) {
+std::string request_text(const ChangeRequestWithContent& shown) {
+  const ChangeRequest& request = shown.request;
+  std::string text = visible(request.title) + "\n" +
+                     translated("{}, {}\n", summary_of(request, shown.configs.size()), request_status(request));
+  if (!request.ignored_approvals.empty()) {
     text += translated("not counted: {}, who lack the permission to publish all configs or to read the secret ones\n",
-                       names_text(*ignored));
+                       list_text(request.ignored_approvals));
   }
-  if (const std::string description = member_text(request, "description"); !description.empty())
-    text += fmt::format("\n{}\n", escape_lines_for_terminal(description));
+  if (!request.description.empty()) text += fmt::format("\n{}\n", escape_lines_for_terminal(request.description));
   text += '\n';
-  for (const json::value& config : request.at("configs").as_array())
+  for (const ShownConfig& config : shown.configs)
     text += config_text(config);
-  return text + "\n" + events_text(request.at("events").as_array());
+  return text + "\n" + events_text(shown.events);
 }
 
 // The command that an open change request needs next.
-std::string next_command(const json::value& request) {
-  const std::string number = member_text(request, "number"), revision = member_text(request, "revision");
-  for (const json::value& config : request.at("configs").as_array()) {
-    if (member_text(config, "outdated") == "true") {
-      return translated("to update it: config-center change update {} {} --file FILE", number,
-                        member_text(config, "key"));
+std::string next_command(const ChangeRequestWithContent& shown) {
+  const ChangeRequest& request = shown.request;
+  for (const ShownConfig& config : shown.configs) {
+    if (config.outdated.value_or(false)) {
+      return translated("to update it: config-center change update {} {} --file FILE", request.number,
+                        config.key.to_string());
     }
   }
-  return is_approved(request)
-             ? translated("to publish it: config-center change publish {} --if-match {}", number, revision)
-             : translated("to approve it: config-center change approve {} --if-match {}", number, revision);
+  return is_approved(request) ? translated("to publish it: config-center change publish {} --if-match {}",
+                                           request.number, request.revision)
+                              : translated("to approve it: config-center change approve {} --if-match {}",
+                                           request.number, request.revision);
 }
 
 Result<> show_change(Session& session, const ChangeOptions& options) {
-  TRY(const json::value request, session.get_json(path_of_request(options.number)));
-  if (member_text(request, "status") == "open" && session.output == Output::table)
-    session.notice = next_command(request);
-  return session.print(request, [&] { return request_text(request); });
+  TRY(const auto shown, session.call(contract::kReadChangeRequest, {options.number}));
+  if (shown.request.status == "open" && session.output == Output::table) session.notice = next_command(shown);
+  return session.print(shown.json, [&] { return request_text(shown); });
 }
 
 // --- reviews ---
 
 // "prod/shop/default/application.yaml:12", or without a line.
-Result<> put_place(const std::string& on, json::object& body) {
-  if (on.empty()) return {};
+void put_place(const std::string& on, contract::Review& review) {
+  review.key = on;
   const std::size_t colon = on.rfind(':');
-  const auto line =
-      colon == std::string::npos ? fail(Code::invalid_argument, "") : parse_uint(on.substr(colon + 1), "line");
-  body["key"] = line ? on.substr(0, colon) : on;
-  if (line) body["line"] = *line;
-  return {};
+  if (colon == std::string::npos) return;
+  const auto line = parse_uint(on.substr(colon + 1), "line");
+  if (!line) return;
+  review.key.resize(colon);
+  review.line = static_cast<std::uint32_t>(std::min<std::uint64_t>(*line, UINT32_MAX));
 }
 
 // An approval is only valid for contents that the user has seen: the revision of --if-match, or the one that is shown
@@ -274,10 +242,10 @@ Result<std::uint64_t> revision_to_approve(Session& session, const ChangeOptions&
                    "with --if-match REVISION",
                    options.number));
   }
-  TRY(const json::value request, session.get_json(path_of_request(options.number)));
-  fmt::print(stderr, "{}", request_text(request));
+  TRY(const auto shown, session.call(contract::kReadChangeRequest, {options.number}));
+  fmt::print(stderr, "{}", request_text(shown));
   TRYV(session.confirm(translated("approve change request {}", options.number)));
-  return parse_uint(member_text(request, "revision"), "revision");
+  return shown.request.revision;
 }
 
 std::string review_text(std::string_view verdict, const std::string& request) {
@@ -292,11 +260,11 @@ Result<> review(Session& session, const ChangeOptions& options, std::string_view
   if (verdict == "approve") {
     TRY(seen, revision_to_approve(session, options));
   }
-  json::object body{{"verdict", verdict}, {"text", options.text}};
-  TRYV(put_place(options.on, body));
-  TRY(const json::value request,
-      session.call_json(request_of("POST", path_of_request(options.number, "/reviews"), body, seen)));
-  return session.print(request, [&] { return review_text(verdict, summary_of(request)); });
+  contract::Review wanted{
+      .request = contract::seen_at(options.number, seen), .verdict = std::string(verdict), .text = options.text};
+  put_place(options.on, wanted);
+  TRY(const auto request, session.call(contract::kReviewChangeRequest, wanted));
+  return session.print(request.json, [&] { return review_text(verdict, summary_of(request)); });
 }
 
 Result<> withdraw(Session& session, const ChangeOptions& options) {
@@ -309,57 +277,56 @@ Result<> withdraw(Session& session, const ChangeOptions& options) {
 // Shows contents of other users that are not approved, and asks for confirmation.
 Result<std::uint64_t> revision_to_publish(Session& session, const ChangeOptions& options) {
   if (options.if_match) return *options.if_match;
-  TRY(const json::value request, session.get_json(path_of_request(options.number)));
-  TRY(const std::uint64_t revision, parse_uint(member_text(request, "revision"), "revision"));
-  if (member_text(request, "status") != "open" || !request.at("approvals").as_array().empty()) return revision;
+  TRY(const auto shown, session.call(contract::kReadChangeRequest, {options.number}));
+  const ChangeRequest& request = shown.request;
+  const Revision revision = request.revision;
+  if (request.status != "open" || !request.approvals.empty()) return revision;
   if (!is_approved(request) && session.emergency.empty()) return revision;  // the server refuses it with the reason
-  TRY(const json::value caller, session.get_json("/v1/whoami"));
+  TRY(const boost::json::value caller, session.get_json("/v1/whoami"));
   const std::string name = member_text(caller, "name");
-  const auto is_own = [&](const json::value& config) { return member_text(config, "author") == name; };
-  if (std::ranges::all_of(request.at("configs").as_array(), is_own)) return revision;
-  if (input_is_terminal() && !session.yes) fmt::print(stderr, "{}", request_text(request));
+  const auto is_own = [&](const ShownConfig& config) { return config.author == name; };
+  if (std::ranges::all_of(shown.configs, is_own)) return revision;
+  if (input_is_terminal() && !session.yes) fmt::print(stderr, "{}", request_text(shown));
   TRYV(session.confirm(translated("publish change request {}, which has no approval", options.number)));
   return revision;
 }
 
-Result<> start_gray(Session& session, const ChangeOptions& options, json::object gray, const std::string& target,
-                    std::uint64_t seen) {
-  gray["name"] = options.gray;
-  json::object body;
-  body["gray"] = std::move(gray);
-  TRY(const json::value request,
-      session.call_json(request_of("POST", with_query(target, {{"comment", options.text}}), body, seen)));
-  warn_if_no_instance(session, request, options.gray);
+Result<> start_gray(Session& session, const ChangeOptions& options, const contract::PublishChangeRequest& wanted) {
+  TRY(const auto request, session.call(contract::kPublishChangeRequestLater, wanted));
+  if (request.selects_no_instance) warn_of_no_instance(session, options.gray);
   session.add_notice(translated("to publish it for all instances: config-center change publish {}", options.number));
-  return session.print(
-      request, [&] { return translated("started the gray release {} of {}\n", options.gray, summary_of(request)); });
+  return session.print(request.json, [&] {
+    return translated("started the gray release {} of {}\n", options.gray, summary_of(request));
+  });
 }
 
 Result<> publish_change(Session& session, const ChangeOptions& options) {
-  const std::string target = path_of_request(options.number, "/publish");
   if (options.unschedule) {
-    TRY(const json::value request, session.call_json({.method = "DELETE", .target = target}));
-    return session.print(request, [&] { return translated("unscheduled {}\n", summary_of(request)); });
+    TRY(const auto request, session.call(contract::kUnscheduleChangeRequest, {options.number}));
+    return session.print(request.json, [&] { return translated("unscheduled {}\n", summary_of(request)); });
   }
-  TRY(const json::object rollout, json_of(options.rollout, true));
-  if (options.gray.empty() && !rollout.empty())
+  TRY(const contract::Rollout rollout, rollout_of(options.rollout, true));
+  if (options.gray.empty() && !rollout.is_empty())
     return wrong_usage(translated("--percent, --label, --address and --steps require --gray NAME"));
-  if (!options.gray.empty() && rollout.empty())
+  if (!options.gray.empty() && rollout.is_empty())
     return wrong_usage(translated("--gray NAME requires --percent, --label, --address or --steps"));
-  json::object body;
+  contract::PublishChangeRequest wanted{.request = {}, .comment = options.text};
   if (!options.at.empty()) {
-    TRY(const Wall at, parse_moment(options.at));
-    body["at"] = format_time(at);
+    TRY(wanted.at, parse_moment(options.at));
   }
   TRY(const std::uint64_t seen, revision_to_publish(session, options));
-  if (!options.gray.empty()) return start_gray(session, options, rollout, target, seen);
-  TRY(const json::value outcome,
-      session.call_json(request_of("POST", with_query(target, {{"comment", options.text}}), body, seen)));
-  if (options.at.empty()) return print_commit(session, outcome);
-  return session.print(outcome, [&] {
-    return translated("to be published at {}: {}\n", time_text(member_text(outcome, "publish_at")),
-                      summary_of(outcome));
-  });
+  wanted.request = contract::seen_at(options.number, seen);
+  if (!options.gray.empty()) {
+    wanted.gray = {.name = options.gray, .rollout = rollout};
+    return start_gray(session, options, wanted);
+  }
+  if (!wanted.at) {
+    TRY(const auto committed, session.call(contract::kPublishChangeRequestNow, wanted));
+    return print_commit(session, committed);
+  }
+  TRY(const auto request, session.call(contract::kPublishChangeRequestLater, wanted));
+  return session.print(
+      request.json, [&] { return translated("to be published at {}: {}\n", cell(request.due), summary_of(request)); });
 }
 
 void add_contents(CLI::App& command, ChangeOptions& options) {

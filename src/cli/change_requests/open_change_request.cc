@@ -8,73 +8,79 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "cli/address.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
 
 namespace cc::cli {
 namespace {
 
-constexpr std::string_view kChangeRequests = "/v1/change-requests";
+using contract::WantedConfig;
 
 http::ClientRequest proposing_request(const ProposedRequest& planned) {
-  if (planned.number == 0) return json_request("POST", std::string(kChangeRequests), planned.body);
-  http::ClientRequest request =
-      json_request("PUT", fmt::format("{}/{}", kChangeRequests, planned.number), planned.body);
-  request.headers.emplace_back("If-Match", etag_of(planned.revision));
-  return request;
+  const contract::NewChangeRequest& wanted = planned.wanted;
+  if (planned.number == 0) return client::request_of(contract::kOpenChangeRequest, wanted);
+  return client::request_of(
+      contract::kUpdateChangeRequest,
+      {.request = contract::seen_at(planned.number, planned.revision),
+       .edit = {.title = wanted.title, .description = wanted.description, .configs = wanted.configs}});
 }
 
 Result<> withdraw_request(Session& session, const ProposedRequest& planned) {
-  http::ClientRequest review = json_request("POST", fmt::format("{}/{}/reviews", kChangeRequests, planned.number),
-                                            {{"verdict", "withdraw"}, {"text", "nothing is left to change"}});
-  review.headers.emplace_back("If-Match", etag_of(planned.revision));
-  TRY(const boost::json::value request, session.call_json(std::move(review)));
-  return session.print(
-      request, [&] { return translated("withdrew {}, because nothing is left to change\n", summary_of(request)); });
+  TRY(const auto request,
+      session.call(contract::kReviewChangeRequest, {.request = contract::seen_at(planned.number, planned.revision),
+                                                    .verdict = "withdraw",
+                                                    .text = "nothing is left to change"}));
+  return session.print(request.json, [&] {
+    return translated("withdrew {}, because nothing is left to change\n", summary_of(request));
+  });
 }
 
 }  // namespace
 
-std::string approvals_of(const boost::json::value& request) {
-  const std::size_t given = request.at("approvals").as_array().size();
-  const std::string needed = member_text(request, "approvals_needed");
-  return given == 0 && needed == "0" ? "" : translated("{} of {}", given, needed);
+std::string approvals_of(const ChangeRequest& request) {
+  const std::size_t given = request.approvals.size();
+  return given == 0 && request.approvals_needed == 0 ? "" : translated("{} of {}", given, request.approvals_needed);
 }
 
-bool is_approved(const boost::json::value& request) {
-  return request.at("approvals").as_array().size() >= request.at("approvals_needed").to_number<std::uint64_t>();
+bool is_approved(const ChangeRequest& request) {
+  return request.approvals.size() >= request.approvals_needed;
 }
 
-std::string summary_of(const boost::json::value& request) {
-  const std::string number = member_text(request, "number"), environment = member_text(request, "environment");
+std::string summary_of(const contract::ShownChangeRequest& request) {
+  return summary_of(request, request.configs.size());
+}
+
+std::string summary_of(const ChangeRequest& request, std::size_t configs) {
   const std::string approvals = approvals_of(request);
-  const std::size_t count = request.at("configs").as_array().size();
   if (approvals.empty()) {
-    return translated_plural(count, "change request {} ({}): {} config", "change request {} ({}): {} configs", number,
-                             environment, count);
+    return translated_plural(configs, "change request {} ({}): {} config", "change request {} ({}): {} configs",
+                             request.number, request.environment, configs);
   }
-  return translated_plural(count, "change request {} ({}): {} config, {} approvals",
-                           "change request {} ({}): {} configs, {} approvals", number, environment, count, approvals);
+  return translated_plural(configs, "change request {} ({}): {} config, {} approvals",
+                           "change request {} ({}): {} configs, {} approvals", request.number, request.environment,
+                           configs, approvals);
 }
 
-Result<boost::json::array> updated_configs(const boost::json::value& request, boost::json::array configs,
-                                           const std::vector<std::string>& without) {
-  std::map<std::string, boost::json::value> named;
-  for (boost::json::value& config : configs)
-    named.insert_or_assign(member_text(config, "key"), std::move(config));
+Result<std::vector<WantedConfig>> updated_configs(const contract::ChangeRequestWithContent& before,
+                                                  std::vector<WantedConfig> configs,
+                                                  const std::vector<std::string>& without) {
+  std::map<std::string, WantedConfig> named;
+  for (WantedConfig& config : configs) {
+    std::string key = config.key.to_string();
+    named.insert_or_assign(std::move(key), std::move(config));
+  }
   std::set<std::string> removed(without.begin(), without.end());
-  boost::json::array all;
-  for (const boost::json::value& config : request.at("configs").as_array()) {
-    const std::string key = member_text(config, "key");
+  std::vector<WantedConfig> all;
+  for (const contract::ShownConfig& config : before.configs) {
+    const std::string key = config.key.to_string();
     if (removed.erase(key) != 0) continue;
     if (auto replaced = named.extract(key); !replaced.empty()) {
       all.push_back(std::move(replaced.mapped()));
     } else {
-      all.push_back({{"key", key}, {"keep", true}});
+      all.push_back({.key = config.key, .keep = true});
     }
   }
-  const std::string number = member_text(request, "number");
+  const std::uint64_t number = before.request.number;
   if (!removed.empty()) return wrong_usage(translated("{} is not in change request {}", *removed.begin(), number));
   for (auto& [key, config] : named)
     all.push_back(std::move(config));
@@ -85,38 +91,38 @@ Result<boost::json::array> updated_configs(const boost::json::value& request, bo
 
 Result<ProposedRequest> plan_request(Session& session, Proposal proposal) {
   TRY(const boost::json::value caller, session.get_json("/v1/whoami"));
-  TRY(const boost::json::array open,
-      session.list("/v1/change-requests",
-                   {{"environment", proposal.environment}, {"author", member_text(caller, "name")}}, {}));
+  TRY(const auto open,
+      session.list(contract::kListChangeRequests,
+                   {.filter = {.environment = proposal.environment, .author = member_text(caller, "name")}}));
   ProposedRequest planned;
   planned.changes = !proposal.configs.empty();
-  const boost::json::value* request = nullptr;
-  for (const boost::json::value& each : open)
-    if (member_text(each, "title") == proposal.title) request = &each;
+  const ChangeRequest* request = nullptr;
+  for (const ChangeRequest& each : open)
+    if (each.title == proposal.title) request = &each;
   if (request != nullptr) {
-    planned.number = request->at("number").to_number<std::uint64_t>();
-    planned.revision = request->at("revision").to_number<std::uint64_t>();
-    for (const boost::json::value& config : request->at("configs").as_array()) {
-      const std::string key = member_text(config, "key");
-      if (proposal.compares(key)) {
+    planned.number = request->number;
+    planned.revision = request->revision;
+    for (const ProposedConfig& config : request->configs) {
+      if (proposal.compares(config.key.to_string())) {
         planned.changes = true;
       } else {
-        proposal.configs.push_back({{"key", key}, {"keep", true}});
+        proposal.configs.push_back({.key = config.key, .keep = true});
       }
     }
   }
   // Always in the same order, because approvals of the same contents remain valid.
-  std::ranges::sort(proposal.configs, {}, [](const boost::json::value& config) { return member_text(config, "key"); });
-  planned.body["title"] = proposal.title;
-  planned.body["description"] = proposal.description;
-  if (!proposal.configs.empty()) planned.body["configs"] = std::move(proposal.configs);
+  std::ranges::sort(proposal.configs, {}, [](const WantedConfig& config) { return config.key.to_string(); });
+  planned.wanted = {
+      .title = proposal.title, .description = proposal.description, .configs = std::move(proposal.configs)};
   return planned;
 }
 
 Result<> put_request(Session& session, const ProposedRequest& planned, const std::string& up_to_date) {
   if (!planned.changes) return session.print({{"configs", boost::json::array()}}, [&] { return up_to_date; });
   if (planned.is_empty()) return withdraw_request(session, planned);
-  TRY(const boost::json::value request, session.call_json(proposing_request(planned)));
+  TRY(const http::ClientResponse response, session.call(proposing_request(planned)));
+  TRY(const auto request,
+      client::response_of(contract::kOpenChangeRequest, response));  // that of an update is the same
   return print_request(session, planned, request);
 }
 
@@ -129,8 +135,9 @@ Result<> check_request(Session& session, const ProposedRequest& planned) {
   return {};
 }
 
-Result<> print_request(Session& session, const ProposedRequest& planned, const boost::json::value& request) {
-  return session.print(request, [&] {
+Result<> print_request(Session& session, const ProposedRequest& planned,
+                       const client::Received<contract::ShownChangeRequest>& request) {
+  return session.print(request.json, [&] {
     return planned.number == 0 ? translated("opened {}\n", summary_of(request))
                                : translated("updated {}\n", summary_of(request));
   });

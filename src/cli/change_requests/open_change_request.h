@@ -6,24 +6,23 @@
 #include <string>
 #include <vector>
 
-#include <boost/json/array.hpp>
-#include <boost/json/object.hpp>
-#include <boost/json/value.hpp>
-
 #include "cli/session.h"
+#include "contract/change_requests/change_requests.h"
 
 namespace cc::cli {
 
 // "0 of 1"; "" if no approvals are needed.
-std::string approvals_of(const boost::json::value& request);
-bool is_approved(const boost::json::value& request);
+std::string approvals_of(const ChangeRequest& request);
+bool is_approved(const ChangeRequest& request);
 // "change request 12 (prod): 2 configs, 0 of 1 approvals"
-std::string summary_of(const boost::json::value& request);
+std::string summary_of(const ChangeRequest& request, std::size_t configs);
+std::string summary_of(const contract::ShownChangeRequest& request);
 
-// All configs of the change request after an update, in the format of the API: `configs` replace those with the same
+// All configs of the change request after an update: `configs` replace those with the same
 // keys or are added, and the others are kept, except for the keys in `without`.
-Result<boost::json::array> updated_configs(const boost::json::value& request, boost::json::array configs,
-                                           const std::vector<std::string>& without);
+Result<std::vector<contract::WantedConfig>> updated_configs(const contract::ChangeRequestWithContent& before,
+                                                            std::vector<contract::WantedConfig> configs,
+                                                            const std::vector<std::string>& without);
 
 // --- for pipelines: a change request that is updated by each run with the same title ---
 
@@ -31,17 +30,17 @@ Result<boost::json::array> updated_configs(const boost::json::value& request, bo
 struct Proposal {
   std::string environment, title, description;
   std::function<bool(const std::string& key)> compares;  // whether the run has compared this config
-  boost::json::array configs;                            // the differences, in the format of the API
+  std::vector<contract::WantedConfig> configs{};         // the differences
 };
 
 // The caller's open change request with the title of the proposal, and how it changes. It loses configs that were
 // compared and are equal now, and keeps those that were not compared.
 struct ProposedRequest {
   std::uint64_t number = 0, revision = 0;  // 0: there is none, so a new one is opened
-  boost::json::object body;                // "title", "description" and, if there are any, "configs"
+  contract::NewChangeRequest wanted;       // what it is afterwards
   bool changes = false;                    // whether the run has found or removed a difference
 
-  bool is_empty() const { return !body.contains("configs"); }
+  bool is_empty() const { return wanted.configs.empty(); }
 };
 Result<ProposedRequest> plan_request(Session& session, Proposal proposal);
 
@@ -51,6 +50,7 @@ Result<> put_request(Session& session, const ProposedRequest& planned, const std
 // For --dry-run: returns the error of put_request().
 Result<> check_request(Session& session, const ProposedRequest& planned);
 // Prints "opened change request 12 (prod): 2 configs".
-Result<> print_request(Session& session, const ProposedRequest& planned, const boost::json::value& request);
+Result<> print_request(Session& session, const ProposedRequest& planned,
+                       const client::Received<contract::ShownChangeRequest>& request);
 
 }  // namespace cc::cli

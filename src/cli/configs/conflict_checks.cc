@@ -5,6 +5,7 @@
 #include "cli/address.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
+#include "contract/configs/releases.h"
 
 namespace cc::cli {
 
@@ -29,17 +30,14 @@ Result<> check_draft_is_own(Session& session, const ConfigKey& key) {
 }
 
 Result<std::string> newest_change(Session& session, const ConfigKey& key) {
-  TRY(const boost::json::value history, session.get_json(with_query(path_of("/v1/releases", key), {{"limit", "1"}})));
-  const boost::json::array& items = history.at("items").as_array();
-  if (items.empty()) return translated("the config was never published");
-  const boost::json::value& newest = items.front();
-  const std::string comment = member_text(newest, "comment");
-  const std::string author = member_text(newest, "author"), time = member_text(newest, "time");
-  const std::string change =
-      member_text(newest, "deleted") == "true"
-          ? translated("{} deleted the config at {}", author, time)
-          : translated("{} published version {} at {}", author, member_text(newest, "version"), time);
-  return comment.empty() ? change : translated("{} ({})", change, comment);
+  TRY(const auto history, session.call(contract::kReadHistory, {.key = key, .page = {.limit = 1}}));
+  if (history.items.empty()) return translated("the config was never published");
+  const ReleaseInfo& newest = history.items.front();
+  const std::string time = format_time(newest.time);
+  const std::string change = newest.deleted
+                                 ? translated("{} deleted the config at {}", newest.author, time)
+                                 : translated("{} published version {} at {}", newest.author, newest.version, time);
+  return newest.comment.empty() ? change : translated("{} ({})", change, newest.comment);
 }
 
 }  // namespace cc::cli

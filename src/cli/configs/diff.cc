@@ -10,6 +10,7 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
+#include "contract/configs/releases.h"
 
 namespace cc::cli {
 namespace {
@@ -95,16 +96,16 @@ Result<> diff(Session& session, const DiffOptions& options) {
           translated("to publish it: config-center draft publish {} --draft-revision {}", options.key, sides.revision);
   }
   TRY(const VersionRange range, parse_range(options.range));
-  const std::string asked = range.from + ".." + range.to;
   const bool as_lines = session.output != Output::table;
-  const std::string target = with_query(
-      path_of("/v1/releases", key),
-      with_consistency({{"diff", asked}, {"output", as_lines ? "json" : "unified"}}, options.read_consistency));
+  TRY(const http::ClientResponse answer,
+      session.call(client::request_of(contract::kReadDiff, {.key = key,
+                                                            .diff = range.from + ".." + range.to,
+                                                            .output = as_lines ? "json" : "unified",
+                                                            .consistency = options.read_consistency})));
   if (as_lines) {
-    TRY(const boost::json::value lines, session.get_json(target));
+    TRY(const boost::json::value lines, session.json_of(answer));
     return session.print(lines, [] { return std::string(); });
   }
-  TRY(const http::ClientResponse answer, session.call({.target = target}));
   return print_unified(session, answer.body, range.from, range.to);
 }
 

@@ -2,7 +2,6 @@
 #include <vector>
 
 #include <CLI/CLI.hpp>
-#include <boost/json.hpp>
 
 #include "base/text/text.h"
 #include "cli/address.h"
@@ -10,7 +9,7 @@
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
+#include "contract/configs/releases.h"
 
 namespace cc::cli {
 namespace {
@@ -22,45 +21,38 @@ struct HistoryOptions {
 };
 
 // "yaml-leading-zero (line 3)"
-std::string warnings_of(const boost::json::value& release) {
-  const boost::json::value* const warnings = release.as_object().if_contains("warnings");
-  if (warnings == nullptr) return "";
+std::string release_warnings_text(const ReleaseInfo& release) {
   std::vector<std::string> all;
-  for (const boost::json::value& each : warnings->as_array())
-    all.push_back(translated("{} (line {})", member_text(each, "code"), member_text(each, "line")));
+  for (const contract::ReleaseWarning& each : contract::warnings_of(release))
+    all.push_back(translated("{} (line {})", each.code, each.line));
   return list_text(all);
+}
+
+// The comment, after how the release was made.
+std::string release_comment(const ReleaseInfo& release) {
+  std::string comment = release.comment;
+  if (release.rolled_back_from) comment = translated("(back to {}) {}", *release.rolled_back_from, comment);
+  if (!release.draft_author.empty()) comment = translated("(draft by {}) {}", release.draft_author, comment);
+  if (release.change_request != 0) comment = translated("(change request {}) {}", release.change_request, comment);
+  if (!release.emergency.empty()) comment = translated("(emergency: {}) {}", release.emergency, comment);
+  return comment;
 }
 
 Result<> history(Session& session, const HistoryOptions& options) {
   TRY(const ConfigKey key, parse_key(options.key));
-  TRY(const boost::json::array releases,
-      session.list(path_of("/v1/releases", key), with_consistency({}, options.read_consistency), options.page));
-  return session.print(releases, [&] {
+  TRY(const auto releases,
+      session.list(contract::kReadHistory, {.key = key, .consistency = options.read_consistency}, options.page));
+  return session.print(releases.json, [&] {
     const bool any_warnings =
-        std::ranges::any_of(releases, [](const boost::json::value& each) { return !warnings_of(each).empty(); });
+        std::ranges::any_of(releases, [](const ReleaseInfo& each) { return !each.warnings.empty(); });
     std::vector<std::string> header = columns({"VERSION", "REVISION", "TIME", "AUTHOR", "SIZE", "MD5", "COMMENT"});
     if (any_warnings) header.push_back(translated("WARNINGS"));
     Table table(header);
-    for (const boost::json::value& each : releases) {
-      const bool deleted = member_text(each, "deleted") == "true";
-      const std::string from = member_text(each, "rolled_back_from");
-      std::string comment = member_text(each, "comment");
-      if (!from.empty()) comment = translated("(back to {}) {}", from, comment);
-      if (const std::string writer = member_text(each, "draft_author"); !writer.empty())
-        comment = translated("(draft by {}) {}", writer, comment);
-      if (const std::string request = member_text(each, "change_request"); !request.empty())
-        comment = translated("(change request {}) {}", request, comment);
-      if (const std::string reason = member_text(each, "emergency"); !reason.empty())
-        comment = translated("(emergency: {}) {}", reason, comment);
-      const std::string size = member_text(each, "size");
-      std::vector<std::string> row{deleted ? translated("deleted") : member_text(each, "version"),
-                                   member_text(each, "revision"),
-                                   time_text(member_text(each, "time")),
-                                   member_text(each, "author"),
-                                   deleted ? "" : format_size(std::strtoull(size.c_str(), nullptr, 10)),
-                                   member_text(each, "md5"),
-                                   comment};
-      if (any_warnings) row.push_back(warnings_of(each));
+    for (const ReleaseInfo& each : releases) {
+      std::vector<std::string> row =
+          cells(each.deleted ? translated("deleted") : cell(each.version), each.revision, each.time, each.author,
+                each.deleted ? "" : format_size(each.size), each.md5, release_comment(each));
+      if (any_warnings) row.push_back(release_warnings_text(each));
       table.add(std::move(row));
     }
     return table_text(table);

@@ -241,12 +241,12 @@ Result<> promote_for_review(Session& session, const PromoteOptions& options, boo
   Proposal proposal{.environment = options.to,
                     .title = options.change_request,
                     .description = "Promoted from " + options.from,
-                    .compares = compared_by(options, planned),
-                    .configs = boost::json::array()};
+                    .compares = compared_by(options, planned)};
   const boost::json::array& configs = planned.at("configs").as_array();
   for (const boost::json::value& config : configs) {
-    if (options.prune && member_text(config, "result") == "target_only")
-      proposal.configs.push_back({{"key", config.at("key")}, {"delete", true}});
+    if (!options.prune || member_text(config, "result") != "target_only") continue;
+    TRY(ConfigKey key, parse_key(member_text(config, "key")));
+    proposal.configs.push_back({.key = std::move(key), .remove = true});
   }
   TRY(const ProposedRequest request, plan_request(session, std::move(proposal)));
   const std::string up_to_date = translated("{} is already up to date; no change request is needed\n", options.to);
@@ -256,7 +256,8 @@ Result<> promote_for_review(Session& session, const PromoteOptions& options, boo
     return put_request(session, request, up_to_date);
   }
 
-  boost::json::object member = request.body;
+  boost::json::object member = contract::to_json(request.wanted).as_object();
+  if (request.is_empty()) member.erase("configs");
   if (request.number != 0) {
     member["number"] = request.number;
     member["if_match"] = request.revision;
@@ -266,7 +267,9 @@ Result<> promote_for_review(Session& session, const PromoteOptions& options, boo
   if (session.dry_run) return {};
   if (session.output == Output::table) TRYV(print_promotion(session, options, done));
   const boost::json::value* const opened = done.as_object().if_contains("change_request");
-  return opened != nullptr ? print_request(session, request, *opened) : put_request(session, request, up_to_date);
+  if (opened == nullptr) return put_request(session, request, up_to_date);
+  TRY(const auto shown, contract::from_json<contract::ShownChangeRequest>(*opened, contract::Reading::lenient));
+  return print_request(session, request, {shown, *opened});
 }
 
 Result<> promote(Session& session, PromoteOptions options) {

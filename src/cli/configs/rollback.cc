@@ -13,7 +13,8 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
+#include "contract/configs/releases.h"
+#include "contract/gray/gray.h"
 
 namespace cc::cli {
 namespace {
@@ -35,67 +36,55 @@ bool agrees_to_abandon(const Session& session, const RollbackOptions& options, c
   return answer && (equal_ignoring_case(trim(*answer), "y") || equal_ignoring_case(trim(*answer), "yes"));
 }
 
-// Offers to end the gray releases that keep a rollback from instances. `release`: from the response to the rollback;
-// afterwards it names only the gray releases that remain, also if there is an error.
-Result<> abandon_gray_releases(Session& session, const RollbackOptions& options, boost::json::value& release) {
-  boost::json::value* const listed = release.as_object().if_contains("gray_releases");
-  if (listed == nullptr) return {};
-  const std::string config = member_text(release, "key");
-  TRY(const ConfigKey key, parse_key(config));
-  boost::json::array& names = listed->as_array();
-  for (std::size_t i = 0; i < names.size();) {
-    const std::string name(names[i].as_string());
-    if (!agrees_to_abandon(session, options, config, name)) {
-      ++i;
-      continue;
-    }
-    TRY(const http::ClientResponse answer,
-        session.send({.method = "DELETE",
-                      .target = with_query(path_of("/v1/gray", key), {{"gray", name}, {"comment", options.message}})}));
-    // 404: it has ended together with that of another config.
-    if (answer.status >= 400 && answer.status != 404) return fail(session.error_of_answer(answer));
-    session.add_notice(translated("abandoned the gray release {} of {}", name, config));
-    names.erase(names.begin() + i);
+// Offers to end the gray releases that keep a rollback from instances. `release` and its `json`: from the response to
+// the rollback; afterwards they name only the gray releases that remain, also if there is an error.
+Result<> abandon_gray_releases(Session& session, const RollbackOptions& options, contract::Published& release,
+                               boost::json::value& json) {
+  TRY(const ConfigKey key, parse_key(release.key));
+  for (const std::string& name : std::vector(release.gray_releases)) {
+    if (!agrees_to_abandon(session, options, release.key, name)) continue;
+    // It may have ended together with that of another config.
+    TRYV(session.find(contract::kAbandonGrayRelease, {.gray = {key, name}, .comment = options.message}));
+    session.add_notice(translated("abandoned the gray release {} of {}", name, release.key));
+    std::erase(release.gray_releases, name);
+    json.as_object()["gray_releases"] = contract::to_json(release.gray_releases);
+    if (release.gray_releases.empty()) json.as_object().erase("gray_releases");
   }
-  if (names.empty()) release.as_object().erase("gray_releases");
   return {};
 }
 
 Result<> roll_back_config(Session& session, const RollbackOptions& options) {
   TRY(const ConfigKey key, parse_key(options.key));
   const std::string version = std::to_string(options.version);
-  http::ClientRequest request{
-      .method = "POST",
-      .target = with_query(path_of("/v1/releases", key), {{"rollback", version}, {"comment", options.message}})};
-  if (options.if_match) request.headers.emplace_back("If-Match", etag_of(*options.if_match));
+  const contract::ConfigRollback wanted{.key = key,
+                                        .version = options.version,
+                                        .comment = options.message,
+                                        .precondition = contract::expecting(options.if_match)};
   if (session.dry_run) {
-    TRYV(session.check_change(std::move(request)));
+    TRYV(session.check_change(client::request_of(contract::kRollBackConfig, wanted)));
     TRY(const auto before, published(session, key));
     TRY(const http::ClientResponse old,
         session.call({.target = with_query(path_of("/v1/configs", key), {{"version", version}})}));
     return print_planned_release(session, translated("roll back {} to version {}", options.key, version), key, before,
                                  old.body);
   }
-  TRY(boost::json::value outcome, session.call_json(std::move(request)));
-  const Result<> abandoned = abandon_gray_releases(session, options, outcome);
-  TRYV(print_release(
-      session, outcome,
-      translated("rolled back {}: version {}, revision {} (the content of version {})\n", member_text(outcome, "key"),
-                 member_text(outcome, "version"), member_text(outcome, "revision"), version)));
+  TRY(auto release, session.call(contract::kRollBackConfig, wanted));
+  const Result<> abandoned = abandon_gray_releases(session, options, release, release.json);
+  TRYV(print_release(session, release,
+                     translated("rolled back {}: version {}, revision {} (the content of version {})\n", release.key,
+                                release.version, release.revision, version)));
   return abandoned;
 }
 
 // Checks that the configs have not changed since the revision. The error lists all that have.
-Result<> check_unchanged_since(Session& session, std::uint64_t revision, const boost::json::value& changes) {
+Result<> check_unchanged_since(Session& session, const contract::RevisionChanges& commit) {
   std::vector<std::string> changed;
-  for (const boost::json::value& each : changes.as_array()) {
-    const std::string name = member_text(each, "key");
-    TRY(const ConfigKey key, parse_key(name));
-    TRY(const boost::json::value history, session.get_json(with_query(path_of("/v1/releases", key), {{"limit", "1"}})));
-    const boost::json::array& items = history.at("items").as_array();
-    if (!items.empty() && member_text(items.front(), "revision") == std::to_string(revision)) continue;
+  for (const ReleaseInfo& each : commit.changes) {
+    TRY(const ConfigKey key, parse_key(each.key_text));
+    TRY(const auto history, session.call(contract::kReadHistory, {.key = key, .page = {.limit = 1}}));
+    if (!history.items.empty() && history.items.front().revision == commit.revision) continue;
     TRY(const std::string change, newest_change(session, key));
-    changed.push_back(translated("{}: {}", name, change));
+    changed.push_back(translated("{}: {}", each.key_text, change));
   }
   if (changed.empty()) return {};
   return fail(
@@ -105,48 +94,40 @@ Result<> check_unchanged_since(Session& session, std::uint64_t revision, const b
                         "one, or also revert this later change with --force:\n{}",
                         "nothing was rolled back: {} configs changed since revision {}. Roll back the others one by "
                         "one, or also revert these later changes with --force:\n{}",
-                        changed.size(), revision, fmt::join(changed, "\n")));
+                        changed.size(), commit.revision, fmt::join(changed, "\n")));
 }
 
 Result<> roll_back_revision(Session& session, const RollbackOptions& options) {
-  const std::string revision = fmt::format("/v1/revisions/{}", options.revision);
-  TRY(const boost::json::value changed, session.get_json(revision));
-  if (!options.force) TRYV(check_unchanged_since(session, options.revision, changed.at("changes")));
-  http::ClientRequest request{.method = "POST",
-                              .target = with_query(revision + "/rollback", {{"comment", options.message},
-                                                                            {"force", options.force ? "true" : ""}})};
+  TRY(const auto changed, session.call(contract::kReadRevision, {options.revision}));
+  if (!options.force) TRYV(check_unchanged_since(session, changed));
+  const contract::RevisionToRollBack wanted{
+      .revision = options.revision, .comment = options.message, .force = options.force};
   if (session.dry_run) {
-    TRYV(session.check_change(std::move(request)));
+    TRYV(session.check_change(client::request_of(contract::kRollBackRevision, wanted)));
     Table table(columns({"CONFIG", "IS NOW", "WOULD BE"}));
-    for (const boost::json::value& each : changed.at("changes").as_array()) {
-      const std::string before = member_text(each, "version_before");
-      table.add({member_text(each, "key"),
-                 member_text(each, "deleted") == "true" ? translated("deleted")
-                                                        : translated("version {}", member_text(each, "version")),
-                 before == "0" ? translated("deleted") : translated("as version {}", before)});
+    for (const contract::HistoryEntry& each : changed.changes) {
+      const Version before = each.version_before.value_or(0);
+      table.add({each.key_text, each.deleted ? translated("deleted") : translated("version {}", each.version),
+                 before == 0 ? translated("deleted") : translated("as version {}", before)});
     }
     const std::string what = translated("revert the changes of revision {}", options.revision);
-    return session.print({{"dry_run", true}, {"would", what}, {"changes", changed.at("changes")}},
+    return session.print({{"dry_run", true}, {"would", what}, {"changes", changed.json.at("changes")}},
                          [&] { return translated("would {}; nothing was changed\n", what) + table.to_text(); });
   }
-  TRY(boost::json::value outcome, session.call_json(std::move(request)));
+  TRY(auto commit, session.call(contract::kRollBackRevision, wanted));
   Result<> abandoned;
-  for (boost::json::value& each : outcome.at("published").as_array()) {
-    if (abandoned) abandoned = abandon_gray_releases(session, options, each);
-  }
-  print_warnings(session, outcome);
+  for (std::size_t i = 0; abandoned && i < commit.published.size(); ++i)
+    abandoned = abandon_gray_releases(session, options, commit.published[i], commit.json.at("published").at(i));
+  print_warnings(session, commit.published);
   const auto as_text = [&] {
     std::string text;
-    for (const boost::json::value& each : outcome.at("published").as_array()) {
-      const bool deleted = member_text(each, "deleted") == "true";
-      const std::string key = member_text(each, "key");
-      text += deleted ? translated("deleted {}\n", key)
-                      : translated("rolled back {}: version {}\n", key, member_text(each, "version"));
+    for (const contract::Published& each : commit.published) {
+      text += each.deleted.value_or(false) ? translated("deleted {}\n", each.key)
+                                           : translated("rolled back {}: version {}\n", each.key, each.version);
     }
-    return text +
-           translated("reverted revision {} with revision {}\n", options.revision, member_text(outcome, "revision"));
+    return text + translated("reverted revision {} with revision {}\n", options.revision, commit.revision);
   };
-  TRYV(session.print(outcome, as_text));
+  TRYV(session.print(commit.json, as_text));
   return abandoned;
 }
 

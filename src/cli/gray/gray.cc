@@ -29,96 +29,97 @@ struct GrayOptions {
   bool no_steps = false, hold = false, resume = false, for_all = false, empty = false, force = false;
 };
 
-// Converts the options to a request body.
-Result<boost::json::object> body_of(const GrayOptions& options, bool starts) {
-  TRY(boost::json::object body, json_of(options.rollout, starts));
-  if (options.no_steps) body["steps"] = nullptr;
-  if (options.hold || options.resume) body["held"] = options.hold;
-  if (options.for_all && !body.contains("labels")) {
-    body["labels"] = boost::json::array();
-    body["addresses"] = boost::json::array();
+using contract::ShownGrayRelease;
+
+// Without the content.
+Result<contract::GrayChange> gray_change_of(const GrayOptions& options, const ConfigKey& key, bool starts) {
+  contract::GrayChange change{.gray = {key, options.name}, .may_be_empty = options.empty, .force = options.force};
+  TRY(change.rollout, rollout_of(options.rollout, starts));
+  if (options.no_steps) change.rollout.steps = contract::StepsOrNone{};
+  if (options.hold || options.resume) change.held = options.hold;
+  if (options.for_all && !change.rollout.labels) change.rollout.labels = change.rollout.addresses.emplace();
+  if (!options.format.empty()) {
+    TRY(change.format, parse_format(options.format));
   }
-  if (!options.format.empty()) body["format"] = options.format;
-  if (!options.message.empty()) body["comment"] = options.message;
-  if (options.empty) body["empty"] = true;
-  if (options.force) body["force"] = true;
-  return body;
+  if (!options.message.empty()) change.comment = options.message;
+  if (options.if_match) {
+    change.precondition.if_match = etag_of(*options.if_match);
+  } else {
+    (starts ? change.precondition.if_none_match : change.precondition.if_match) = "*";
+  }
+  return change;
 }
 
-std::string target_of(const GrayOptions& options, const ConfigKey& key, bool with_comment = false) {
-  return with_query(path_of("/v1/gray", key),
-                    {{"gray", options.name}, {"comment", with_comment ? options.message : ""}});
+bool changes_nothing(const contract::GrayChange& change) {
+  return !change.content && !change.format && !change.comment && change.rollout.is_empty() && !change.held &&
+         !change.may_be_empty && !change.force;
 }
 
-// "20", "12.5"
-std::string percent_in(const boost::json::value& percent) {
-  return fmt::format("{}", percent.to_number<double>());
+Result<contract::GrayEnd> gray_end_of(const GrayOptions& options) {
+  TRY(ConfigKey key, parse_key(options.key));
+  return contract::GrayEnd{.gray = {std::move(key), options.name},
+                           .comment = options.message,
+                           .if_match = options.if_match ? etag_of(*options.if_match) : ""};
 }
 
 // "label blue, 10.0.0.0/24"
-std::string audience(const boost::json::value& gray) {
+std::string audience(const GrayRule& rule) {
   std::vector<std::string> all;
-  for (const boost::json::value& label : gray.at("labels").as_array())
-    all.push_back(translated("label {}", std::string_view(label.as_string())));
-  for (const boost::json::value& address : gray.at("addresses").as_array())
-    all.emplace_back(address.as_string());
+  all.reserve(rule.labels.size() + rule.addresses.size());
+  for (const std::string& label : rule.labels)
+    all.push_back(translated("label {}", label));
+  all.insert(all.end(), rule.addresses.begin(), rule.addresses.end());
   return all.empty() ? translated("all") : list_text(all);
 }
 
-std::string next_of(const boost::json::value& gray) {
-  const std::string problem = member_text(gray, "problem");
-  if (member_text(gray, "held") == "true")
-    return problem.empty() ? translated("held") : translated("held: {}", problem);
-  if (!problem.empty()) return problem;
-  const boost::json::value* const steps = gray.as_object().if_contains("steps");
-  if (steps == nullptr || !steps->as_object().contains("due")) return "";
-  const boost::json::array& percents = steps->at("percents").as_array();
-  const std::string due = time_text(member_text(*steps, "due"));
-  if (!percents.empty()) return translated("{} % at {}", percent_in(percents.front()), due);
-  return member_text(*steps, "then_promote") == "true" ? translated("promoted at {}", due)
-                                                       : translated("guarded until {}", due);
+std::string next_of(const ShownGrayRelease& gray) {
+  if (gray.held) return gray.problem.empty() ? translated("held") : translated("held: {}", gray.problem);
+  if (!gray.problem.empty()) return gray.problem;
+  if (!gray.shown_steps || gray.shown_steps->due == Wall{}) return "";
+  const contract::StepPlan& plan = gray.shown_steps->plan;
+  const std::string due = time_text(gray.shown_steps->due);
+  if (!plan.percents.empty()) return translated("{} % at {}", percent_text(plan.percents.front().slots), due);
+  return plan.then_promote ? translated("promoted at {}", due) : translated("guarded until {}", due);
 }
 
-std::string gray_text(const boost::json::value& gray, bool starts) {
-  const std::string name = member_text(gray, "name"), key = member_text(gray, "key");
-  const std::string percent = percent_in(gray.at("percent")), revision = member_text(gray, "revision");
-  const bool for_all = gray.at("labels").as_array().empty() && gray.at("addresses").as_array().empty();
-  const std::string of = for_all ? translated("all instances") : audience(gray);
+std::string gray_text(const ShownGrayRelease& gray, bool starts) {
+  const std::string percent = percent_text(gray.rule.share());
+  const std::string of = gray.rule.is_for_all() ? translated("all instances") : audience(gray.rule);
   const std::string next = next_of(gray);
-  return (starts ? translated("started {} of {}: {} % of {}, revision {}", name, key, percent, of, revision)
-                 : translated("changed {} of {}: {} % of {}, revision {}", name, key, percent, of, revision)) +
+  return (starts
+              ? translated("started {} of {}: {} % of {}, revision {}", gray.name, gray.key, percent, of, gray.revision)
+              : translated("changed {} of {}: {} % of {}, revision {}", gray.name, gray.key, percent, of,
+                           gray.revision)) +
          (next.empty() ? "" : translated("; next: {}", next)) + "\n";
 }
 
 // Gray releases of a change request change together.
-void note_other_configs(Session& session, const boost::json::value& gray) {
-  const boost::json::value* const others = gray.as_object().if_contains("together_with");
-  if (others == nullptr) return;
-  std::vector<std::string_view> keys;
-  for (const boost::json::value& key : others->as_array())
-    keys.emplace_back(key.as_string());
+void note_other_configs(Session& session, const std::vector<std::string>& keys) {
+  if (keys.empty()) return;
   session.add_notice(
       translated("applies also to {}: gray releases of a change request change together", list_text(keys)));
 }
 
 // For a dry run, whose response is empty.
 Result<> note_other_configs(Session& session, const ConfigKey& key, const std::string& name) {
-  TRY(const boost::json::value found, session.get_json(with_query("/v1/gray", {{"key", key.to_string()}})));
-  for (const boost::json::value& gray : found.at("items").as_array()) {
-    if (member_text(gray, "name") == name) note_other_configs(session, gray);
+  TRY(const auto found, session.call(contract::kListGrayReleases, {.key = key.to_string()}));
+  for (const ShownGrayRelease& gray : found.items) {
+    if (gray.name == name) note_other_configs(session, gray.together_with);
   }
   return {};
 }
 
-Result<> check_gray_change(Session& session, const GrayOptions& options, const ConfigKey& key,
-                           http::ClientRequest request, const std::string& content, bool starts) {
+Result<> check_gray_change(Session& session, const GrayOptions& options, const contract::GrayChange& change,
+                           bool starts) {
+  const ConfigKey& key = change.gray.key;
+  const std::string content = change.content.value_or("");
   const std::string what = starts ? translated("start the gray release {} of {}", options.name, options.key)
                                   : translated("change the gray release {} of {}", options.name, options.key);
   TRY(const auto before, published(session, key));
   const bool secret = before && before->secret;
   if (before && !content.empty())
     TRYV(check_content(session, key, parse_format(before->format).value_or(Format::text), content, secret));
-  TRYV(session.check_change(std::move(request)));
+  TRYV(session.check_change(client::request_of(contract::kPutGrayRelease, change)));
   if (!starts) TRYV(note_other_configs(session, key, options.name));
   return content.empty() ? session.print_dry_run(what)
                          : print_planned_release(session, what, key, before, content, secret);
@@ -126,66 +127,57 @@ Result<> check_gray_change(Session& session, const GrayOptions& options, const C
 
 Result<> change_gray(Session& session, const GrayOptions& options, bool starts) {
   TRY(const ConfigKey key, parse_key(options.key));
-  TRY(boost::json::object body, body_of(options, starts));
-  std::string content;
+  TRY(contract::GrayChange change, gray_change_of(options, key, starts));
   if (!options.file.empty()) {
-    TRY(content, read_content(options.file, options.empty));
-  } else if (body.empty()) {
-    return wrong_usage(translated("no changes given: see config-center gray change --help"));
+    TRY(change.content, read_content(options.file, options.empty));
   }
-  if (!options.file.empty()) body["content"] = content;
-  http::ClientRequest request = json_request("PUT", target_of(options, key), body);
-  if (options.if_match) {
-    request.headers.emplace_back("If-Match", etag_of(*options.if_match));
-  } else if (starts) {
-    request.headers.emplace_back("If-None-Match", "*");
-  } else {
-    request.headers.emplace_back("If-Match", "*");
-  }
-  if (session.dry_run) return check_gray_change(session, options, key, std::move(request), content, starts);
-  TRY(const boost::json::value outcome, session.call_json(std::move(request)));
-  print_warnings(session, outcome);
-  warn_if_no_instance(session, outcome, options.name);
-  note_other_configs(session, outcome);
-  return session.print(outcome, [&] { return gray_text(outcome, starts); });
+  if (changes_nothing(change)) return wrong_usage(translated("no changes given: see config-center gray change --help"));
+  if (session.dry_run) return check_gray_change(session, options, change, starts);
+  TRY(const auto gray, session.call(contract::kPutGrayRelease, change));
+  print_warnings(session, gray.key, gray.warnings);
+  if (gray.selects_no_instance) warn_of_no_instance(session, options.name);
+  note_other_configs(session, gray.together_with);
+  return session.print(gray.json, [&] { return gray_text(gray, starts); });
 }
 
 // Adds the number of instances on all servers.
-Result<> count_instances(Session& session, const Query& where, boost::json::array& items) {
+Result<> count_instances(Session& session, const Query& where, client::Received<contract::GrayList>& found) {
   TRY(const std::vector<std::string> servers, session.servers());
-  if (items.empty() || servers.size() < 2) return {};
+  if (found.items.empty() || servers.size() < 2) return {};
   TRY(const boost::json::array instances, known_instances(session, where));
   std::map<std::pair<std::string, std::string>, std::uint64_t> counts;
   for (const boost::json::value& each : instances)
     ++counts[{member_text(each, "key"), member_text(each, "gray")}];
-  for (boost::json::value& item : items)
-    item.as_object()["instances"] = counts[{member_text(item, "key"), member_text(item, "name")}];
+  for (std::size_t i = 0; i < found.items.size(); ++i) {
+    ShownGrayRelease& gray = found.items[i];
+    gray.instances = counts[{gray.key, gray.name}];
+    found.json.at("items").at(i).as_object()["instances"] = gray.instances;
+  }
   return {};
 }
 
 Result<> list_gray(Session& session, const GrayOptions& options) {
   TRY(const Query where, key_or_prefix(options.where));
-  TRY(boost::json::value found, session.get_json(with_query("/v1/gray", where)));
-  boost::json::array& items = found.at("items").as_array();
-  TRYV(count_instances(session, where, items));
-  return session.print(items, [&]() -> std::string {
-    if (items.empty()) return translated("no gray releases\n");
+  contract::GrayFilter filter;
+  (where.front().first == "key" ? filter.key : filter.prefix) = where.front().second;
+  TRY(auto found, session.call(contract::kListGrayReleases, filter));
+  TRYV(count_instances(session, where, found));
+  return session.print(found.json.at("items"), [&]() -> std::string {
+    if (found.items.empty()) return translated("no gray releases\n");
     Table table(columns({"KEY", "NAME", "PERCENT", "OF", "INSTANCES", "NEXT", "STARTED", "AUTHOR", "COMMENT"}));
-    for (const boost::json::value& each : items) {
-      table.add({member_text(each, "key"), member_text(each, "name"), percent_in(each.at("percent")), audience(each),
-                 member_text(each, "instances"), next_of(each), time_text(member_text(each, "started")),
-                 member_text(each, "author"), member_text(each, "comment")});
+    for (const ShownGrayRelease& each : found.items) {
+      table.add(cells(each.key, each.name, percent_text(each.rule.share()), audience(each.rule), each.instances,
+                      next_of(each), each.started, each.author, each.comment));
     }
     return table_text(table);
   });
 }
 
 Result<> promote_gray(Session& session, const GrayOptions& options) {
-  TRY(const ConfigKey key, parse_key(options.key));
-  http::ClientRequest request{.method = "POST", .target = target_of(options, key, true)};
-  if (options.if_match) request.headers.emplace_back("If-Match", etag_of(*options.if_match));
+  TRY(const contract::GrayEnd end, gray_end_of(options));
   if (session.dry_run) {
-    TRYV(session.check_change(std::move(request)));
+    const ConfigKey& key = end.gray.key;
+    TRYV(session.check_change(client::request_of(contract::kPromoteGrayRelease, end)));
     TRYV(note_other_configs(session, key, options.name));
     TRY(const auto before, published(session, key));
     TRY(const http::ClientResponse gray,
@@ -193,26 +185,23 @@ Result<> promote_gray(Session& session, const GrayOptions& options) {
     return print_planned_release(session, translated("promote the gray release {} of {}", options.name, options.key),
                                  key, before, gray.body, !gray.header("X-Config-Secret").empty());
   }
-  TRY(const boost::json::value outcome, session.call_json(std::move(request)));
-  note_other_configs(session, outcome);
-  return print_release(
-      session, outcome,
-      translated("promoted {}: version {}, revision {} (the gray release {})\n", member_text(outcome, "key"),
-                 member_text(outcome, "version"), member_text(outcome, "revision"), options.name));
+  TRY(const auto promoted, session.call(contract::kPromoteGrayRelease, end));
+  note_other_configs(session, promoted.together_with);
+  return print_release(session, promoted,
+                       translated("promoted {}: version {}, revision {} (the gray release {})\n", promoted.key,
+                                  promoted.version, promoted.revision, options.name));
 }
 
 Result<> abandon_gray(Session& session, const GrayOptions& options) {
-  TRY(const ConfigKey key, parse_key(options.key));
-  http::ClientRequest request{.method = "DELETE", .target = target_of(options, key, true)};
-  if (options.if_match) request.headers.emplace_back("If-Match", etag_of(*options.if_match));
+  TRY(const contract::GrayEnd end, gray_end_of(options));
   if (session.dry_run) {
-    TRYV(session.check_change(std::move(request)));
-    TRYV(note_other_configs(session, key, options.name));
+    TRYV(session.check_change(client::request_of(contract::kAbandonGrayRelease, end)));
+    TRYV(note_other_configs(session, end.gray.key, options.name));
     return session.print_dry_run(translated("abandon the gray release {} of {}", options.name, options.key));
   }
-  TRY(const boost::json::value outcome, session.call_json(std::move(request)));
-  note_other_configs(session, outcome);
-  return session.print(outcome, [&] {
+  TRY(const auto abandoned, session.call(contract::kAbandonGrayRelease, end));
+  note_other_configs(session, abandoned.together_with);
+  return session.print(abandoned.json, [&] {
     return translated("abandoned the gray release {} of {}: all instances get the published version\n", options.name,
                       options.key);
   });

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include <CLI/CLI.hpp>
-#include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "base/text/text.h"
@@ -13,32 +12,26 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
 #include "model/quote.h"
 
 namespace cc::cli {
 namespace {
 
 // "20", "20%", "12.5".
-Result<double> percent_of(std::string text) {
+Result<contract::Percent> percent_of(std::string text) {
   if (text.ends_with('%')) text.pop_back();
   char* end = nullptr;
   const double percent = std::strtod(text.c_str(), &end);
   if (text.empty() || *end != '\0' || !(percent > 0 && percent <= 100))
     return wrong_usage(
         translated("{} is not a valid percentage: use a number up to 100, such as 20 or 12.5", quote(text)));
-  return percent;
-}
-
-boost::json::array texts(const std::vector<std::string>& all) {
-  boost::json::array out;
-  for (const std::string& each : all)
-    out.emplace_back(each);
-  return out;
+  TRY(const std::uint32_t slots, slots_of_percent(percent));
+  return contract::Percent{slots};
 }
 
 // nullopt without steps.
-Result<std::optional<boost::json::object>> steps_of(const GrayRollout& rollout, std::vector<double> percents) {
+Result<std::optional<contract::StepsOrNone>> steps_of(const GrayRollout& rollout,
+                                                      std::vector<contract::Percent> percents) {
   const bool guarded = !rollout.prometheus.empty() || !rollout.webhook.empty() || !rollout.token_file.empty();
   if (percents.empty() && !rollout.then_promote) {
     if (guarded || !rollout.every.empty() || !rollout.on_failure.empty())
@@ -46,22 +39,20 @@ Result<std::optional<boost::json::object>> steps_of(const GrayRollout& rollout, 
     return std::nullopt;
   }
   if (rollout.every.empty()) return wrong_usage(translated("the duration of the steps is missing: --every 30m"));
-  boost::json::array coming;
-  for (const double percent : percents)
-    coming.emplace_back(percent);
-  boost::json::object steps{
-      {"percents", std::move(coming)}, {"every", rollout.every}, {"then_promote", rollout.then_promote}};
-  if (!rollout.prometheus.empty()) steps["prometheus"] = rollout.prometheus;
-  if (!rollout.query.empty()) steps["query"] = rollout.query;
-  if (!rollout.webhook.empty()) steps["webhook"] = rollout.webhook;
+  contract::WantedSteps steps{.plan = {.percents = std::move(percents),
+                                       .every = rollout.every,
+                                       .on_failure = rollout.on_failure,
+                                       .then_promote = rollout.then_promote,
+                                       .prometheus = rollout.prometheus,
+                                       .query = rollout.query,
+                                       .webhook = rollout.webhook}};
   if (!rollout.token_file.empty()) {
     TRY(const std::string text, read_file_or_input(rollout.token_file));
     const std::string token(trim(std::string_view(text).substr(0, text.find_first_of("\r\n"))));
     if (token.empty()) return wrong_usage(translated("the first line of {} contains no token", rollout.token_file));
-    steps["token"] = token;
+    steps.token = token;
   }
-  if (!rollout.on_failure.empty()) steps["on_failure"] = rollout.on_failure;
-  return steps;
+  return contract::StepsOrNone{std::move(steps)};
 }
 
 }  // namespace
@@ -107,31 +98,28 @@ void add_rollout(CLI::App& command, GrayRollout& rollout) {
       ->type_name("WHAT");
 }
 
-Result<boost::json::object> json_of(const GrayRollout& rollout, bool starts) {
-  boost::json::object body;
-  std::vector<double> percents;
+Result<contract::Rollout> rollout_of(const GrayRollout& rollout, bool starts) {
+  contract::Rollout wanted;
+  std::vector<contract::Percent> percents;
   for (const std::string& step : rollout.steps) {
     TRY(percents.emplace_back(), percent_of(step));
   }
   if (!rollout.percent.empty()) {
-    TRY(const double percent, percent_of(rollout.percent));
-    body["percent"] = percent;
+    TRY(wanted.percent, percent_of(rollout.percent));
   } else if (!percents.empty() && starts) {  // the first step starts now
-    body["percent"] = percents.front();
+    wanted.percent = percents.front();
     percents.erase(percents.begin());
   }
-  TRY(auto steps, steps_of(rollout, std::move(percents)));
-  if (steps) body["steps"] = *std::move(steps);
+  TRY(wanted.steps, steps_of(rollout, std::move(percents)));
   if (!rollout.labels.empty() || !rollout.addresses.empty()) {
-    body["labels"] = texts(rollout.labels);
-    body["addresses"] = texts(rollout.addresses);
+    wanted.labels = rollout.labels;
+    wanted.addresses = rollout.addresses;
   }
-  return body;
+  return wanted;
 }
 
-void warn_if_no_instance(Session& session, const boost::json::value& answer, const std::string& name) {
-  if (member_text(answer, "selects_no_instance") == "true")
-    session.add_notice(translated("warning: {} selects none of the instances that this server knows", name));
+void warn_of_no_instance(Session& session, const std::string& name) {
+  session.add_notice(translated("warning: {} selects none of the instances that this server knows", name));
 }
 
 }  // namespace cc::cli

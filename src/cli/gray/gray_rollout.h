@@ -4,9 +4,8 @@
 #include <string>
 #include <vector>
 
-#include <boost/json/object.hpp>
-
 #include "base/result.h"
+#include "contract/gray/gray.h"
 
 namespace CLI {
 class App;
@@ -26,9 +25,9 @@ struct GrayRollout {
 void add_rollout(CLI::App& command, GrayRollout& rollout);
 // The options in the format of the API; empty without options. `starts`: without a percentage, the first step starts
 // now.
-Result<boost::json::object> json_of(const GrayRollout& rollout, bool starts);
+Result<contract::Rollout> rollout_of(const GrayRollout& rollout, bool starts);
 
-// Adds a notice if the response to a change says that the gray release selects no instance.
-void warn_if_no_instance(Session& session, const boost::json::value& answer, const std::string& name);
+// Adds the notice for a response with selects_no_instance.
+void warn_of_no_instance(Session& session, const std::string& name);
 
 }  // namespace cc::cli

@@ -12,6 +12,7 @@
 #include "cli/address.h"
 #include "cli/transfer/folder_manifest.h"
 #include "cli/yaml.h"
+#include "contract/configs/releases.h"
 
 namespace cc::cli {
 namespace {
@@ -46,13 +47,10 @@ Result<> note_proposed(ManifestEntry& listed, const boost::json::value& config) 
 // The release with the proposed content, or the proposed deletion, that is newer than the folder. 0: there is none.
 Result<Revision> published_proposal(Session& session, const std::string& key, const ManifestEntry& listed) {
   TRY(const ConfigKey config, parse_key(key));
-  TRY(const boost::json::value history,
-      session.get_json(with_query(path_of("/v1/releases", config), {{"limit", "100"}})));
-  for (const boost::json::value& release : history.at("items").as_array()) {
-    const auto revision = release.at("revision").to_number<Revision>();
-    if (revision <= listed.revision) break;
-    const bool deleted = member_text(release, "deleted") == "true";
-    if (listed.proposed == (deleted ? std::string(kProposedDeletion) : member_text(release, "md5"))) return revision;
+  TRY(const auto history, session.call(contract::kReadHistory, {.key = config, .page = {.limit = 100}}));
+  for (const ReleaseInfo& release : history.items) {
+    if (release.revision <= listed.revision) break;
+    if (listed.proposed == (release.deleted ? std::string(kProposedDeletion) : release.md5)) return release.revision;
   }
   return 0;
 }

@@ -247,25 +247,27 @@ Result<> check_options(Session& session, const ImportOptions& options, const Whe
 }
 
 // The differences that a dry run has found, for a change request.
-Proposal proposal_of(const ImportOptions& options, const boost::json::value& outcome,
-                     const std::map<std::string, std::string>& contents, const std::set<std::string>& secrets) {
+Result<Proposal> proposal_of(const ImportOptions& options, const boost::json::value& outcome,
+                             const std::map<std::string, std::string>& contents, const std::set<std::string>& secrets) {
   Proposal proposal{
       .environment = options.where.substr(0, options.where.find('/')),
       .title = options.change_request,
       .description = options.message,
-      .compares = [place = options.where + "/"](const std::string& key) { return key.starts_with(place); },
-      .configs = boost::json::array()};
+      .compares = [place = options.where + "/"](const std::string& key) { return key.starts_with(place); }};
   for (const boost::json::value& each : outcome.at("published").as_array()) {
     const std::string key = member_text(each, "key");
     const auto content = contents.find(key);
     if (change_of(each) == "unchanged" || content == contents.end()) continue;
-    boost::json::object config{{"key", key}, {"content", content->second}, {"format", each.at("format")}};
-    if (secrets.contains(key)) config["secret"] = true;
-    if (options.force) config["empty"] = true;
+    contract::WantedConfig config{.key = {}, .content = content->second, .may_be_empty = options.force};
+    TRY(config.key, parse_key(key));
+    TRY(config.format, parse_format(member_text(each, "format")));
+    if (secrets.contains(key)) config.secret = true;
     proposal.configs.push_back(std::move(config));
   }
-  for (const boost::json::value& key : outcome.at("deleted").as_array())
-    proposal.configs.push_back({{"key", key}, {"delete", true}});
+  for (const boost::json::value& key : outcome.at("deleted").as_array()) {
+    TRY(ConfigKey deleted, parse_key(key.as_string()));
+    proposal.configs.push_back({.key = std::move(deleted), .remove = true});
+  }
   return proposal;
 }
 
@@ -333,7 +335,8 @@ Result<> import_configs(Session& session, ImportOptions options) {
   tell_exceptions(outcome);
   ProposedRequest request;
   if (proposes) {
-    TRY(request, plan_request(session, proposal_of(options, outcome, contents, secrets)));
+    TRY(Proposal proposal, proposal_of(options, outcome, contents, secrets));
+    TRY(request, plan_request(session, std::move(proposal)));
     if (!only_checks) return propose(session, options, request, outcome);
   }
   if (!session.dry_run && options.source.kind.empty())

@@ -11,25 +11,19 @@
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
+#include "contract/gray/gray.h"
 
 namespace cc::cli {
 namespace {
 
 constexpr auto kBetaName = "beta", kBetaComment = "beta release imported from Nacos";
 
-Result<std::string> beta_path(const std::string& key) {
-  TRY(const ConfigKey parsed, parse_key(key));
-  return with_query(path_of("/v1/gray", parsed), {{"gray", kBetaName}});
-}
-
 // The keys that have a gray release with the name beta, and whether an import has started it.
 Result<std::map<std::string, bool>> running_betas(Session& session, const std::string& environment) {
-  TRY(const boost::json::value all, session.get_json(with_query("/v1/gray", {{"prefix", environment + "/"}})));
+  TRY(const auto all, session.call(contract::kListGrayReleases, {.prefix = environment + "/"}));
   std::map<std::string, bool> keys;
-  for (const boost::json::value& each : all.at("items").as_array()) {
-    if (member_text(each, "name") == kBetaName)
-      keys.emplace(member_text(each, "key"), member_text(each, "comment") == kBetaComment);
-  }
+  for (const GrayRelease& each : all.items)
+    if (each.name == kBetaName) keys.emplace(each.key, each.comment == kBetaComment);
   return keys;
 }
 
@@ -39,12 +33,12 @@ Result<> start_beta(Session& session, const std::string& key, const importers::B
     fmt::print(stderr, "{}\n", translated("{}: would start the gray release beta for {}", key, addresses));
     return {};
   }
-  TRY(const std::string path, beta_path(key));
-  TRYV(session.send_json("PUT", path,
-                         {{"content", beta.content},
-                          {"addresses", boost::json::value_from(beta.addresses)},
-                          {"percent", 100},
-                          {"comment", kBetaComment}}));
+  TRY(const ConfigKey config, parse_key(key));
+  TRYV(session.call(contract::kPutGrayRelease,
+                    {.gray = {config, kBetaName},
+                     .content = beta.content,
+                     .comment = kBetaComment,
+                     .rollout = {.percent = contract::Percent{kSlots}, .addresses = beta.addresses}}));
   fmt::print(stderr, "{}\n", translated("{}: the gray release beta runs for {}", key, addresses));
   return {};
 }
@@ -54,8 +48,8 @@ Result<> end_beta(Session& session, const std::string& key) {
     fmt::print(stderr, "{}\n", translated("{}: would abandon the gray release beta, which has ended in Nacos", key));
     return {};
   }
-  TRY(std::string path, beta_path(key));
-  TRYV(session.call({.method = "DELETE", .target = std::move(path)}));
+  TRY(const ConfigKey config, parse_key(key));
+  TRYV(session.call(contract::kAbandonGrayRelease, {.gray = {config, kBetaName}}));
   fmt::print(stderr, "{}\n", translated("{}: abandoned the gray release beta, which has ended in Nacos", key));
   return {};
 }

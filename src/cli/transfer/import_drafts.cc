@@ -18,6 +18,7 @@
 #include "cli/transfer/folder_revisions.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
+#include "contract/configs/releases.h"
 
 namespace cc::cli {
 namespace {
@@ -33,9 +34,9 @@ struct DraftToSave {
 Result<std::string> exported_version(Session& session, const ConfigKey& key, const Published& before,
                                      const ManifestEntry* listed) {
   if (listed == nullptr || listed->revision == 0 || std::to_string(listed->revision) == before.revision) return "";
-  TRY(const boost::json::array history, session.list(path_of("/v1/releases", key), {}, {}));
-  for (const boost::json::value& each : history)
-    if (member_text(each, "revision") == std::to_string(listed->revision)) return member_text(each, "version");
+  TRY(const auto history, session.list(contract::kReadHistory, {.key = key}));
+  for (const ReleaseInfo& each : history)
+    if (each.revision == listed->revision) return std::to_string(each.version);
   return "";
 }
 

@@ -23,6 +23,7 @@
 #include "client/importers/server.h"
 #include "client/importers/spring_files.h"
 #include "client/importers/verification.h"
+#include "contract/gray/gray.h"
 #include "server/identity/signed_request.h"
 
 namespace cc::cli {
@@ -91,10 +92,10 @@ Result<std::vector<Difference>> gray_releases_here(Session& session, const Third
     applications.insert(each.application);
   if (source.kind == importers::Kind::apollo || source.kind == importers::Kind::spring)
     applications.insert(target.shared_application);
-  TRY(const boost::json::value found, session.get_json(with_query("/v1/gray", {{"prefix", target.environment + "/"}})));
+  TRY(const auto found, session.call(contract::kListGrayReleases, {.prefix = target.environment + "/"}));
   std::vector<Difference> out;
-  for (const boost::json::value& each : found.at("items").as_array()) {
-    TRY(const ConfigKey key, parse_key(member_text(each, "key")));
+  for (const GrayRelease& each : found.items) {
+    TRY(const ConfigKey key, parse_key(each.key));
     if (applications.contains(key.application) && source.selects(key))
       out.push_back({.read = key.to_string(), .kind = Difference::Kind::new_gray_release});
   }

@@ -194,27 +194,6 @@ void mark_repeated(http::Response& response, bool repeated) {
   if (repeated) response.header("X-Config-Repeated", "true");
 }
 
-json::object info_json(const ReleaseInfo& info) {
-  json::object out{{"key", info.key_text},
-                   {"version", info.version},
-                   {"revision", info.revision},
-                   {"deleted", info.deleted},
-                   {"format", to_string(info.format)},
-                   {"secret", info.secret},
-                   {"size", info.size},
-                   {"md5", info.md5},
-                   {"sha256", info.sha256},
-                   {"author", info.author},
-                   {"comment", info.comment},
-                   {"time", format_time(info.time)}};
-  if (info.rolled_back_from) out["rolled_back_from"] = *info.rolled_back_from;
-  if (!info.draft_author.empty()) out["draft_author"] = info.draft_author;
-  if (!info.warnings.empty()) out["warnings"] = json::parse(info.warnings);
-  if (info.change_request != 0) out["change_request"] = info.change_request;
-  if (!info.emergency.empty()) out["emergency"] = info.emergency;
-  return out;
-}
-
 std::uint64_t shown_size(const Release& release) {
   return service::is_masked(release) ? 0 : release.content.size();
 }

@@ -42,7 +42,6 @@ void mark_emergency(json::object& body, const service::Change& change);
 // Sets X-Config-Repeated if the result is that of an earlier request.
 void mark_repeated(http::Response& response, bool repeated);
 
-json::object info_json(const ReleaseInfo& info);   // an entry of a history
 std::uint64_t shown_size(const Release& release);  // size of the content; 0 if it is masked
 json::object published_json(const service::Published& published);
 // Adds {"warnings"}, unless the list is empty.

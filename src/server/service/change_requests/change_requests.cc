@@ -82,7 +82,7 @@ Task<Result<log::ChangeItem>> item_of(Context& context, const Call& call, Wanted
   const std::string name = key.to_string();
   log::ChangeItem item;
   put(key, *item.mutable_key());
-  if (wanted.expected) put(*wanted.expected, *item.mutable_expected());
+  if (wanted.expected) put(Expected(*wanted.expected), *item.mutable_expected());
   if (wanted.remove || wanted.keep) {
     item.set_remove(wanted.remove);
     item.set_keep(wanted.keep);
@@ -94,24 +94,25 @@ Task<Result<log::ChangeItem>> item_of(Context& context, const Call& call, Wanted
     CO_TRYV(co_await take_draft(context, call, wanted, hidden, author));
     item.set_draft(*wanted.draft);
   }
+  std::string content = std::move(wanted.content).value_or("");
   const bool secret = wanted.secret.value_or(is_secret(context, key));
   if (secret && !context.keyring) co_return fail(errors::SecretsNotEncryptedYet{});
-  CO_TRYV(check_size(context.limits, wanted.content, key.name));
+  CO_TRYV(check_size(context.limits, content, key.name));
   CO_TRYV(check_new_key(context, key));
-  if (!wanted.may_be_empty && !wanted.draft) CO_TRYV(check_not_emptied(context, key, wanted.content));
-  if (secret) CO_TRYV(check_not_masked(wanted.content, key.name));
+  if (!wanted.may_be_empty && !wanted.draft) CO_TRYV(check_not_emptied(context, key, content));
+  if (secret) CO_TRYV(check_not_masked(content, key.name));
   const Format format = wanted.format ? *wanted.format : format_of(context, key);
   const auto checked = co_await check_and_seal(context, call, content_policy(context, key, secret), name, format,
-                                               wanted.content, in_clear(false));
+                                               content, in_clear(false));
   if (!checked && hidden) {
     co_return fail(checked.error().code, errors::HiddenDraftInvalid{.name = name, .author = author});
   }
   CO_TRYV(checked);
   item.set_format(std::string(to_string(format)));
   if (wanted.secret) item.set_secret(*wanted.secret);
-  if (context.keyring) wanted.content = context.keyring->seal(name, wanted.content);
-  item.set_md5(md5_hex(wanted.content));
-  item.set_content(std::move(wanted.content));
+  if (context.keyring) content = context.keyring->seal(name, content);
+  item.set_md5(md5_hex(content));
+  item.set_content(std::move(content));
   co_return item;
 }
 
@@ -170,54 +171,56 @@ bool hides(const Context& context, const Call& call, const ProposedConfig& confi
 // A comment refers to a line of the new content. Hidden content is not checked, because the error would show its
 // length.
 Result<> check_commented_line(const Context& context, const Call& call, const ChangeRequest& request,
-                              const Review& review) {
-  if (review.line == 0) return {};
+                              const contract::Review& review) {
+  if (!review.line) return {};
   for (const ProposedConfig& config : request.configs) {
     if (config.key.to_string() != review.key || config.remove || hides(context, call, config)) continue;
     const auto content = open_text(context.keyring.get(), review.key, config.content);
     if (!content || request.is_closed()) continue;
     const auto lines = static_cast<std::size_t>(std::ranges::count(*content, '\n')) + 1;
-    if (review.line > lines) {
-      return fail(errors::ReviewLineOutOfRange{.key = review.key, .line = review.line, .last = lines});
+    if (*review.line > lines) {
+      return fail(errors::ReviewLineOutOfRange{.key = review.key, .line = *review.line, .last = lines});
     }
   }
   return {};
 }
 
-void mark_hidden(const Context& context, const Call& call, ChangeRequest& request) {
-  for (ProposedConfig& config : request.configs)
+// The change request in the form for a response: without contents.
+ChangeRequest as_shown(const Context& context, const Call& call, ChangeRequest request,
+                       std::uint32_t approvals_needed) {
+  request.approvals_needed = approvals_needed;
+  for (ProposedConfig& config : request.configs) {
+    config.content.clear();
     config.hidden = !request.is_closed() && !config.remove && hides(context, call, config);
+    if (!request.is_closed()) config.version = 0;
+  }
+  return request;
 }
 
-ShownConfig show_config(const Call& call, const sealing::Keyring* keyring, ProposedConfig config,
-                        const ReleasePtr& published, bool masked, bool closed) {
+contract::ShownConfig show_config(const Call& call, const sealing::Keyring* keyring, const ProposedConfig& config,
+                                  const ReleasePtr& published, bool masked, bool closed) {
   const std::string name = config.key.to_string();
   const bool is_there = published && !published->deleted;
-  ShownConfig shown{.config = std::move(config),
-                    .published_version = is_there ? published->version : 0,
-                    .published_content = {},
-                    .diff = {},
-                    .outdated = false,
-                    .masked = masked};
+  contract::ShownConfig shown{contract::listed_config(config), is_there ? published->version : 0};
+  shown.masked = masked && !closed;
+  if (closed) return shown;
+  shown.version = 0;
+  shown.outdated = (is_there ? published->revision : 0) != config.base_revision;
   if (is_there) shown.published_format = published->format;
   shown.published_secret = published && published->secret;
-  shown.config.hidden = masked && !closed;
-  const Revision revision = is_there ? published->revision : 0;
-  shown.outdated = !closed && revision != shown.config.base_revision;
-  if (closed) {
-    shown.config.content.clear();
-    return shown;
-  }
   if (masked) {
-    shown.config.content = shown.config.remove ? "" : std::string(kMask);
+    shown.content = config.remove ? "" : std::string(kMask);
     shown.published_content = is_there ? std::string(kMask) : "";
+    shown.diff = "";
     return shown;
   }
-  shown.config.content = open_text(keyring, name, shown.config.content).value_or("");
-  if (is_there) shown.published_content = masked_for(*call.caller, published)->content;
-  shown.diff = unified_diff(shown.published_content, shown.config.content,
+  std::string content = open_text(keyring, name, config.content).value_or("");
+  std::string before = is_there ? masked_for(*call.caller, published)->content : "";
+  shown.diff = unified_diff(before, content,
                             is_there ? fmt::format("{} (version {})", name, published->version) : "(nothing published)",
-                            shown.config.remove ? "(deleted)" : name);
+                            config.remove ? "(deleted)" : name);
+  shown.content = std::move(content);
+  shown.published_content = std::move(before);
   return shown;
 }
 
@@ -264,10 +267,11 @@ Task<Result<ChangeRequestDone>> put_change_request(Context& context, const Call&
   co_return done_of(*outcome);
 }
 
-Task<Result<ChangeRequestDone>> review_change_request(Context& context, const Call& call, std::uint64_t number,
-                                                      Review review) {
+Task<Result<ChangeRequestDone>> review_change_request(Context& context, const Call& call, contract::Review review,
+                                                      std::optional<Revision> seen) {
+  const std::uint64_t number = review.request.number;
   const std::string action = "change_request." + review.verdict;
-  const auto has_comment = [&](const ConfigKey& key) { return review.line != 0 && key.to_string() == review.key; };
+  const auto has_comment = [&](const ConfigKey& key) { return review.line && key.to_string() == review.key; };
   CO_TRY(const ChangeRequest request, co_await find_request(context, call, number, has_comment));
   const bool own = request.author == call.caller->name;
   if (review.verdict == "approve" || review.verdict == "send_back" || (review.verdict == "withdraw" && !own)) {
@@ -278,7 +282,7 @@ Task<Result<ChangeRequestDone>> review_change_request(Context& context, const Ca
   CO_TRYV(check_text(context.limits, review.text, "comment"));
   if (trim(review.text).empty() && (review.verdict == "comment" || review.verdict == "send_back"))
     co_return fail(errors::ReviewTextMissing{});
-  if (review.verdict == "approve" && !review.revision) {
+  if (review.verdict == "approve" && !seen) {
     co_return fail(errors::ReviewRevisionMissing{});
   }
   const auto is_meant = [&](const ProposedConfig& config) { return config.key.to_string() == review.key; };
@@ -291,62 +295,67 @@ Task<Result<ChangeRequestDone>> review_change_request(Context& context, const Ca
   what.set_verdict(review.verdict);
   what.set_text(review.text);
   what.set_key(review.key);
-  what.set_line(review.line);
-  if (review.revision) what.set_revision(*review.revision);
+  what.set_line(review.line.value_or(0));
+  if (seen) what.set_revision(*seen);
   CO_TRY(const log::Outcome outcome, co_await propose(context, call, std::move(command)));
   co_return done_of(outcome);
 }
 
-Task<Result<Page<ShownChangeRequest>>> list_change_requests(Context& context, const Call& call,
-                                                            ChangeRequestFilter filter, PageRequest page) {
+Task<Result<Page<contract::ShownChangeRequest>>> list_change_requests(Context& context, const Call& call,
+                                                                      contract::ChangeRequestQuery query) {
+  const ChangeRequestFilter& filter = query.filter;
   CO_TRYV(authorise_somewhere(context, call, Permission::read_draft, "change_request.list", filter.environment,
                               filter.application));
   using Found = std::pair<Page<ChangeRequest>, std::vector<Environment>>;
   CO_TRY(Found found,
          co_await query_state(context, call, Work::scan, [&](const state::Queries& queries) -> Result<Found> {
-           TRY(auto requests, queries.change_requests(filter, page, visible_to(call, Permission::read_draft)));
+           TRY(auto requests, queries.change_requests(filter, query.page, visible_to(call, Permission::read_draft)));
            TRY(auto environments, queries.environments());
            return Found(std::move(requests), std::move(environments));
          }));
-  Page<ShownChangeRequest> shown{.items = {}, .next = std::move(found.first.next)};
+  Page<contract::ShownChangeRequest> shown{.items = {}, .next = std::move(found.first.next)};
   for (ChangeRequest& request : found.first.items) {
-    mark_hidden(context, call, request);
     const std::uint32_t needed = needed_in(found.second, request.environment);
-    shown.items.push_back({.request = std::move(request), .needed = needed, .configs = {}});
+    shown.items.push_back({as_shown(context, call, std::move(request), needed)});
   }
   co_return shown;
 }
 
-Task<Result<ShownChangeRequest>> read_change_request(Context& context, const Call& call, std::uint64_t number,
-                                                     bool contents) {
-  const state::Visible shown_contents =
-      contents ? visible_to(call, Permission::read_draft) : state::Visible(no_content);
-  CO_TRY(ChangeRequest request, co_await find_request(context, call, number, shown_contents));
-  ShownChangeRequest shown;
+Task<Result<contract::ShownChangeRequest>> read_change_request(Context& context, const Call& call,
+                                                               std::uint64_t number) {
+  CO_TRY(ChangeRequest request, co_await find_request(context, call, number));
+  CO_TRY(const auto environments, co_await query_state(context, call, Work::parse, [](const state::Queries& queries) {
+           return queries.environments();
+         }));
+  const std::uint32_t needed = needed_in(environments, request.environment);
+  co_return contract::ShownChangeRequest{as_shown(context, call, std::move(request), needed)};
+}
+
+Task<Result<contract::ChangeRequestWithContent>> read_change_request_with_content(Context& context, const Call& call,
+                                                                                  std::uint64_t number) {
+  CO_TRY(ChangeRequest request, co_await find_request(context, call, number, visible_to(call, Permission::read_draft)));
   std::vector<ReleasePtr> published;
   std::vector<bool> masked;
   for (const ProposedConfig& config : request.configs) {
     published.push_back(with_sealed_values(context.view.find(config.key.to_string())));
     masked.push_back(hides(context, call, config));
-    if (contents && !request.is_closed() && !masked.back() && is_secret_now(context, config) &&
-        config.author != call.caller->name)
+    if (!request.is_closed() && !masked.back() && is_secret_now(context, config) && config.author != call.caller->name)
       record_reveal(context, call, config.key.to_string());
   }
+  contract::ChangeRequestWithContent shown;
+  std::uint32_t needed = 0;
   CO_TRYV(co_await query_state(
       context, call, Work::parse, [&, keyring = context.keyring](const state::Queries& queries) -> Result<> {
         TRY(const auto environments, queries.environments());
-        shown.needed = needed_in(environments, request.environment);
-        if (!contents) return {};
+        needed = needed_in(environments, request.environment);
         for (std::size_t i = 0; i < request.configs.size(); ++i) {
           shown.configs.push_back(
               show_config(call, keyring.get(), request.configs[i], published[i], masked[i], request.is_closed()));
         }
         return {};
       }));
-  for (ProposedConfig& config : request.configs)
-    config.content.clear();
-  mark_hidden(context, call, request);
-  shown.request = std::move(request);
+  shown.events = std::exchange(request.events, {});
+  shown.request = as_shown(context, call, std::move(request), needed);
   co_return shown;
 }
 

@@ -15,6 +15,7 @@
 
 #include "base/async/task.h"
 #include "base/result.h"
+#include "contract/change_requests/change_requests.h"
 #include "model/change_request.h"
 #include "server/service/configs/configs.h"
 #include "server/service/configs/expected_revision.h"
@@ -24,18 +25,7 @@
 
 namespace cc::service {
 
-// The wanted state of a config: new content, the content of a draft, its deletion, or what the change request has now.
-struct WantedConfig {
-  ConfigKey key;
-  bool remove = false;
-  bool keep = false;  // as it is in the change request, also if it is outdated
-  std::string content{};
-  std::optional<Format> format{};      // absent: the format of the config, otherwise by its name
-  std::optional<bool> secret{};        // absent: unchanged
-  std::optional<Revision> draft{};     // the revision of the draft with the content
-  std::optional<Expected> expected{};  // expected state of the config
-  bool may_be_empty = false;           // accepts blank content for a config that has content
-};
+using contract::WantedConfig;
 
 struct ChangeRequestChange {
   std::uint64_t number = 0;  // 0: a new change request
@@ -57,36 +47,16 @@ Result<> require_visible(Context& context, const Call& call, std::string_view ac
 // and returns no number.
 Task<Result<ChangeRequestDone>> put_change_request(Context& context, const Call& call, ChangeRequestChange change);
 
-struct Review {
-  std::string verdict;  // "comment", "approve", "send_back" or "withdraw"
-  std::string text;
-  std::string key;                     // the config of a comment; "": the whole change request
-  std::uint32_t line = 0;              // line of the content, from 1; 0: the whole content
-  std::optional<Revision> revision{};  // revision of the reviewed contents; required for an approval
-};
-Task<Result<ChangeRequestDone>> review_change_request(Context& context, const Call& call, std::uint64_t number,
-                                                      Review review);
+// `seen`: the revision of the reviewed contents; required for an approval.
+Task<Result<ChangeRequestDone>> review_change_request(Context& context, const Call& call, contract::Review review,
+                                                      std::optional<Revision> seen);
 
-// A config in the form for a response: contents are masked if the caller may not see them.
-struct ShownConfig {
-  ProposedConfig config;
-  Version published_version = 0;  // the current version; 0: not published
-  std::string published_content, diff;
-  bool outdated = false;  // the config was published since the request was made, so the request must be updated
-  bool masked = false;
-  std::optional<Format> published_format{};  // absent: not published
-  bool published_secret = false;             // also of a deleted config, which stays secret when it is published again
-};
-struct ShownChangeRequest {
-  ChangeRequest request;             // without contents
-  std::uint32_t needed = 0;          // required number of approvals
-  std::vector<ShownConfig> configs;  // only for a single change request
-};
-Task<Result<Page<ShownChangeRequest>>> list_change_requests(Context& context, const Call& call,
-                                                            ChangeRequestFilter filter, PageRequest page);
-// `contents`: also returns the changed configs.
-Task<Result<ShownChangeRequest>> read_change_request(Context& context, const Call& call, std::uint64_t number,
-                                                     bool contents);
+Task<Result<Page<contract::ShownChangeRequest>>> list_change_requests(Context& context, const Call& call,
+                                                                      contract::ChangeRequestQuery query);
+Task<Result<contract::ShownChangeRequest>> read_change_request(Context& context, const Call& call,
+                                                               std::uint64_t number);
+Task<Result<contract::ChangeRequestWithContent>> read_change_request_with_content(Context& context, const Call& call,
+                                                                                  std::uint64_t number);
 
 // Publishes all contents in one commit, or none, with all checks of a normal publish.
 struct ChangeRequestToPublish {

@@ -35,9 +35,8 @@ class ChangeRequestsTest : public testing::Test {
   }
   ChangeRequest read(std::uint64_t number) { return node.queries().change_request(number).value(); }
   void approve(const std::string& user, std::uint64_t number) {
-    const auto done = node.run(
-        review_change_request(node.context(), as(user), number,
-                              {.verdict = "approve", .text = {}, .key = {}, .revision = read(number).revision}));
+    const auto done = node.run(review_change_request(
+        node.context(), as(user), {.request = {number}, .verdict = "approve"}, read(number).revision));
     ASSERT_TRUE(done) << done.error().message;
   }
   std::string content() { return node.view().find(kReviewed.to_string())->content; }

@@ -91,7 +91,7 @@ Task<Result<std::vector<state::ConfigChange>>> read_revision(Context& context, c
   co_return changes;
 }
 
-Task<Result<Change>> roll_back_revision(Context& context, const Call& call, RevisionToRollBack wanted) {
+Task<Result<Change>> roll_back_revision(Context& context, const Call& call, contract::RevisionToRollBack wanted) {
   CO_TRYV(authorise_somewhere(context, call, Permission::publish, "config.rollback"));
   CO_TRYV(check_text(context.limits, wanted.comment, "comment"));
   CO_TRY(const auto changes, co_await changes_in(context, call, wanted.revision));

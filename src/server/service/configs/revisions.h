@@ -6,6 +6,7 @@
 
 #include "base/async/task.h"
 #include "base/result.h"
+#include "contract/configs/releases.h"
 #include "server/service/configs/configs.h"
 #include "server/service/context.h"
 #include "store/state/queries/queries.h"
@@ -15,14 +16,8 @@ namespace cc::service {
 // Returns only configs that the caller may read. not_found when the commit changed none, or its releases were deleted.
 Task<Result<std::vector<state::ConfigChange>>> read_revision(Context& context, const Call& call, Revision revision);
 
-struct RevisionToRollBack {
-  Revision revision = 0;
-  std::string comment;
-  bool force = false;  // also restores configs that have changed again since then
-};
-
 // Restores each config that the commit changed: publishes the previous release, or deletes the config. All in one
 // commit or none. conflict when one of them has changed since then.
-Task<Result<Change>> roll_back_revision(Context& context, const Call& call, RevisionToRollBack wanted);
+Task<Result<Change>> roll_back_revision(Context& context, const Call& call, contract::RevisionToRollBack wanted);
 
 }  // namespace cc::service

@@ -9,7 +9,6 @@
 
 #include "base/error_json.h"
 #include "base/text/text.h"
-#include "server/api/native/change_requests/change_request_json.h"
 #include "server/api/native/handler.h"
 #include "server/api/native/json_members.h"
 #include "server/api/native/responses.h"
@@ -51,7 +50,12 @@ Result<std::optional<service::ChangeRequestChange>> change_request_of_promotion(
                   fmt::format("change_request: \"{}\" is not known", std::string_view(member.key())));
     }
   }
-  TRY(service::ChangeRequestChange change, change_request_in(object));
+  json::object members = object;
+  members.erase("number");
+  members.erase("if_match");
+  TRY(const auto edit, contract::from_json<contract::ChangeRequestEdit>(members, contract::Reading::strict));
+  service::ChangeRequestChange change{.title = edit.title, .description = edit.description};
+  if (edit.configs) change.configs = *edit.configs;
   TRY(const auto number, optional_number(object, "number"));
   change.number = number.value_or(0);
   TRY(const auto revision, optional_number(object, "if_match"));
@@ -122,8 +126,8 @@ Task<Result<http::Response>> promote(service::Context& context, service::Call ca
   CO_TRY(const service::Promotion promotion, co_await service::promote(context, call, std::move(wanted)));
   json::object out = promotion_json(promotion);
   if (promotion.change_request != 0) {
-    CO_TRY(const auto opened, co_await service::read_change_request(context, call, promotion.change_request, false));
-    out["change_request"] = change_request_json(opened);
+    CO_TRY(const auto opened, co_await service::read_change_request(context, call, promotion.change_request));
+    out["change_request"] = contract::to_json(opened);
   }
   http::Response response = json_response(200, out);
   mark_repeated(response, promotion.repeated);

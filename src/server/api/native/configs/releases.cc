@@ -1,12 +1,13 @@
+#include "contract/configs/releases.h"
+
 #include <memory>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "base/text/text.h"
 #include "documents/diff/diff.h"
 #include "net/http/message/chunked_response.h"
-#include "server/api/native/handler.h"
+#include "server/api/native/configs/errors.h"
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
 #include "server/service/configs/history.h"
@@ -15,14 +16,18 @@
 namespace cc::api::native {
 namespace {
 
-Task<Result<http::Response>> one_release(service::Context& context, service::Call call, http::Request& request,
-                                         ConfigKey key) {
-  CO_TRYV(only_query_of_read(request, {"version"}));
-  CO_TRY(const Version version, parse_uint(request.query("version").value_or(""), "version"));
+// Each form of the request refuses the parameters of the others.
+Result<> check_form_of_releases(const http::Request& request, std::vector<std::string_view> known) {
+  known.insert(known.end(), {"consistency", "min_revision"});
+  return check_query(request, known);
+}
+
+Task<Result<http::Response>> one_release(service::Context& context, const service::Call& call, const ConfigKey& key,
+                                         Version version) {
   CO_TRY(const auto found, co_await service::read_release(context, call, key, version));
-  json::object out = info_json(*found.value);
-  out["content"] = found.value->content;
-  http::Response response = json_response(200, out);
+  const ReleaseInfo& info = *found.value;
+  http::Response response =
+      json_response(200, contract::to_json(contract::ReleaseWithContent{info, found.value->content}));
   mark_source(found.source, response);
   co_return response;
 }
@@ -49,10 +54,10 @@ class DiffText {
         unified_(diff_, fmt::format("{} {}", key, from.to_string()), fmt::format("{} {}", key, to.to_string())),
         lines_(diff_),
         is_unified_(unified) {
-    if (!unified) {
-      head_ = fmt::format(R"({{"from":"{}","to":"{}","equal":{},"lines":[)", from.to_string(), to.to_string(),
-                          sides_.before == sides_.after);
-    }
+    if (unified) return;
+    head_ = json::serialize(contract::to_json(contract::ComparedLines{
+        .from = from.to_string(), .to = to.to_string(), .equal = sides_.before == sides_.after, .lines = {}}));
+    head_.resize(head_.size() - kEnd.size());
   }
 
   http::Chunk next() {
@@ -65,7 +70,7 @@ class DiffText {
     while (piece.bytes.size() < http::Chunk::kEnough) {
       const auto line = lines_.next();
       if (!line) {
-        piece.bytes += "]}";
+        piece.bytes += kEnd;
         piece.last = true;
         return piece;
       }
@@ -75,13 +80,15 @@ class DiffText {
   }
 
  private:
+  static constexpr std::string_view kEnd = "]}";  // of the lines and of the body
+
   void add(std::string& out, DiffLine line) {
     if (line.text.ends_with('\n')) line.text.remove_suffix(1);
-    out += fmt::format(R"({}{{"kind":"{}","text":{})", std::exchange(first_, false) ? "" : ",", word(line.kind),
-                       json::serialize(line.text));
-    if (line.old_line != 0) out += fmt::format(R"(,"old_line":{})", line.old_line);
-    if (line.new_line != 0) out += fmt::format(R"(,"new_line":{})", line.new_line);
-    out += '}';
+    if (!std::exchange(first_, false)) out += ',';
+    out += json::serialize(contract::to_json(contract::ComparedLine{.kind = std::string(word(line.kind)),
+                                                                    .text = std::string(line.text),
+                                                                    .old_line = line.old_line,
+                                                                    .new_line = line.new_line}));
   }
 
   const service::Sides sides_;
@@ -93,21 +100,13 @@ class DiffText {
   std::string head_;
 };
 
-Task<Result<http::Response>> diff(service::Context& context, service::Call call, http::Request& request,
-                                  ConfigKey key) {
-  CO_TRYV(only_query_of_read(request, {"diff", "output"}));
-  const std::string span = request.query("diff").value_or("");
+Task<Result<http::Response>> diff(service::Context& context, const service::Call& call, http::Request& request,
+                                  const ConfigKey& key, std::string span, std::string output) {
   const auto dots = span.find("..");
-  if (dots == std::string::npos) {
-    co_return fail(Code::invalid_argument,
-                   fmt::format("diff is \"{}\": give two of version, draft, published as A..B", span));
-  }
+  if (dots == std::string::npos) co_return fail(errors::InvalidDiffRange{.range = span});
   CO_TRY(const service::Side from, service::Side::parse(std::string_view(span).substr(0, dots)));
   CO_TRY(const service::Side to, service::Side::parse(std::string_view(span).substr(dots + 2)));
-  const std::string output = request.query("output").value_or("unified");
-  if (output != "unified" && output != "json") {
-    co_return fail(Code::invalid_argument, fmt::format("output is \"{}\": give unified or json", output));
-  }
+  if (output != "unified" && output != "json") co_return fail(errors::InvalidDiffOutput{.output = output});
   const std::string name = key.to_string();
   // An estimate: the requested versions may be larger than the published one.
   const ReleasePtr published = context.view.find(name);
@@ -125,46 +124,44 @@ Task<Result<http::Response>> diff(service::Context& context, service::Call call,
   co_return co_await http::stream_chunks(std::move(response), [text] { return http::ready_chunk(text->next()); });
 }
 
-Task<Result<http::Response>> history(service::Context& context, service::Call call, http::Request& request,
-                                     ConfigKey key) {
-  CO_TRYV(only_query_of_read(request, {"limit", "cursor"}));
-  CO_TRY(const PageRequest page, page_of(request));
-  CO_TRY(const auto found, co_await service::history(context, call, key, page));
-  http::Response response = json_response(200, page_json(found.value, info_json));
+Task<Result<http::Response>> history_page(service::Context& context, const service::Call& call, const ConfigKey& key,
+                                          PageRequest page) {
+  CO_TRY(auto found, co_await service::history(context, call, key, std::move(page)));
+  Page<contract::HistoryEntry> entries{.next = std::move(found.value.next)};
+  for (ReleaseInfo& each : found.value.items)
+    entries.items.push_back({std::move(each)});
+  http::Response response = json_response(200, contract::to_json(entries));
   mark_source(found.source, response);
   co_return response;
 }
 
-Task<Result<http::Response>> get_releases(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRY(ConfigKey key, key_of(request));
-  if (request.query("version")) {
-    co_return co_await one_release(context, std::move(call), request, std::move(key));
+Task<Result<http::Response>> get_releases(service::Context& context, const service::Call& call,
+                                          contract::ReleasesQuery query, http::Request& request) {
+  if (query.version) {
+    CO_TRYV(check_form_of_releases(request, {"version"}));
+    co_return co_await one_release(context, call, query.key, *query.version);
   }
-  if (request.query("diff")) co_return co_await diff(context, std::move(call), request, std::move(key));
-  co_return co_await history(context, std::move(call), request, std::move(key));
+  if (query.diff) {
+    CO_TRYV(check_form_of_releases(request, {"diff", "output"}));
+    co_return co_await diff(context, call, request, query.key, *query.diff, query.output.value_or("unified"));
+  }
+  CO_TRYV(check_form_of_releases(request, {"limit", "cursor"}));
+  co_return co_await history_page(context, call, query.key, query.page);
 }
 
-Task<Result<http::Response>> roll_back_config(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(only_query(request, {"rollback", "comment", "dry_run"}));
-  CO_TRYV(read_dry_run(request, call));
-  CO_TRY(const ConfigKey key, key_of(request));
+Task<Result<Reply<contract::Published>>> roll_back_config(service::Context& context, const service::Call& call,
+                                                          contract::ConfigRollback wanted, http::Request& request) {
   CO_TRY(const auto expected, expected_of(request));
-  const auto given = request.query("rollback");
-  if (!given) co_return fail(Code::invalid_argument, "give the version to go back to: ?rollback=N");
-  CO_TRY(const Version to, parse_uint(*given, "rollback"));
   CO_TRY(const service::Change change,
-         co_await service::roll_back(context, call, key, to, request.query("comment").value_or(""), expected));
-  co_return published_answer(change);
+         co_await service::roll_back(context, call, wanted.key, wanted.version, wanted.comment, expected));
+  co_return published_reply(change);
 }
 
 }  // namespace
 
 void add_release_routes(Routes& routes) {
-  http::Router& router = routes.router();
-  service::Context& context = routes.context();
-  constexpr auto kReleases = "/v1/releases/{env}/{app}/{cluster}/{name...}";
-  router.add(http::Method::get, kReleases, authenticated(context, get_releases));
-  router.add(http::Method::post, kReleases, authenticated(context, roll_back_config));
+  routes.serve(contract::kReadReleases, get_releases);
+  routes.serve(contract::kRollBackConfig, roll_back_config);
 }
 
 }  // namespace cc::api::native

@@ -3,8 +3,8 @@
 #include <functional>
 #include <utility>
 
-#include "base/text/text.h"
-#include "server/api/native/handler.h"
+#include "contract/configs/releases.h"
+#include "server/api/native/configs/errors.h"
 #include "server/api/native/long_poll.h"
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
@@ -13,29 +13,19 @@
 namespace cc::api::native {
 namespace {
 
-Task<Result<http::Response>> get_revision(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(only_query_of_read(request, {}));
-  CO_TRY(const Revision revision, parse_uint(request.captures.front(), "revision"));
-  CO_TRY(const auto changes, co_await service::read_revision(context, call, revision));
-  json::array items;
-  for (const state::ConfigChange& change : changes) {
-    json::object item = info_json(change.after);
-    item["version_before"] = change.before;
-    items.push_back(std::move(item));
-  }
-  co_return json_response(200, {{"revision", revision}, {"changes", std::move(items)}});
+Task<Result<contract::RevisionChanges>> get_revision(service::Context& context, const service::Call& call,
+                                                     contract::OfRevision which) {
+  CO_TRY(const auto changes, co_await service::read_revision(context, call, which.revision));
+  contract::RevisionChanges shown{.revision = which.revision, .changes = {}};
+  for (const state::ConfigChange& change : changes)
+    shown.changes.push_back({change.after, change.before});
+  co_return shown;
 }
 
-Task<Result<http::Response>> roll_back(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(only_query(request, {"comment", "force", "dry_run"}));
-  CO_TRYV(read_dry_run(request, call));
-  CO_TRY(const Revision revision, parse_uint(request.captures.front(), "revision"));
-  CO_TRY(const auto force, flag_of(request, "force"));
-  CO_TRY(const service::Change change,
-         co_await service::roll_back_revision(
-             context, call,
-             {.revision = revision, .comment = request.query("comment").value_or(""), .force = force.value_or(false)}));
-  co_return committed_answer(change);
+Task<Result<Reply<contract::Committed>>> roll_back(service::Context& context, const service::Call& call,
+                                                   contract::RevisionToRollBack wanted) {
+  CO_TRY(const service::Change change, co_await service::roll_back_revision(context, call, std::move(wanted)));
+  co_return committed_reply(change);
 }
 
 // --- waiting for the next commit ---
@@ -49,16 +39,14 @@ struct AwaitedRevision {
 
 Result<AwaitedRevision> revision_in_query(service::Context& context, const http::Request& request) {
   TRY(service::Call call, call_of(context, request));
-  TRYV(only_query_of_read(request, {"after", "wait"}));
+  contract::RevisionWait wanted;
+  TRYV(read_request(contract::kWatchRevisions, request, {}, &wanted, call));
   TRYV(service::require_login(context, call, "revision.watch"));
   AwaitedRevision awaited{.session = std::move(call.session), .until = context.clock.now(), .fresh = {}};
-  const auto after = request.query("after");
-  if (after) {
-    TRY(awaited.after, parse_uint(*after, "after"));
-  }
-  if (const auto wait = request.query("wait")) {
-    if (!after) return fail(Code::invalid_argument, "wait needs after: the revision that you have, or 0");
-    TRY(const auto patience, parse_wait(*wait));
+  awaited.after = wanted.after.value_or(0);
+  if (wanted.wait) {
+    if (!wanted.after) return fail(errors::WaitNeedsAfter{});
+    TRY(const auto patience, parse_wait(*wanted.wait));
     awaited.until += patience;
   }
   TRY(awaited.fresh, consistency_of(request));
@@ -67,7 +55,7 @@ Result<AwaitedRevision> revision_in_query(service::Context& context, const http:
 
 http::Response revision_answer(const service::Context& context, const http::Request& request,
                                const Result<Revision>& revision) {
-  http::Response response = revision ? json_response(200, {{"revision", *revision}})
+  http::Response response = revision ? json_response(200, contract::to_json(contract::NewestRevision{*revision}))
                                      : http::Response::error(revision.error(), request.request_id);
   mark_stale(context, response);
   return response;
@@ -101,11 +89,9 @@ Task<http::Response> watch_revisions(service::Context& context, http::Request& r
 }  // namespace
 
 void add_revision_routes(Routes& routes) {
-  http::Router& router = routes.router();
-  service::Context& context = routes.context();
-  router.add(http::Method::get, "/v1/revisions", std::bind_front(watch_revisions, std::ref(context)));
-  router.add(http::Method::get, "/v1/revisions/{revision}", authenticated(context, get_revision));
-  router.add(http::Method::post, "/v1/revisions/{revision}/rollback", authenticated(context, roll_back));
+  routes.serve_by_hand(contract::kWatchRevisions, std::bind_front(watch_revisions, std::ref(routes.context())));
+  routes.serve(contract::kReadRevision, get_revision);
+  routes.serve(contract::kRollBackRevision, roll_back);
 }
 
 }  // namespace cc::api::native

@@ -1,0 +1,182 @@
+// The history of a config, and revisions: the commits that have changed configs.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "contract/common.h"
+#include "contract/configs/published.h"
+
+namespace cc::contract {
+
+struct ReleaseWarning {
+  std::string code;
+  std::uint64_t line = 0, column = 0;
+};
+Record describe(Of<ReleaseWarning>);
+std::vector<ReleaseWarning> warnings_of(const ReleaseInfo& release);
+
+// The members of a release in all responses.
+Record describe(Of<ReleaseInfo>);
+
+struct HistoryEntry : ReleaseInfo {
+  std::optional<Version> version_before{};  // only in the changes of a revision
+};
+Record describe(Of<HistoryEntry>);
+
+struct ReleaseWithContent : ReleaseInfo {
+  std::string content;
+};
+Record describe(Of<ReleaseWithContent>);
+
+struct ComparedLine {
+  std::string kind;  // "same", "removed" or "added"
+  std::string text;
+  std::uint64_t old_line = 0, new_line = 0;
+};
+Record describe(Of<ComparedLine>);
+
+struct ComparedLines {
+  std::string from, to;
+  bool equal = false;
+  std::vector<ComparedLine> lines;  // last, so that the server can append them one by one
+};
+Record describe(Of<ComparedLines>);
+
+// Either a version, or differences with their output, or a page of the history.
+struct ReleasesQuery {
+  ConfigKey key;
+  std::optional<Version> version{};
+  std::optional<std::string> diff{}, output{};
+  PageRequest page{};
+};
+Record describe(Of<ReleasesQuery>);
+
+struct ConfigRollback {
+  ConfigKey key;
+  Version version = 0;
+  std::string comment{};
+  Precondition precondition{};
+};
+Record describe(Of<ConfigRollback>);
+
+struct RevisionWait {
+  std::optional<Revision> after{};
+  std::optional<std::string> wait{};
+};
+Record describe(Of<RevisionWait>);
+
+struct NewestRevision {
+  Revision revision = 0;
+};
+Record describe(Of<NewestRevision>);
+
+struct OfRevision {
+  Revision revision = 0;
+};
+Record describe(Of<OfRevision>);
+
+struct RevisionChanges {
+  Revision revision = 0;
+  std::vector<HistoryEntry> changes;
+};
+Record describe(Of<RevisionChanges>);
+
+struct RevisionToRollBack {
+  Revision revision = 0;
+  std::string comment;
+  bool force = false;  // also restores configs that have changed again since then
+};
+Record describe(Of<RevisionToRollBack>);
+
+inline constexpr Operation<ReleasesQuery, Raw> kReadReleases{
+    {.path = "/v1/releases/{env}/{app}/{cluster}/{name...}",
+     .id = "readReleases",
+     .tag = "Releases",
+     .summary = "Read the history of a config, one of its releases, or the differences between two",
+     .accepts = kConsistency,
+     .login = Login::unless_anonymous_read,
+     .successes =
+         {{{.status = 200,
+            .description =
+                "Without parameters: the history, latest first; with version: one release; with diff: the differences",
+            .headers = "X-Config-Source",
+            .content = R"({
+       "application/json": {
+         "schema": {"oneOf": [{"$ref": "#/components/schemas/ReleasePage"},
+                              {"$ref": "#/components/schemas/ReleaseWithContent"},
+                              {"$ref": "#/components/schemas/Diff"}]},
+         "examples": {
+           "history": {"value": {"items": [{"key": "prod/order-service/default/application.yaml", "version": 3,
+             "revision": 42, "deleted": false, "format": "yaml", "secret": false, "size": 20,
+             "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
+             "sha256": "c0b9dc8a9b2d8b9d3c0cd0b9d7d7a2c70f6d1f8a47ad6b9e2f27f8a8f0f2b0c3", "author": "zhang",
+             "comment": "raise pool size", "time": "2026-01-02T03:04:05.678Z"}]}},
+           "diff": {"value": {"from": "2", "to": "3", "equal": false, "lines": [
+             {"kind": "same", "text": "pool:", "old_line": 1, "new_line": 1},
+             {"kind": "removed", "text": "  size: 10", "old_line": 2},
+             {"kind": "added", "text": "  size: 20", "new_line": 2}]}}}},
+       "text/plain": {"schema": {"type": "string"},
+                      "example": "@@ -1,2 +1,2 @@\n pool:\n-  size: 10\n+  size: 20\n"}})"}}},
+     .further_errors = {404},
+     .schemas = {type_for<Page<HistoryEntry>>, type_for<ReleaseWithContent>, type_for<ComparedLines>}}};
+
+struct HistoryQuery {
+  ConfigKey key;
+  PageRequest page{};
+  ReadConsistency consistency{};
+};
+Record describe(Of<HistoryQuery>);
+struct DiffQuery {
+  ConfigKey key;
+  std::string diff, output;
+  ReadConsistency consistency{};
+};
+Record describe(Of<DiffQuery>);
+// Its forms for clients.
+inline constexpr auto kReadHistory = Operation<HistoryQuery, Page<HistoryEntry>>(kReadReleases);
+inline constexpr auto kReadDiff = Operation<DiffQuery, Raw>(kReadReleases);
+
+inline constexpr Operation<ConfigRollback, Published> kRollBackConfig{
+    {.method = Method::post,
+     .path = kReadReleases.path,
+     .id = "rollBackConfig",
+     .tag = "Releases",
+     .summary = "Roll back: publish the content of an earlier release again",
+     .accepts = kChange | kEmergency,
+     .successes = {{{200, "A new release with the earlier content"}}},
+     .further_errors = {404, 412}}};
+
+inline constexpr Operation<RevisionWait, NewestRevision> kWatchRevisions{
+    {.path = "/v1/revisions",
+     .id = "watchRevisions",
+     .tag = "Watching",
+     .summary = "Wait for the next commit of any kind",
+     .accepts = kConsistency,
+     .successes = {{{200,
+                     "The latest revision of this node, as soon as it is newer than after, also for changes of drafts, "
+                     "users and keys. After the time: the value of after"}}},
+     .never = {403}}};
+
+inline constexpr Operation<OfRevision, RevisionChanges> kReadRevision{
+    {.path = "/v1/revisions/{revision}",
+     .id = "readRevision",
+     .tag = "Releases",
+     .summary = "List the configs changed by a commit",
+     .accepts = kConsistency,
+     .successes = {{{200, "The changed configs, with their previous versions"}}},
+     .further_errors = {404}}};
+
+inline constexpr Operation<RevisionToRollBack, Committed> kRollBackRevision{
+    {.method = Method::post,
+     .path = "/v1/revisions/{revision}/rollback",
+     .id = "rollBackRevision",
+     .tag = "Releases",
+     .summary = "Roll back all config changes of a commit",
+     .accepts = kChange | kEmergency,
+     .successes = {{{200, "All configs were restored to their previous state, in one commit"}}},
+     .further_errors = {404, 408, 412, 413}}};
+
+}  // namespace cc::contract

@@ -1,0 +1,13 @@
+// What gray releases of configs and of change requests have in common.
+#pragma once
+
+#include "base/result.h"
+#include "contract/gray/gray.h"
+#include "server/service/gray/gray.h"
+
+namespace cc::api::native {
+
+// A change of only the instances and steps of this gray release. Errors: those of contract::steps_of().
+Result<service::GrayChange> gray_change_of(const std::string& name, const contract::Rollout& rollout);
+
+}  // namespace cc::api::native
