@@ -165,6 +165,17 @@ const Type& converted(json::object (*schema)(json::object& named) = nullptr) {
   return kType;
 }
 
+// The type of a T with another schema.
+template <class T, json::object (*schema)(json::object& named)>
+const Type& with_schema() {
+  static const Type kType = [] {
+    Type type = type_of(Of<T>());
+    type.schema = schema;
+    return type;
+  }();
+  return kType;
+}
+
 // The schema of a text that is one of these words. With a `name`, it is added to `named`, and referred to.
 json::object words_schema(json::object& named, std::string_view name, std::string_view description,
                           const std::vector<std::string_view>& words);

@@ -277,7 +277,7 @@ Result<Answer<ReleasePtr>> Archive::release(const state::Queries& here, const Co
   return *answer;
 }
 
-Result<Answer<Page<AuditRecord>>> Archive::audit(const state::Queries& here, const state::AuditFilter& filter,
+Result<Answer<Page<AuditRecord>>> Archive::audit(const state::Queries& here, const AuditFilter& filter,
                                                  const PageRequest& page, const Deadline& until) {
   using Found = Page<AuditRecord>;
   TRY(const std::uint64_t before,

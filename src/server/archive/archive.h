@@ -77,7 +77,7 @@ class Archive {
                                             const Deadline& until);
   Result<Answer<ReleasePtr>> release(const state::Queries& here, const ConfigKey& key, Version version,
                                      const Deadline& until);
-  Result<Answer<Page<AuditRecord>>> audit(const state::Queries& here, const state::AuditFilter& filter,
+  Result<Answer<Page<AuditRecord>>> audit(const state::Queries& here, const AuditFilter& filter,
                                           const PageRequest& page, const Deadline& until);
 
   // The result of comparing a part of this node's history with the archive.

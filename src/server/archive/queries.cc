@@ -66,7 +66,7 @@ std::vector<Numbered<ReleaseInfo>> query_history(Connection& connection, const s
   return found;
 }
 
-std::vector<AuditRecord> query_audit(Connection& connection, const state::AuditFilter& filter, std::uint64_t before,
+std::vector<AuditRecord> query_audit(Connection& connection, const AuditFilter& filter, std::uint64_t before,
                                      std::size_t at_most) {
   std::string where = "id < $1";
   Values values{std::to_string(before)};

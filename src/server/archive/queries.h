@@ -22,7 +22,7 @@ struct Numbered {
 // Newest first, with numbers less than `before`, at most `at_most`.
 std::vector<Numbered<ReleaseInfo>> query_history(Connection& connection, const std::string& key, std::uint64_t before,
                                                  std::size_t at_most);
-std::vector<AuditRecord> query_audit(Connection& connection, const state::AuditFilter& filter, std::uint64_t before,
+std::vector<AuditRecord> query_audit(Connection& connection, const AuditFilter& filter, std::uint64_t before,
                                      std::size_t at_most);
 // Null if there is none.
 ReleasePtr query_release(Connection& connection, const ConfigKey& key, Version version);

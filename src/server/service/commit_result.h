@@ -1,23 +1,18 @@
 // The result of a change that publishes no config.
 #pragma once
 
-#include <string>
 #include <vector>
 
+#include "contract/identity/dependent.h"
 #include "model/types.h"
 
 namespace cc::service {
 
-// Something that depends on a user or an access key, and what has happened to it: store/state/apply/dependents.h.
-struct Dependent {
-  std::string kind, name, scope, effect;  // as in log::Dependent
-};
-
 struct CommitResult {
   Revision revision = 0;  // of the commit; the newest revision if nothing has changed
   bool created = false;
-  bool repeated = false;                // the result of an earlier request with the same idempotency key
-  std::vector<Dependent> dependents{};  // if the change has ended a user, a grant or an access key
+  bool repeated = false;                          // the result of an earlier request with the same idempotency key
+  std::vector<contract::Dependent> dependents{};  // if the change has ended a user, a grant or an access key
 };
 
 // The item after a change that has created or changed it.

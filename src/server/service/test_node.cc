@@ -229,7 +229,7 @@ Call TestNode::as(const std::string& authorization) {
   return call;
 }
 
-std::vector<AuditRecord> TestNode::audited(const state::AuditFilter& filter) {
+std::vector<AuditRecord> TestNode::audited(const AuditFilter& filter) {
   std::atomic<bool> flushed = false;
   std::thread flushing([&] {
     audit_->flush();

@@ -168,7 +168,7 @@ class TestNode {
   Call nobody() { return as(""); }
 
   // The records of the audit log, newest first.
-  std::vector<AuditRecord> audited(const state::AuditFilter& filter = {});
+  std::vector<AuditRecord> audited(const AuditFilter& filter = {});
 
  private:
   void spawn(std::shared_ptr<Spawned> spawned, Task<> task);

@@ -67,7 +67,7 @@ Task<Result<std::string>> LoginCache::log_in(service::Call call, Credential cred
   };
   CO_TRYV(context_.sessions.admit_unauthenticated(call.address, context_.clock.now()));
   const Running running(*this, digest);
-  CO_TRY(const service::Login login, co_await service::log_in(context_, call, user, std::move(credential.password)));
+  CO_TRY(const contract::Token login, co_await service::log_in(context_, call, user, std::move(credential.password)));
   // A long poll that begins with the token must not outlast it.
   const Wall now = context_.clock.wall();
   std::string authorization = as_bearer(login.token);

@@ -46,7 +46,7 @@ std::string hash_of(const Context& context, std::string_view user) {
 }
 
 // requires: the user is in the directory.
-Login issue(const Context& context, const std::string& user, std::string token_id, Wall renewable_until) {
+contract::Token issue(const Context& context, const std::string& user, std::string token_id, Wall renewable_until) {
   const Wall now = context.clock.wall();
   const identity::Claims claims{.user = user,
                                 .token_id = std::move(token_id),
@@ -62,8 +62,8 @@ Login issue(const Context& context, const std::string& user, std::string token_i
 
 }  // namespace
 
-Task<Result<Login>> log_in(Context& context, const Call& call, std::string user, std::string password,
-                           std::string device_token) {
+Task<Result<contract::Token>> log_in(Context& context, const Call& call, std::string user, std::string password,
+                                     std::string device_token) {
   const std::string target = context.directory->find_user(user) != nullptr ? user : "(no such user)";
   const std::string hash = hash_of(context, user);
   const auto device = identity::device_of(device_token, user, context.jwt_secret);
@@ -77,17 +77,18 @@ Task<Result<Login>> log_in(Context& context, const Call& call, std::string user,
     record_audit(context, call, "anonymous", "login", target, &right.error());
     co_return fail(std::move(right).error());
   }
-  Login login = begin_login(context, call, user, kTokenLifetimesOfALogin * context.jwt_expiration);
+  contract::Token login = begin_login(context, call, user, kTokenLifetimesOfALogin * context.jwt_expiration);
   login.device_token = device ? std::move(device_token) : identity::make_device_token(user, context.jwt_secret);
   co_return login;
 }
 
-Login begin_login(Context& context, const Call& call, const std::string& user, std::chrono::milliseconds longest) {
+contract::Token begin_login(Context& context, const Call& call, const std::string& user,
+                            std::chrono::milliseconds longest) {
   record_audit(context, call, user, "login", user);
   return issue(context, user, random_id(), context.clock.wall() + longest);
 }
 
-Result<Login> renew_login(Context& context, const Call& call) {
+Result<contract::Token> renew_login(Context& context, const Call& call) {
   TRYV(require_login(context, call, "login.renew"));
   if (call.caller->token_id.empty()) return fail(errors::AccessKeyNotRenewable{});
   return issue(context, call.caller->name, call.caller->token_id, call.caller->renewable_until);

@@ -8,17 +8,11 @@
 #include "base/async/task.h"
 #include "base/clock.h"
 #include "base/result.h"
+#include "contract/identity/login.h"
 #include "server/service/commit_result.h"
 #include "server/service/context.h"
 
 namespace cc::service {
-
-struct Login {
-  std::string token;
-  Wall expires{};
-  std::string user;
-  std::string device_token;  // for the browser, see log_in(); only after a login with a password
-};
 
 // Returns unauthenticated with the same message and after the same time for a wrong password, an unknown user and a
 // disabled user. Returns exhausted while the user or the address is locked, or if there are too many concurrent logins.
@@ -27,16 +21,17 @@ struct Login {
 //
 // `device_token` is from an earlier login of the user on the same device. With it, wrong passwords from other clients
 // at the same address do not lock the user out.
-Task<Result<Login>> log_in(Context& context, const Call& call, std::string user, std::string password,
-                           std::string device_token = {});
+Task<Result<contract::Token>> log_in(Context& context, const Call& call, std::string user, std::string password,
+                                     std::string device_token = {});
 
 // For a user who is already authenticated and in the directory. Writes an audit record for the login. The login
 // ends after `longest`, however often it is renewed.
-Login begin_login(Context& context, const Call& call, const std::string& user, std::chrono::milliseconds longest);
+contract::Token begin_login(Context& context, const Call& call, const std::string& user,
+                            std::chrono::milliseconds longest);
 
 // A new token for the caller's login, valid for the full time or until the end of the login. It has the same id as the
 // old one, so that log_out() ends both. invalid_argument for an access key.
-Result<Login> renew_login(Context& context, const Call& call);
+Result<contract::Token> renew_login(Context& context, const Call& call);
 
 // unauthenticated, with an audit record, for the anonymous caller.
 Result<> require_login(Context& context, const Call& call, std::string_view action);

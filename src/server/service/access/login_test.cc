@@ -22,17 +22,18 @@ class LoginTest : public testing::Test {
     ASSERT_TRUE(node.run(put_user(node.context(), admin, {.name = name, .display_name = {}, .password = password})));
     admin = node.admin();
   }
-  Result<Login> log_in(const std::string& user, const std::string& password, const std::string& address = "10.0.0.1") {
+  Result<contract::Token> log_in(const std::string& user, const std::string& password,
+                                 const std::string& address = "10.0.0.1") {
     Call call = node.nobody();
     call.address = address;
     return node.run(service::log_in(node.context(), call, user, password));
   }
-  Result<Login> sign_on(const std::string& subject, const std::string& name) {
+  Result<contract::Token> sign_on(const std::string& subject, const std::string& name) {
     const Call call = node.nobody();
     const identity::GroupGrants none;
     return node.run(log_in_by_sso(node.context(), call, {.subject = subject, .name = name}, none));
   }
-  Result<identity::CallerPtr> caller_of(const Login& login) {
+  Result<identity::CallerPtr> caller_of(const contract::Token& login) {
     Context& context = node.context();
     auto session = context.sessions.open(context.directory, "Bearer " + login.token, "10.0.0.1", node.clock().wall());
     if (!session) return fail(std::move(session).error());
@@ -48,7 +49,7 @@ class LoginTest : public testing::Test {
 };
 
 TEST_F(LoginTest, ReturnsAValidTokenForTheCorrectPassword) {
-  const Login login = log_in("ann", "password of ann").value();
+  const contract::Token login = log_in("ann", "password of ann").value();
   EXPECT_EQ(login.user, "ann");
   EXPECT_EQ(login.expires, node.clock().wall() + 24h);
   const auto caller = caller_of(login).value();
@@ -107,7 +108,7 @@ TEST_F(LoginTest, DelaysAfterFailuresOnlyThatUserAtThatAddress) {
 
 // All users of an office have the same address.
 TEST_F(LoginTest, DoesNotDelayKnownDevicesForOthersAtTheSameAddress) {
-  const Login before = log_in("ann", "password of ann").value();
+  const contract::Token before = log_in("ann", "password of ann").value();
   for (int i = 0; i < 5; ++i)
     ASSERT_FALSE(log_in("ann", "a wrong password"));
   ASSERT_EQ(log_in("ann", "password of ann").error().code, Code::exhausted);
@@ -211,7 +212,7 @@ TEST_F(LoginTest, FindsTheUserOfASingleSignOnByItsSubject) {
 }
 
 TEST_F(LoginTest, HandlesAClockThatWasSetBack) {
-  const Login old = log_in("ann", "password of ann").value();
+  const contract::Token old = log_in("ann", "password of ann").value();
   node.clock().advance(-1h);
   ASSERT_TRUE(node.run(set_password(node.context(), admin, "ann", "a new password", {})));
   EXPECT_FALSE(caller_of(old)) << "issued an hour after the password was changed, by the clock";
@@ -223,7 +224,7 @@ TEST_F(LoginTest, EndsATokenIssuedForTheOldPasswordDuringItsChange) {
   const auto changing = node.start(set_password(node.context(), admin, "ann", "a new password", {}));
   node.until([&] { return node.machine().holds(); });  // committed, but not applied to the directory yet
   node.clock().advance(1ms);
-  const Login late = log_in("ann", "password of ann").value();
+  const contract::Token late = log_in("ann", "password of ann").value();
   EXPECT_TRUE(caller_of(late));
   node.machine().release();
   ASSERT_TRUE(changing->value());
@@ -231,7 +232,7 @@ TEST_F(LoginTest, EndsATokenIssuedForTheOldPasswordDuringItsChange) {
 }
 
 TEST_F(LoginTest, DoesNotRestoreTokensWhenAUserIsEnabledAgain) {
-  const Login stolen = log_in("ann", "password of ann").value();
+  const contract::Token stolen = log_in("ann", "password of ann").value();
   ASSERT_TRUE(node.run(put_user(node.context(), admin, {.name = "ann", .disabled = true})));
   admin = node.admin();
   ASSERT_TRUE(node.run(put_user(node.context(), admin, {.name = "ann", .disabled = false})));
@@ -240,7 +241,8 @@ TEST_F(LoginTest, DoesNotRestoreTokensWhenAUserIsEnabledAgain) {
 }
 
 TEST_F(LoginTest, EndsOnlyThisTokenAtLogout) {
-  const Login one = log_in("ann", "password of ann").value(), other = log_in("ann", "password of ann").value();
+  const contract::Token one = log_in("ann", "password of ann").value(),
+                        other = log_in("ann", "password of ann").value();
   ASSERT_TRUE(node.run(log_out(node.context(), node.as("Bearer " + one.token))));
   EXPECT_FALSE(caller_of(one));
   EXPECT_TRUE(caller_of(other));
@@ -248,9 +250,9 @@ TEST_F(LoginTest, EndsOnlyThisTokenAtLogout) {
 }
 
 TEST_F(LoginTest, RenewsALoginForTheFullDuration) {
-  const Login first = log_in("ann", "password of ann").value();
+  const contract::Token first = log_in("ann", "password of ann").value();
   node.clock().advance(23h);
-  const Login renewed = service::renew_login(node.context(), node.as("Bearer " + first.token)).value();
+  const contract::Token renewed = service::renew_login(node.context(), node.as("Bearer " + first.token)).value();
   EXPECT_EQ(renewed.expires, first.expires + 23h);
   node.clock().advance(2h);
   EXPECT_FALSE(caller_of(first));
@@ -259,7 +261,7 @@ TEST_F(LoginTest, RenewsALoginForTheFullDuration) {
 
 TEST_F(LoginTest, EndsALoginWithAPasswordAfterSevenLifetimesOfAToken) {
   const Wall end = node.clock().wall() + 7 * 24h;
-  Login login = log_in("ann", "password of ann").value();
+  contract::Token login = log_in("ann", "password of ann").value();
   while (node.clock().wall() + 23h < end) {
     node.clock().advance(23h);
     login = service::renew_login(node.context(), node.as("Bearer " + login.token)).value();
@@ -270,18 +272,19 @@ TEST_F(LoginTest, EndsALoginWithAPasswordAfterSevenLifetimesOfAToken) {
 }
 
 TEST_F(LoginTest, DoesNotExtendASingleSignOn) {
-  const Login first = sign_on("1", "mei").value();
+  const contract::Token first = sign_on("1", "mei").value();
   node.clock().advance(23h);
-  const Login renewed = service::renew_login(node.context(), node.as("Bearer " + first.token)).value();
+  const contract::Token renewed = service::renew_login(node.context(), node.as("Bearer " + first.token)).value();
   EXPECT_EQ(renewed.expires, first.expires);
   node.clock().advance(1h);
   EXPECT_FALSE(caller_of(renewed));
 }
 
 TEST_F(LoginTest, EndsAllRenewedTokensOfThisLoginAtLogout) {
-  const Login first = log_in("ann", "password of ann").value(), other = log_in("ann", "password of ann").value();
+  const contract::Token first = log_in("ann", "password of ann").value(),
+                        other = log_in("ann", "password of ann").value();
   node.clock().advance(1h);
-  const Login renewed = service::renew_login(node.context(), node.as("Bearer " + first.token)).value();
+  const contract::Token renewed = service::renew_login(node.context(), node.as("Bearer " + first.token)).value();
   ASSERT_TRUE(node.run(log_out(node.context(), node.as("Bearer " + first.token))));
   EXPECT_FALSE(caller_of(first));
   EXPECT_FALSE(caller_of(renewed));
@@ -306,7 +309,7 @@ TEST_F(LoginTest, RejectsALogoutWithoutALogin) {
 }
 
 TEST_F(LoginTest, EndsAllTokensWhenAUserChangesTheirPassword) {
-  const Login login = log_in("ann", "password of ann").value();
+  const contract::Token login = log_in("ann", "password of ann").value();
   const Call ann = node.as("Bearer " + login.token);
   EXPECT_EQ(node.run(set_password(node.context(), ann, "ann", "a new password", {})).error().code,
             Code::invalid_argument);
@@ -364,7 +367,7 @@ TEST_F(LoginTest, LetsAnAdministratorSetAPasswordDuringAChangeByTheUser) {
 }
 
 TEST_F(LoginTest, RejectsAPasswordChangeAfterALogoutDuringTheCheck) {
-  const Login login = log_in("ann", "password of ann").value();
+  const contract::Token login = log_in("ann", "password of ann").value();
   const Call ann = node.as("Bearer " + login.token);
   const auto changing = node.start(set_password(node.context(), ann, "ann", "a new password", "password of ann"));
   EXPECT_FALSE(changing->done()) << "a worker looks at the password";

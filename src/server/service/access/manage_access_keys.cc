@@ -32,11 +32,10 @@ bool may_manage_key(const identity::Caller& caller, const AccessKey& key) {
   });
 }
 
-Result<> check(const KeyRequest& request, const Limits& limits, Wall now) {
-  if (request.role == Role::admin) return fail(errors::AccessKeyRoleAdmin{});
-  if (request.role == Role::emergency) return fail(errors::AccessKeyRoleEmergency{});
-  if (request.role != Role::viewer && request.secrets.value_or(false))
-    return fail(errors::AccessKeySecretsNeedViewer{});
+Result<> check(const contract::KeyRequest& request, Role role, const Limits& limits, Wall now) {
+  if (role == Role::admin) return fail(errors::AccessKeyRoleAdmin{});
+  if (role == Role::emergency) return fail(errors::AccessKeyRoleEmergency{});
+  if (role != Role::viewer && request.secrets.value_or(false)) return fail(errors::AccessKeySecretsNeedViewer{});
   if (request.applications.empty() && request.environment.empty()) return fail(errors::AccessKeyScopeMissing{});
   if (request.applications.size() > kMostKeyApplications) {
     return fail(errors::AccessKeyTooManyApplications{.limit = kMostKeyApplications});
@@ -73,7 +72,9 @@ Result<Page<AccessKey>> list_keys(Context& context, const Call& call, const Page
       [&](const AccessKey& key) { return may_manage_key(*call.caller, key); });
 }
 
-Task<Result<CreatedKey>> create_key(Context& context, const Call& call, KeyRequest request) {
+Task<Result<contract::CreatedKey>> create_key(Context& context, const Call& call, contract::KeyRequest request) {
+  const Role role = request.role.value_or(Role::viewer);
+  if (request.application) request.applications.push_back(*request.application);
   std::ranges::sort(request.applications);
   request.applications.erase(std::ranges::unique(request.applications).begin(), request.applications.end());
   const std::vector<Scope> scopes = scopes_of_key(request.environment, request.applications);
@@ -81,9 +82,9 @@ Task<Result<CreatedKey>> create_key(Context& context, const Call& call, KeyReque
     CO_TRYV(authorise(context, call, Permission::manage_keys, "key.create", scope.application, scope.environment,
                       scope.application));
   }
-  CO_TRYV(check(request, context.limits, context.clock.wall()));
+  CO_TRYV(check(request, role, context.limits, context.clock.wall()));
   for (const Scope& scope : scopes) {
-    if (request.role != Role::viewer) CO_TRYV(authorise_role(context, call, request.role, scope));
+    if (role != Role::viewer) CO_TRYV(authorise_role(context, call, role, scope));
   }
   CO_TRY(const std::string secret, co_await secret_for_access_keys(context, call));
   const auto made = identity::make_access_key(secret);
@@ -95,14 +96,14 @@ Task<Result<CreatedKey>> create_key(Context& context, const Call& call, KeyReque
   what.set_description(request.description);
   for (const std::string& application : request.applications)
     what.add_applications(application);
-  what.set_without_secrets(request.role == Role::viewer && !request.secrets.value_or(true));
+  what.set_without_secrets(role == Role::viewer && !request.secrets.value_or(true));
   what.set_environment(request.environment);
-  if (request.role != Role::viewer) what.set_role(std::string(to_string(request.role)));
+  if (role != Role::viewer) what.set_role(std::string(to_string(role)));
   for (const std::string& range : request.addresses)
     what.add_addresses(range);
   if (request.expires) what.set_expires_ms(request.expires->time_since_epoch().count());
   CO_TRY(const log::Outcome outcome, co_await propose(context, call, std::move(command)));
-  if (call.dry_run) co_return CreatedKey{};
+  if (call.dry_run) co_return contract::CreatedKey{};
   // If the response was lost, the repeated request returns the same key.
   const AccessKey* key = find_key(context, outcome.id());
   auto text =
@@ -111,10 +112,10 @@ Task<Result<CreatedKey>> create_key(Context& context, const Call& call, KeyReque
     co_return fail(
         errors::AccessKeyAlreadyShown{.key = call.idempotency_key.empty() ? call.request_id : call.idempotency_key});
   }
-  co_return CreatedKey{.key = *key, .text = *std::move(text), .repeated = outcome.repeated_request()};
+  co_return contract::CreatedKey{.key = *key, .text = *std::move(text), .repeated = outcome.repeated_request()};
 }
 
-Task<Result<RevokedKey>> revoke_key(Context& context, const Call& call, std::string id) {
+Task<Result<PutResult<contract::ShownKey>>> revoke_key(Context& context, const Call& call, std::string id) {
   const AccessKey* key = find_key(context, id);
   // The refusal is the same as for a key that does not exist, and does not name its application.
   if (key == nullptr || !may_manage_key(*call.caller, *key))
@@ -130,7 +131,8 @@ Task<Result<RevokedKey>> revoke_key(Context& context, const Call& call, std::str
     revoked.revoked = true;
     revoked.paused = false;
   }
-  co_return RevokedKey{.key = std::move(revoked), .repeated = done.repeated, .dependents = done.dependents};
+  co_return PutResult<contract::ShownKey>{.item = {.key = std::move(revoked), .dependents = done.dependents},
+                                          .repeated = done.repeated};
 }
 
 }  // namespace cc::service

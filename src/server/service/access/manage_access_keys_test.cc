@@ -14,17 +14,18 @@ using testing::Not;
 
 class AccessKeysTest : public testing::Test {
  protected:
-  Result<CreatedKey> create(const Call& call, KeyRequest request) {
+  Result<contract::CreatedKey> create(const Call& call, contract::KeyRequest request) {
     return node.run(create_key(node.context(), call, std::move(request)));
   }
-  Result<identity::CallerPtr> caller_of(const CreatedKey& key, std::string_view address = "10.0.0.1") {
+  Result<identity::CallerPtr> caller_of(const contract::CreatedKey& key, std::string_view address = "10.0.0.1") {
     return node.context().directory->authenticate("Bearer " + key.text, address, node.clock().wall());
   }
   TestNode node;
 };
 
 TEST_F(AccessKeysTest, LetsANewKeyReadItsApplicationImmediately) {
-  const CreatedKey made = create(node.admin(), {.applications = {"shop"}, .description = "for tests"}).value();
+  const contract::CreatedKey made =
+      create(node.admin(), {.applications = {"shop"}, .description = "for tests"}).value();
   EXPECT_THAT(made.key.applications, ElementsAre("shop"));
   EXPECT_EQ(made.key.description, "for tests");
   EXPECT_EQ(made.key.created_by, "admin");
@@ -35,7 +36,7 @@ TEST_F(AccessKeysTest, LetsANewKeyReadItsApplicationImmediately) {
 }
 
 TEST_F(AccessKeysTest, LetsAKeyReadSeveralApplicationsWithTheirSecrets) {
-  const CreatedKey made = create(node.admin(), {.applications = {"shop", "dubbo", "shop"}}).value();
+  const contract::CreatedKey made = create(node.admin(), {.applications = {"shop", "dubbo", "shop"}}).value();
   EXPECT_THAT(made.key.applications, ElementsAre("dubbo", "shop"));
   const auto caller = caller_of(made).value();
   EXPECT_TRUE(caller->may(Permission::reveal, "dev", "shop"));
@@ -52,7 +53,7 @@ TEST_F(AccessKeysTest, LetsAKeyReadAWholeEnvironmentWithoutSecrets) {
 }
 
 TEST_F(AccessKeysTest, RequiresThePermissionForEveryApplicationOfAKey) {
-  const CreatedKey both = create(node.admin(), {.applications = {"shop", "ledger"}}).value();
+  const contract::CreatedKey both = create(node.admin(), {.applications = {"shop", "ledger"}}).value();
   node.user("ann", {{.role = Role::admin, .scope = {.application = "shop"}}});
   const std::string ann = node.token("ann");
   EXPECT_EQ(create(node.as(ann), {.applications = {"shop", "zoo"}}).error().code, Code::permission_denied);
@@ -62,12 +63,12 @@ TEST_F(AccessKeysTest, RequiresThePermissionForEveryApplicationOfAKey) {
 }
 
 TEST_F(AccessKeysTest, AppliesTheLimitsOfAKey) {
-  const CreatedKey made = create(node.admin(), {.applications = {"shop"},
-                                                .environment = "prod",
-                                                .description = {},
-                                                .addresses = {"10.0.0.0/8", "fd00::/8"},
-                                                .expires = node.clock().wall() + 1h})
-                              .value();
+  const contract::CreatedKey made = create(node.admin(), {.applications = {"shop"},
+                                                          .environment = "prod",
+                                                          .description = {},
+                                                          .addresses = {"10.0.0.0/8", "fd00::/8"},
+                                                          .expires = node.clock().wall() + 1h})
+                                        .value();
   EXPECT_TRUE(caller_of(made, "10.1.2.3").value()->may(Permission::read, "prod", "shop"));
   EXPECT_FALSE(caller_of(made, "10.1.2.3").value()->may(Permission::read, "dev", "shop"));
   EXPECT_FALSE(caller_of(made, "192.168.0.1"));
@@ -77,8 +78,8 @@ TEST_F(AccessKeysTest, AppliesTheLimitsOfAKey) {
 
 TEST_F(AccessKeysTest, CreatesOneKeyForARepeatedRequestAndShowsItAgain) {
   const Call call = node.admin();
-  const CreatedKey first = create(call, {.applications = {"shop"}}).value();
-  const CreatedKey second = create(call, {.applications = {"shop"}}).value();
+  const contract::CreatedKey first = create(call, {.applications = {"shop"}}).value();
+  const contract::CreatedKey second = create(call, {.applications = {"shop"}}).value();
   EXPECT_TRUE(second.repeated);
   EXPECT_EQ(second.text, first.text);
   EXPECT_EQ(node.context().directory->keys().size(), 1u);
@@ -93,7 +94,7 @@ TEST_F(AccessKeysTest, CreatesOneKeyForARepeatedRequestAndShowsItAgain) {
 
 TEST_F(AccessKeysTest, CreatesUnpredictableKeys) {
   const Call call = node.admin();
-  const CreatedKey made = create(call, {.applications = {"shop"}}).value();
+  const contract::CreatedKey made = create(call, {.applications = {"shop"}}).value();
   TestNode same;  // another node with the same secrets
   Call again = same.admin();
   again.request_id = call.request_id;
@@ -104,24 +105,25 @@ TEST_F(AccessKeysTest, CreatesUnpredictableKeys) {
 }
 
 TEST_F(AccessKeysTest, RejectsInvalidKeys) {
-  const std::vector<KeyRequest> bad = {{},
-                                       {.applications = {""}},
-                                       {.applications = {"shop"}, .role = Role::publisher, .secrets = true},
-                                       {.applications = {"a/b"}},
-                                       {.applications = {"shop"}, .environment = "a/b"},
-                                       {.applications = {"shop"}, .description = std::string(5000, 'x')},
-                                       {.applications = {"shop"}, .addresses = {"10.0.0.7/8"}},
-                                       {.applications = {"shop"}, .addresses = std::vector<std::string>(101, "::1")},
-                                       {.applications = {"shop"}, .expires = node.clock().wall()}};
-  for (const KeyRequest& request : bad)
+  const std::vector<contract::KeyRequest> bad = {
+      {},
+      {.applications = {""}},
+      {.applications = {"shop"}, .role = Role::publisher, .secrets = true},
+      {.applications = {"a/b"}},
+      {.applications = {"shop"}, .environment = "a/b"},
+      {.applications = {"shop"}, .description = std::string(5000, 'x')},
+      {.applications = {"shop"}, .addresses = {"10.0.0.7/8"}},
+      {.applications = {"shop"}, .addresses = std::vector<std::string>(101, "::1")},
+      {.applications = {"shop"}, .expires = node.clock().wall()}};
+  for (const contract::KeyRequest& request : bad)
     EXPECT_EQ(create(node.admin(), request).error().code, Code::invalid_argument);
   EXPECT_EQ(create(node.admin(), {.applications = {"shop"}, .environment = "pord"}).error().code, Code::not_found);
   EXPECT_TRUE(node.context().directory->keys().empty());
 }
 
 TEST_F(AccessKeysTest, RejectsARevokedKeyButListsIt) {
-  const CreatedKey made = create(node.admin(), {.applications = {"shop"}}).value();
-  EXPECT_TRUE(node.run(revoke_key(node.context(), node.admin(), made.key.id)).value().key.revoked);
+  const contract::CreatedKey made = create(node.admin(), {.applications = {"shop"}}).value();
+  EXPECT_TRUE(node.run(revoke_key(node.context(), node.admin(), made.key.id)).value().item.key.revoked);
   EXPECT_FALSE(caller_of(made));
   EXPECT_TRUE(node.run(revoke_key(node.context(), node.admin(), made.key.id)));
   const auto listed = list_keys(node.context(), node.admin(), {}).value();
@@ -131,8 +133,8 @@ TEST_F(AccessKeysTest, RejectsARevokedKeyButListsIt) {
 }
 
 TEST_F(AccessKeysTest, RequiresPermissionToManageKeys) {
-  const CreatedKey shop = create(node.admin(), {.applications = {"shop"}}).value();
-  const CreatedKey ledger = create(node.admin(), {.applications = {"ledger"}}).value();
+  const contract::CreatedKey shop = create(node.admin(), {.applications = {"shop"}}).value();
+  const contract::CreatedKey ledger = create(node.admin(), {.applications = {"ledger"}}).value();
   node.user("ann", {{.role = Role::admin, .scope = {.application = "shop"}}});
   node.user("bob", {{.role = Role::publisher, .scope = {}}});
   const std::string ann = node.token("ann"), bob = node.token("bob");
@@ -152,7 +154,7 @@ TEST_F(AccessKeysTest, RequiresPermissionToManageKeys) {
 }
 
 TEST_F(AccessKeysTest, KeepsKeysOutOfAuditRecords) {
-  const CreatedKey made = create(node.admin(), {.applications = {"shop"}}).value();
+  const contract::CreatedKey made = create(node.admin(), {.applications = {"shop"}}).value();
   const std::string secret = made.text.substr(made.key.id.size() + 1);
   const auto records = node.audited({.action = "key.create"});
   ASSERT_EQ(records.size(), 1u);

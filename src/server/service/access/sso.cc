@@ -105,8 +105,8 @@ void record_refused_sso(Context& context, const Call& call, const Error& refusal
   record_audit(context, call, "anonymous", "login", "(single sign-on)", &refusal);
 }
 
-Task<Result<Login>> log_in_by_sso(Context& context, const Call& call, SsoIdentity identity,
-                                  const identity::GroupGrants& grants) {
+Task<Result<contract::Token>> log_in_by_sso(Context& context, const Call& call, SsoIdentity identity,
+                                            const identity::GroupGrants& grants) {
   const Call system = as_system(call);
   const std::string account = sso_account_of(identity);
   if (!check_text(context.limits, identity.display_name, "display name") ||

@@ -23,8 +23,8 @@ struct SsoIdentity {
 // Finds the user by issuer and subject: it keeps its name when the name at the provider changes. Creates the user at
 // the first login, without a password. permission_denied when the name then belongs to another user, or the user is
 // disabled. The roles in `grants` are set according to the groups. Other roles of the user stay.
-Task<Result<Login>> log_in_by_sso(Context& context, const Call& call, SsoIdentity identity,
-                                  const identity::GroupGrants& grants);
+Task<Result<contract::Token>> log_in_by_sso(Context& context, const Call& call, SsoIdentity identity,
+                                            const identity::GroupGrants& grants);
 
 // Writes the audit record of a failed login.
 void record_refused_sso(Context& context, const Call& call, const Error& refusal);

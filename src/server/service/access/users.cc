@@ -35,7 +35,7 @@ Result<User> read_user(Context& context, const Call& call, const std::string& na
   return fail(errors::UnknownUser{.name = name});
 }
 
-Task<Result<CommitResult>> put_user(Context& context, const Call& call, UserChange change) {
+Task<Result<CommitResult>> put_user(Context& context, const Call& call, contract::UserChange change) {
   const User* there = context.directory->find_user(change.name);
   const std::string_view action = there != nullptr ? "user.update" : "user.create";
   CO_TRYV(authorise(context, call, Permission::manage_users, action, change.name));

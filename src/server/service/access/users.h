@@ -2,11 +2,11 @@
 // roles within their scope.
 #pragma once
 
-#include <optional>
 #include <string>
 
 #include "base/async/task.h"
 #include "base/result.h"
+#include "contract/identity/users.h"
 #include "model/roles.h"
 #include "server/service/commit_result.h"
 #include "server/service/context.h"
@@ -17,13 +17,8 @@ namespace cc::service {
 Result<Page<User>> list_users(Context& context, const Call& call, const PageRequest& page);
 Result<User> read_user(Context& context, const Call& call, const std::string& name);  // also the caller
 
-// Absent fields stay unchanged. A new user needs a password. This cannot change the caller's own password.
-struct UserChange {
-  std::string name;
-  std::optional<std::string> display_name, password;
-  std::optional<bool> disabled;
-};
-Task<Result<CommitResult>> put_user(Context& context, const Call& call, UserChange change);
+// This cannot change the caller's own password.
+Task<Result<CommitResult>> put_user(Context& context, const Call& call, contract::UserChange change);
 // Resets the counts of failed logins of the user, on all nodes.
 Task<Result<CommitResult>> unlock_user(Context& context, const Call& call, std::string name);
 Task<Result<CommitResult>> delete_user(Context& context, const Call& call, std::string name);

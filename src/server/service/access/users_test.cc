@@ -26,7 +26,7 @@ std::vector<std::string> names_of(const Page<User>& page) {
 
 class UsersTest : public testing::Test {
  protected:
-  Result<CommitResult> put(const Call& call, UserChange change) {
+  Result<CommitResult> put(const Call& call, contract::UserChange change) {
     return node.run(put_user(node.context(), call, std::move(change)));
   }
   Result<CommitResult> change(const Call& call, const std::string& user, Grant grant, bool revoke = false) {
@@ -80,7 +80,7 @@ TEST_F(UsersTest, EndsAllTokensWhenThePasswordIsSet) {
 }
 
 TEST_F(UsersTest, CreatesAUserOnceForARepeatedRequest) {
-  const UserChange ann{.name = "ann", .display_name = {}, .password = "password of ann"};
+  const contract::UserChange ann{.name = "ann", .display_name = {}, .password = "password of ann"};
   const CommitResult first = put(admin, ann).value();
   const std::string hash = find("ann")->password_hash;
   const CommitResult second = put(admin, ann).value();

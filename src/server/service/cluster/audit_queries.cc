@@ -30,7 +30,7 @@ void hide_checksums(const Context& context, AuditRecord& record) {
 
 }  // namespace
 
-Task<Result<Answer<Page<AuditRecord>>>> audit_records(Context& context, const Call& call, state::AuditFilter filter,
+Task<Result<Answer<Page<AuditRecord>>>> audit_records(Context& context, const Call& call, AuditFilter filter,
                                                       PageRequest page) {
   // Without a slash, the target may be an environment, an application or a user.
   const std::string begins = filter.target_begins();

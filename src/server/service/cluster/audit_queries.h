@@ -13,7 +13,7 @@ namespace cc::service {
 // Newest first. A caller whose permission is limited to an environment or application must name a target within it:
 // "prod/", "prod/shop". With the permission to publish in an application, the records of its configs and clusters are
 // visible.
-Task<Result<Answer<Page<AuditRecord>>>> audit_records(Context& context, const Call& call, state::AuditFilter filter,
+Task<Result<Answer<Page<AuditRecord>>>> audit_records(Context& context, const Call& call, AuditFilter filter,
                                                       PageRequest page);
 
 }  // namespace cc::service

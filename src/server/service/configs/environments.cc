@@ -119,7 +119,7 @@ Task<Result<bool>> has_history(Context& context, const Call& call, const std::st
            return queries.has_releases(name);
          }));
   if (published) co_return true;
-  const state::AuditFilter deletion{.action = "application.delete", .target = name, .outcome = "done"};
+  const AuditFilter deletion{.action = "application.delete", .target = name, .outcome = "done"};
   CO_TRY(const auto found, co_await query_history(context, call, Work::scan, [&](const HistorySource& source) {
            return source.audit(deletion, {.limit = 1});
          }));

@@ -18,8 +18,7 @@ Result<Draft> HistorySource::draft(const ConfigKey& key) const {
   return sealing::open_draft(keyring_, std::move(draft));
 }
 
-Result<Answer<Page<AuditRecord>>> HistorySource::audit(const state::AuditFilter& filter,
-                                                       const PageRequest& page) const {
+Result<Answer<Page<AuditRecord>>> HistorySource::audit(const AuditFilter& filter, const PageRequest& page) const {
   return archive_ != nullptr ? archive_->audit(here_, filter, page, until_)
                              : archive::from_here(here_.audit(filter, page));
 }

@@ -24,7 +24,7 @@ class HistorySource {
   // Like state::Queries, with contents decrypted.
   Result<Answer<Page<ReleaseInfo>>> history(const ConfigKey& key, const PageRequest& page) const;
   Result<Answer<ReleasePtr>> release(const ConfigKey& key, Version version) const;
-  Result<Answer<Page<AuditRecord>>> audit(const state::AuditFilter& filter, const PageRequest& page) const;
+  Result<Answer<Page<AuditRecord>>> audit(const AuditFilter& filter, const PageRequest& page) const;
 
   Result<Draft> draft(const ConfigKey& key) const;
 

@@ -37,12 +37,21 @@ Result<> authorise_subscription(Context& context, const Call& call, const Subscr
   return fail(errors::SubscriptionScopeNotManaged{.scope = scope_of(subscription).to_string()});
 }
 
-ShownSubscription shown(const sealing::Keyring* keyring, Subscription subscription) {
-  const auto receiver = notifications::open_receiver(keyring, subscription);
-  ShownSubscription out{.subscription = std::move(subscription), .address = {}, .is_signed = false};
-  out.is_signed = !out.subscription.secret.empty();
-  if (receiver) out.address = notifications::shown_address(receiver->form, receiver->address);
-  return out;
+contract::ShownSubscription shown(const sealing::Keyring* keyring, const Subscription& it) {
+  const auto receiver = notifications::open_receiver(keyring, it);
+  return {.name = it.name,
+          .environment = it.environment,
+          .application = it.application,
+          .events = it.events,
+          .form = std::string(to_string(it.form)),
+          .language = std::string(to_string(it.language)),
+          .shows_values = it.shows_values,
+          .address = receiver ? notifications::shown_address(receiver->form, receiver->address) : std::string(),
+          .is_signed = !it.secret.empty(),
+          .created_by = it.created_by,
+          .created = it.created,
+          .paused = it.paused,
+          .failing = it.failure.attempts != 0 ? std::optional(it.failure) : std::nullopt};
 }
 
 Task<Result<std::optional<Subscription>>> find_subscription(Context& context, const Call& call,
@@ -83,7 +92,7 @@ struct Planned {
   notifications::Receiver receiver;
   std::string new_secret;
 };
-Result<Planned> plan_subscription(const Context& context, const SubscriptionChange& change,
+Result<Planned> plan_subscription(const Context& context, const contract::SubscriptionChange& change,
                                   const std::optional<Subscription>& before) {
   Planned planned{.subscription = before.value_or(Subscription{.name = change.name}), .receiver = {}, .new_secret = {}};
   Subscription& it = planned.subscription;
@@ -145,25 +154,27 @@ Task<> repeat_failing(Context& context, Call call, const Subscription& subscript
 
 }  // namespace
 
-Task<Result<Page<ShownSubscription>>> list_subscriptions(Context& context, const Call& call, PageRequest page) {
+Task<Result<Page<contract::ShownSubscription>>> list_subscriptions(Context& context, const Call& call,
+                                                                   PageRequest page) {
   CO_TRYV(authorise_somewhere(context, call, Permission::manage_applications, "subscription.list"));
   CO_TRY(const auto all, co_await query_state(context, call, Work::query,
                                               [](const state::Queries& queries) { return queries.subscriptions(); }));
   CO_TRY(auto found, page_by_name(
                          all, page, [](const Subscription& one) -> const std::string& { return one.name; },
                          [&](const Subscription& one) { return may_manage(*call.caller, one); }));
-  Page<ShownSubscription> out{.items = {}, .next = std::move(found.next)};
-  for (Subscription& each : found.items)
-    out.items.push_back(shown(context.keyring.get(), std::move(each)));
+  Page<contract::ShownSubscription> out{.items = {}, .next = std::move(found.next)};
+  for (const Subscription& each : found.items)
+    out.items.push_back(shown(context.keyring.get(), each));
   co_return out;
 }
 
-Task<Result<ShownSubscription>> read_subscription(Context& context, const Call& call, std::string name) {
-  CO_TRY(auto found, co_await require_subscription(context, call, name, "subscription.read"));
-  co_return shown(context.keyring.get(), std::move(found));
+Task<Result<contract::ShownSubscription>> read_subscription(Context& context, const Call& call, std::string name) {
+  CO_TRY(const auto found, co_await require_subscription(context, call, name, "subscription.read"));
+  co_return shown(context.keyring.get(), found);
 }
 
-Task<Result<ChangedSubscription>> put_subscription(Context& context, const Call& call, SubscriptionChange change) {
+Task<Result<PutResult<contract::ChangedSubscription>>> put_subscription(Context& context, const Call& call,
+                                                                        contract::SubscriptionChange change) {
   CO_TRYV(authorise_somewhere(context, call, Permission::manage_applications, "subscription.put"));
   if (!context.keyring) co_return fail(no_encryption_yet());
   Result<log::Outcome> outcome;
@@ -181,17 +192,17 @@ Task<Result<ChangedSubscription>> put_subscription(Context& context, const Call&
     outcome = co_await propose(context, call, put_command(*context.keyring, planned));
   } while (co_await retry.must_retry(context, call, outcome));
   if (!outcome) co_return fail(std::move(outcome).error());
-  if (call.dry_run) co_return ChangedSubscription{};
+  if (call.dry_run) co_return PutResult<contract::ChangedSubscription>{};
   // Read again, because its secret can be that of an earlier request with the same idempotency key.
-  CO_TRY(auto now, co_await find_subscription(context, call, change.name));
+  CO_TRY(const auto now, co_await find_subscription(context, call, change.name));
   if (!now) co_return fail(errors::SubscriptionDeletedMeanwhile{});
-  ChangedSubscription out{
-      .item = {}, .secret = {}, .created = outcome->created(), .repeated = outcome->repeated_request()};
+  PutResult<contract::ChangedSubscription> out{.item = {shown(context.keyring.get(), *now), {}},
+                                               .created = outcome->created(),
+                                               .repeated = outcome->repeated_request()};
   if (outcome->created()) {
     CO_TRY(const auto receiver, notifications::open_receiver(context.keyring.get(), *now));
-    out.secret = receiver.secret;
+    out.item.secret = receiver.secret;
   }
-  out.item = shown(context.keyring.get(), *std::move(now));
   co_return out;
 }
 
@@ -211,7 +222,7 @@ Task<Result<CommitResult>> delete_subscription(Context& context, const Call& cal
   co_return co_await propose_done(context, call, std::move(command));
 }
 
-Task<Result<TestedSubscription>> test_subscription(Context& context, const Call& call, std::string name) {
+Task<Result<contract::TestedSubscription>> test_subscription(Context& context, const Call& call, std::string name) {
   CO_TRY(const Subscription found, co_await require_subscription(context, call, name, "subscription.test"));
   if (context.notifications == nullptr || !context.notifications->enabled)
     co_return fail(errors::NotificationsDisabledOnNode{});
@@ -226,13 +237,13 @@ Task<Result<TestedSubscription>> test_subscription(Context& context, const Call&
                                                 .message = {},
                                                 .before = {},
                                                 .after = {}}};
-  const auto send_test = [&](const Deadline&) -> Result<TestedSubscription> {
+  const auto send_test = [&](const Deadline&) -> Result<contract::TestedSubscription> {
     notifications::Sender sender(options_of(context), context.cluster_id, context.clock);
     const auto attempt = sender.send(receiver, {&change, 1}, "test-" + call.request_id, {});
-    return TestedSubscription{
+    return contract::TestedSubscription{
         .accepted = attempt.accepted(), .status = attempt.status, .took = attempt.took, .answer = attempt.answer};
   };
-  CO_TRY(const TestedSubscription tested, co_await on_worker(context, call, Work::outgoing, send_test));
+  CO_TRY(const contract::TestedSubscription tested, co_await on_worker(context, call, Work::outgoing, send_test));
   if (tested.accepted) co_await repeat_failing(context, call, found);
   co_return tested;
 }

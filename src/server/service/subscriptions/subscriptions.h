@@ -2,7 +2,6 @@
 // `manage_applications` for the whole scope of the subscription.
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -10,6 +9,7 @@
 
 #include "base/async/task.h"
 #include "base/result.h"
+#include "contract/subscriptions/subscriptions.h"
 #include "model/subscription.h"
 #include "server/service/commit_result.h"
 #include "server/service/context.h"
@@ -17,45 +17,19 @@
 
 namespace cc::service {
 
-// A subscription as callers see it: the address has no parts that can be secret.
-struct ShownSubscription {
-  Subscription subscription{};
-  std::string address{};
-  bool is_signed = false;
-};
-
 // Sorted by name; only those that the caller may manage.
-Task<Result<Page<ShownSubscription>>> list_subscriptions(Context& context, const Call& call, PageRequest page);
-Task<Result<ShownSubscription>> read_subscription(Context& context, const Call& call, std::string name);
+Task<Result<Page<contract::ShownSubscription>>> list_subscriptions(Context& context, const Call& call,
+                                                                   PageRequest page);
+Task<Result<contract::ShownSubscription>> read_subscription(Context& context, const Call& call, std::string name);
 
-// Absent members stay unchanged; a new subscription gets the defaults.
-struct SubscriptionChange {
-  std::string name{};
-  std::optional<std::string> environment{}, application{};  // "": all
-  std::optional<std::vector<std::string>> events{};
-  std::optional<MessageForm> form{};
-  std::optional<Language> language{};
-  std::optional<bool> shows_values{};
-  std::optional<std::string> address{}, secret{};
-};
-struct ChangedSubscription {
-  ShownSubscription item{};
-  std::string secret{};  // the new secret; "" if there is none, or it is unchanged
-  bool created = false, repeated = false;
-};
 // With Call::dry_run the result is empty.
-Task<Result<ChangedSubscription>> put_subscription(Context& context, const Call& call, SubscriptionChange change);
+Task<Result<PutResult<contract::ChangedSubscription>>> put_subscription(Context& context, const Call& call,
+                                                                        contract::SubscriptionChange change);
 Task<Result<CommitResult>> delete_subscription(Context& context, const Call& call, std::string name);
 
 // Sends a test message immediately, from this node. If the receiver accepts it, a message that it has not accepted
 // before is sent again at once.
-struct TestedSubscription {
-  bool accepted = false;
-  unsigned status = 0;  // 0: no response
-  std::chrono::milliseconds took{0};
-  std::string answer{};
-};
-Task<Result<TestedSubscription>> test_subscription(Context& context, const Call& call, std::string name);
+Task<Result<contract::TestedSubscription>> test_subscription(Context& context, const Call& call, std::string name);
 
 // Latest first.
 Task<Result<Page<Delivery>>> list_deliveries(Context& context, const Call& call, std::string name,

@@ -14,6 +14,7 @@
 #include "base/result.h"
 #include "base/system/file.h"
 #include "documents/keys/text_search.h"
+#include "model/audit_filter.h"
 #include "model/gray.h"
 #include "model/page.h"
 #include "model/roles.h"
@@ -55,15 +56,6 @@ struct FoundConfig : ReleaseInfo {
 struct Sealing {
   std::uint64_t number = 0;  // number of the keyring; 0: there is none
   std::string wrapped;       // the keyring; empty after a restore with another key, until the leader replaces it
-};
-
-struct AuditFilter {
-  std::string actor, action, target, outcome;  // "" is any; a target includes everything below it
-  std::optional<Wall> from, to;                // from <= time < to
-
-  // The prefix of all targets below this one. "dev/shop" selects its configs, but not those of dev/shop2. A part of a
-  // config's name also works: "dev/shop/default/app".
-  std::string target_begins() const;
 };
 
 // The change of one config in a commit.

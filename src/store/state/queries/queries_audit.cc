@@ -23,12 +23,6 @@ bool matches(const AuditFilter& filter, std::string_view target_begins, const Ro
 
 }  // namespace
 
-std::string AuditFilter::target_begins() const {
-  constexpr auto kBeforeName = 3;  // number of slashes before the name in a key
-  const bool complete = target.empty() || target.ends_with('/') || std::ranges::count(target, '/') >= kBeforeName;
-  return complete ? target : target + "/";
-}
-
 Result<Page<AuditRecord>> Queries::audit(const AuditFilter& filter, const PageRequest& page,
                                          std::uint64_t newer_than) const {
   TRY(const std::uint64_t before, decode_numbered_cursor(page, kByRecord, std::numeric_limits<std::int64_t>::max()));

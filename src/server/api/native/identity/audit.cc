@@ -1,48 +1,28 @@
+#include "contract/identity/audit.h"
+
 #include <memory>
 
 #include "base/error_json.h"
-#include "base/text/text.h"
-#include "server/api/native/handler.h"
+#include "server/api/native/identity/errors.h"
 #include "server/api/native/routes.h"
 #include "server/service/cluster/audit_queries.h"
 
 namespace cc::api::native {
 namespace {
 
-constexpr std::string_view kNdjson = "application/x-ndjson";
 constexpr std::size_t kRecordsPerPiece = 500;  // chunk size of an export
-
-// Adds a JSON object that the state stores as text.
-void add_object(json::object& to, std::string_view member, const std::string& text) {
-  if (text.empty()) return;
-  boost::system::error_code broken;
-  json::value value = json::parse(text, broken);
-  to[member] = broken ? json::value(json::string(text)) : std::move(value);
-}
-
-json::object record_json(const AuditRecord& record) {
-  json::object out{{"id", record.id},           {"time", format_time(record.time)}, {"actor", record.actor},
-                   {"address", record.address}, {"request_id", record.request_id},  {"action", record.action},
-                   {"target", record.target},   {"outcome", record.outcome}};
-  if (!record.message.empty()) out["message"] = record.message;
-  add_object(out, "before", record.before);
-  add_object(out, "after", record.after);
-  if (record.count > 1) out["count"] = record.count;
-  out["revision"] = record.revision;
-  return out;
-}
 
 std::string lines_of(const std::vector<AuditRecord>& records) {
   std::string lines;
   for (const AuditRecord& record : records)
-    lines += json::serialize(record_json(record)) + "\n";
+    lines += json::serialize(contract::to_json(record)) + "\n";
   return lines;
 }
 
 struct Export {
   service::Context& context;
   service::Call call;
-  state::AuditFilter filter;
+  AuditFilter filter;
   Page<AuditRecord> page;  // the next records to write
 };
 
@@ -71,39 +51,24 @@ Task<> write_all(std::shared_ptr<Export> all, http::StreamWriter& writer) {
   }
 }
 
-Task<Result<http::Response>> export_all(service::Context& context, service::Call call, state::AuditFilter filter) {
+Task<Result<http::Response>> export_all(service::Context& context, service::Call call, AuditFilter filter) {
   CO_TRY(auto page, co_await service::audit_records(context, call, filter, {.limit = kRecordsPerPiece, .cursor = {}}));
   auto all = std::make_shared<Export>(context, std::move(call), std::move(filter), std::move(page.value));
   http::Response response(200);
   mark_source(page.source, response);
-  response.header("Content-Type", kNdjson);
+  response.header("Content-Type", contract::kAuditExportType);
   response.stream([all](http::StreamWriter& writer) { return write_all(all, writer); });
   co_return response;
 }
 
-Task<Result<http::Response>> list(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(only_query_of_read(request, {"actor", "action", "target", "outcome", "from", "to", "limit", "cursor"}));
-  CO_TRY(const PageRequest page, page_of(request));
-  state::AuditFilter filter{.actor = request.query("actor").value_or(""),
-                            .action = request.query("action").value_or(""),
-                            .target = request.query("target").value_or(""),
-                            .outcome = request.query("outcome").value_or(""),
-                            .from = {},
-                            .to = {}};
-  if (const auto from = request.query("from")) {
-    CO_TRY(filter.from, parse_time(*from));
+Task<Result<http::Response>> read_audit(service::Context& context, const service::Call& call,
+                                        contract::AuditQuery query, http::Request& request) {
+  if (request.method != http::Method::head && request.header("Accept").contains(contract::kAuditExportType)) {
+    if (request.query("limit") || request.query("cursor")) co_return fail(errors::AuditExportWithPage{});
+    co_return co_await export_all(context, call, std::move(query.filter));
   }
-  if (const auto to = request.query("to")) {
-    CO_TRY(filter.to, parse_time(*to));
-  }
-  if (request.method != http::Method::head && request.header("Accept").contains(kNdjson)) {
-    if (request.query("limit") || request.query("cursor")) {
-      co_return fail(Code::invalid_argument, "an export as application/x-ndjson is whole: leave out limit and cursor");
-    }
-    co_return co_await export_all(context, std::move(call), std::move(filter));
-  }
-  CO_TRY(const auto found, co_await service::audit_records(context, call, std::move(filter), page));
-  http::Response response = json_response(200, page_json(found.value, record_json));
+  CO_TRY(const auto found, co_await service::audit_records(context, call, std::move(query.filter), query.page));
+  http::Response response = write_response(contract::kReadAudit, call, &found.value, {});
   mark_source(found.source, response);
   co_return response;
 }
@@ -111,9 +76,7 @@ Task<Result<http::Response>> list(service::Context& context, service::Call call,
 }  // namespace
 
 void add_audit_routes(Routes& routes) {
-  http::Router& router = routes.router();
-  service::Context& context = routes.context();
-  router.add(http::Method::get, "/v1/audit", authenticated(context, list));
+  routes.serve(contract::kReadAudit, read_audit);
 }
 
 }  // namespace cc::api::native

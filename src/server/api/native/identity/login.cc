@@ -1,47 +1,36 @@
-#include "server/service/access/login.h"
+// Logins with a token.
+#include "contract/identity/login.h"
 
-#include "base/text/text.h"
-#include "server/api/native/handler.h"
-#include "server/api/native/identity/identity_json.h"
-#include "server/api/native/json_members.h"
-#include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
 #include "server/identity/token.h"
+#include "server/service/access/login.h"
 
 namespace cc::api::native {
 namespace {
 
-Task<Result<http::Response>> log_in(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(only_query(request, {}));
-  CO_TRY(const json::object body, object_of(request, {"username", "password"}));
-  CO_TRY(std::string user, required_string(body, "username"));
-  CO_TRY(std::string password, required_string(body, "password"));
-  CO_TRY(const service::Login login, co_await service::log_in(context, call, std::move(user), std::move(password)));
-  http::Response response = json_response(
-      200, json::object{{"token", login.token}, {"expires_at", format_time(login.expires)}, {"user", login.user}});
-  response.header("Cache-Control", "no-store");
-  co_return response;
+using service::Call;
+using service::Context;
+
+Task<Result<Reply<contract::Token>>> log_in(Context& context, const Call& call, contract::LoginRequest request) {
+  CO_TRY(const auto login,
+         co_await service::log_in(context, call, std::move(request.username), std::move(request.password)));
+  co_return Reply{login, {.headers = {{"Cache-Control", "no-store"}}}};
 }
 
 // A client that is logged in at another node calls this before it sends its token here. A man in the middle cannot
 // reuse the response as its own: the proof includes the connection.
-Task<Result<http::Response>> prove(service::Context& context, service::Call, http::Request& request) {
-  CO_TRYV(only_query(request, {}));
-  CO_TRY(const json::object body, object_of(request, {"claims", "challenge"}));
-  CO_TRY(const std::string claims, required_string(body, "claims"));
-  CO_TRY(const std::string challenge, required_string(body, "challenge"));
-  CO_TRY(const std::string proof,
-         identity::prove_secret(claims, context.jwt_secret, challenge + "\n" + request.channel()));
-  co_return json_response(200, json::object{{"proof", proof}});
+Result<contract::Proof> prove(Context& context, const Call&, const contract::Challenge& asked, http::Request& request) {
+  TRY(std::string proof,
+      identity::prove_secret(asked.claims, context.jwt_secret, asked.challenge + "\n" + request.channel()));
+  return contract::Proof{std::move(proof)};
 }
 
-Task<Result<http::Response>> log_out(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(only_query(request, {}));
+Task<Result<contract::Nothing>> log_out(Context& context, const Call& call, contract::Nothing) {
   CO_TRYV(co_await service::log_out(context, call));
-  co_return http::Response(204);
+  co_return contract::Nothing{};
 }
 
-std::string_view to_string(identity::Caller::Kind kind) {
+std::string_view word_of_caller(identity::Caller::Kind kind) {
   switch (kind) {
     case identity::Caller::Kind::user:
       return "user";
@@ -52,25 +41,22 @@ std::string_view to_string(identity::Caller::Kind kind) {
   }
 }
 
-Task<Result<http::Response>> who_am_i(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(only_query_of_read(request, {}));
-  CO_TRYV(service::require_login(context, call, "whoami"));
+Result<contract::CallerSummary> who_am_i(Context& context, const Call& call, contract::Nothing) {
+  TRYV(service::require_login(context, call, "whoami"));
   const identity::Caller& caller = *call.caller;
-  json::object body{{"name", caller.name}, {"kind", to_string(caller.kind)}};
-  if (caller.expires != Wall{}) body["expires_at"] = format_time(caller.expires);
-  body["grants"] = grants_json(caller.grants);
-  co_return json_response(200, body);
+  return contract::CallerSummary{.name = caller.name,
+                                 .kind = std::string(word_of_caller(caller.kind)),
+                                 .expires = caller.expires,
+                                 .grants = caller.grants};
 }
 
 }  // namespace
 
 void add_login_routes(Routes& routes) {
-  http::Router& router = routes.router();
-  service::Context& context = routes.context();
-  router.add(http::Method::post, "/v1/login", without_authentication(context, log_in), http::Cost::bounded);
-  router.add(http::Method::post, "/v1/login/proof", without_authentication(context, prove));
-  router.add(http::Method::post, "/v1/logout", authenticated(context, log_out));
-  router.add(http::Method::get, "/v1/whoami", authenticated(context, who_am_i));
+  routes.serve(contract::kLogIn, log_in, {.cost = http::Cost::bounded});
+  routes.serve(contract::kProveGroup, prove);
+  routes.serve(contract::kLogOut, log_out);
+  routes.serve(contract::kWhoAmI, who_am_i);
 }
 
 }  // namespace cc::api::native

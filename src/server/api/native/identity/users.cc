@@ -1,101 +1,82 @@
+// Users, their grants, and the roles.
 #include "server/service/access/users.h"
 
 #include <array>
 
-#include "server/api/native/handler.h"
-#include "server/api/native/identity/identity_json.h"
-#include "server/api/native/json_members.h"
-#include "server/api/native/responses.h"
+#include "contract/identity/users.h"
+#include "server/api/native/identity/errors.h"
 #include "server/api/native/routes.h"
 #include "server/service/access/login.h"
 
 namespace cc::api::native {
 namespace {
 
-json::object described(const service::Context& context, const User& user) {
-  return user_json(user, context.lockout.status_of(user.name), context.clock.wall());
+using service::Call;
+using service::Context;
+
+using contract::ShownUser;
+using contract::UserName;
+
+ShownUser shown_user(const Context& context, const User& user) {
+  const identity::Lockout::Status status = context.lockout.status_of(user.name);
+  ShownUser shown{user};
+  shown.failed_logins = status.failures;
+  if (status.locked.count() > 0) shown.locked_until = context.clock.wall() + status.locked;
+  return shown;
 }
 
-// Responds with the user after a change. After a dry run the user is unchanged.
-Result<http::Response> user_answer(service::Context& context, unsigned status, const std::string& name,
-                                   const service::CommitResult& done) {
+// The user after a change. A dry run has a body only if there are dependents; then the user is unchanged.
+Result<Reply<ShownUser>> changed_user(const Context& context, const Call& call, const std::string& name,
+                                      const service::CommitResult& done, unsigned status = 200) {
+  if (call.dry_run && done.dependents.empty()) return Reply<ShownUser>{};
   const User* user = context.directory->find_user(name);
-  if (user == nullptr) return fail(Code::not_found, "the user was changed, but another user has deleted it since");
-  json::object body = described(context, *user);
-  put_dependents(body, done.dependents);
-  http::Response response = json_response(status, body);
-  mark_repeated(response, done.repeated);
-  return response;
+  if (user == nullptr) return fail(errors::UserDeletedMeanwhile{});
+  ShownUser shown = shown_user(context, *user);
+  shown.dependents = done.dependents;
+  return Reply{std::move(shown), {.status = status, .repeated = done.repeated, .also_after_dry_run = true}};
 }
 
-Task<Result<http::Response>> list_users(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(only_query_of_read(request, {"limit", "cursor"}));
-  CO_TRY(const PageRequest page, page_of(request));
-  CO_TRY(const auto users, service::list_users(context, call, page));
-  co_return json_response(200, page_json(users, [&](const User& user) { return described(context, user); }));
+Result<Page<ShownUser>> list_users(Context& context, const Call& call, const PageRequest& page) {
+  TRY(const auto found, service::list_users(context, call, page));
+  Page<ShownUser> shown{.next = found.next};
+  for (const User& each : found.items)
+    shown.items.push_back(shown_user(context, each));
+  return shown;
 }
 
-Task<Result<http::Response>> get_user(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(only_query_of_read(request, {}));
-  CO_TRY(const User user, service::read_user(context, call, request.captures[0]));
-  co_return json_response(200, described(context, user));
+Result<ShownUser> read_user(Context& context, const Call& call, const UserName& which) {
+  TRY(const User user, service::read_user(context, call, which.name));
+  return shown_user(context, user);
 }
 
-Task<Result<http::Response>> put_user(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(only_dry_run(request, call));
-  CO_TRY(const json::object body, object_of(request, {"display_name", "password", "disabled"}));
-  service::UserChange change{.name = request.captures[0], .display_name = {}, .password = {}, .disabled = {}};
-  CO_TRY(change.display_name, optional_string(body, "display_name"));
-  CO_TRY(change.password, optional_string(body, "password"));
-  CO_TRY(change.disabled, optional_bool(body, "disabled"));
-  CO_TRY(const service::CommitResult done, co_await service::put_user(context, call, std::move(change)));
-  if (call.dry_run && done.dependents.empty()) co_return http::Response(204);
-  co_return user_answer(context, done.created ? 201 : 200, request.captures[0], done);
+Task<Result<Reply<ShownUser>>> put_user(Context& context, const Call& call, contract::UserChange change) {
+  CO_TRY(const auto done, co_await service::put_user(context, call, change));
+  co_return changed_user(context, call, change.name, done, done.created ? 201 : 200);
 }
 
-Task<Result<http::Response>> delete_user(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(only_dry_run(request, call));
-  CO_TRY(const service::CommitResult done, co_await service::delete_user(context, call, request.captures[0]));
-  json::object body{{"name", request.captures[0]}, {"revision", done.revision}};
-  put_dependents(body, done.dependents);
-  http::Response response = json_response(200, body);
-  mark_repeated(response, done.repeated);
-  co_return response;
+Task<Result<Reply<contract::DeletedUser>>> delete_user(Context& context, const Call& call, UserName which) {
+  CO_TRY(const auto done, co_await service::delete_user(context, call, which.name));
+  co_return Reply{contract::DeletedUser{which.name, done.revision, done.dependents},
+                  {.repeated = done.repeated, .also_after_dry_run = true}};
 }
 
-Task<Result<http::Response>> unlock_user(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(only_dry_run(request, call));
-  CO_TRY(const service::CommitResult done, co_await service::unlock_user(context, call, request.captures[0]));
-  if (call.dry_run) co_return http::Response(204);
-  co_return user_answer(context, 200, request.captures[0], done);
+Task<Result<Reply<ShownUser>>> unlock_user(Context& context, const Call& call, UserName which) {
+  CO_TRY(const auto done, co_await service::unlock_user(context, call, which.name));
+  co_return changed_user(context, call, which.name, done);
 }
 
-Task<Result<http::Response>> set_password(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(only_query(request, {}));
-  CO_TRY(const json::object body, object_of(request, {"password", "current_password"}));
-  CO_TRY(std::string password, required_string(body, "password"));
-  CO_TRY(auto current, optional_string(body, "current_password"));
-  CO_TRY(const service::CommitResult done,
-         co_await service::set_password(context, call, request.captures[0], std::move(password), std::move(current)));
-  http::Response response(204);
-  mark_repeated(response, done.repeated);
-  co_return response;
+Task<Result<Reply<contract::Nothing>>> set_password(Context& context, const Call& call,
+                                                    contract::PasswordChange change) {
+  CO_TRY(const auto done, co_await service::set_password(context, call, change.user.name, std::move(change.password),
+                                                         std::move(change.current_password)));
+  co_return Reply{contract::Nothing{}, {.repeated = done.repeated}};
 }
 
-Task<Result<http::Response>> change_grant(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(only_dry_run(request, call));
-  CO_TRY(const json::object body, object_of(request, {"role", "environment", "application", "department"}));
-  Grant grant;
-  CO_TRY(const std::string role, required_string(body, "role"));
-  CO_TRY(grant.role, parse_role(role));
-  CO_TRY(grant.scope.environment, string_in(body, "environment"));
-  CO_TRY(grant.scope.application, string_in(body, "application"));
-  CO_TRY(grant.scope.department, string_in(body, "department"));
+Task<Result<Reply<ShownUser>>> change_grant(Context& context, const Call& call, contract::GrantRequest change,
+                                            http::Request& request) {
   const bool revoke = request.method == http::Method::delete_;
-  CO_TRY(const service::CommitResult done,
-         co_await service::change_grant(context, call, request.captures[0], std::move(grant), revoke));
-  if (call.dry_run && done.dependents.empty()) co_return http::Response(204);
-  co_return user_answer(context, 200, request.captures[0], done);
+  CO_TRY(const auto done, co_await service::change_grant(context, call, change.user.name, change.grant, revoke));
+  co_return changed_user(context, call, change.user.name, done);
 }
 
 struct RoleText {
@@ -111,35 +92,31 @@ constexpr std::array<RoleText, 6> kRoles{
      {Role::emergency,
       "Together with the role publisher: publishes without approvals and in freeze times, with a reason"}}};
 
-Task<Result<http::Response>> list_roles(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(only_query_of_read(request, {}));
-  CO_TRYV(service::require_login(context, call, "role.list"));
-  json::array items;
+Result<contract::Roles> list_roles(Context& context, const Call& call, contract::Nothing) {
+  TRYV(service::require_login(context, call, "role.list"));
+  contract::Roles roles;
   for (const auto& [role, description] : kRoles) {
-    json::array permissions;
+    contract::RoleSummary summary{.name = std::string(to_string(role)), .description = std::string(description)};
     for (const Permission permission : kPermissions) {
-      if (allows(role, permission)) permissions.push_back(json::string(to_string(permission)));
+      if (allows(role, permission)) summary.permissions.emplace_back(to_string(permission));
     }
-    items.push_back(
-        json::object{{"name", to_string(role)}, {"permissions", std::move(permissions)}, {"description", description}});
+    roles.items.push_back(std::move(summary));
   }
-  co_return json_response(200, json::object{{"items", std::move(items)}});
+  return roles;
 }
 
 }  // namespace
 
 void add_user_routes(Routes& routes) {
-  http::Router& router = routes.router();
-  service::Context& context = routes.context();
-  router.add(http::Method::get, "/v1/users", authenticated(context, list_users));
-  router.add(http::Method::get, "/v1/users/{name}", authenticated(context, get_user));
-  router.add(http::Method::put, "/v1/users/{name}", authenticated(context, put_user));
-  router.add(http::Method::delete_, "/v1/users/{name}", authenticated(context, delete_user));
-  router.add(http::Method::put, "/v1/users/{name}/password", authenticated(context, set_password));
-  router.add(http::Method::post, "/v1/users/{name}/unlock", authenticated(context, unlock_user));
-  router.add(http::Method::post, "/v1/users/{name}/grants", authenticated(context, change_grant));
-  router.add(http::Method::delete_, "/v1/users/{name}/grants", authenticated(context, change_grant));
-  router.add(http::Method::get, "/v1/roles", authenticated(context, list_roles));
+  routes.serve(contract::kListUsers, list_users);
+  routes.serve(contract::kReadUser, read_user);
+  routes.serve(contract::kPutUser, put_user);
+  routes.serve(contract::kDeleteUser, delete_user);
+  routes.serve(contract::kSetPassword, set_password);
+  routes.serve(contract::kUnlockUser, unlock_user);
+  routes.serve(contract::kGrantRole, change_grant);
+  routes.serve(contract::kRevokeRole, change_grant);
+  routes.serve(contract::kListRoles, list_roles);
 }
 
 }  // namespace cc::api::native

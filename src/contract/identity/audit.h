@@ -1,0 +1,50 @@
+// The audit log.
+#pragma once
+
+#include <string_view>
+
+#include "contract/common.h"
+#include "model/audit_filter.h"
+
+namespace cc::contract {
+
+Record describe(Of<AuditRecord>);
+Record describe(Of<Page<AuditRecord>>);
+Record describe(Of<AuditFilter>);
+
+struct AuditQuery {
+  AuditFilter filter;
+  PageRequest page{};
+};
+Record describe(Of<AuditQuery>);
+
+// With this type in Accept, the response is a stream of all records, one on each line.
+inline constexpr std::string_view kAuditExportType = "application/x-ndjson";
+
+inline constexpr std::string_view kAuditContent = R"({
+  "application/json": {
+    "schema": {"$ref": "#/components/schemas/AuditPage"},
+    "example": {"items": [{"id": 917, "time": "2026-01-02T03:04:05.678Z", "actor": "zhang",
+      "address": "10.0.0.7", "request_id": "01jgk3m2v4w5x6y7z8a9b0c1d2", "action": "config.publish",
+      "target": "prod/order-service/default/application.yaml", "outcome": "done", "before": {"version": 2,
+      "md5": "9e107d9d372bb6826bd81d3542a419d6"}, "after": {"version": 3,
+      "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab"}, "revision": 42}]}},
+  "application/x-ndjson": {"schema": {"type": "string"}, "example": "{\"id\": 917, \"actor\": \"zhang\", …}\n"}})";
+
+inline constexpr Operation<AuditQuery, Page<AuditRecord>> kReadAudit{
+    {.path = "/v1/audit",
+     .id = "readAudit",
+     .tag = "Audit",
+     .summary = "Search the audit log",
+     .description = "Each change, login and refused request is recorded. With the permission for one environment or "
+                    "application only, use a target within it: prod/ or prod/order-service/.",
+     .accepts = kConsistency,
+     .successes =
+         {{{200,
+            "Latest first. With Accept: application/x-ndjson: all records, one per line, without limit and cursor.",
+            "X-Config-Source",
+            {},
+            kAuditContent}}},
+     .schemas = {type_for<Page<AuditRecord>>}}};
+
+}  // namespace cc::contract

@@ -1,0 +1,22 @@
+#include "contract/identity/dependent.h"
+
+namespace cc::contract {
+
+Record describe(Of<Dependent> of) {
+  using T = Dependent;
+  return record(
+      of,
+      {.name = "Dependent",
+       .description = "Something that depends on a user, a role or an access key that has ended; see docs/security.md"},
+      member<&T::kind>("kind", "sessions: all logins, watches and streams")
+          .schema(
+              R"({"enum": ["sessions", "access_key", "subscription", "scheduled_publish", "approval", "gray_steps"]})"),
+      member<&T::name>("name", "The name or ID; for scheduled_publish and approval the number of the change request"),
+      member<&T::scope>("scope",
+                        "ENVIRONMENT/APPLICATION with * for all, the environment of a change request, or the config of "
+                        "a gray release; empty for sessions"),
+      member<&T::effect>("effect", "kept: running applications need it, so it still works. Replace it.")
+          .schema(R"({"enum": ["ended", "paused", "kept"]})"));
+}
+
+}  // namespace cc::contract

@@ -1,0 +1,104 @@
+#include "contract/identity/keys.h"
+
+#include "contract/identity/errors.h"
+
+namespace cc::contract {
+
+namespace {
+
+json::object key_role_schema(json::object& named) {
+  return words_schema(named, {}, {}, {"viewer", "developer", "publisher", "operator"});
+}
+
+// A forgotten application must not give a key for all of them: such a key has to name its role.
+Result<> check_applications_of_key(const KeyRequest& request) {
+  if (request.application && !request.applications.empty()) return fail(errors::AccessKeyApplicationsGivenTwice{});
+  if (!request.application && request.applications.empty() && !request.role)
+    return fail(errors::AccessKeyNeedsApplicationOrRole{});
+  return {};
+}
+
+}  // namespace
+
+Record describe(Of<AccessKey> of) {
+  using T = AccessKey;
+  return record(
+      of, {}, member<&T::id>("id", "The public part of the key").schema(R"({"pattern": "^ck_"})"),
+      member<&T::applications>("applications", "The applications for which the key is valid; empty: all applications"),
+      member<&T::environment>("environment", "The environment in which the key is valid; empty: all environments"),
+      member<&T::role>(
+          "role",
+          "viewer: reads and watches configs. Other roles: the permissions of a user with that role in the same scope.")
+          .as(with_schema<Role, key_role_schema>()),
+      member<&T::secrets>("secrets", "Whether the key reads secret configs and encrypted values"),
+      member<&T::description>("description"),
+      member<&T::addresses>("addresses", "Address ranges from which the key is accepted; empty: any address"),
+      member<&T::expires>("expires_at", "When the key expires; absent: never"), member<&T::revoked>("revoked"),
+      member<&T::paused>("paused",
+                         "Present while the key is not valid because the user who created it is disabled or no longer "
+                         "an administrator of its scope. Keys with the role viewer are never paused.")
+          .if_set(),
+      member<&T::created_by>("created_by", "The user who created it"), member<&T::created>("created"),
+      hidden<&T::secret_hash>(), hidden<&T::sealed>(), hidden<&T::revision>());
+}
+
+Record describe(Of<ShownKey> of) {
+  using T = ShownKey;
+  return record(of,
+                {.name = "AccessKey",
+                 .description = "An access key, without its secret",
+                 .example = R"({"id": "ck_5c0e7f3b2a190d84", "applications": ["order-service"],
+                   "environment": "prod", "role": "viewer", "secrets": true,
+                   "description": "the servers of order-service", "addresses": ["10.0.0.0/8"],
+                   "expires_at": "2027-01-01T00:00:00.000Z", "revoked": false, "created_by": "admin",
+                   "created": "2026-01-02T03:04:05.678Z"})"},
+                flat<&T::key>(),
+                member<&T::dependents>("dependents",
+                                       "What depended on the key; only in the response to the request that revokes it")
+                    .if_set());
+}
+
+Record describe(Of<KeyRequest> of) {
+  using T = KeyRequest;
+  return checked_by<T, check_applications_of_key>(record(
+      of, {.name = "AccessKeyRequest", .example = R"({"application": "order-service", "environment": "prod",
+                   "description": "the servers of order-service", "addresses": ["10.0.0.0/8"],
+                   "expires_at": "2027-01-01T00:00:00.000Z"})"},
+      member<&T::application>("application", "Short for applications with one name"),
+      member<&T::applications>("applications",
+                               "Absent or empty: all applications; then environment and role are required")
+          .if_set()
+          .schema(R"({"maxItems": 100})"),
+      member<&T::environment>("environment", "Absent or empty: all environments").if_set(),
+      member<&T::description>("description").if_set(),
+      member<&T::addresses>("addresses", "192.168.1.7, 10.0.0.0/8, fd00::/8").if_set().schema(R"({"maxItems": 100})"),
+      member<&T::expires>("expires_at", "A time in the future; absent: never"),
+      member<&T::role>(
+          "role", "Default: viewer. The creator of the key must have all permissions of the role, in the whole scope.")
+          .as(with_schema<std::optional<Role>, key_role_schema>()),
+      member<&T::secrets>("secrets",
+                          "Whether the key reads secret configs and encrypted values. Default: true for the role "
+                          "viewer. Other roles cannot.")));
+}
+
+Record describe(Of<CreatedKey> of) {
+  using T = CreatedKey;
+  return record(of,
+                {.name = "CreatedAccessKey",
+                 .description = "A new access key with its secret, which is shown only once",
+                 .example = R"({"id": "ck_5c0e7f3b2a190d84", "applications": ["order-service"],
+                   "environment": "prod", "role": "viewer", "secrets": true,
+                   "description": "the servers of order-service", "addresses": ["10.0.0.0/8"],
+                   "expires_at": "2027-01-01T00:00:00.000Z", "revoked": false, "created_by": "admin",
+                   "created": "2026-01-02T03:04:05.678Z", "key": "ck_5c0e7f3b2a190d84_0b9a4c"})"},
+                flat<&T::key>(),
+                member<&T::text>("key", "Send it as Authorization: Bearer").schema(R"({"pattern": "^ck_"})"),
+                hidden<&T::repeated>());
+}
+
+Record describe(Of<KeyId> of) {
+  using T = KeyId;
+  return record(of, {}, in_path<&T::id>("id", "The ID of the access key", R"("ck_5c0e7f3b2a190d84")"));
+}
+
+}  // namespace cc::contract

@@ -1,0 +1,79 @@
+// Access keys.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "contract/identity/dependent.h"
+#include "contract/identity/roles.h"
+
+namespace cc::contract {
+
+Record describe(Of<AccessKey>);
+
+struct ShownKey {
+  AccessKey key;
+  std::vector<Dependent> dependents{};  // if it has just been revoked
+};
+Record describe(Of<ShownKey>);
+
+struct KeyRequest {
+  std::optional<std::string> application{};  // in place of `applications`
+  std::vector<std::string> applications{};   // none: all applications of the environment
+  std::string environment{}, description{};  // environment "": all environments
+  std::vector<std::string> addresses{};      // address ranges; none: any address
+  std::optional<Wall> expires{};
+  std::optional<Role> role{};     // default: viewer
+  std::optional<bool> secrets{};  // whether it reads secret configs; by default a viewer does, and other roles cannot
+};
+Record describe(Of<KeyRequest>);
+
+struct CreatedKey {
+  AccessKey key;
+  std::string text;  // the key itself; only a repeated request with the same idempotency key returns it again
+  bool repeated = false;
+};
+Record describe(Of<CreatedKey>);
+
+struct KeyId {
+  std::string id;
+};
+Record describe(Of<KeyId>);
+
+inline constexpr Operation<PageRequest, Page<ShownKey>> kListKeys{
+    {.path = "/v1/keys",
+     .id = "listKeys",
+     .tag = "Identity",
+     .summary = "List access keys",
+     .accepts = kConsistency,
+     .successes = {{{200, "The access keys that the caller may manage, by ID"}}}}};
+
+inline constexpr Operation<KeyRequest, CreatedKey> kCreateKey{
+    {.method = Method::post,
+     .path = "/v1/keys",
+     .id = "createKey",
+     .tag = "Identity",
+     .summary = "Create an access key for applications or an environment",
+     .accepts = kChange,
+     .successes = {{{201, "The access key, which is shown only once"}}},
+     .further_errors = {404, 409, 412}}};
+
+inline constexpr Operation<KeyId, ShownKey> kRevokeKey{
+    {.method = Method::delete_,
+     .path = "/v1/keys/{id}",
+     .id = "revokeKey",
+     .tag = "Identity",
+     .summary = "Revoke an access key",
+     .accepts = kChange,
+     .successes = {{{200,
+                     "The access key is invalid on all nodes. With dry_run=true: nothing was changed",
+                     {},
+                     R"({"id": "ck_5c0e7f3b2a190d84", "applications": ["order-service"], "environment": "prod",
+          "role": "viewer", "secrets": true, "description": "the servers of order-service",
+          "addresses": ["10.0.0.0/8"], "expires_at": "2027-01-01T00:00:00.000Z", "revoked": true,
+          "created_by": "admin", "created": "2026-01-02T03:04:05.678Z"})"}}},
+     .further_errors = {404},
+     .never = {204}}};
+
+}  // namespace cc::contract

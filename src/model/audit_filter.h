@@ -1,0 +1,20 @@
+// Selects records of the audit log.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "base/clock.h"
+
+namespace cc {
+
+struct AuditFilter {
+  std::string actor, action, target, outcome;  // "" is any; a target includes everything below it
+  std::optional<Wall> from, to;                // from <= time < to
+
+  // The prefix of all targets below this one. "dev/shop" selects its configs, but not those of dev/shop2. A part of a
+  // config's name also works: "dev/shop/default/app".
+  std::string target_begins() const;
+};
+
+}  // namespace cc
