@@ -19,6 +19,7 @@
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
+#include "contract/identity/login.h"
 #include "model/errors.h"
 #include "server/identity/token.h"
 
@@ -183,15 +184,11 @@ Result<http::ChooseBearer> Session::login_of_group(const std::string& url) {
     if (channel.empty()) return "";
     const std::string challenge = to_base64url(random_bytes(18));
     const auto answer =
-        ask({.method = "POST",
-             .target = "/v1/login/proof",
-             .headers = {{"Content-Type", "application/json"}},
-             .body = json::serialize(json::value{{"claims", identity::claims_of(token)}, {"challenge", challenge}})});
-    if (!answer || answer->status != 200) return "";
-    boost::system::error_code broken;
-    const json::value body = json::parse(answer->body, broken);
-    const bool proved = !broken && equal_in_constant_time(member_text(body, "proof"),
-                                                          identity::expected_proof(token, challenge + "\n" + channel));
+        ask(client::request_of(contract::kProveGroup, {std::string(identity::claims_of(token)), challenge}));
+    if (!answer) return "";
+    const auto given = client::response_of(contract::kProveGroup, *answer);
+    const bool proved =
+        given && equal_in_constant_time(given->proof, identity::expected_proof(token, challenge + "\n" + channel));
     return proved ? token : "";
   };
 }

@@ -5,6 +5,7 @@
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/text/text.h"
 #include "cli/commands.h"
@@ -14,12 +15,10 @@
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
-#include "model/subscription.h"
+#include "contract/subscriptions/subscriptions.h"
 
 namespace cc::cli {
 namespace {
-
-namespace json = boost::json;
 
 struct NotifyOptions {
   std::string name;
@@ -31,163 +30,152 @@ struct NotifyOptions {
   ListOptions page;
 };
 
-std::string path_of_subscription(const std::string& name) {
-  return "/v1/notifications/subscriptions/" + percent_encode(name);
-}
-
 Result<std::string> line_in(const std::string& file) {
   TRY(const std::string text, read_file_or_input(file));
   return std::string(trim(text));
 }
 
-Result<json::object> body_of_subscription(const NotifyOptions& options) {
-  json::object body;
-  for (const auto& [name, value] : {std::pair("environment", &options.environment),
-                                    std::pair("application", &options.application), std::pair("form", &options.form),
-                                    std::pair("language", &options.language), std::pair("address", &options.address)}) {
-    if (*value) body[name] = **value;
+Result<contract::SubscriptionChange> subscription_change(const NotifyOptions& options) {
+  contract::SubscriptionChange change{.name = options.name,
+                                      .environment = options.environment,
+                                      .application = options.application,
+                                      .address = options.address};
+  if (options.form) {
+    TRY(change.form, parse_message_form(*options.form));
   }
-  if (!options.events.empty()) body["events"] = json::value_from(options.events);
-  if (options.values || options.no_values) body["values"] = options.values;
+  if (options.language) {
+    TRY(change.language, parse_language(*options.language));
+  }
+  if (!options.events.empty()) change.events = options.events;
+  if (options.values || options.no_values) change.shows_values = options.values;
   if (!options.address_file.empty()) {
-    TRY(body["address"], line_in(options.address_file));
+    TRY(change.address, line_in(options.address_file));
   }
   if (!options.secret_file.empty()) {
-    TRY(body["secret"], line_in(options.secret_file));
+    TRY(change.secret, line_in(options.secret_file));
   }
-  return body;
+  return change;
 }
 
-std::string place_text(const json::value& subscription) {
-  const std::string environment = member_text(subscription, "environment");
-  const std::string application = member_text(subscription, "application");
+std::string place_text(const contract::ShownSubscription& subscription) {
+  const std::string &environment = subscription.environment, &application = subscription.application;
   if (environment.empty() && application.empty()) return translated("everywhere");
   return fmt::format("{}/{}", environment.empty() ? "*" : environment, application.empty() ? "*" : application);
 }
 
-std::string events_text(const json::value& subscription) {
-  std::string events;
-  for (const json::value& each : subscription.as_object().at("events").as_array())
-    events += (events.empty() ? "" : ",") + std::string(each.as_string());
-  return events;
+std::string events_text(const contract::ShownSubscription& subscription) {
+  return fmt::format("{}", fmt::join(subscription.events, ","));
 }
 
 // "yes", or the time since which the receiver has not accepted notifications.
-std::string accepts_text(const json::value& subscription) {
-  if (member_text(subscription, "paused") == "true") return translated_word("dependent", "paused");
-  const json::value* const failing = subscription.as_object().if_contains("failing");
-  return failing == nullptr ? translated("accepts")
-                            : translated("fails since {}", time_text(member_text(*failing, "since")));
+std::string accepts_text(const contract::ShownSubscription& subscription) {
+  if (subscription.paused) return translated_word("dependent", "paused");
+  return subscription.failing ? translated("fails since {}", time_text(subscription.failing->since))
+                              : translated("accepts");
 }
 
 Result<> list_subscriptions(Session& session, const NotifyOptions& options) {
-  TRY(const json::array items, session.list("/v1/notifications/subscriptions", {}, options.page));
-  return session.print(items, [&] {
+  TRY(const auto items, session.list(contract::kListSubscriptions, {}, options.page));
+  return session.print(items.json, [&] {
     Table table(columns({"NAME", "PLACE", "FORM", "ADDRESS", "RECEIVER", "EVENTS"}));
-    for (const json::value& each : items)
-      table.add({member_text(each, "name"), place_text(each), member_text(each, "form"), member_text(each, "address"),
-                 accepts_text(each), events_text(each)});
+    for (const contract::ShownSubscription& each : items)
+      table.add({each.name, place_text(each), each.form, each.address, accepts_text(each), events_text(each)});
     return items.empty() ? translated("no subscriptions; add one with: config-center notify add NAME\n")
                          : table_text(table);
   });
 }
 
 Result<> show_subscription(Session& session, const NotifyOptions& options) {
-  TRY(const json::value item, session.get_json(path_of_subscription(options.name)));
-  return session.print(item, [&] { return to_yaml(item); });
+  TRY(const auto item, session.call(contract::kReadSubscription, {options.name}));
+  return session.print(item.json, [&] { return to_yaml(item.json); });
 }
 
-std::string changed_text(const json::value& item, bool is_new) {
-  const std::string name = member_text(item, "name"), place = place_text(item), events = events_text(item);
+std::string changed_text(const contract::ChangedSubscription& item, bool is_new) {
+  const std::string name = item.name, place = place_text(item), events = events_text(item);
   std::string out = is_new ? translated("added the subscription {}: {}, {}\n", name, place, events)
                            : translated("changed the subscription {}: {}, {}\n", name, place, events);
-  if (const std::string secret = member_text(item, "secret"); !secret.empty() && member_text(item, "form") == "webhook")
-    out += translated(
-        "\n  {}\n\nThis secret signs the messages. It is shown only once: configure it at the receiver.\n", secret);
+  if (!item.secret.empty() && item.form == to_string(MessageForm::webhook))
+    out +=
+        translated("\n  {}\n\nThis secret signs the messages. It is shown only once: configure it at the receiver.\n",
+                   item.secret);
   return out + translated("To send a test message: config-center notify test {}\n", name);
 }
 
 Result<> add_subscription(Session& session, const NotifyOptions& options) {
-  TRY(const json::object body, body_of_subscription(options));
-  if (!body.contains("address"))
+  TRY(const auto change, subscription_change(options));
+  if (!change.address)
     return wrong_usage(
         translated("give the address of the receiver with --address, or with --address-file if it contains a token"));
-  TRY(const bool there, session.is_there(path_of_subscription(options.name)));
+  TRY(const auto there, session.find(contract::kReadSubscription, {options.name}));
   if (there) {
     return fail(Code::already_exists,
                 translated("the subscription \"{0}\" already exists; to change it: config-center notify set {0}",
                            options.name));
   }
-  http::ClientRequest request = json_request("PUT", path_of_subscription(options.name), body);
   if (session.dry_run)
-    return session.print_checked(std::move(request), translated("add the subscription \"{}\"", options.name));
-  TRY(const json::value item, session.call_json(std::move(request)));
-  return session.print(item, [&] { return changed_text(item, true); });
+    return session.print_checked(client::request_of(contract::kPutSubscription, change),
+                                 translated("add the subscription \"{}\"", options.name));
+  TRY(const auto item, session.call(contract::kPutSubscription, change));
+  return session.print(item.json, [&] { return changed_text(item, true); });
 }
 
 Result<> set_subscription(Session& session, const NotifyOptions& options) {
-  TRY(const json::object body, body_of_subscription(options));
-  if (body.empty() && !options.resume)
+  TRY(const auto change, subscription_change(options));
+  if (contract::to_json(change).as_object().empty() && !options.resume)
     return wrong_usage(translated("nothing to change: see config-center notify set --help"));
-  TRYV(session.get_json(path_of_subscription(options.name)));
-  http::ClientRequest request = json_request("PUT", path_of_subscription(options.name), body);
+  TRYV(session.call(contract::kReadSubscription, {options.name}));
   if (session.dry_run)
-    return session.print_checked(std::move(request), translated("change the subscription \"{}\"", options.name));
-  TRY(const json::value item, session.call_json(std::move(request)));
-  return session.print(item, [&] { return changed_text(item, false); });
+    return session.print_checked(client::request_of(contract::kPutSubscription, change),
+                                 translated("change the subscription \"{}\"", options.name));
+  TRY(const auto item, session.call(contract::kPutSubscription, change));
+  return session.print(item.json, [&] { return changed_text(item, false); });
 }
 
 Result<> remove_subscription(Session& session, const NotifyOptions& options) {
   const std::string what = translated("delete the subscription \"{}\"", options.name);
-  http::ClientRequest request{.method = "DELETE", .target = path_of_subscription(options.name)};
-  if (session.dry_run) return session.print_checked(std::move(request), what);
   TRYV(session.confirm(what));
-  TRY(const json::value outcome, session.call_json(std::move(request)));
-  return session.print(outcome, [&] { return translated("deleted the subscription {}\n", options.name); });
+  return session.change(contract::kDeleteSubscription, {options.name}, what,
+                        translated("deleted the subscription {}\n", options.name));
 }
 
 // The exit status is 1 if the receiver did not accept the test.
 Result<int> test_subscription(Session& session, const NotifyOptions& options) {
-  TRY(const json::value tested,
-      session.send_json("POST", path_of_subscription(options.name) + "/test", json::object()));
-  const bool accepted = member_text(tested, "accepted") == "true";
-  TRYV(session.print(tested, [&] {
-    const std::string status = member_text(tested, "status"), answer = member_text(tested, "answer");
-    const std::string duration = member_text(tested, "duration_ms");
-    return (accepted ? translated("accepted after {} ms", duration)
-                     : translated("not accepted after {} ms", duration)) +
-           (status == "0" ? "" : translated(", status {}", status)) +
-           (answer.empty() ? "" : translated(": {}", answer)) + "\n";
+  TRY(const auto tested, session.call(contract::kTestSubscription, {options.name}));
+  TRYV(session.print(tested.json, [&] {
+    return (tested.accepted ? translated("accepted after {} ms", tested.took.count())
+                            : translated("not accepted after {} ms", tested.took.count())) +
+           (tested.status == 0 ? "" : translated(", status {}", tested.status)) +
+           (tested.answer.empty() ? "" : translated(": {}", tested.answer)) + "\n";
   }));
-  return accepted ? 0 : 1;
+  return tested.accepted ? 0 : 1;
 }
 
 Result<> list_deliveries(Session& session, const NotifyOptions& options) {
-  TRY(const json::array items,
-      session.list(path_of_subscription(options.name) + "/deliveries", {{"state", options.state}}, options.page));
-  return session.print(items, [&] {
+  contract::DeliveryFilter filter{.subscription = {options.name}};
+  if (!options.state.empty()) {
+    TRY(filter.state, parse_delivery_state(options.state));
+  }
+  TRY(const auto items, session.list(contract::kListDeliveries, filter, options.page));
+  return session.print(items.json, [&] {
     Table table(columns({"ID", "TIME", "EVENT", "TARGET", "CHANGES", "STATE", "ATTEMPTS", "STATUS", "MS", "ANSWER"}));
-    for (const json::value& each : items)
-      table.add({member_text(each, "id"), time_text(member_text(each, "time")), member_text(each, "action"),
-                 member_text(each, "target"), member_text(each, "changes"),
-                 translated_word("delivery", member_text(each, "state")), member_text(each, "attempts"),
-                 member_text(each, "status"), member_text(each, "duration_ms"), member_text(each, "answer")});
+    for (const Delivery& each : items)
+      table.add(cells(each.first, each.time, each.action, each.target, each.changes,
+                      translated_word("delivery", std::string(to_string(each.state))), each.attempts, each.status,
+                      each.took.count(), each.answer));
     return items.empty() ? translated("no messages yet\n") : table_text(table);
   });
 }
 
 Result<> retry_deliveries(Session& session, const NotifyOptions& options) {
-  json::object body;
-  if (!options.deliveries.empty()) body["deliveries"] = json::value_from(options.deliveries);
   const bool all = options.deliveries.empty();
   const std::string chosen = list_text(options.deliveries);
   if (session.dry_run) {
-    TRYV(session.get_json(path_of_subscription(options.name)));
+    TRYV(session.call(contract::kReadSubscription, {options.name}));
     return session.print_dry_run(all ? translated("send again all failed messages")
                                      : translated("send again the messages {}", chosen));
   }
-  TRY(const json::value outcome, session.send_json("POST", path_of_subscription(options.name) + "/retry", body));
-  return session.print(outcome, [&] {
+  TRY(const auto outcome, session.call(contract::kRetryDeliveries, {{options.name}, options.deliveries}));
+  return session.print(outcome.json, [&] {
     return (all ? translated("all failed messages will be sent again")
                 : translated("the messages {} will be sent again", chosen)) +
            translated("; for the results: config-center notify deliveries {}\n", options.name);

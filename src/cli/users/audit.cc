@@ -1,3 +1,5 @@
+#include "contract/identity/audit.h"
+
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 
@@ -9,27 +11,26 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
 
 namespace cc::cli {
 namespace {
 
 struct AuditOptions {
-  std::string actor, action, target, outcome, from, to, export_file;
+  AuditFilter filter;  // without the times
+  std::string from, to, export_file;
   ListOptions page{.limit = 100, .cursor = {}};
 };
 
-Result<Query> query_of(const AuditOptions& options) {
-  Query query = {
-      {"actor", options.actor}, {"action", options.action}, {"target", options.target}, {"outcome", options.outcome}};
+Result<AuditFilter> audit_filter(const AuditOptions& options) {
+  AuditFilter filter = options.filter;
   const Wall now = SystemClock().wall();
-  for (const auto& [name, text] :
-       {std::pair<std::string_view, const std::string&>{"from", options.from}, {"to", options.to}}) {
-    if (text.empty()) continue;
-    TRY(const Wall time, parse_time_or_ago(text, now));
-    query.emplace_back(name, format_time(time));
+  if (!options.from.empty()) {
+    TRY(filter.from, parse_time_or_ago(options.from, now));
   }
-  return query;
+  if (!options.to.empty()) {
+    TRY(filter.to, parse_time_or_ago(options.to, now));
+  }
+  return filter;
 }
 
 // Counts lines and keeps the last one, which contains the reason if an export was interrupted.
@@ -66,7 +67,7 @@ class Lines {
   bool complete_ = true;
 };
 
-Result<> export_records(Session& session, const AuditOptions& options, const Query& query) {
+Result<> export_records(Session& session, const AuditOptions& options, const AuditFilter& filter) {
   const bool to_output = options.export_file == "-";
   std::optional<OutputFile> file;
   if (!to_output) {
@@ -75,15 +76,15 @@ Result<> export_records(Session& session, const AuditOptions& options, const Que
   }
   Lines lines;
   Result<> written;
-  TRY(const http::ClientResponse answer, session.stream({.target = with_query("/v1/audit", query),
-                                                         .headers = {{"Accept", "application/x-ndjson"}},
-                                                         .wait = std::chrono::minutes(10)},
-                                                        [&](std::string_view bytes) {
-                                                          lines.take(bytes);
-                                                          written =
-                                                              to_output ? write_output(bytes) : file->write(bytes);
-                                                          return written.has_value();
-                                                        }));
+  http::ClientRequest request = client::request_of(contract::kReadAudit, {filter, {.limit = 0}});  // 0 is not sent
+  request.headers.emplace_back("Accept", contract::kAuditExportType);
+  request.wait = std::chrono::minutes(10);
+  const auto write = [&](std::string_view bytes) {
+    lines.take(bytes);
+    written = to_output ? write_output(bytes) : file->write(bytes);
+    return written.has_value();
+  };
+  TRY(const http::ClientResponse answer, session.stream(std::move(request), write));
   TRYV(std::move(written));
   if (answer.status >= 400) return fail(session.error_of_answer(answer));
   TRYV(lines.whole());
@@ -96,21 +97,18 @@ Result<> export_records(Session& session, const AuditOptions& options, const Que
 }
 
 Result<> audit(Session& session, const AuditOptions& options) {
-  TRY(const Query query, query_of(options));
-  if (!options.export_file.empty()) return export_records(session, options, query);
-  TRY(const boost::json::array records, session.list("/v1/audit", query, options.page));
-  return session.print_list(records,
-                            {{"ID", "id"},
-                             {"TIME", "time"},
-                             {"ACTOR", "actor"},
-                             {"ADDRESS", "address"},
-                             {"ACTION", "action"},
-                             {"TARGET", "target"},
-                             {"OUTCOME", "outcome"},
-                             {"COUNT", "count"},
-                             {"REVISION", "revision"},
-                             {"MESSAGE", "message"}},
-                            translated("no audit records match"));
+  TRY(const AuditFilter filter, audit_filter(options));
+  if (!options.export_file.empty()) return export_records(session, options, filter);
+  TRY(const auto records, session.list(contract::kReadAudit, {filter}, options.page));
+  return session.print_list(
+      records,
+      columns({"ID", "TIME", "ACTOR", "ADDRESS", "ACTION", "TARGET", "OUTCOME", "COUNT", "REVISION", "MESSAGE"}),
+      [](const AuditRecord& each) {
+        return cells(each.id, each.time, each.actor, each.address, each.action, each.target,
+                     translated_word("outcome", each.outcome), each.count > 1 ? cell(each.count) : "", each.revision,
+                     each.message);
+      },
+      translated("no audit records match"));
 }
 
 }  // namespace
@@ -118,10 +116,11 @@ Result<> audit(Session& session, const AuditOptions& options) {
 void add_audit(CLI::App& root, Session& session) {
   auto options = std::make_shared<AuditOptions>();
   CLI::App* command = add_command(root, "audit", "Show the audit log, newest first");
-  command->add_option("--actor", options->actor, "By this user or access key")->type_name("NAME");
-  command->add_option("--action", options->action, "Action, such as config.publish or login")->type_name("ACTION");
-  command->add_option("--target", options->target, "Prefix of the object's name")->type_name("PREFIX");
-  command->add_option("--outcome", options->outcome, "done, or the error: permission_denied, ...")
+  command->add_option("--actor", options->filter.actor, "By this user or access key")->type_name("NAME");
+  command->add_option("--action", options->filter.action, "Action, such as config.publish or login")
+      ->type_name("ACTION");
+  command->add_option("--target", options->filter.target, "Prefix of the object's name")->type_name("PREFIX");
+  command->add_option("--outcome", options->filter.outcome, "done, or the error: permission_denied, ...")
       ->type_name("OUTCOME");
   command->add_option("--from", options->from, "Start time, or a duration before now: 2026-01-02, 24h")
       ->type_name("TIME");

@@ -12,6 +12,7 @@
 
 #include "cli/translated.h"
 #include "cli/yaml.h"
+#include "contract/record.h"
 
 namespace cc::cli {
 namespace {
@@ -25,6 +26,26 @@ std::string lower(std::string_view text) {
 }
 
 }  // namespace
+
+// The format of the file.
+
+contract::Record describe(contract::Of<TlsFiles> of) {
+  using contract::member;
+  return record(of, {}, member<&TlsFiles::ca>("ca_file").if_set(), member<&TlsFiles::certificate>("cert_file").if_set(),
+                member<&TlsFiles::key>("key_file").if_set());
+}
+
+contract::Record describe(contract::Of<Credential> of) {
+  using contract::member;
+  return record(of, {}, member<&Credential::username>("username"), member<&Credential::token>("token"),
+                member<&Credential::expires_at>("expires_at"), contract::flat<&Credential::tls>());
+}
+
+contract::Record describe(contract::Of<CredentialsContent> of) {
+  using contract::member;
+  return record(of, {}, member<&CredentialsContent::current>("current"),
+                member<&CredentialsContent::servers>("servers"));
+}
 
 Path home() {
   if (const char* named = std::getenv("HOME"); named != nullptr && *named != '\0') return named;
@@ -48,35 +69,16 @@ Result<CredentialsContent> Credentials::load() const {
   TRY(const std::string text, read_file(file_));
   boost::system::error_code error;
   const json::value root = json::parse(text, error);
-  if (error || !root.is_object()) {
+  auto content = contract::from_json<CredentialsContent>(root, contract::Reading::lenient);
+  if (error || !content) {
     return fail(Code::corruption, translated("{} has an unknown format; delete it and log in again", file_.string()));
-  }
-  CredentialsContent content;
-  content.current = member_text(root, "current");
-  if (const json::value* servers = root.as_object().if_contains("servers"); servers && servers->is_object()) {
-    for (const auto& [url, each] : servers->as_object()) {
-      content.servers[std::string(url)] = {
-          .username = member_text(each, "username"),
-          .token = member_text(each, "token"),
-          .expires_at = member_text(each, "expires_at"),
-          .tls = {member_text(each, "ca_file"), member_text(each, "cert_file"), member_text(each, "key_file")}};
-    }
   }
   return content;
 }
 
 Result<> Credentials::save(const CredentialsContent& content) const {
-  json::object servers;
-  for (const auto& [url, each] : content.servers) {
-    json::object one = {{"username", each.username}, {"token", each.token}, {"expires_at", each.expires_at}};
-    for (const auto& [name, file] : {std::pair("ca_file", each.tls.ca), std::pair("cert_file", each.tls.certificate),
-                                     std::pair("key_file", each.tls.key)}) {
-      if (!file.empty()) one[name] = file;
-    }
-    servers[url] = std::move(one);
-  }
   TRYV(make_directories(file_.parent_path(), 0700));
-  return write_file(file_, to_pretty_json({{"current", content.current}, {"servers", servers}}), 0600);
+  return write_file(file_, to_pretty_json(contract::to_json(content)), 0600);
 }
 
 Result<std::string> normal_url(std::string_view url) {

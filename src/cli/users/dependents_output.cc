@@ -2,30 +2,24 @@
 
 #include <algorithm>
 #include <string_view>
-#include <utility>
 
 #include <boost/json.hpp>
 
 #include "base/text/table.h"
 #include "cli/table_output.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
 
 namespace cc::cli {
 
-std::string dependents_text(const boost::json::value& answer) {
-  const boost::json::value* const member = answer.is_object() ? answer.get_object().if_contains("dependents") : nullptr;
-  if (member == nullptr || !member->is_array()) return "";
-  const boost::json::array& all = member->get_array();
+std::string dependents_text(const std::vector<contract::Dependent>& all) {
+  if (all.empty()) return "";
   Table table(columns({"DEPENDENT", "NAME", "PLACE", "STATE"}));
-  for (const boost::json::value& each : all) {
-    table.add({translated_word("dependent", member_text(each, "kind")), member_text(each, "name"),
-               member_text(each, "scope"), translated_word("dependent", member_text(each, "effect"))});
-  }
+  for (const contract::Dependent& each : all)
+    table.add(
+        {translated_word("dependent", each.kind), each.name, each.scope, translated_word("dependent", each.effect)});
   const auto has = [&all](std::string_view kind, std::string_view effect) {
-    return std::ranges::any_of(all, [&](const boost::json::value& each) {
-      return member_text(each, "kind") == kind && member_text(each, "effect") == effect;
-    });
+    return std::ranges::any_of(
+        all, [&](const contract::Dependent& each) { return each.kind == kind && each.effect == effect; });
   };
   std::string text = table_text(table);
   if (has("access_key", "kept")) {
@@ -41,12 +35,11 @@ std::string dependents_text(const boost::json::value& answer) {
   return text;
 }
 
-Result<> print_checked_with_dependents(Session& session, http::ClientRequest request, std::string_view what) {
-  request.target += "?dry_run=true";
-  TRY(const boost::json::value answer, session.call_json(std::move(request)));
-  if (!answer.is_object() || !answer.get_object().contains("dependents")) return session.print_dry_run(what);
-  return session.print({{"dry_run", true}, {"would", what}, {"dependents", answer.at("dependents")}},
-                       [&] { return translated("would {}; nothing was changed\n", what) + dependents_text(answer); });
+Result<> print_dry_run_with_dependents(Session& session, std::string_view what,
+                                       const std::vector<contract::Dependent>& all) {
+  if (all.empty()) return session.print_dry_run(what);
+  return session.print({{"dry_run", true}, {"would", what}, {"dependents", contract::to_json(all)}},
+                       [&] { return translated("would {}; nothing was changed\n", what) + dependents_text(all); });
 }
 
 }  // namespace cc::cli

@@ -3,17 +3,29 @@
 
 #include <string>
 #include <string_view>
-
-#include <boost/json/value.hpp>
+#include <vector>
 
 #include "cli/session.h"
+#include "contract/identity/dependent.h"
 
 namespace cc::cli {
 
-// A table of the member `dependents`, and what to do about them. Empty if there is no such member.
-std::string dependents_text(const boost::json::value& answer);
+// A table of them, and what to do about them. Empty if there are none.
+std::string dependents_text(const std::vector<contract::Dependent>& all);
 
-// As Session::print_checked(), with the dependents that the change would have.
-Result<> print_checked_with_dependents(Session& session, http::ClientRequest request, std::string_view what);
+// As Session::print_dry_run(), with the dependents that the change would have.
+Result<> print_dry_run_with_dependents(Session& session, std::string_view what,
+                                       const std::vector<contract::Dependent>& all);
+
+// As Session::print_checked(), for an operation whose dry run returns the dependents.
+template <class Request, class Response>
+Result<> print_checked_with_dependents(Session& session, const contract::Operation<Request, Response>& operation,
+                                       const std::type_identity_t<Request>& request, std::string_view what) {
+  http::ClientRequest dry_run = client::request_of(operation, request);
+  dry_run.target += "?dry_run=true";
+  TRY(const http::ClientResponse response, session.call(std::move(dry_run)));
+  TRY(const auto checked, client::response_of(operation, response));
+  return print_dry_run_with_dependents(session, what, checked.dependents);
+}
 
 }  // namespace cc::cli

@@ -2,12 +2,9 @@
 
 #include <vector>
 
-#include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "cli/translated.h"
-#include "cli/yaml.h"
-#include "model/roles.h"
 
 namespace cc::cli {
 namespace {
@@ -22,14 +19,10 @@ std::string scope_text(const Scope& scope) {
 
 }  // namespace
 
-std::string grants_text(const boost::json::value& user) {
-  const boost::json::value* grants = user.is_object() ? user.get_object().if_contains("grants") : nullptr;
-  if (grants == nullptr || !grants->is_array()) return "";
+std::string grants_text(const std::vector<Grant>& grants) {
   std::vector<std::string> all;
-  for (const boost::json::value& each : grants->get_array()) {
-    const Scope scope{member_text(each, "environment"), member_text(each, "application"),
-                      member_text(each, "department")};
-    const std::string role = member_text(each, "role");
+  for (const auto& [granted, scope] : grants) {
+    const std::string_view role = to_string(granted);
     all.push_back(scope == Scope{} ? translated("{} everywhere", role)
                                    : translated("{} in {}", role, scope_text(scope)));
   }

@@ -2,12 +2,13 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
-#include <boost/json/value.hpp>
+#include "model/roles.h"
 
 namespace cc::cli {
 
-// "publisher in environment prod, application shop; viewer everywhere", from the member `grants`.
-std::string grants_text(const boost::json::value& user);
+// "publisher in environment prod, application shop; viewer everywhere".
+std::string grants_text(const std::vector<Grant>& grants);
 
 }  // namespace cc::cli

@@ -1,6 +1,6 @@
 #include <CLI/CLI.hpp>
-#include <boost/json.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/text/text.h"
 #include "cli/address.h"
@@ -10,94 +10,85 @@
 #include "cli/table_output.h"
 #include "cli/translated.h"
 #include "cli/users/dependents_output.h"
-#include "cli/yaml.h"
+#include "contract/identity/keys.h"
 
 namespace cc::cli {
 namespace {
 
-namespace json = boost::json;
-
 struct KeyOptions {
-  std::string id, environment, description, expires, role;
-  std::vector<std::string> applications, addresses;
+  contract::KeyRequest request;  // with the options that need no conversion
+  std::string id, expires, role;
   bool no_secrets = false;
   ListOptions page;
 };
 
-std::string access_key_state(const json::value& key) {
-  if (member_text(key, "revoked") == "true") return translated("revoked");
-  return member_text(key, "paused") == "true" ? translated_word("dependent", "paused") : translated("valid");
+std::string access_key_state(const AccessKey& key) {
+  if (key.revoked) return translated("revoked");
+  return key.paused ? translated_word("dependent", "paused") : translated("valid");
 }
 
-// The items of a list in an access key, separated by commas.
-std::string access_key_list(const json::value& key, std::string_view member) {
-  std::string text;
-  if (const auto* all = key.as_object().if_contains(member); all && all->is_array()) {
-    for (const json::value& item : all->get_array())
-      text += (text.empty() ? "" : ",") + std::string(item.as_string());
-  }
-  return text;
+std::string access_key_list(const std::vector<std::string>& items) {
+  return fmt::format("{}", fmt::join(items, ","));
+}
+
+std::vector<std::string> access_key_row(const contract::ShownKey& shown) {
+  const AccessKey& key = shown.key;
+  return cells(key.id, key.applications.empty() ? translated("all") : access_key_list(key.applications),
+               key.environment.empty() ? translated("all") : key.environment, to_string(key.role),
+               key.secrets ? translated("yes") : translated("no"),
+               key.addresses.empty() ? translated("any") : access_key_list(key.addresses), access_key_state(key),
+               key.expires ? time_text(*key.expires) : translated("never"), key.created_by, key.description);
 }
 
 Result<> list_keys(Session& session, const KeyOptions& options) {
-  TRY(const json::array keys, session.list("/v1/keys", {}, options.page));
-  return session.print(keys, [&] {
+  TRY(const auto keys, session.list(contract::kListKeys, {}, options.page));
+  return session.print(keys.json, [&] {
     Table table(columns({"ID", "APPLICATIONS", "ENVIRONMENT", "ROLE", "SECRETS", "ADDRESSES", "STATE", "EXPIRES",
                          "CREATED BY", "DESCRIPTION"}));
-    for (const json::value& each : keys) {
-      const std::string addresses = access_key_list(each, "addresses");
-      const std::string environment = member_text(each, "environment"), expires = member_text(each, "expires_at");
-      const std::string application = access_key_list(each, "applications");
-      table.add({member_text(each, "id"), application.empty() ? translated("all") : application,
-                 environment.empty() ? translated("all") : environment, member_text(each, "role"),
-                 member_text(each, "secrets") == "true" ? translated("yes") : translated("no"),
-                 addresses.empty() ? translated("any") : addresses, access_key_state(each),
-                 expires.empty() ? translated("never") : time_text(expires), member_text(each, "created_by"),
-                 member_text(each, "description")});
-    }
+    for (const contract::ShownKey& each : keys)
+      table.add(access_key_row(each));
     return keys.empty() ? translated("no access keys\n") : table_text(table);
   });
 }
 
 // Parses a time, or a duration from now.
-Result<std::string> expiry(const std::string& text) {
+Result<Wall> expiry(const std::string& text) {
   const Wall now = SystemClock().wall();
-  if (const auto after = parse_duration(text)) return format_time(now + *after);
+  if (const auto after = parse_duration(text)) return now + *after;
   const auto time = parse_time(text);
   if (!time) return wrong_usage(translated("\"{}\" is not a valid time; use 2026-12-31, or a duration: 90d", text));
   if (*time <= now) return wrong_usage(translated("{} is in the past", text));
-  return format_time(*time);
+  return *time;
 }
 
 Result<> create_key(Session& session, const KeyOptions& options) {
-  if (options.applications.empty() && options.role.empty())
+  contract::KeyRequest request = options.request;
+  const bool for_all = request.applications.empty();
+  if (for_all && options.role.empty())
     return wrong_usage(
         translated("give the applications that the key can read, or for all of them: --environment ENV --role viewer"));
-  if (options.applications.empty() && options.environment.empty())
+  if (for_all && request.environment.empty())
     return wrong_usage(translated("give the scope of the role: --environment ENV, an application, or both"));
-  json::object body = {{"applications", json::array(options.applications.begin(), options.applications.end())}};
-  if (options.no_secrets) body["secrets"] = false;
-  if (!options.role.empty()) body["role"] = options.role;
-  if (!options.environment.empty()) body["environment"] = options.environment;
-  if (!options.description.empty()) body["description"] = options.description;
-  if (!options.addresses.empty()) body["addresses"] = json::array(options.addresses.begin(), options.addresses.end());
+  if (options.no_secrets) request.secrets = false;
+  if (!options.role.empty()) {
+    TRY(request.role, parse_role(options.role));
+  }
   if (!options.expires.empty()) {
-    TRY(body["expires_at"], expiry(options.expires));
+    TRY(request.expires, expiry(options.expires));
   }
-  const bool for_all = options.applications.empty();
-  const std::string applications = access_key_list(body, "applications");
-  http::ClientRequest request = json_request("POST", "/v1/keys", body);
+  const std::string applications = access_key_list(request.applications);
   if (session.dry_run) {
-    return session.print_checked(std::move(request), for_all ? translated("create an access key for all applications")
-                                                             : translated("create an access key for {}", applications));
+    return session.print_checked(client::request_of(contract::kCreateKey, request),
+                                 for_all ? translated("create an access key for all applications")
+                                         : translated("create an access key for {}", applications));
   }
-  TRY(const json::value key, session.call_json(std::move(request)));
-  return session.print(key, [&] {
-    const bool for_pipeline = !options.role.empty() && options.role != "viewer";
-    const std::string id = member_text(key, "id");
+  TRY(const auto created, session.call(contract::kCreateKey, request));
+  return session.print(created.json, [&] {
+    const bool for_pipeline = created.key.role != Role::viewer;
+    const std::string& id = created.key.id;
     return (for_all ? translated("created the access key {} for all applications\n", id)
                     : translated("created the access key {} for {}\n", id, applications)) +
-           fmt::format("\n  {}\n\n", member_text(key, "key")) +
+           fmt::format("\n  {}\n\n", created.text) +
            (for_pipeline ? translated("It is shown only once; set it in the pipeline as CONFIG_CENTER_TOKEN, or send "
                                       "it as a bearer token.\n")
                          : translated("It is shown only once; set it in the application as CONFIG_CENTER_TOKEN, or "
@@ -107,12 +98,12 @@ Result<> create_key(Session& session, const KeyOptions& options) {
 
 Result<> revoke(Session& session, const KeyOptions& options) {
   const std::string what = translated("revoke the access key {}", options.id);
-  http::ClientRequest request{.method = "DELETE", .target = "/v1/keys/" + percent_encode(options.id)};
-  if (session.dry_run) return print_checked_with_dependents(session, std::move(request), what);
+  if (session.dry_run) return print_checked_with_dependents(session, contract::kRevokeKey, {options.id}, what);
   TRYV(session.confirm(what));
-  TRY(const json::value outcome, session.call_json(std::move(request)));
-  return session.print(
-      outcome, [&] { return translated("revoked the access key {}\n", options.id) + dependents_text(outcome); });
+  TRY(const auto revoked, session.call(contract::kRevokeKey, {options.id}));
+  return session.print(revoked.json, [&] {
+    return translated("revoked the access key {}\n", options.id) + dependents_text(revoked.dependents);
+  });
 }
 
 }  // namespace
@@ -131,16 +122,18 @@ void add_key(CLI::App& root, Session& session) {
 
   command =
       add_command(*group, "create", "Create an access key for applications or an environment; it is shown only once");
-  command->add_option("application", options->applications, "Applications of the key; with --role, default: all")
+  command
+      ->add_option("application", options->request.applications, "Applications of the key; with --role, default: all")
       ->type_name("APP");
   command
       ->add_option("--role", options->role, "Role of the key, for pipelines. Default: the key can only read and watch")
       ->type_name("ROLE")
       ->check(one_of({"viewer", "developer", "publisher", "operator"}));
-  command->add_option("--environment", options->environment, "Only in this environment")->type_name("ENV");
+  command->add_option("--environment", options->request.environment, "Only in this environment")->type_name("ENV");
   command->add_flag("--no-secrets", options->no_secrets, "The key cannot read secret configs and encrypted values");
-  command->add_option("--description", options->description, "Description of the access key")->type_name("TEXT");
-  command->add_option("--address", options->addresses, "Only from this address or range; may be repeated")
+  command->add_option("--description", options->request.description, "Description of the access key")
+      ->type_name("TEXT");
+  command->add_option("--address", options->request.addresses, "Only from this address or range; may be repeated")
       ->allow_extra_args(false)
       ->type_name("ADDRESS|CIDR");
   command->add_option("--expires", options->expires, "Expiry time, or a duration: 2026-12-31, 90d")->type_name("TIME");

@@ -1,13 +1,15 @@
+#include "contract/identity/login.h"
+
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 
+#include "base/text/text.h"
 #include "cli/commands.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "cli/users/password_option.h"
-#include "cli/yaml.h"
 
 namespace cc::cli {
 namespace {
@@ -37,22 +39,18 @@ Result<> login(Session& session, LoginOptions options) {
       password_of(options.password, translated("Password of {} for {}: ", options.username, url), false));
   // Without the saved token, which may have expired.
   TRY(const http::ClientResponse answer,
-      session.send_as("", {.method = "POST",
-                           .target = "/v1/login",
-                           .headers = {{"Content-Type", "application/json"}},
-                           .body = boost::json::serialize(
-                               boost::json::value{{"username", options.username}, {"password", password}})}));
+      session.send_as("", client::request_of(contract::kLogIn, {options.username, password})));
   if (answer.status >= 400) return fail(http::error_of(answer));
-  TRY(const boost::json::value body, session.json_of(answer));
-  const std::string token = member_text(body, "token"), expires = member_text(body, "expires_at");
-  if (token.empty() || expires.empty()) {
+  const auto issued = client::response_of(contract::kLogIn, answer);
+  if (!issued || issued->token.empty() || issued->expires == Wall{}) {
     return fail(Code::corruption,
                 translated("the response of {} contains no token; is it a config-center server?", url));
   }
+  const std::string expires = format_time(issued->expires);
   TRY(const std::string answered, session.server());
   kept.current = answered;
   kept.servers[answered] = {
-      .username = options.username, .token = token, .expires_at = expires, .tls = with_absolute_paths(files)};
+      .username = options.username, .token = issued->token, .expires_at = expires, .tls = with_absolute_paths(files)};
   TRYV(session.credentials().save(kept));
   return session.print({{"server", answered}, {"username", options.username}, {"expires_at", expires}}, [&] {
     return translated("logged in to {} as {} until {}\n", answered, options.username, time_text(expires));

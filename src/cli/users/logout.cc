@@ -6,6 +6,7 @@
 #include "cli/commands.h"
 #include "cli/session.h"
 #include "cli/translated.h"
+#include "contract/identity/login.h"
 
 namespace cc::cli {
 namespace {
@@ -18,7 +19,7 @@ Result<> logout(Session& session) {
   const std::string& url = *known;
   const auto found = kept.servers.find(url);
 
-  const auto answer = session.send_as(found->second.token, {.method = "POST", .target = "/v1/logout"});
+  const auto answer = session.send_as(found->second.token, client::request_of(contract::kLogOut, {}));
   kept.servers.erase(found);
   if (kept.current == url) kept.current.clear();
   TRYV(session.credentials().save(kept));

@@ -1,23 +1,19 @@
 #include <CLI/CLI.hpp>
-#include <boost/json.hpp>
 
 #include "cli/commands.h"
 #include "cli/session.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
+#include "contract/identity/roles.h"
 
 namespace cc::cli {
 namespace {
 
 Result<> list_roles(Session& session) {
-  TRY(const boost::json::value roles, session.get_json("/v1/roles"));
-  const boost::json::array& items = roles.at("items").as_array();
-  return session.print(items, [&] {
+  TRY(const auto roles, session.call(contract::kListRoles));
+  return session.print(roles.json.at("items"), [&] {
     Table table(columns({"ROLE", "DESCRIPTION", "MAY"}));
-    for (const boost::json::value& each : items) {
-      const auto may = boost::json::value_to<std::vector<std::string>>(each.at("permissions"));
-      table.add({member_text(each, "name"), translated_word("role", member_text(each, "description")), list_text(may)});
-    }
+    for (const contract::RoleSummary& each : roles.items)
+      table.add({each.name, translated_word("role", each.description), list_text(each.permissions)});
     return table.to_text();
   });
 }

@@ -2,7 +2,6 @@
 #include <boost/json.hpp>
 
 #include "base/crypto/crypto.h"
-#include "base/text/text.h"
 #include "cli/cluster/node_settings.h"
 #include "cli/commands.h"
 #include "cli/option_checks.h"
@@ -13,15 +12,16 @@
 #include "cli/users/grants_output.h"
 #include "cli/users/password_option.h"
 #include "cli/yaml.h"
+#include "contract/identity/login.h"
+#include "contract/identity/users.h"
 #include "server/node/control_socket.h"
 
 namespace cc::cli {
 namespace {
 
-namespace json = boost::json;
-
 struct UserOptions {
-  std::string name, role, environment, application, department;
+  std::string name, role;
+  Scope scope;
   std::optional<std::string> display_name;
   bool generate = false;
   PasswordOption password, current;
@@ -30,49 +30,44 @@ struct UserOptions {
 
 constexpr std::size_t kGeneratedLength = 20;
 
-std::string path_of_user(const std::string& name) {
-  return "/v1/users/" + percent_encode(name);
-}
-
 // "enabled", "disabled", "locked until 10:20". Some addresses are locked after wrong passwords.
-std::string state_of(const json::value& user) {
-  if (member_text(user, "disabled") == "true") return translated("disabled");
-  const std::string until = member_text(user, "locked_until");
-  return until.empty() ? translated("enabled") : translated("locked until {}", time_text(until));
+std::string state_of(const contract::ShownUser& user) {
+  if (user.disabled) return translated("disabled");
+  return user.locked_until ? translated("locked until {}", time_text(*user.locked_until)) : translated("enabled");
 }
 
 Result<> list_users(Session& session, const UserOptions& options) {
-  TRY(const json::array users, session.list("/v1/users", {}, options.page));
-  return session.print(users, [&] {
+  TRY(const auto users, session.list(contract::kListUsers, {}, options.page));
+  return session.print(users.json, [&] {
     Table table(columns({"NAME", "DISPLAY NAME", "STATE", "FAILED LOGINS", "GRANTS", "CREATED"}));
-    for (const json::value& each : users) {
-      table.add({member_text(each, "name"), member_text(each, "display_name"), state_of(each),
-                 member_text(each, "failed_logins"), grants_text(each), time_text(member_text(each, "created"))});
-    }
+    for (const contract::ShownUser& each : users)
+      table.add(cells(each.name, each.display_name, state_of(each), each.failed_logins, grants_text(each.grants),
+                      time_text(each.created)));
     return table_text(table);
   });
 }
 
 Result<> show_user(Session& session, const UserOptions& options) {
-  TRY(const json::value user, session.get_json(path_of_user(options.name)));
-  return session.print(user, [&] { return to_yaml(user); });
+  TRY(const auto user, session.call(contract::kReadUser, {options.name}));
+  return session.print(user.json, [&] { return to_yaml(user.json); });
 }
 
 Result<> add_user(Session& session, const UserOptions& options) {
-  TRY(const bool there, session.is_there(path_of_user(options.name)));
+  TRY(const auto there, session.find(contract::kReadUser, {options.name}));
   if (there) return fail(Code::already_exists, translated("the user \"{}\" already exists", options.name));
   std::string password = random_password(kGeneratedLength);
   const bool is_given = options.password.from_input || !options.password.file.empty();
   if (!options.generate && (is_given || !session.dry_run)) {  // a dry run asks no questions
     TRY(password, password_of(options.password, translated("Password for {}: ", options.name), true));
   }
-  http::ClientRequest request = json_request(
-      "PUT", path_of_user(options.name), {{"display_name", options.display_name.value_or("")}, {"password", password}});
+  const contract::UserChange change{
+      .name = options.name, .display_name = options.display_name.value_or(""), .password = password};
   if (session.dry_run)
-    return session.print_checked(std::move(request), translated("add the user \"{}\"", options.name));
-  TRY(json::value user, session.call_json(std::move(request)));
-  if (options.generate) user.as_object()["password"] = password;
-  return session.print(user, [&] {
+    return session.print_checked(client::request_of(contract::kPutUser, change),
+                                 translated("add the user \"{}\"", options.name));
+  TRY(auto user, session.call(contract::kPutUser, change));
+  if (options.generate) user.json.as_object()["password"] = password;
+  return session.print(user.json, [&] {
     return translated("added the user {}\n", options.name) +
            (options.generate ? translated("password (shown once): {}\n", password) : "") +
            translated(
@@ -82,40 +77,36 @@ Result<> add_user(Session& session, const UserOptions& options) {
 }
 
 // `what`, `done`: the sentences for --dry-run and for the result.
-Result<> change(Session& session, const UserOptions& options, const json::value& change, const std::string& what,
-                const std::string& done) {
-  TRYV(session.get_json(path_of_user(options.name)));
-  http::ClientRequest request = json_request("PUT", path_of_user(options.name), change);
-  if (session.dry_run) return print_checked_with_dependents(session, std::move(request), what);
-  if (member_text(change, "disabled") == "true") TRYV(session.confirm(what));
-  TRY(const json::value user, session.call_json(std::move(request)));
-  return session.print(user, [&] { return done + dependents_text(user); });
+Result<> change_user(Session& session, const contract::UserChange& change, const std::string& what,
+                     const std::string& done) {
+  TRYV(session.call(contract::kReadUser, {change.name}));
+  if (session.dry_run) return print_checked_with_dependents(session, contract::kPutUser, change, what);
+  if (change.disabled.value_or(false)) TRYV(session.confirm(what));
+  TRY(const auto user, session.call(contract::kPutUser, change));
+  return session.print(user.json, [&] { return done + dependents_text(user.dependents); });
 }
 
 Result<> unlock_user(Session& session, const UserOptions& options) {
-  http::ClientRequest request = json_request("POST", path_of_user(options.name) + "/unlock", json::object{});
-  if (session.dry_run)
-    return session.print_checked(std::move(request), translated("unlock the user \"{}\"", options.name));
-  TRY(const json::value user, session.call_json(std::move(request)));
-  return session.print(user, [&] { return translated("unlocked the user {}\n", options.name); });
+  return session.change(contract::kUnlockUser, {options.name}, translated("unlock the user \"{}\"", options.name),
+                        translated("unlocked the user {}\n", options.name));
 }
 
 Result<> set_password(Session& session, UserOptions options) {
-  TRY(const json::value who, session.get_json("/v1/whoami"));
-  const std::string me = member_text(who, "name");
+  TRY(const auto who, session.call(contract::kWhoAmI));
+  const std::string& me = who.name;
   const bool own = options.name.empty() || options.name == me;
   if (own) options.name = me;
   if (session.dry_run) {
-    if (!own) TRYV(session.get_json(path_of_user(options.name)));
+    if (!own) TRYV(session.call(contract::kReadUser, {options.name}));
     return session.print_dry_run(translated("change the password of {}", options.name));
   }
-  json::object body;
+  contract::PasswordChange change{.user = {options.name}};
   if (own) {
-    TRY(body["current_password"],
+    TRY(change.current_password,
         password_of({.file = options.current.file}, translated("Current password of {}: ", me), false));
   }
-  TRY(body["password"], password_of(options.password, translated("New password for {}: ", options.name), true));
-  TRYV(session.send_json("PUT", path_of_user(options.name) + "/password", body));
+  TRY(change.password, password_of(options.password, translated("New password for {}: ", options.name), true));
+  TRYV(session.call(contract::kSetPassword, change));
   return session.print({{"name", options.name}, {"changed", true}}, [&] {
     return own ? translated(
                      "changed the password of {}; all your logins were revoked; to log in again: config-center login\n",
@@ -145,30 +136,27 @@ Result<> reset_user_password(Session& session, const UserOptions& options, const
 
 Result<> remove_user(Session& session, const UserOptions& options) {
   const std::string what = translated("delete the user \"{}\"", options.name);
-  http::ClientRequest request{.method = "DELETE", .target = path_of_user(options.name)};
-  if (session.dry_run) return print_checked_with_dependents(session, std::move(request), what);
+  if (session.dry_run) return print_checked_with_dependents(session, contract::kDeleteUser, {options.name}, what);
   TRYV(session.confirm(what));
-  TRY(const json::value outcome, session.call_json(std::move(request)));
-  return session.print(outcome,
-                       [&] { return translated("deleted the user {}\n", options.name) + dependents_text(outcome); });
+  TRY(const auto deleted, session.call(contract::kDeleteUser, {options.name}));
+  return session.print(deleted.json, [&] {
+    return translated("deleted the user {}\n", options.name) + dependents_text(deleted.dependents);
+  });
 }
 
-Result<> change_grants(Session& session, const UserOptions& options, std::string_view method) {
-  json::object grant = {{"role", options.role}};
-  if (!options.environment.empty()) grant["environment"] = options.environment;
-  if (!options.application.empty()) grant["application"] = options.application;
-  if (!options.department.empty()) grant["department"] = options.department;
-  const bool takes = method == "DELETE";
+Result<> change_grants(Session& session, const UserOptions& options, bool takes) {
+  TRY(const Role role, parse_role(options.role));
+  const contract::GrantRequest request{{options.name}, {role, options.scope}};
+  const auto& operation = takes ? contract::kRevokeRole : contract::kGrantRole;
   const std::string what = takes ? translated("revoke {} from {}", options.role, options.name)
                                  : translated("grant {} to {}", options.role, options.name);
-  http::ClientRequest request = json_request(method, path_of_user(options.name) + "/grants", grant);
-  if (session.dry_run) return print_checked_with_dependents(session, std::move(request), what);
+  if (session.dry_run) return print_checked_with_dependents(session, operation, request, what);
   if (takes) TRYV(session.confirm(what));
-  TRY(const json::value user, session.call_json(std::move(request)));
-  return session.print(user, [&] {
-    const std::string grants = grants_text(user);
+  TRY(const auto user, session.call(operation, request));
+  return session.print(user.json, [&] {
+    const std::string grants = grants_text(user.grants);
     return translated("{} is now: {}\n", options.name, grants.empty() ? translated("none") : grants) +
-           dependents_text(user);
+           dependents_text(user.dependents);
   });
 }
 
@@ -177,9 +165,10 @@ void add_grant_options(CLI::App& command, UserOptions& options) {
       ->required()
       ->check(one_of({"admin", "developer", "publisher", "operator", "viewer", "emergency"}))
       ->type_name("ROLE");
-  command.add_option("--environment", options.environment, "Only in this environment")->type_name("ENV");
-  command.add_option("--application", options.application, "Only in this application")->type_name("APP");
-  command.add_option("--department", options.department, "Only in applications of this department")->type_name("NAME");
+  command.add_option("--environment", options.scope.environment, "Only in this environment")->type_name("ENV");
+  command.add_option("--application", options.scope.application, "Only in this application")->type_name("APP");
+  command.add_option("--department", options.scope.department, "Only in applications of this department")
+      ->type_name("NAME");
 }
 
 }  // namespace
@@ -220,9 +209,9 @@ void add_user(CLI::App& root, Session& session) {
   add_dry_run(*command, session);
   command->footer(examples({"config-center user set lilei --display-name \"Li Lei\""}));
   on_run(*command, session, [&session, options] {
-    return change(session, *options, {{"display_name", *options->display_name}},
-                  translated("change the user \"{}\"", options->name),
-                  translated("changed the user {}\n", options->name));
+    return change_user(session, {.name = options->name, .display_name = options->display_name},
+                       translated("change the user \"{}\"", options->name),
+                       translated("changed the user {}\n", options->name));
   });
 
   command = named("disable", "Disable a user: its logins and tokens are rejected");
@@ -230,16 +219,18 @@ void add_user(CLI::App& root, Session& session) {
   add_dry_run(*command, session);
   command->footer(examples({"config-center user disable lilei --yes"}));
   on_run(*command, session, [&session, options] {
-    return change(session, *options, {{"disabled", true}}, translated("disable the user \"{}\"", options->name),
-                  translated("disabled the user {}\n", options->name));
+    return change_user(session, {.name = options->name, .disabled = true},
+                       translated("disable the user \"{}\"", options->name),
+                       translated("disabled the user {}\n", options->name));
   });
 
   command = named("enable", "Enable a disabled user");
   add_dry_run(*command, session);
   command->footer(examples({"config-center user enable lilei"}));
   on_run(*command, session, [&session, options] {
-    return change(session, *options, {{"disabled", false}}, translated("enable the user \"{}\"", options->name),
-                  translated("enabled the user {}\n", options->name));
+    return change_user(session, {.name = options->name, .disabled = false},
+                       translated("enable the user \"{}\"", options->name),
+                       translated("enabled the user {}\n", options->name));
   });
 
   command = named("unlock", "Reset the failed logins of a user");
@@ -276,14 +267,14 @@ void add_user(CLI::App& root, Session& session) {
   add_dry_run(*command, session);
   command->footer(examples({"config-center user grant lilei developer",
                             "config-center user grant lilei publisher --environment prod --application shop"}));
-  on_run(*command, session, [&session, options] { return change_grants(session, *options, "POST"); });
+  on_run(*command, session, [&session, options] { return change_grants(session, *options, /*takes=*/false); });
 
   command = named("revoke", "Revoke a role; give the same scope as in the grant");
   add_grant_options(*command, *options);
   add_yes(*command, session);
   add_dry_run(*command, session);
   command->footer(examples({"config-center user revoke lilei publisher --environment prod --application shop --yes"}));
-  on_run(*command, session, [&session, options] { return change_grants(session, *options, "DELETE"); });
+  on_run(*command, session, [&session, options] { return change_grants(session, *options, /*takes=*/true); });
 }
 
 }  // namespace cc::cli

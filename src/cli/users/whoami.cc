@@ -1,23 +1,22 @@
 #include <CLI/CLI.hpp>
-#include <boost/json.hpp>
 
+#include "base/text/text.h"
 #include "cli/commands.h"
 #include "cli/session.h"
 #include "cli/translated.h"
 #include "cli/users/grants_output.h"
-#include "cli/yaml.h"
+#include "contract/identity/login.h"
 
 namespace cc::cli {
 namespace {
 
 Result<> whoami(Session& session) {
   TRY(const std::string url, session.server());
-  TRY(const boost::json::value who, session.get_json("/v1/whoami"));
-  return session.print(who, [&] {
-    const std::string expires = member_text(who, "expires_at");
-    return translated("server   {}\nname     {} ({})\ngrants   {}\nexpires  {}\n", url, member_text(who, "name"),
-                      translated_word("caller", member_text(who, "kind")), grants_text(who),
-                      expires.empty() ? translated("never") : expires);
+  TRY(const auto who, session.call(contract::kWhoAmI));
+  return session.print(who.json, [&] {
+    return translated("server   {}\nname     {} ({})\ngrants   {}\nexpires  {}\n", url, who.name,
+                      translated_word("caller", who.kind), grants_text(who.grants),
+                      who.expires == Wall{} ? translated("never") : format_time(who.expires));
   });
 }
 
