@@ -21,6 +21,7 @@
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
+#include "contract/identity/login.h"
 
 namespace cc::cli {
 namespace {
@@ -282,9 +283,8 @@ Result<std::uint64_t> revision_to_publish(Session& session, const ChangeOptions&
   const Revision revision = request.revision;
   if (request.status != "open" || !request.approvals.empty()) return revision;
   if (!is_approved(request) && session.emergency.empty()) return revision;  // the server refuses it with the reason
-  TRY(const boost::json::value caller, session.get_json("/v1/whoami"));
-  const std::string name = member_text(caller, "name");
-  const auto is_own = [&](const ShownConfig& config) { return config.author == name; };
+  TRY(const auto caller, session.call(contract::kWhoAmI));
+  const auto is_own = [&](const ShownConfig& config) { return config.author == caller.name; };
   if (std::ranges::all_of(shown.configs, is_own)) return revision;
   if (input_is_terminal() && !session.yes) fmt::print(stderr, "{}", request_text(shown));
   TRYV(session.confirm(translated("publish change request {}, which has no approval", options.number)));

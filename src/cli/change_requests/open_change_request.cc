@@ -10,6 +10,7 @@
 
 #include "cli/translated.h"
 #include "cli/yaml.h"
+#include "contract/identity/login.h"
 
 namespace cc::cli {
 namespace {
@@ -90,10 +91,9 @@ Result<std::vector<WantedConfig>> updated_configs(const contract::ChangeRequestW
 }
 
 Result<ProposedRequest> plan_request(Session& session, Proposal proposal) {
-  TRY(const boost::json::value caller, session.get_json("/v1/whoami"));
-  TRY(const auto open,
-      session.list(contract::kListChangeRequests,
-                   {.filter = {.environment = proposal.environment, .author = member_text(caller, "name")}}));
+  TRY(const auto caller, session.call(contract::kWhoAmI));
+  TRY(const auto open, session.list(contract::kListChangeRequests,
+                                    {.filter = {.environment = proposal.environment, .author = caller.name}}));
   ProposedRequest planned;
   planned.changes = !proposal.configs.empty();
   const ChangeRequest* request = nullptr;

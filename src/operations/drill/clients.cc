@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "base/async/interruptible_sleep.h"
+#include "client/call.h"
+#include "contract/identity/login.h"
 #include "operations/drill/errors.h"
 #include "operations/drill/json_answer.h"
 
@@ -26,9 +28,10 @@ Result<std::string> log_in(const ClientAccess& access) {
     TRYV(client.send({.target = "/v1/cluster"}));
     return access.token;
   }
-  auto token = read_json(client.send(post_json("/v1/login", {{"username", "admin"}, {"password", access.password}})),
-                         [](const boost::json::value& body) { return std::string(body.at("token").as_string()); });
-  if (token || token.error().code != Code::unauthenticated) return token;
+  TRY(const auto response, client.send(client::request_of(contract::kLogIn, {"admin", access.password})));
+  const auto issued = client::response_of(contract::kLogIn, response);
+  if (issued) return issued->token;
+  if (issued.error().code != Code::unauthenticated) return fail(issued.error());
   return fail(errors::DrillNeedsAdmin{});
 }
 
