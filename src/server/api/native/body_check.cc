@@ -5,10 +5,9 @@
 #include <string>
 
 #include <boost/json.hpp>
-#include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "model/quote.h"
+#include "server/api/native/errors.h"
 
 namespace cc::api::native {
 namespace {
@@ -36,13 +35,6 @@ std::string charset_of(const http::Request& request) {
   return std::string(trim(charset));
 }
 
-std::unexpected<Error> not_the_content(std::string_view type) {
-  return fail(Code::invalid_argument,
-              fmt::format("the body is sent as {}, which is not the content itself: send the file as it is, with "
-                          "another Content-Type, such as text/plain; curl does so with: -T FILE",
-                          quote(type)));
-}
-
 // Many clients send any file with the content type of a form: `curl --data-binary`, Python's urllib. A real form, and a
 // file whose lines were joined by `curl -d`, has no line end, and has names with values.
 bool is_form(std::string_view body) {
@@ -52,8 +44,7 @@ bool is_form(std::string_view body) {
 Result<> check_coding(const http::Request& request) {
   const std::string coding = in_small_letters(request.header("Content-Encoding"));
   if (coding.empty() || coding == "identity") return {};
-  return fail(Code::invalid_argument,
-              fmt::format("the body is compressed (Content-Encoding: {}): send it as it is", quote(coding)));
+  return fail(errors::BodyIsCompressed{.coding = coding});
 }
 
 }  // namespace
@@ -66,16 +57,14 @@ Result<> check_not_quoted(const http::Request& request) {
   boost::system::error_code is_more_than_a_string;
   static_cast<void>(boost::json::parse(body, is_more_than_a_string));
   if (is_more_than_a_string) return {};
-  return fail(Code::invalid_argument,
-              "the body is a JSON string, so its quotes and escapes would be stored: send the text itself, as "
-              "application/octet-stream; with openapi-fetch, set bodySerializer: (body) => body");
+  return fail(errors::BodyIsJsonString{});
 }
 
 Result<> check_document(const http::Request& request) {
   const std::string type = media_type_of(request);
   const bool form = type == "application/x-www-form-urlencoded" && is_form(request.body);
   const bool patch = type.ends_with("-patch+json") || type.ends_with("-patch+yaml");
-  if (form || patch || type.starts_with("multipart/")) return not_the_content(type);
+  if (form || patch || type.starts_with("multipart/")) return fail(errors::BodyIsNotTheContent{.type = type});
   TRYV(check_not_quoted(request));
   TRYV(check_coding(request));
   constexpr std::array<std::string_view, 5> kUtf8 = {"", "utf-8", "utf8", "us-ascii", "ascii"};
@@ -84,13 +73,12 @@ Result<> check_document(const http::Request& request) {
       std::ranges::all_of(request.body, [](char c) { return static_cast<unsigned char>(c) < 0x80; })) {
     return {};
   }
-  return fail(Code::invalid_argument,
-              fmt::format("the body is sent as text in {}; configs are UTF-8: convert it first", quote(charset)));
+  return fail(errors::BodyInOtherCharset{.charset = charset});
 }
 
 Result<> check_zip(const http::Request& request) {
   const std::string type = media_type_of(request);
-  if (type.starts_with("multipart/")) return not_the_content(type);
+  if (type.starts_with("multipart/")) return fail(errors::BodyIsNotTheContent{.type = type});
   return check_coding(request);
 }
 

@@ -8,11 +8,13 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "contract/errors.h"
 #include "model/gray.h"
 #include "model/quote.h"
 #include "model/sealed.h"
 #include "net/http/message/etag.h"
 #include "server/api/errors.h"
+#include "server/api/native/errors.h"
 #include "server/api/native/responses.h"
 #include "server/api/session_cookie.h"
 #include "server/service/secrets/secret_visibility.h"
@@ -61,10 +63,7 @@ Task<http::Response> refuse(Error error, http::Request& request) {
 // "\"12\"", W/"12" or "12-masked" → 12. A proxy that compresses may have made the tag weak; the revision is the same.
 Result<Revision> revision_of(std::string_view if_match) {
   const auto etags = http::parse_etags(if_match);
-  if (!etags || etags->tags.size() != 1) {
-    return fail(Code::invalid_argument,
-                fmt::format("If-Match is {}: give one revision in quotation marks, as in ETag", quote(if_match)));
-  }
+  if (!etags || etags->tags.size() != 1) return fail(errors::IfMatchInvalid{.value = if_match});
   std::string_view revision = etags->tags.front().opaque;
   for (const std::string_view tag : {service::kMaskedTag, kTagOfValues})
     if (revision.ends_with(tag)) revision.remove_suffix(tag.size());
@@ -82,9 +81,8 @@ Result<> json_is_sent(const http::Request& request) {
   const bool undeclared = media.empty() || (equal_ignoring_case("application/x-www-form-urlencoded", media) &&
                                             (request.body.empty() || trim(request.body).starts_with('{')));
   if (undeclared && request.header("Origin").empty()) return {};
-  return fail(Code::invalid_argument,
-              fmt::format("the body is sent as {}; this resource requires JSON: send Content-Type: application/json",
-                          media.empty() ? "no type" : quote(media)));
+  if (media.empty()) return fail(errors::JsonContentTypeMissing{});
+  return fail(errors::JsonContentTypeRequired{.type = media});
 }
 
 // The console sends the name of its user: another user may have logged in in the same browser since, which replaces the
@@ -94,8 +92,7 @@ Result<> is_made_by(const http::Request& request, std::string_view caller) {
   if (given.empty()) return {};
   TRY(const std::string user, percent_decode(given));
   if (user == caller) return {};
-  return fail(Code::unauthenticated, fmt::format("{} is {}, but this login is that of {}: log in again", kUserHeader,
-                                                 quote(user), quote(caller)));
+  return fail(errors::LoginOfOtherUser{.header = kUserHeader, .user = user, .caller = caller});
 }
 
 }  // namespace
@@ -159,7 +156,7 @@ Result<json::object> json_object_of(const http::Request& request, JsonLimits lim
   TRYV(json_is_sent(request));
   if (request.body.empty()) return json::object{};
   TRY(json::value value, parse_json(request.body, limits));
-  if (!value.is_object()) return fail(Code::invalid_argument, "the body must be a JSON object");
+  if (!value.is_object()) return fail(errors::BodyNotJsonObject{});
   return std::move(value.get_object());
 }
 
@@ -179,12 +176,10 @@ Result<json::object> object_of(const http::Request& request, std::initializer_li
 Result<std::optional<service::Expected>> expected_of(const http::Request& request) {
   const std::string_view match = trim(request.header("If-Match"));
   const std::string_view none = trim(request.header("If-None-Match"));
-  if (!match.empty() && !none.empty()) {
-    return fail(Code::invalid_argument, "give If-Match or If-None-Match, not both");
-  }
+  if (!match.empty() && !none.empty()) return fail(errors::IfMatchWithIfNoneMatch{});
   if (!none.empty()) {
     if (none == "*") return service::Expected(0);
-    return fail(Code::invalid_argument, "with a change, If-None-Match can only be *: the config must not exist");
+    return fail(errors::IfNoneMatchOfChangeInvalid{});
   }
   if (match.empty()) return std::nullopt;
   if (match == "*") return service::Expected::anything();
@@ -198,14 +193,12 @@ Result<> check_query(const http::Request& request, std::span<const std::string_v
     // A proxy may use another one of the duplicate parameters than this node.
     const auto repeated = request.target.contains('&') ? request.repeated_query() : std::nullopt;
     if (!repeated) return {};
-    return fail(Code::invalid_argument,
-                fmt::format("the query parameter {} is given twice: give it once", quote(*repeated)));
+    return fail(errors::QueryParameterRepeated{.name = *repeated});
   }
+  if (known.empty()) return fail(errors::QueryParameterUnexpected{.name = *unknown});
   const std::string_view near = closest_match(*unknown, {known.begin(), known.end()});
-  std::string advice = known.empty()  ? "this resource has none"
-                       : near.empty() ? fmt::format("there are: {}", fmt::join(known, ", "))
-                                      : fmt::format("did you mean \"{}\"?", near);
-  return fail(Code::invalid_argument, fmt::format("unknown query parameter {}: {}", quote(*unknown), advice));
+  if (near.empty()) return fail(errors::QueryParameterUnknown{.name = *unknown, .known = known});
+  return fail(errors::QueryParameterMistyped{.name = *unknown, .near = near});
 }
 
 Result<> only_query(const http::Request& request, std::initializer_list<std::string_view> known) {
@@ -221,8 +214,7 @@ Result<> only_query_of_read(const http::Request& request, std::initializer_list<
 Result<std::optional<bool>> flag_of(const http::Request& request, std::string_view name) {
   const auto given = request.query(name);
   if (!given) return std::nullopt;
-  if (*given != "true" && *given != "false")
-    return fail(Code::invalid_argument, fmt::format("{} is {}: give true or false", name, quote(*given)));
+  if (*given != "true" && *given != "false") return fail(errors::ParameterIsNoFlag{.name = name, .value = *given});
   return *given == "true";
 }
 
@@ -240,17 +232,21 @@ Result<> only_dry_run(const http::Request& request, service::Call& call) {
 Result<service::ReadConsistency> consistency_of(const http::Request& request) {
   service::ReadConsistency wanted;
   if (const auto consistency = request.query(kConsistency)) {
-    if (*consistency != "strong") {
-      return fail(Code::invalid_argument, fmt::format("consistency is {}: give strong for all data that any node has "
-                                                      "acknowledged, or omit it for the data of this node",
-                                                      quote(*consistency)));
-    }
+    if (*consistency != "strong") return fail(errors::ConsistencyInvalid{.value = *consistency});
     wanted.strong = true;
   }
   if (const auto revision = request.query(kMinRevision)) {
     TRY(wanted.min_revision, parse_uint(*revision, kMinRevision));
   }
   return wanted;
+}
+
+state::ConfigFilter filter_of(contract::KeyFilter where) {
+  return {.environment = std::move(where.environment),
+          .application = std::move(where.application),
+          .cluster = std::move(where.cluster),
+          .prefix = std::move(where.name_prefix),
+          .text = {}};
 }
 
 void mark_source(archive::Source source, http::Response& response) {

@@ -9,6 +9,7 @@
 #include <boost/json.hpp>
 
 #include "base/async/task.h"
+#include "contract/configs/configs.h"
 #include "model/types.h"
 #include "net/http/message/request_response.h"
 #include "server/api/authentication.h"
@@ -62,6 +63,7 @@ Result<> only_query(const http::Request& request, std::initializer_list<std::str
 // The same for reads, all of which accept ?consistency=strong and ?min_revision=N.
 Result<> only_query_of_read(const http::Request& request, std::initializer_list<std::string_view> known);
 Result<service::ReadConsistency> consistency_of(const http::Request& request);
+state::ConfigFilter filter_of(contract::KeyFilter where);
 
 // X-Config-Source: whether the response comes from the node alone, or also from a server of the archive.
 void mark_source(archive::Source source, http::Response& response);

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "server/api/native/errors.h"
 #include "server/api/native/handler.h"
 #include "server/api/native/responses.h"
 
@@ -106,8 +107,7 @@ bool wants_events(const http::Request& request) {
 Result<std::chrono::milliseconds> parse_wait(std::string_view text) {
   TRY(const std::chrono::milliseconds wait, parse_duration(text));
   if (wait < std::chrono::milliseconds::zero() || wait > service::kLongestWait) {
-    return fail(Code::invalid_argument,
-                fmt::format("wait is {}: give at most {}", text, format_duration(service::kLongestWait)));
+    return fail(errors::WaitTooLong{.wait = text, .most = format_duration(service::kLongestWait)});
   }
   return wait;
 }

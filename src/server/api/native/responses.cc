@@ -9,9 +9,11 @@
 #include "base/text/text.h"
 #include "net/http/message/etag.h"
 #include "server/api/gray_releases_header.h"
+#include "server/api/native/errors.h"
 #include "server/api/native/handler.h"
 #include "server/api/untrusted_content.h"
 #include "server/service/secrets/secret_visibility.h"
+#include "store/state/errors.h"
 
 namespace cc::api::native {
 namespace {
@@ -81,14 +83,9 @@ http::Response content_answer(const http::Request& request, ReleasePtr release) 
 }
 
 http::Response no_content_answer(const http::Request& request, std::string_view key, const ReleasePtr& release) {
-  if (!release) {
-    return http::Response::error({.code = Code::not_found, .message = fmt::format("there is no config {}", key)},
-                                 request.request_id);
-  }
-  http::Response response = http::Response::error(
-      {.code = Code::not_found,
-       .message = fmt::format("the config {} was deleted at revision {}", key, release->revision)},
-      request.request_id);
+  if (!release) return http::Response::error(errors::ConfigNotFound{.key = key}, request.request_id);
+  http::Response response =
+      http::Response::error(errors::ConfigWasDeleted{.key = key, .revision = release->revision}, request.request_id);
   response.header("X-Config-Revision", Digits(release->revision)).header("X-Config-Deleted", "true");
   return response;
 }

@@ -1,6 +1,6 @@
 #include "server/api/native/serve.h"
 
-#include <algorithm>
+#include <stdexcept>
 
 #include <fmt/format.h>
 
@@ -29,8 +29,11 @@ Result<> read_query(const contract::OperationInfo& operation, const http::Reques
 
 // The captures are in the order of the path, whatever that of the table is.
 const std::string& capture_of(const http::Request& request, std::string_view path, std::string_view name) {
-  const std::size_t at = std::min(path.find(fmt::format("{{{}}}", name)), path.find(fmt::format("{{{}...}}", name)));
-  return request.captures.at(static_cast<std::size_t>(std::ranges::count(path.substr(0, at), '{')));
+  for (const std::string& capture : request.captures) {
+    path.remove_prefix(path.find('{') + 1);
+    if (path.substr(0, path.find_first_of(".}")) == name) return capture;
+  }
+  throw std::logic_error(fmt::format("the route {} has no capture {}", request.route, name));
 }
 
 }  // namespace

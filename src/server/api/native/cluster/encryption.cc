@@ -1,8 +1,6 @@
-#include "server/api/native/body_check.h"
 #include "server/api/native/handler.h"
 #include "server/api/native/routes.h"
 #include "server/service/secrets/key_rotation.h"
-#include "server/service/secrets/seal_value.h"
 
 namespace cc::api::native {
 namespace {
@@ -23,14 +21,6 @@ Task<Result<http::Response>> rotate(service::Context& context, service::Call cal
   co_return encryption_answer(status);
 }
 
-Task<Result<http::Response>> seal(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(only_query(request, {}));
-  CO_TRYV(check_not_quoted(request));
-  CO_TRY(const std::string sealed,
-         service::seal_value(context, call, request.captures.at(0), request.captures.at(1), request.body));
-  co_return json_response(200, {{"sealed", sealed}});
-}
-
 }  // namespace
 
 void add_encryption_routes(Routes& routes) {
@@ -38,7 +28,6 @@ void add_encryption_routes(Routes& routes) {
   service::Context& context = routes.context();
   router.add(http::Method::get, "/v1/encryption", authenticated(context, read_encryption));
   router.add(http::Method::post, "/v1/encryption/rotate", authenticated(context, rotate));
-  router.add(http::Method::post, "/v1/seal/{env}/{app}", authenticated(context, seal));
 }
 
 }  // namespace cc::api::native

@@ -2,22 +2,21 @@
 
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "base/text/text.h"
-#include "model/quote.h"
+#include "contract/configs/configs.h"
 #include "server/api/native/body_check.h"
+#include "server/api/native/errors.h"
 #include "server/api/native/handler.h"
 #include "server/api/native/long_poll.h"
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
 #include "server/service/gray/gray.h"
+#include "server/service/secrets/seal_value.h"
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::api::native {
 namespace {
 
-constexpr std::string_view kPattern = "/v1/configs/{env}/{app}/{cluster}/{name...}";
 constexpr std::string_view kStart = "/v1/configs/";
 constexpr std::string_view kProtocol = "config-center";
 
@@ -91,7 +90,7 @@ Result<Waiting> waiting_in_query(service::Context& context, const http::Request&
   std::chrono::milliseconds wait{0};
   if (const auto text = request.query("wait")) {
     TRY(wait, parse_wait(*text));
-    if (!given) return fail(Code::invalid_argument, "wait needs after: the revision that you have, or 0");
+    if (!given) return fail(errors::WaitWithoutAfter{});
   }
   TRY(const service::ReadConsistency fresh, consistency_of(request));
   Waiting waiting{.session = std::move(call.session),
@@ -135,134 +134,100 @@ http::Response poll_answer(const service::Context& context, const http::Request&
 
 // --- changing ---
 
-Task<Result<http::Response>> put_config(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(only_query(request, {"comment", "format", "secret", "from", "draft_revision", "empty", "force", "dry_run"}));
-  CO_TRYV(read_dry_run(request, call));
-  CO_TRY(ConfigKey key, key_of(request));
+Task<Result<Reply<contract::Published>>> put_config(service::Context& context, const service::Call& call,
+                                                    contract::ConfigToPublish config, http::Request& request) {
   CO_TRY(const auto expected, expected_of(request));
-  std::string comment = request.query("comment").value_or("");
-  std::optional<Format> format;
-  if (const auto given = request.query("format")) {
-    CO_TRY(format, parse_format(*given));
-  }
-  CO_TRY(const auto secret, flag_of(request, "secret"));
-  CO_TRY(const auto force, flag_of(request, "force"));
-  const auto draft_revision = request.query("draft_revision");
-  if (const auto from = request.query("from")) {
-    if (*from != "draft") co_return fail(Code::invalid_argument, "from can only be draft");
-    if (format || !request.body.empty()) {
-      co_return fail(Code::invalid_argument, "with from=draft, content and format are the draft's: send neither");
-    }
-    std::optional<service::Expected> expected_draft;
-    if (draft_revision) {
-      CO_TRY(expected_draft, parse_uint(*draft_revision, "draft_revision"));
-    }
+  if (config.from) {
+    if (config.format || !request.body.empty()) co_return fail(errors::DraftPublishedWithContent{});
     CO_TRY(const service::Change change, co_await service::publish_draft(context, call,
-                                                                         {.key = std::move(key),
-                                                                          .secret = secret,
-                                                                          .comment = std::move(comment),
+                                                                         {.key = std::move(config.key),
+                                                                          .secret = config.secret,
+                                                                          .comment = std::move(config.comment),
                                                                           .expected = expected,
-                                                                          .expected_draft = expected_draft,
-                                                                          .force = force.value_or(false)}));
-    co_return published_answer(change);
+                                                                          .expected_draft = config.draft_revision,
+                                                                          .force = config.force}));
+    co_return published_reply(change);
   }
-  if (draft_revision) co_return fail(Code::invalid_argument, "draft_revision requires from=draft");
   CO_TRYV(check_document(request));
-  CO_TRY(const auto empty, flag_of(request, "empty"));
   CO_TRY(const service::Change change, co_await service::publish(context, call,
-                                                                 {.key = std::move(key),
+                                                                 {.key = std::move(config.key),
                                                                   .content = std::move(request.body),
-                                                                  .format = format,
-                                                                  .secret = secret,
-                                                                  .comment = std::move(comment),
+                                                                  .format = config.format,
+                                                                  .secret = config.secret,
+                                                                  .comment = std::move(config.comment),
                                                                   .expected = expected,
-                                                                  .force = force.value_or(false),
-                                                                  .may_be_empty = empty.value_or(false)}));
-  co_return published_answer(change);
+                                                                  .force = config.force,
+                                                                  .may_be_empty = config.may_be_empty}));
+  co_return published_reply(change);
 }
 
-Task<Result<http::Response>> delete_config(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(only_query(request, {"comment", "dry_run"}));
-  CO_TRYV(read_dry_run(request, call));
-  CO_TRY(const ConfigKey key, key_of(request));
+Task<Result<Reply<contract::Deleted>>> delete_config(service::Context& context, const service::Call& call,
+                                                     contract::ConfigToDelete config, http::Request& request) {
   CO_TRY(const auto expected, expected_of(request));
   CO_TRY(const service::Change change,
-         co_await service::delete_config(context, call, key, request.query("comment").value_or(""), expected));
-  if (change.dry_run) co_return http::Response(204);
-  json::object body{{"key", key.to_string()}, {"revision", change.revision}};
-  if (!change.published.empty()) body["version"] = change.published.front().version;
-  mark_emergency(body, change);
-  http::Response response = json_response(200, body);
-  mark_repeated(response, change.repeated);
-  co_return response;
+         co_await service::delete_config(context, call, config.key, std::move(config.comment), expected));
+  contract::Deleted deleted{.key = config.key.to_string(), .revision = change.revision, .emergency = change.emergency};
+  if (!change.published.empty()) deleted.version = change.published.front().version;
+  co_return Reply<contract::Deleted>{std::move(deleted), {.repeated = change.repeated}};
+}
+
+Result<contract::SealedValue> seal_one_value(service::Context& context, const service::Call& call,
+                                             const contract::ValueToSeal& place, const http::Request& request) {
+  TRYV(check_not_quoted(request));
+  TRY(std::string sealed, service::seal_value(context, call, place.environment, place.application, request.body));
+  return contract::SealedValue{std::move(sealed)};
 }
 
 // --- listing ---
 
-json::object match_json(const TextMatch& match) {
-  json::object out{{"line", match.line}};
-  if (!match.text.empty()) out["text"] = match.text;
-  if (!match.key.empty()) out["key"] = match.key;
-  return out;
+contract::Config config_record(state::FoundConfig found) {
+  ConfigKey key = ConfigKey::of(parts_of(found.key_text));
+  return {.key = std::move(found.key_text),
+          .environment = std::move(key.environment),
+          .application = std::move(key.application),
+          .cluster = std::move(key.cluster),
+          .name = std::move(key.name),
+          .format = found.format,
+          .secret = found.secret,
+          .version = found.version,
+          .revision = found.revision,
+          .size = found.size,
+          .md5 = std::move(found.md5),
+          .sha256 = std::move(found.sha256),
+          .author = std::move(found.author),
+          .comment = std::move(found.comment),
+          .time = found.time,
+          .matches = std::move(found.matches)};
 }
 
-json::object config_json(const state::FoundConfig& info) {
-  const KeyParts parts = parts_of(info.key_text);
-  json::object out{{"key", info.key_text},
-                   {"environment", parts.environment},
-                   {"application", parts.application},
-                   {"cluster", parts.cluster},
-                   {"name", parts.name},
-                   {"format", to_string(info.format)},
-                   {"secret", info.secret},
-                   {"version", info.version},
-                   {"revision", info.revision},
-                   {"size", info.size},
-                   {"md5", info.md5},
-                   {"sha256", info.sha256},
-                   {"author", info.author},
-                   {"comment", info.comment},
-                   {"time", format_time(info.time)}};
-  if (info.matches.empty()) return out;
-  json::array matches;
-  for (const TextMatch& match : info.matches)
-    matches.push_back(match_json(match));
-  out["matches"] = std::move(matches);
-  return out;
-}
-
-Result<state::ConfigFilter::In> search_in(const http::Request& request) {
+Result<state::ConfigFilter::In> search_in(std::string_view word) {
   using In = state::ConfigFilter::In;
-  const auto in = request.query("in");
-  if (!in || in->empty()) return In::names;
-  if (*in == "content") return In::content;
-  if (*in == "keys") return In::keys;
-  if (*in == "all") return In::all;
-  return fail(Code::invalid_argument, fmt::format("in is {}: give content, keys or all", quote(*in)));
+  if (word.empty()) return In::names;
+  if (word == "content") return In::content;
+  if (word == "keys") return In::keys;
+  if (word == "all") return In::all;
+  return fail(errors::SearchPlaceInvalid{.value = word});
 }
 
-Task<Result<http::Response>> list_configs(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(
-      only_query_of_read(request, {"environment", "application", "cluster", "prefix", "q", "in", "limit", "cursor"}));
-  CO_TRY(const PageRequest page, page_of(request));
-  CO_TRY(const auto in, search_in(request));
-  state::ConfigFilter filter{.environment = request.query("environment").value_or(""),
-                             .application = request.query("application").value_or(""),
-                             .cluster = request.query("cluster").value_or(""),
-                             .prefix = request.query("prefix").value_or(""),
-                             .text = request.query("q").value_or(""),
-                             .in = in};
-  CO_TRY(const auto found, co_await service::list_configs(context, call, std::move(filter), page));
-  co_return json_response(200, page_json(found, config_json));
+Task<Result<Page<contract::Config>>> list_configs(service::Context& context, const service::Call& call,
+                                                  contract::ConfigSearch search) {
+  state::ConfigFilter filter = filter_of(std::move(search.where));
+  filter.text = std::move(search.text);
+  CO_TRY(filter.in, search_in(search.in));
+  CO_TRY(auto found, co_await service::list_configs(context, call, std::move(filter), std::move(search.page)));
+  Page<contract::Config> page{.items = {}, .next = std::move(found.next)};
+  page.items.reserve(found.items.size());
+  for (state::FoundConfig& config : found.items)
+    page.items.push_back(config_record(std::move(config)));
+  co_return page;
 }
 
 }  // namespace
 
 void add_config_routes(Routes& routes) {
-  http::Router& router = routes.router();
   service::Context& context = routes.context();
-  router.add(
-      http::Method::get, std::string(kPattern),
+  routes.serve_by_hand(
+      contract::kReadConfig,
       [&context, by_version = authenticated(context, read_version), by_gray = authenticated(context, read_gray),
        as_asked = authenticated(context, read_as_asked)](http::Request& request) -> Task<http::Response> {
         const bool events = wants_events(request);
@@ -273,9 +238,7 @@ void add_config_routes(Routes& routes) {
         if (request.query("gray")) return by_gray(request);
         if (request.query("version")) {
           if (!events && !request.query("after") && !request.query("wait")) return by_version(request);
-          return ready(http::Response::error(
-              {.code = Code::invalid_argument, .message = "version excludes after, wait and events"},
-              request.request_id));
+          return ready(http::Response::error(errors::VersionWithWaiting{}, request.request_id));
         }
         if (events || request.query("after") || request.query("wait")) {
           return wait_or_stream(context, request, waiting_in_query(context, request), poll_answer);
@@ -283,9 +246,11 @@ void add_config_routes(Routes& routes) {
         return as_asked(request);
       },
       http::Cost::bounded);
-  router.add(http::Method::put, std::string(kPattern), authenticated(context, put_config), http::Cost::bounded);
-  router.add(http::Method::delete_, std::string(kPattern), authenticated(context, delete_config), http::Cost::bounded);
-  router.add(http::Method::get, "/v1/configs", authenticated(context, list_configs));
+  routes.describe(contract::kReadConfigHead);
+  routes.serve(contract::kPublishConfig, put_config, {.cost = http::Cost::bounded});
+  routes.serve(contract::kDeleteConfig, delete_config, {.cost = http::Cost::bounded});
+  routes.serve(contract::kListConfigs, list_configs);
+  routes.serve(contract::kSealValue, seal_one_value);
 }
 
 }  // namespace cc::api::native

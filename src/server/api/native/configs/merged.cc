@@ -1,9 +1,11 @@
 // The configs of an application as one list of keys and values.
-#include <algorithm>
+#include <utility>
 
+#include "contract/configs/configs.h"
 #include "documents/keys/merged_document.h"
 #include "documents/keys/nested_keys.h"
 #include "server/api/build_response.h"
+#include "server/api/native/errors.h"
 #include "server/api/native/handler.h"
 #include "server/api/native/routes.h"
 #include "server/service/configs/property_sources.h"
@@ -11,11 +13,6 @@
 
 namespace cc::api::native {
 namespace {
-
-// "dev,eu"; no change when the parameter is absent.
-void take_names(const http::Request& request, std::string_view parameter, std::vector<std::string>& names) {
-  if (const auto list = request.query(parameter)) names = service::source_names_in(*list);
-}
 
 std::vector<DocumentText> document_texts(const service::PropertySources& sources) {
   std::vector<DocumentText> texts;
@@ -27,66 +24,57 @@ std::vector<DocumentText> document_texts(const service::PropertySources& sources
   return texts;
 }
 
-Result<std::optional<Format>> document_format(const http::Request& request) {
-  const auto name = request.query("as");
+Result<std::optional<Format>> document_format(const std::optional<std::string>& name) {
   if (!name) return std::nullopt;
   if (*name == "json") return Format::json;
   if (*name == "yaml") return Format::yaml;
-  return fail(Code::invalid_argument, "as must be json or yaml");
+  return fail(errors::MergedFormatInvalid{});
 }
 
 Result<http::Response> merged_response(const service::PropertySources& sources, bool resolve,
                                        std::optional<Format> as) {
-  const FlatKeys written = service::merged_keys(sources);
+  FlatKeys written = service::merged_keys(sources);
   FlatKeys resolved;
   if (resolve) {
     TRY(resolved, resolve_placeholders(written));
   }
-  const FlatKeys& keys = resolve ? resolved : written;
-  json::array names;
-  for (const service::PropertySource& source : sources)
-    names.emplace_back(source.name);
-  json::object values;
-  for (const auto& [key, value, type] : keys)
-    values.emplace(key, value);
-  const bool secret = std::ranges::any_of(sources, [](const auto& source) {
-    return source.config->release->secret || source.config->release->shows_values;
-  });
-  json::object body{{"revision", service::revision_of(sources)}, {"secret", secret}};
-  body["sources"] = std::move(names);
-  body["keys"] = std::move(values);
-  if (as) {
-    TRY(body["document"], merged_document(document_texts(sources), *as, written, keys));
+  FlatKeys& keys = resolve ? resolved : written;
+  contract::Merged merged{.revision = service::revision_of(sources)};
+  for (const service::PropertySource& source : sources) {
+    merged.sources.emplace_back(source.name);
+    merged.secret = merged.secret || source.config->release->secret || source.config->release->shows_values;
   }
-  return json_response(200, std::move(body));
+  if (as) {
+    TRY(merged.document, merged_document(document_texts(sources), *as, written, keys));
+  }
+  merged.keys.reserve(keys.size());
+  for (FlatKey& each : keys)
+    merged.keys.emplace_back(std::move(each.key), std::move(each.value));
+  return json_response(200, contract::to_json(merged));
 }
 
-Task<Result<http::Response>> read_merged(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(only_query_of_read(request, {"profiles", "configs", "resolve", "as"}));
-  CO_TRY(const std::optional<Format> as, document_format(request));
-  CO_TRY(const auto resolve, flag_of(request, "resolve"));
-  service::SourcesRequest asked{.environment = request.captures.at(0),
-                                .applications = {request.captures.at(1)},
-                                .cluster = request.captures.at(2)};
-  take_names(request, "profiles", asked.profiles);
-  take_names(request, "configs", asked.configs);
+// Returns the finished response, because a worker may have to write it.
+Task<Result<http::Response>> read_merged(service::Context& context, const service::Call& call,
+                                         contract::ConfigsToMerge wanted, http::Request& request) {
+  CO_TRY(const std::optional<Format> as, document_format(wanted.as));
+  service::SourcesRequest asked{.environment = std::move(wanted.environment),
+                                .applications = {std::move(wanted.application)},
+                                .cluster = std::move(wanted.cluster)};
+  if (wanted.profiles) asked.profiles = service::source_names_in(*wanted.profiles);
+  if (wanted.configs) asked.configs = service::source_names_in(*wanted.configs);
   CO_TRYV(check_name(asked.cluster, "cluster", context.limits.name));
   CO_TRYV(service::authorise_sources(context, call, asked));
   CO_TRY(const service::PropertySources sources, co_await service::find_sources(context, call, asked));
-  const bool resolves = resolve.value_or(false);
   // A document needs the configs to be parsed again.
-  const std::uint64_t work = as ? service::kLargeResponse : service::bytes_to_merge(sources, resolves);
+  const std::uint64_t work = as ? service::kLargeResponse : service::bytes_to_merge(sources, wanted.resolve);
   co_return co_await build_response(context, call, request, work,
-                                    [&] { return merged_response(sources, resolves, as); });
+                                    [&] { return merged_response(sources, wanted.resolve, as); });
 }
 
 }  // namespace
 
 void add_merged_routes(Routes& routes) {
-  http::Router& router = routes.router();
-  service::Context& context = routes.context();
-  router.add(http::Method::get, "/v1/merged/{env}/{app}/{cluster}", authenticated(context, read_merged),
-             http::Cost::bounded);
+  routes.serve(contract::kReadMerged, read_merged, {.cost = http::Cost::bounded});
 }
 
 }  // namespace cc::api::native

@@ -1,0 +1,55 @@
+// Waiting for changes of many configs.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "contract/configs/configs.h"
+
+namespace cc::contract {
+
+// Has either a key or a prefix.
+struct WatchItem {
+  std::optional<std::string> key{}, prefix{};
+  Revision revision = 0;
+};
+Record describe(Of<WatchItem>);
+
+struct WatchRequest {
+  std::string wait{};
+  std::vector<WatchItem> items{};
+  Revision last_event = 0;
+};
+Record describe(Of<WatchRequest>);
+
+struct Changes {
+  Revision revision = 0;
+  std::vector<Change> changes{};
+};
+Record describe(Of<Changes>);
+
+inline constexpr Operation<WatchRequest, Changes> kWatch{
+    {.method = Method::post,
+     .path = "/v1/watch",
+     .id = "watch",
+     .tag = "Watching",
+     .summary = "Watch many configs for changes",
+     .accepts = kConsistency,
+     .login = Login::unless_anonymous_read,
+     .successes =
+         {{{.status = 200,
+            .description =
+                "The changes that the client does not have. With Accept: text/event-stream: the latest release or "
+                "deletion of each config in the order of revisions, first those that the client does not have, then "
+                "new ones. Releases that were replaced before they could be sent are skipped.",
+            .content = R"({"application/json": {"schema": {"$ref": "#/components/schemas/Changes"},
+                         "example": {"revision": 42, "changes": [{"key": "prod/order-service/default/application.yaml",
+                           "version": 3, "revision": 42, "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
+                           "sha256": "c0b9dc8a9b2d8b9d3c0cd0b9d7d7a2c70f6d1f8a47ad6b9e2f27f8a8f0f2b0c3",
+                           "format": "yaml", "secret": false, "size": 20, "deleted": false}]}},
+                       "text/event-stream": {"schema": {"type": "string"},
+                         "example": "id: 42\nevent: published\ndata: {\"key\": \"prod/shop/default/a.yaml\", …}\n\n"}})"}}},
+     .schemas = {type_for<Changes>}}};
+
+}  // namespace cc::contract
