@@ -62,3 +62,14 @@ test("a page never acts as another user who has logged in on another tab", async
     .click();
   await other.getByRole("button", { name: "Account: 王芳" }).waitFor();
 });
+
+test("the node's refusal is in the language of the page", async () => {
+  const context = await newContext(console.browser, { language: "zh" });
+  const page = await context.newPage();
+  await page.goto(`${console.url}/console/`);
+  await page.getByLabel("用户名").fill("nobody");
+  await page.getByRole("textbox", { name: "密码" }).fill("wrong");
+  await page.keyboard.press("Enter");
+  await page.getByRole("alert").getByText("用户名或密码错误").waitFor();
+  await context.close();
+});
