@@ -1,0 +1,44 @@
+#include "base/error_json.h"
+
+#include <string>
+
+#include <boost/json.hpp>
+#include <gtest/gtest.h>
+
+#include "base/errors.h"
+
+namespace cc {
+namespace {
+
+Error with_causes(int count) {
+  Error error = errors::Other{.text = "first"};
+  for (int i = 0; i < count; ++i)
+    error = errors::Other{.text = error};
+  return error;
+}
+
+TEST(ErrorJson, KeepsAllPartsOfAnError) {
+  const Error sent = fail(with_causes(2).with_advice(errors::DidYouMean{.name = "x"}), R"({"line":1})").error();
+  const Error got = error_from_json(error_json(sent)).value();
+  EXPECT_EQ(got.code, sent.code);
+  EXPECT_EQ(got.message, sent.message);
+  EXPECT_EQ(got.details, sent.details);
+  EXPECT_EQ(sentence_of(got, ErrorLanguage::chinese), "first；是不是想写“x”？");
+  EXPECT_EQ(error_from_problem(problem_json(sent)).values, sent.values);
+}
+
+TEST(ErrorJson, KeepsOnlyTheMessageIfTheValuesAreTooDeepOrTooLarge) {
+  for (const Error& sent : {with_causes(12), Error(errors::Other{.text = std::string(100'000, 'x')})}) {
+    const Error got = error_from_json(error_json(sent)).value();
+    EXPECT_EQ(got.reason, "");
+    EXPECT_EQ(got.message, sent.message);
+  }
+}
+
+TEST(ErrorJson, NeedsCodeAndMessage) {
+  EXPECT_FALSE(error_from_json(boost::json::parse(R"({"message":"of a proxy"})")));
+  EXPECT_FALSE(error_from_json(boost::json::parse("[]")));
+}
+
+}  // namespace
+}  // namespace cc
