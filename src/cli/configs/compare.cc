@@ -1,14 +1,14 @@
+#include "contract/configs/compare.h"
+
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 
-#include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/configs/release_output.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
 #include "documents/diff/diff.h"
 
 namespace cc::cli {
@@ -27,68 +27,69 @@ std::string place(std::string text) {
   return text;
 }
 
-std::string value_of(const boost::json::value& key, std::string_view side) {
-  return key.as_object().contains(side) ? member_text(key, side) : "-";
+std::string version_cell(std::optional<Version> version) {
+  return version ? translated("version {}", *version) : "-";
 }
 
 // One line for each key that differs, or one for the config if it has no keys.
-void add_rows(Table& table, const boost::json::value& config) {
-  const std::string name = member_text(config, "name"), difference = member_text(config, "difference");
-  const auto version = [&](std::string_view member) {
-    const std::string text = member_text(config, member);
-    return text.empty() ? "-" : translated("version {}", text);
-  };
-  if (difference == "keys") {
-    for (const boost::json::value& key : config.at("keys").as_array())
-      table.add({name, member_text(key, "key"), value_of(key, "left"), value_of(key, "right")});
+void add_rows(Table& table, const contract::ComparedConfig& config) {
+  using contract::Difference;
+  if (config.difference == Difference::keys) {
+    for (const contract::ComparedKey& key : config.keys)
+      table.add({config.name, key.key, key.left.value_or("-"), key.right.value_or("-")});
     return;
   }
-  const std::string what = difference == "text"     ? translated("(same keys, other text)")
-                           : difference == "hidden" ? translated("(secret, not compared)")
-                           : difference == "other"  ? translated("(other text)")
-                                                    : "";
-  table.add({name, what, version("left_version"), version("right_version")});
+  const std::string what = config.difference == Difference::text     ? translated("(same keys, other text)")
+                           : config.difference == Difference::hidden ? translated("(secret, not compared)")
+                           : config.difference == Difference::other  ? translated("(other text)")
+                                                                     : "";
+  table.add({config.name, what, version_cell(config.left), version_cell(config.right)});
 }
 
 // One side of a comparison. Encrypted values stay encrypted; nullopt if the whole config is secret.
-Result<std::optional<std::string>> text_of_side(Session& session, const std::string& name, const std::string& version) {
-  if (version.empty()) return std::optional<std::string>("");
+Result<std::optional<std::string>> text_of_side(Session& session, const std::string& name,
+                                                std::optional<Version> version) {
+  if (!version) return std::optional<std::string>("");
   TRY(const ConfigKey key, parse_key(name));
   TRY(http::ClientResponse answer,
-      session.call({.target = with_query(path_of("/v1/configs", key), {{"version", version}})}));
+      session.call({.target = with_query(path_of("/v1/configs", key), {{"version", std::to_string(*version)}})}));
   if (!answer.header("X-Config-Secret").empty()) return std::nullopt;
   return std::move(answer.body);
 }
 
-std::string title_of_side(const std::string& name, const std::string& version) {
-  return version.empty() ? translated("(nothing published)") : translated("{} (version {})", name, version);
+std::string title_of_side(const std::string& name, std::optional<Version> version) {
+  return version ? translated("{} (version {})", name, *version) : translated("(nothing published)");
 }
 
-// Adds "diff" to each config: the unified diff of both texts, or null if one is secret.
-Result<> add_diffs(Session& session, const CompareOptions& options, boost::json::array& configs) {
-  for (boost::json::value& config : configs) {
-    const std::string name = member_text(config, "name"), below = name.empty() ? "" : "/" + name;
-    const std::string left = options.left + below, right = options.right + below;
-    const std::string before = member_text(config, "left_version"), after = member_text(config, "right_version");
-    boost::json::value& diff = config.as_object()["diff"];
-    if (member_text(config, "difference") == "hidden") continue;
-    TRY(const auto old_text, text_of_side(session, left, before));
-    TRY(const auto new_text, text_of_side(session, right, after));
-    if (!old_text || !new_text) continue;
-    diff = unified_diff(*old_text, *new_text, title_of_side(left, before), title_of_side(right, after));
-  }
-  return {};
+// The unified diff of both texts; nullopt if one is secret.
+Result<std::optional<std::string>> diff_of_sides(Session& session, const CompareOptions& options,
+                                                 const contract::ComparedConfig& config) {
+  if (config.difference == contract::Difference::hidden) return std::nullopt;
+  const std::string below = config.name.empty() ? "" : "/" + config.name;
+  const std::string left = options.left + below, right = options.right + below;
+  TRY(const auto old_text, text_of_side(session, left, config.left));
+  TRY(const auto new_text, text_of_side(session, right, config.right));
+  if (!old_text || !new_text) return std::nullopt;
+  return unified_diff(*old_text, *new_text, title_of_side(left, config.left), title_of_side(right, config.right));
 }
 
-// `place`: the name of a config that is compared alone.
-std::string diffs_text(const boost::json::array& configs, const std::string& place) {
-  std::string out;
-  for (const boost::json::value& config : configs) {
-    const std::string name = member_text(config, "name");
-    out += config.at("diff").is_null() ? translated("{}: secret, content not shown\n", name.empty() ? place : name)
-                                       : printed_diff(member_text(config, "diff"));
+// Adds "diff" to the JSON of each config, and returns all as text.
+Result<std::string> add_diffs(Session& session, const CompareOptions& options,
+                              client::Received<contract::Comparison>& found) {
+  std::string text;
+  for (std::size_t index = 0; const contract::ComparedConfig& config : found.configs) {
+    TRY(const auto diff, diff_of_sides(session, options, config));
+    found.json.at("configs").at(index++).as_object()["diff"] = contract::to_json(diff);
+    text += diff ? printed_diff(*diff)
+                 : translated("{}: secret, content not shown\n", config.name.empty() ? options.left : config.name);
   }
-  return out;
+  return text;
+}
+
+Result<contract::ComparedPlace> place_at(const std::string& place, const std::string& moment) {
+  if (moment.empty()) return contract::ComparedPlace{place};
+  TRY(const contract::Moment at, contract::parse_moment(moment));
+  return contract::ComparedPlace{place, at};
 }
 
 Result<int> compare(Session& session, CompareOptions options) {
@@ -96,27 +97,23 @@ Result<int> compare(Session& session, CompareOptions options) {
   options.right = options.right.empty() ? options.left : place(options.right);
   if (options.left == options.right && options.left_at == options.right_at)
     return wrong_usage(translated("give a second part to compare with, or an earlier time with --left-at"));
-  TRY(boost::json::value found,
-      session.get_json(with_query("/v1/compare", with_consistency({{"left", options.left},
-                                                                   {"right", options.right},
-                                                                   {"left_at", options.left_at},
-                                                                   {"right_at", options.right_at}},
-                                                                  options.read_consistency))));
-  boost::json::array& configs = found.at("configs").as_array();
-  if (options.diff) TRYV(add_diffs(session, options, configs));
-  TRYV(session.print(found, [&] {
+  TRY(const auto left, place_at(options.left, options.left_at));
+  TRY(const auto right, place_at(options.right, options.right_at));
+  TRY(auto found, session.call(contract::consistent(contract::kCompare), {{left, right}, options.read_consistency}));
+  const auto& configs = found.configs;
+  TRY(const std::string diffs, options.diff ? add_diffs(session, options, found) : Result<std::string>());
+  TRYV(session.print(found.json, [&] {
     const auto title = [](const std::string& name, const std::string& at) {
       return at.empty() ? name : translated("{} at {}", name, at);
     };
     Table table({translated("CONFIG"), translated("KEY"), title(options.left, options.left_at),
                  title(options.right, options.right_at)});
-    for (const boost::json::value& config : configs)
+    for (const contract::ComparedConfig& config : configs)
       add_rows(table, config);
-    const std::string equal = member_text(found, "equal");
-    if (configs.empty()) return translated("no differences; {} equal\n", equal);
-    return table_text(table) + (options.diff ? diffs_text(configs, options.left) : "") +
+    if (configs.empty()) return translated("no differences; {} equal\n", found.equal);
+    return table_text(table) + diffs +
            translated_plural(configs.size(), "{} config differs, {} equal\n", "{} configs differ, {} equal\n",
-                             configs.size(), equal);
+                             configs.size(), found.equal);
   }));
   return options.quiet && !configs.empty() ? 1 : 0;
 }

@@ -1,3 +1,5 @@
+#include "contract/configs/promote.h"
+
 #include <algorithm>
 #include <functional>
 #include <set>
@@ -6,7 +8,6 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "base/error_json.h"
 #include "base/text/text.h"
 #include "cli/change_requests/open_change_request.h"
 #include "cli/commands.h"
@@ -18,10 +19,15 @@
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
+#include "contract/places/environments.h"
 #include "documents/keys/property_pattern.h"
 
 namespace cc::cli {
 namespace {
+
+using contract::Promoted;
+using contract::PromotedConfig;
+using contract::Promotion;
 
 struct PromoteOptions {
   std::string from, to, change_request;
@@ -29,31 +35,29 @@ struct PromoteOptions {
   bool force = false, diff = false, prune = false;
 };
 
-Result<boost::json::object> promotion_of(const PromoteOptions& options) {
-  boost::json::object values;
+Result<contract::PromotionRequest> promotion_of(const PromoteOptions& options) {
+  contract::PromotionRequest body{.from = options.from,
+                                  .to = options.to,
+                                  .configs = options.configs,
+                                  .keys = options.keys,
+                                  .force = options.force,
+                                  .with_diff = options.diff};
   for (const std::string& each : options.set) {
     const std::size_t equals = each.find('=');
     if (equals == std::string::npos || equals == 0) return wrong_usage(translated("--set {}: use KEY=VALUE", each));
-    values[each.substr(0, equals)] = each.substr(equals + 1);
+    body.values[each.substr(0, equals)] = each.substr(equals + 1);
   }
   for (const std::string& each : options.unset)
-    values[each] = nullptr;
-  boost::json::object body{{"from", options.from}, {"to", options.to}, {"values", std::move(values)}};
-  if (!options.configs.empty()) body["configs"] = boost::json::value_from(options.configs);
-  if (!options.keys.empty()) body["keys"] = boost::json::value_from(options.keys);
-  if (options.force) body["force"] = true;
-  if (options.diff) body["diff"] = true;
+    body.values[each] = std::nullopt;
   return body;
 }
 
 // Asks for each missing value in the target. An empty answer is an error.
-Result<> ask_for_missing(const boost::json::value& planned, boost::json::object& body) {
+Result<> ask_for_missing(const Promotion& planned, contract::PromotionRequest::Values& values) {
   const PropertyPatterns secrets(std::vector<std::string>{"*password", "*passwd", "*secret", "*key", "*token"});
-  boost::json::object& values = body["values"].as_object();
-  for (const boost::json::value& each : planned.at("missing").as_array()) {
-    const std::string key = member_text(each, "key");
+  for (const auto& [config, key] : planned.missing) {
     if (values.contains(key)) continue;
-    TRY(const std::string value, ask(translated("{} of {}: ", key, member_text(each, "config")), secrets.select(key)));
+    TRY(const std::string value, ask(translated("{} of {}: ", key, config), secrets.select(key)));
     if (value.empty()) {
       return wrong_usage(translated(
           "no value for {0}; nothing was changed. To promote without it: --unset {0}. For an empty value: --set {0}=",
@@ -64,9 +68,8 @@ Result<> ask_for_missing(const boost::json::value& planned, boost::json::object&
   return {};
 }
 
-std::string name_in_application(const boost::json::value& config) {
-  const std::string key = member_text(config, "key");
-  return key.substr(key.find('/', key.find('/') + 1) + 1);
+std::string name_in_application(const PromotedConfig& config) {
+  return config.key.cluster + "/" + config.key.name;
 }
 
 // "prod/shop" for a promotion from "staging/shop/default" to "prod".
@@ -75,25 +78,21 @@ std::string target_application(const PromoteOptions& options) {
   return options.to + options.from.substr(slash, options.from.find('/', slash + 1) - slash);
 }
 
-std::string side_of(const boost::json::value& key, std::string_view side) {
-  return key.as_object().contains(side) ? member_text(key, side) : "-";
-}
-
 struct Counts {
   std::size_t changed = 0, unchanged = 0, deleted = 0;
 };
 
-Counts add_promoted(Table& table, const boost::json::array& configs, bool prune) {
+Counts add_promoted(Table& table, const std::vector<PromotedConfig>& configs, bool prune) {
   Counts counts;
-  for (const boost::json::value& config : configs) {
-    const std::string name = name_in_application(config), result = member_text(config, "result");
-    const std::string version = member_text(config, "version");
-    const std::string now = version.empty() ? "-" : translated("version {}", version);
-    if (result == "unchanged") {
+  for (const PromotedConfig& config : configs) {
+    const std::string name = name_in_application(config);
+    const Promoted result = config.result;
+    const std::string now = config.version ? translated("version {}", *config.version) : "-";
+    if (result == Promoted::unchanged) {
       ++counts.unchanged;
-    } else if (result == "hidden") {
+    } else if (result == Promoted::hidden) {
       table.add({name, translated("(secret, not promoted: requires the permission reveal)"), now, "-"});
-    } else if (result == "target_only") {
+    } else if (result == Promoted::target_only) {
       if (prune) ++counts.deleted;
       table.add(
           {name,
@@ -101,57 +100,50 @@ Counts add_promoted(Table& table, const boost::json::array& configs, bool prune)
            now, prune ? "-" : now});
     } else {
       ++counts.changed;
-      if (result == "keys") {
-        for (const boost::json::value& key : config.at("keys").as_array())
-          table.add({name, member_text(key, "key"), side_of(key, "before"), side_of(key, "after")});
+      if (result == Promoted::keys) {
+        for (const contract::PromotedKey& key : config.keys)
+          table.add({name, key.key, key.before.value_or("-"), key.after.value_or("-")});
       } else {
-        table.add({name, result == "new" ? translated("(new)") : translated("(other text)"), now,
-                   translated("version {} of {}", member_text(config, "from_version"),
-                              member_text(config, "from").substr(0, member_text(config, "from").find('/')))});
+        table.add({name, result == Promoted::created ? translated("(new)") : translated("(other text)"), now,
+                   translated("version {} of {}", cell(config.from_version), config.from.environment)});
       }
     }
   }
   return counts;
 }
 
-std::string kept_text(const std::string& environment, const boost::json::array& configs) {
+std::string kept_text(const std::string& environment, const std::vector<PromotedConfig>& configs) {
   std::string out;
-  for (const boost::json::value& config : configs) {
-    const auto kept = boost::json::value_to<std::vector<std::string>>(config.at("kept"));
-    if (!kept.empty())
-      out +=
-          translated("unchanged in {}: {}: {}\n", environment, name_in_application(config), visible(list_text(kept)));
+  for (const PromotedConfig& config : configs) {
+    if (!config.kept.empty())
+      out += translated("unchanged in {}: {}: {}\n", environment, name_in_application(config),
+                        visible(list_text(config.kept)));
   }
   return out;
 }
 
-bool is_promoted(const boost::json::value& config) {
-  const std::string result = member_text(config, "result");
-  return result == "new" || result == "keys" || result == "text";
-}
-
 // Whether the environment accepts changes only through change requests.
 Result<bool> needs_change_request(Session& session, const std::string& environment) {
-  TRY(const boost::json::value rules, session.get_json("/v1/environments/" + percent_encode(environment)));
-  return !member_text(rules, "approvals").empty() || !member_text(rules, "frozen_until").empty();
+  TRY(const auto rules, session.call(contract::kReadEnvironment, {environment}));
+  return rules.approvals != 0 || rules.frozen_until.has_value();
 }
 
 // The drafts to publish or to review: a pattern, if it selects exactly these; otherwise their keys. It would include
 // other drafts of the application, and does not match names with a slash.
-std::string promoted_text(const std::string& application, const boost::json::array& configs, bool has_others) {
+std::string promoted_text(const std::string& application, const std::vector<PromotedConfig>& configs, bool has_others) {
   std::string keys;
-  for (const boost::json::value& config : configs) {
-    if (!is_promoted(config)) continue;
-    const std::string key = member_text(config, "key");
+  for (const PromotedConfig& config : configs) {
+    if (!config.changes()) continue;
+    const std::string key = config.key.to_string();
     keys += (keys.empty() ? "" : " ") + key;
     has_others = has_others || std::ranges::count(key, '/') != 3;
   }
   return has_others ? keys : fmt::format("'{}/*/*'", application);
 }
 
-std::string next_steps_text(const PromoteOptions& options, const boost::json::array& configs, bool has_others,
+std::string next_steps_text(const PromoteOptions& options, const std::vector<PromotedConfig>& configs, bool has_others,
                             bool needs_request) {
-  const std::string key = member_text(*std::ranges::find_if(configs, is_promoted), "key");
+  const std::string key = std::ranges::find_if(configs, &PromotedConfig::changes)->key.to_string();
   const std::string promoted = promoted_text(target_application(options), configs, has_others);
   if (needs_request) {
     return translated(
@@ -166,11 +158,10 @@ std::string next_steps_text(const PromoteOptions& options, const boost::json::ar
 }
 
 // Whether the promotion has compared a config of the target: all below the source, or only the selected ones.
-std::function<bool(const std::string&)> compared_by(const PromoteOptions& options,
-                                                    const boost::json::value& promotion) {
+std::function<bool(const std::string&)> compared_by(const PromoteOptions& options, const Promotion& promotion) {
   std::set<std::string> compared, hidden;
-  for (const boost::json::value& config : promotion.at("configs").as_array())
-    (member_text(config, "result") == "hidden" ? hidden : compared).insert(member_text(config, "key"));
+  for (const PromotedConfig& config : promotion.configs)
+    (config.result == Promoted::hidden ? hidden : compared).insert(config.key.to_string());
   const std::string place = options.to + options.from.substr(options.from.find('/'));
   const bool is_whole = options.configs.empty() && options.keys.empty();
   return [=](const std::string& key) {
@@ -180,11 +171,11 @@ std::function<bool(const std::string&)> compared_by(const PromoteOptions& option
 }
 
 // Whether the application has drafts that this promotion did not save. Names those that are left from an earlier one.
-bool find_other_drafts(Session& session, const PromoteOptions& options, const boost::json::value& promotion) {
+bool find_other_drafts(Session& session, const PromoteOptions& options, const Promotion& promotion) {
   std::set<std::string> promoted, target_only;
-  for (const boost::json::value& config : promotion.at("configs").as_array()) {
-    if (is_promoted(config)) promoted.insert(member_text(config, "key"));
-    if (member_text(config, "result") == "target_only") target_only.insert(member_text(config, "key"));
+  for (const PromotedConfig& config : promotion.configs) {
+    if (config.changes()) promoted.insert(config.key.to_string());
+    if (config.result == Promoted::target_only) target_only.insert(config.key.to_string());
   }
   const std::string application = target_application(options).substr(options.to.size() + 1);
   const auto drafts = session.list("/v1/drafts", {{"environment", options.to}, {"application", application}}, {});
@@ -198,30 +189,29 @@ bool find_other_drafts(Session& session, const PromoteOptions& options, const bo
   return !others.empty();
 }
 
-Result<> print_promotion(Session& session, const PromoteOptions& options, const boost::json::value& promotion) {
-  const boost::json::array& configs = promotion.at("configs").as_array();
-  for (const boost::json::value& config : configs) {
-    print_warnings(session, config);
-    if (const auto* const problem = config.as_object().if_contains("problem")) {
-      if (!session.notice.empty()) session.notice += '\n';
-      session.notice += translated("warning: {} cannot be published in this state: {}", member_text(config, "key"),
-                                   translated_error(error_from_problem(*problem)));
+Result<> print_promotion(Session& session, const PromoteOptions& options,
+                         const client::Received<Promotion>& promotion) {
+  const std::vector<PromotedConfig>& configs = promotion.configs;
+  for (const PromotedConfig& config : configs) {
+    print_warnings(session, contract::to_json(config));
+    if (config.problem) {
+      session.add_notice(translated("warning: {} cannot be published in this state: {}", config.key.to_string(),
+                                    translated_error(config.problem->error)));
     }
   }
-  const bool saved = promotion.at("saved").as_bool(), proposes = !options.change_request.empty();
+  const bool saved = promotion.saved, proposes = !options.change_request.empty();
   const bool needs_request = saved && !proposes && needs_change_request(session, options.to).value_or(false);
   const bool has_others = !session.dry_run && find_other_drafts(session, options, promotion);
-  return session.print(promotion, [&] {
+  return session.print(promotion.json, [&] {
     Table table({translated("CONFIG"), translated("KEY"), options.to, translated("PROMOTED")});
     const Counts counts = add_promoted(table, configs, options.prune);
     std::string out = table.rows() == 0 ? "" : table_text(table);
-    for (const boost::json::value& config : configs)
-      out += printed_diff(member_text(config, "diff"));
+    for (const PromotedConfig& config : configs)
+      out += printed_diff(config.diff);
     out += kept_text(options.to, configs);
-    for (const boost::json::value& each : promotion.at("missing").as_array()) {
-      const std::string key = visible(member_text(each, "key"));
-      out += translated("missing value in {}: {}: {} (--set {}=VALUE)\n", options.to, member_text(each, "config"), key,
-                        key);
+    for (const contract::MissingValue& each : promotion.missing) {
+      const std::string key = visible(each.key);
+      out += translated("missing value in {}: {}: {} (--set {}=VALUE)\n", options.to, each.config, key, key);
     }
     out += saved ? translated_plural(counts.changed, "{} config changed, {} unchanged",
                                      "{} configs changed, {} unchanged", counts.changed, counts.unchanged)
@@ -229,68 +219,61 @@ Result<> print_promotion(Session& session, const PromoteOptions& options, const 
                                      "{} configs would change, {} unchanged", counts.changed, counts.unchanged);
     if (counts.deleted != 0) out += translated(", {} to be deleted", counts.deleted);
     if (!saved) return out + (session.dry_run ? translated("; nothing was saved\n") : "\n");
-    out += translated("; saved as drafts in {}, revision {}\n", options.to, member_text(promotion, "revision"));
+    out += translated("; saved as drafts in {}, revision {}\n", options.to, promotion.revision);
     return proposes ? out : out + next_steps_text(options, configs, has_others, needs_request);
   });
 }
 
 // Promotes, and opens or updates the change request in the same step: if that is refused, no drafts are saved either.
 // `planned`: the result of a dry run.
-Result<> promote_for_review(Session& session, const PromoteOptions& options, boost::json::object body,
-                            const boost::json::value& planned) {
+Result<> promote_for_review(Session& session, const PromoteOptions& options, contract::PromotionRequest body,
+                            const Promotion& planned) {
   Proposal proposal{.environment = options.to,
                     .title = options.change_request,
                     .description = "Promoted from " + options.from,
                     .compares = compared_by(options, planned)};
-  const boost::json::array& configs = planned.at("configs").as_array();
-  for (const boost::json::value& config : configs) {
-    if (!options.prune || member_text(config, "result") != "target_only") continue;
-    TRY(ConfigKey key, parse_key(member_text(config, "key")));
-    proposal.configs.push_back({.key = std::move(key), .remove = true});
-  }
+  for (const PromotedConfig& config : planned.configs)
+    if (options.prune && config.result == Promoted::target_only)
+      proposal.configs.push_back({.key = config.key, .remove = true});
   TRY(const ProposedRequest request, plan_request(session, std::move(proposal)));
   const std::string up_to_date = translated("{} is already up to date; no change request is needed\n", options.to);
-  if (std::ranges::none_of(configs, is_promoted) && (!request.changes || request.is_empty())) {
+  if (std::ranges::none_of(planned.configs, &PromotedConfig::changes) && (!request.changes || request.is_empty())) {
     if (session.dry_run) return check_request(session, request);
     find_other_drafts(session, options, planned);
     return put_request(session, request, up_to_date);
   }
 
-  boost::json::object member = contract::to_json(request.wanted).as_object();
-  if (request.is_empty()) member.erase("configs");
-  if (request.number != 0) {
-    member["number"] = request.number;
-    member["if_match"] = request.revision;
-  }
-  body["change_request"] = std::move(member);
-  TRY(const boost::json::value done, session.send_json("POST", "/v1/promote", body));
+  contract::ChangeRequestOfPromotion change{.number = request.number,
+                                            .edit = {request.wanted.title, request.wanted.description}};
+  if (request.number != 0) change.if_match = request.revision;
+  if (!request.is_empty()) change.edit.configs = request.wanted.configs;
+  body.change_request = std::move(change);
+  TRY(const auto done, session.call(contract::kPromote, body));
   if (session.dry_run) return {};
   if (session.output == Output::table) TRYV(print_promotion(session, options, done));
-  const boost::json::value* const opened = done.as_object().if_contains("change_request");
-  if (opened == nullptr) return put_request(session, request, up_to_date);
-  TRY(const auto shown, contract::from_json<contract::ShownChangeRequest>(*opened, contract::Reading::lenient));
-  return print_request(session, request, {shown, *opened});
+  if (!done.change_request) return put_request(session, request, up_to_date);
+  return print_request(session, request, {*done.change_request, done.json.at("change_request")});
 }
 
 Result<> promote(Session& session, PromoteOptions options) {
   while (options.from.ends_with('/'))
     options.from.pop_back();
-  TRY(boost::json::object body, promotion_of(options));
+  TRY(contract::PromotionRequest body, promotion_of(options));
   const bool proposes = !options.change_request.empty(), asks = input_is_terminal() && errors_are_terminal();
-  boost::json::value planned;
+  client::Received<Promotion> planned{};
   if (session.dry_run || proposes || asks) {
-    body["dry_run"] = true;
-    TRY(planned, session.send_json("POST", "/v1/promote", body));
+    body.dry_run = true;
+    TRY(planned, session.call(contract::kPromote, body));
     if (session.dry_run) {
       TRYV(print_promotion(session, options, planned));
-      TRYV(check_refusal(planned));
+      if (planned.refusal) return fail(*planned.refusal);
     }
-    if (asks && !session.dry_run) TRYV(ask_for_missing(planned, body));
-    body["dry_run"] = session.dry_run;
+    if (asks && !session.dry_run) TRYV(ask_for_missing(planned, body.values));
+    body.dry_run = session.dry_run;
   }
   if (proposes) return promote_for_review(session, options, std::move(body), planned);
   if (session.dry_run) return {};
-  TRY(const boost::json::value done, session.send_json("POST", "/v1/promote", body));
+  TRY(const auto done, session.call(contract::kPromote, body));
   return print_promotion(session, options, done);
 }
 

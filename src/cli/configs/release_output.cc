@@ -3,7 +3,6 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "base/error_json.h"
 #include "base/text/table.h"
 #include "cli/address.h"
 #include "cli/configs/visible_diff.h"
@@ -93,12 +92,6 @@ Result<> check_draft_revision(std::string_view key, std::string_view is_at, std:
   }
   return fail(Code::conflict,
               translated("the draft of {} has revision {}, but --if-match requires {}", key, is_at, *wanted));
-}
-
-Result<> check_refusal(const boost::json::value& outcome) {
-  const boost::json::value* const refused = outcome.as_object().if_contains("refused");
-  if (refused == nullptr) return {};
-  return fail(error_from_json(*refused).value());
 }
 
 std::string printed_diff(std::string unified) {

@@ -34,9 +34,6 @@ Result<std::optional<Published>> published(Session& session, const ConfigKey& ke
 // Returns an error if the draft does not have the wanted revision. `is_at`: its current revision; empty: there is none.
 Result<> check_draft_revision(std::string_view key, std::string_view is_at, std::optional<std::uint64_t> wanted);
 
-// Returns the error that the change itself would get, from the response to its dry run.
-Result<> check_refusal(const boost::json::value& outcome);
-
 // Formats a unified diff for output. On a terminal it is coloured, and invisible characters are shown.
 std::string printed_diff(std::string unified);
 std::string coloured_diff(std::string_view unified, bool colour);

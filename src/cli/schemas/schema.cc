@@ -10,6 +10,7 @@
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
+#include "contract/schemas/schemas.h"
 
 namespace cc::cli {
 namespace {
@@ -22,25 +23,17 @@ struct SchemaOptions {
   ListOptions page;
 };
 
-std::vector<std::pair<std::string, std::string>> if_match_headers(const SchemaOptions& options) {
-  std::vector<std::pair<std::string, std::string>> headers;
-  if (options.if_match) headers.emplace_back("If-Match", etag_of(*options.if_match));
-  return headers;
-}
-
 // Published configs that violate a schema, with one line for each violation.
-std::string unsatisfied_text(const boost::json::value& saved) {
-  const std::string unsatisfied = member_text(saved, "unsatisfied"), checked = member_text(saved, "checked");
-  if (unsatisfied == "0") return translated("{} published configs match, and all satisfy the schema\n", checked);
+std::string unsatisfied_text(const contract::SavedSchema& saved) {
+  if (saved.unsatisfied == 0)
+    return translated("{} published configs match, and all satisfy the schema\n", saved.checked);
   std::string text = translated(
       "{} of {} matching published configs violate the schema. They stay published, but must satisfy it when they are "
       "published again:\n",
-      unsatisfied, checked);
-  for (const boost::json::value& config : saved.at("configs").as_array()) {
-    for (const boost::json::value& problem : config.at("problems").as_array()) {
-      text += fmt::format("{}:{}:{}: {}\n", member_text(config, "key"), member_text(problem, "line"),
-                          member_text(problem, "column"), visible(member_text(problem, "message")));
-    }
+      saved.unsatisfied, saved.checked);
+  for (const contract::Unsatisfied& config : saved.configs) {
+    for (const contract::SchemaViolation& problem : config.problems)
+      text += fmt::format("{}:{}:{}: {}\n", config.key, problem.line, problem.column, visible(problem.message));
   }
   return text;
 }
@@ -48,17 +41,15 @@ std::string unsatisfied_text(const boost::json::value& saved) {
 Result<> put_schema(Session& session, const SchemaOptions& options) {
   TRY(const ConfigKey pattern, parse_key(options.pattern));
   TRY(std::string content, read_content(options.file, false));
-  TRY(const boost::json::value saved,
-      session.call_json(
-          {.method = "PUT",
-           .target = with_query(path_of("/v1/schemas", pattern), {{"dry_run", session.dry_run ? "true" : ""}}),
-           .headers = if_match_headers(options),
-           .body = std::move(content)}));
-  print_warnings(session, saved);
-  return session.print(saved, [&] {
-    const std::string done = session.dry_run ? translated("would save the schema for {}\n", options.pattern)
-                                             : translated("saved the schema for {}: revision {}\n", options.pattern,
-                                                          member_text(saved, "revision"));
+  TRY(const auto saved, session.call(contract::kPutSchema, {.pattern = pattern,
+                                                            .content = std::move(content),
+                                                            .dry_run = session.dry_run,
+                                                            .precondition = contract::expecting(options.if_match)}));
+  print_warnings(session, saved.json);
+  return session.print(saved.json, [&] {
+    const std::string done =
+        session.dry_run ? translated("would save the schema for {}\n", options.pattern)
+                        : translated("saved the schema for {}: revision {}\n", options.pattern, saved.revision);
     return done + unsatisfied_text(saved);
   });
 }
@@ -66,18 +57,19 @@ Result<> put_schema(Session& session, const SchemaOptions& options) {
 Result<> get_schema(Session& session, const SchemaOptions& options) {
   TRY(const ConfigKey key, parse_key(options.pattern));
   TRY(const http::ClientResponse answer,
-      session.call(
-          {.target = with_query(path_of("/v1/schemas", key), {{"effective", options.effective ? "true" : ""}})}));
+      session.call(client::request_of(contract::kReadSchema, {key, options.effective})));
   if (session.output == Output::table) return write_output(for_output(answer.body));
   TRY(const boost::json::value schema, session.json_of(answer));
   return session.print(schema, {});
 }
 
 Result<> list_schemas(Session& session, const SchemaOptions& options) {
-  TRY(const boost::json::array items, session.list("/v1/schemas", {}, options.page));
+  TRY(const auto items, session.list(contract::kListSchemas, {}, options.page));
   return session.print_list(
-      items,
-      {{"PATTERN", "pattern"}, {"REVISION", "revision"}, {"SIZE", "size"}, {"AUTHOR", "author"}, {"TIME", "time"}},
+      items, columns({"PATTERN", "REVISION", "SIZE", "AUTHOR", "TIME"}),
+      [](const contract::SchemaInfo& each) {
+        return cells(each.pattern, each.revision, format_size(each.size), each.author, each.time);
+      },
       translated("no schemas; save one with: config-center schema put PATTERN --file schema.json"));
 }
 
@@ -85,21 +77,20 @@ Result<> delete_schema(Session& session, const SchemaOptions& options) {
   TRY(const ConfigKey pattern, parse_key(options.pattern));
   const std::string what = translated("delete the schema for {}", options.pattern);
   if (session.dry_run) {
-    TRYV(session.call({.target = path_of("/v1/schemas", pattern)}));
+    TRYV(session.call(client::request_of(contract::kReadSchema, {pattern})));
     return session.print_dry_run(what);
   }
   TRYV(session.confirm(what));
-  TRY(const boost::json::value outcome,
-      session.call_json(
-          {.method = "DELETE", .target = path_of("/v1/schemas", pattern), .headers = if_match_headers(options)}));
-  return session.print(outcome, [&] { return translated("deleted the schema for {}\n", options.pattern); });
+  TRY(const auto removed,
+      session.call(contract::kDeleteSchema, {pattern, options.if_match ? etag_of(*options.if_match) : ""}));
+  return session.print(removed.json, [&] { return translated("deleted the schema for {}\n", options.pattern); });
 }
 
 Result<> generate_schema(Session& session, const SchemaOptions& options) {
   for (const std::string& key : options.keys)
     TRYV(parse_key(key));
-  TRY(const boost::json::value schema,
-      session.send_json("POST", "/v1/schemas/propose", {{"configs", boost::json::value_from(options.keys)}}));
+  TRY(const http::ClientResponse answer, session.call(client::request_of(contract::kProposeSchema, {options.keys})));
+  TRY(const boost::json::value schema, session.json_of(answer));
   return session.print(schema, [&] { return to_pretty_json(schema); });
 }
 

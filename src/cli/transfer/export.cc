@@ -13,7 +13,8 @@
 #include "cli/transfer/config_folder.h"
 #include "cli/transfer/folder_revisions.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
+#include "contract/configs/transfer.h"
+#include "contract/places/applications.h"
 
 namespace cc::cli {
 namespace {
@@ -26,10 +27,12 @@ struct ExportOptions {
 };
 
 Result<Tree> fetch(Session& session, const std::string& environment, const std::string& application) {
-  std::string target = "/v1/export/" + percent_encode(environment);
-  if (!application.empty()) target += "/" + percent_encode(application);
+  http::ClientRequest request = application.empty()
+                                    ? client::request_of(contract::kExportEnvironment, {environment})
+                                    : client::request_of(contract::kExportApplication, {environment, application});
+  request.wait = std::chrono::minutes(5);
   const Waiting waiting(translated("exporting {}", environment + (application.empty() ? "" : "/" + application)));
-  auto answer = session.call({.target = target, .wait = std::chrono::minutes(5)});
+  auto answer = session.call(std::move(request));
   if (!answer && answer.error().code == Code::exhausted && application.empty()) {
     answer = fail(std::move(answer).error().with_advice(
         translated("\nExport it in parts, which may be of different revisions, with: --by-application")));
@@ -42,11 +45,11 @@ Result<Tree> fetch(Session& session, const std::string& environment, const std::
 }
 
 Result<Tree> fetch_by_application(Session& session, const std::string& environment) {
-  TRYV(session.get_json("/v1/environments/" + percent_encode(environment)));
-  TRY(const boost::json::array applications, session.list("/v1/applications", {}, {}));
+  TRYV(session.call(contract::kReadEnvironment, {environment}));
+  TRY(const auto applications, session.list(contract::kListApplications));
   Tree all;
-  for (const boost::json::value& each : applications) {
-    const std::string name = member_text(each, "name");
+  for (const Application& each : applications) {
+    const std::string& name = each.name;
     TRY(Tree tree, fetch(session, environment, name));
     for (ZipEntry& entry : tree.entries)
       all.entries.push_back({fmt::format("{}/{}", name, entry.name), std::move(entry.content)});

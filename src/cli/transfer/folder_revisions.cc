@@ -26,21 +26,18 @@ Result<ExportManifest> listing_of_export(const Path& folder, std::string_view wh
   return listing;
 }
 
-std::string name_in_folder(std::string_view where, const boost::json::value& config) {
-  return member_text(config, "key").substr(where.size() + 1);
+std::string name_in_folder(std::string_view where, const std::string& key) {
+  return key.substr(where.size() + 1);
 }
 
-Result<> note_current(ManifestEntry& listed, const boost::json::value& config) {
-  TRY(listed.format, parse_format(member_text(config, "format")));
-  TRY(listed.revision, parse_uint(member_text(config, "revision"), "revision"));
-  listed.md5 = member_text(config, "md5");
-  listed.proposed.clear();
-  return {};
-}
-
-Result<> note_proposed(ManifestEntry& listed, const boost::json::value& config) {
-  TRY(listed.format, parse_format(member_text(config, "format")));
-  listed.proposed = member_text(config, "md5");
+// What the folder is based on: the published content if `is_current`, otherwise the proposed one.
+Result<> note_config(ManifestEntry& listed, const contract::ImportedConfig& config, bool is_current) {
+  TRY(listed.format, parse_format(config.format));
+  listed.proposed = is_current ? "" : config.md5;
+  if (is_current) {
+    listed.revision = config.revision;
+    listed.md5 = config.md5;
+  }
   return {};
 }
 
@@ -67,35 +64,36 @@ Result<std::map<std::string, Revision>> current_revisions(Session& session, cons
 
 }  // namespace
 
-Result<> note_revisions(const Path& folder, std::string_view where, const boost::json::value& outcome) {
+Result<> note_revisions(const Path& folder, std::string_view where, const contract::Imported& outcome) {
   TRY(ExportManifest listing, listing_of_export(folder, where));
-  if (listing.origin.cluster_id.empty() || member_text(outcome, "compared") != "true") return {};
-  for (const boost::json::value& each : outcome.at("published").as_array())
-    TRYV(note_current(listing.configs[name_in_folder(where, each)], each));
-  for (const boost::json::value& key : outcome.at("deleted").as_array())
-    listing.configs.erase(std::string(key.as_string()).substr(where.size() + 1));
+  if (listing.origin.cluster_id.empty() || !outcome.compared) return {};
+  for (const contract::ImportedConfig& each : outcome.published)
+    TRYV(note_config(listing.configs[name_in_folder(where, each.key)], each, true));
+  for (const std::string& key : outcome.deleted)
+    listing.configs.erase(name_in_folder(where, key));
   return write_folder_listing(folder, listing);
 }
 
-Result<> note_proposal(const Path& folder, std::string_view where, const boost::json::value& outcome) {
+Result<> note_proposal(const Path& folder, std::string_view where, const contract::Imported& outcome) {
   TRY(ExportManifest listing, listing_of_export(folder, where));
-  if (listing.origin.cluster_id.empty() || member_text(outcome, "compared") != "true") return {};
-  for (const boost::json::value& each : outcome.at("published").as_array()) {
-    ManifestEntry& listed = listing.configs[name_in_folder(where, each)];
-    TRYV(member_text(each, "unchanged") == "true" ? note_current(listed, each) : note_proposed(listed, each));
-  }
-  for (const boost::json::value& key : outcome.at("deleted").as_array()) {
-    const auto listed = listing.configs.find(std::string(key.as_string()).substr(where.size() + 1));
+  if (listing.origin.cluster_id.empty() || !outcome.compared) return {};
+  for (const contract::ImportedConfig& each : outcome.published)
+    TRYV(note_config(listing.configs[name_in_folder(where, each.key)], each, each.unchanged));
+  for (const std::string& key : outcome.deleted) {
+    const auto listed = listing.configs.find(name_in_folder(where, key));
     if (listed != listing.configs.end()) listed->second.proposed = kProposedDeletion;
   }
   return write_folder_listing(folder, listing);
 }
 
-Result<> note_drafts(const Path& folder, std::string_view where, const boost::json::array& drafts) {
+Result<> note_drafts(const Path& folder, std::string_view where, const std::vector<NotedDraft>& drafts) {
   TRY(ExportManifest listing, listing_of_export(folder, where));
   if (listing.origin.cluster_id.empty() || drafts.empty()) return {};
-  for (const boost::json::value& each : drafts)
-    TRYV(note_proposed(listing.configs[name_in_folder(where, each)], each));
+  for (const NotedDraft& each : drafts) {
+    ManifestEntry& listed = listing.configs[name_in_folder(where, each.key)];
+    listed.format = each.format;
+    listed.proposed = each.md5;
+  }
   return write_folder_listing(folder, listing);
 }
 

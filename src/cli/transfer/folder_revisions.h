@@ -4,24 +4,29 @@
 
 #include <string>
 #include <string_view>
-
-#include <boost/json/array.hpp>
-#include <boost/json/value.hpp>
+#include <vector>
 
 #include "base/result.h"
 #include "base/system/file.h"
 #include "cli/session.h"
+#include "contract/configs/transfer.h"
 
 namespace cc::cli {
 
 // After an import: the imported revisions are the new base. `outcome`: the response of the server.
-Result<> note_revisions(const Path& folder, std::string_view where, const boost::json::value& outcome);
+Result<> note_revisions(const Path& folder, std::string_view where, const contract::Imported& outcome);
 
 // After a change request: the proposed contents become the base when they are published, see renew_revisions().
 // `outcome`: the response to the dry run of the import.
-Result<> note_proposal(const Path& folder, std::string_view where, const boost::json::value& outcome);
-// The same after saving drafts: {"key","format","md5"} of each.
-Result<> note_drafts(const Path& folder, std::string_view where, const boost::json::array& drafts);
+Result<> note_proposal(const Path& folder, std::string_view where, const contract::Imported& outcome);
+
+struct NotedDraft {
+  std::string key;
+  Format format = Format::text;
+  std::string md5;
+};
+// The same after saving drafts.
+Result<> note_drafts(const Path& folder, std::string_view where, const std::vector<NotedDraft>& drafts);
 
 // Must be called before the revisions are used. If proposed contents were published since, the folder is based on these
 // releases.

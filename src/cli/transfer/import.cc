@@ -86,23 +86,18 @@ void tell_what_was_read(const Tree& tree) {
     fmt::print(stderr, "{}\n", translated("left out, {}", each));
 }
 
-std::string change_of(const boost::json::value& release) {
-  if (member_text(release, "unchanged") == "true") return "unchanged";
-  return member_text(release, "version") == "1" ? "new" : "changed";
-}
-
-std::string change_text(std::string_view change) {
-  return change == "new" ? translated("new") : change == "changed" ? translated("changed") : translated("unchanged");
+std::string change_text(const contract::ImportedConfig& config) {
+  return config.unchanged ? translated("unchanged") : config.version == 1 ? translated("new") : translated("changed");
 }
 
 // The differences between the files and the published configs, in the format of `diff`.
-Result<std::string> differences(Session& session, const boost::json::value& outcome,
+Result<std::string> differences(Session& session, const contract::Imported& outcome,
                                 const std::map<std::string, std::string>& contents,
                                 const std::set<std::string>& secrets) {
   std::string out;
-  for (const boost::json::value& each : outcome.at("published").as_array()) {
-    if (change_of(each) == "unchanged") continue;
-    const std::string name = member_text(each, "key");
+  for (const contract::ImportedConfig& each : outcome.published) {
+    if (each.unchanged) continue;
+    const std::string& name = each.key;
     const auto after = contents.find(name);
     if (after == contents.end()) {
       out += translated("{}: secret, content not shown\n", name);
@@ -115,51 +110,51 @@ Result<std::string> differences(Session& session, const boost::json::value& outc
   return out;
 }
 
-void name_sources(boost::json::value& outcome, const std::string& where, const Sources& sources) {
-  for (boost::json::value& each : outcome.at("published").as_array()) {
-    const auto source = sources.find(member_text(each, "key").substr(where.size() + 1));
-    if (source != sources.end()) each.as_object()["source"] = source->second;
-  }
+// The name of the config in the other product; null if it has none.
+const std::string* source_of(const contract::ImportedConfig& config, const std::string& where, const Sources& sources) {
+  const auto source = sources.find(config.key.substr(where.size() + 1));
+  return source != sources.end() ? &source->second : nullptr;
 }
 
 // Names the configs that were not imported as they are.
-void tell_exceptions(const boost::json::value& outcome) {
-  for (const boost::json::value& key : outcome.at("as_text").as_array())
+void tell_exceptions(const contract::Imported& outcome) {
+  for (const std::string& key : outcome.as_text)
+    fmt::print(stderr, "{}", translated("imported as text, because they are JSON with comments: {}\n", visible(key)));
+  if (!outcome.kept) return;
+  for (const std::string& key : *outcome.kept)
     fmt::print(stderr, "{}",
-               translated("imported as text, because they are JSON with comments: {}\n", visible(key.as_string())));
-  const boost::json::value* const kept = outcome.as_object().if_contains("kept");
-  if (kept == nullptr) return;
-  for (const boost::json::value& key : kept->as_array()) {
-    fmt::print(stderr, "{}",
-               translated("not imported, because changed here since the last import: {}\n", visible(key.as_string())));
-  }
+               translated("not imported, because changed here since the last import: {}\n", visible(key)));
 }
 
-Result<> print_outcome(Session& session, boost::json::value outcome, const ImportOptions& options,
+Result<> print_outcome(Session& session, ImportOutcome outcome, const ImportOptions& options, const Sources& sources,
                        const std::string& diff, const std::string& verification = {}) {
-  if (options.diff) outcome.as_object()["diff"] = diff;
-  print_warnings(session, outcome);
-  return session.print(outcome, [&] {
+  for (std::size_t index = 0; index < outcome.published.size(); ++index) {
+    if (const std::string* const source = source_of(outcome.published[index], options.where, sources))
+      outcome.json.at("published").at(index).as_object()["source"] = *source;
+  }
+  if (options.diff) outcome.json.as_object()["diff"] = diff;
+  print_warnings(session, outcome.json);
+  return session.print(outcome.json, [&] {
     std::array<std::size_t, 2> counts{};  // changed, unchanged
     const bool foreign = !options.source.kind.empty();
     Table table(foreign ? columns({"SOURCE", "KEY", "FORMAT", "CHANGE"}) : columns({"CHANGE", "VERSION", "KEY"}));
-    for (const boost::json::value& each : outcome.at("published").as_array()) {
-      const std::string change = change_of(each), key = member_text(each, "key");
-      ++counts.at(change == "unchanged" ? 1 : 0);
+    for (const contract::ImportedConfig& each : outcome.published) {
+      ++counts.at(each.unchanged ? 1 : 0);
       if (foreign) {
-        table.add({member_text(each, "source"), key, member_text(each, "format"), change_text(change)});
+        const std::string* const source = source_of(each, options.where, sources);
+        table.add({source != nullptr ? *source : "", each.key, each.format, change_text(each)});
       } else {
-        table.add({change_text(change), member_text(each, "version"), key});
+        table.add(cells(change_text(each), each.version, each.key));
       }
     }
-    for (const boost::json::value& key : outcome.at("deleted").as_array())
-      table.add({translated("deleted"), "", std::string(key.as_string())});
+    for (const std::string& key : outcome.deleted)
+      table.add({translated("deleted"), "", key});
     const auto [changed, unchanged] = counts;
     if (!session.dry_run) {
       return table.to_text() +
              translated_plural(changed, "published {} config from {}; {} unchanged; revision {}\n",
                                "published {} configs from {}; {} unchanged; revision {}\n", changed, options.from,
-                               unchanged, member_text(outcome, "revision")) +
+                               unchanged, outcome.revision) +
              verification;
     }
     const std::string would =
@@ -176,11 +171,11 @@ Result<> print_outcome(Session& session, boost::json::value outcome, const Impor
 }
 
 // The import stays, whatever the verification finds.
-Result<> print_verified(Session& session, boost::json::value outcome, const ImportOptions& options,
+Result<> print_verified(Session& session, ImportOutcome outcome, const ImportOptions& options, const Sources& sources,
                         const ThirdPartySource& source) {
   Result<Verification> verification = verify_import(session, options.source, source);
-  if (verification) outcome.as_object()["verification"] = verification->json;
-  TRYV(print_outcome(session, std::move(outcome), options, "", verification ? verification->text : ""));
+  if (verification) outcome.json.as_object()["verification"] = verification->json;
+  TRYV(print_outcome(session, std::move(outcome), options, sources, "", verification ? verification->text : ""));
   if (!verification)
     return fail(std::move(verification).error().with_context(translated("imported, but not verified")));
   if (verification->equal) return {};
@@ -242,30 +237,30 @@ Result<> check_options(Session& session, const ImportOptions& options, const Whe
   if (options.prune && (options.drafts || options.by_application || !options.selection.include.empty()))
     return wrong_usage(translated("--prune cannot be used with --draft, --include and --by-application"));
   if (options.verify) TRYV(check_verifiable(options.source, options.from));
-  if (session.dry_run) TRYV(session.get_json("/v1/environments/" + percent_encode(where.environment)));
+  if (session.dry_run) TRYV(session.call(contract::kReadEnvironment, {where.environment}));
   return {};
 }
 
 // The differences that a dry run has found, for a change request.
-Result<Proposal> proposal_of(const ImportOptions& options, const boost::json::value& outcome,
+Result<Proposal> proposal_of(const ImportOptions& options, const contract::Imported& outcome,
                              const std::map<std::string, std::string>& contents, const std::set<std::string>& secrets) {
   Proposal proposal{
       .environment = options.where.substr(0, options.where.find('/')),
       .title = options.change_request,
       .description = options.message,
       .compares = [place = options.where + "/"](const std::string& key) { return key.starts_with(place); }};
-  for (const boost::json::value& each : outcome.at("published").as_array()) {
-    const std::string key = member_text(each, "key");
+  for (const contract::ImportedConfig& each : outcome.published) {
+    const std::string& key = each.key;
     const auto content = contents.find(key);
-    if (change_of(each) == "unchanged" || content == contents.end()) continue;
+    if (each.unchanged || content == contents.end()) continue;
     contract::WantedConfig config{.key = {}, .content = content->second, .may_be_empty = options.force};
     TRY(config.key, parse_key(key));
-    TRY(config.format, parse_format(member_text(each, "format")));
+    TRY(config.format, parse_format(each.format));
     if (secrets.contains(key)) config.secret = true;
     proposal.configs.push_back(std::move(config));
   }
-  for (const boost::json::value& key : outcome.at("deleted").as_array()) {
-    TRY(ConfigKey deleted, parse_key(key.as_string()));
+  for (const std::string& key : outcome.deleted) {
+    TRY(ConfigKey deleted, parse_key(key));
     proposal.configs.push_back({.key = std::move(deleted), .remove = true});
   }
   return proposal;
@@ -279,7 +274,7 @@ void tell_not_noted(Session& session, const Result<>& noted) {
 
 // Opens or updates a change request instead of publishing.
 Result<> propose(Session& session, const ImportOptions& options, const ProposedRequest& request,
-                 const boost::json::value& outcome) {
+                 const contract::Imported& outcome) {
   TRYV(
       put_request(session, request,
                   translated("{} is already equal to {}; no change request is needed\n", options.where, options.from)));
@@ -328,10 +323,9 @@ Result<> import_configs(Session& session, ImportOptions options) {
   }
   if (options.prune) TRYV(find_removed(session, options, where, tree));
   if (!where.cluster.empty()) tree = in_folder(where.cluster, std::move(tree));
-  TRY(boost::json::value outcome,
-      options.by_application ? send_by_application(session, options, where.environment, std::move(tree))
-                             : send_tree(session, options, where.environment, where.application, std::move(tree)));
-  name_sources(outcome, options.where, sources);
+  TRY(ImportOutcome outcome, options.by_application
+                                 ? send_by_application(session, options, where.environment, std::move(tree))
+                                 : send_tree(session, options, where.environment, where.application, std::move(tree)));
   tell_exceptions(outcome);
   ProposedRequest request;
   if (proposes) {
@@ -346,11 +340,11 @@ Result<> import_configs(Session& session, ImportOptions options) {
     TRY(diff, differences(session, outcome, contents, secrets));
   }
   const Result<> with_betas = betas ? import_betas(session, where.environment, *betas, outcome) : Result<>();
-  const Result<> refusal = proposes      ? check_request(session, request)
-                           : only_checks ? check_refusal(outcome)
-                                         : Result<>();
-  if (options.verify && with_betas) return print_verified(session, std::move(outcome), options, source);
-  TRYV(print_outcome(session, std::move(outcome), options, diff));
+  const Result<> refusal = proposes                         ? check_request(session, request)
+                           : only_checks && outcome.refusal ? fail(*outcome.refusal)
+                                                            : Result<>();
+  if (options.verify && with_betas) return print_verified(session, std::move(outcome), options, sources, source);
+  TRYV(print_outcome(session, std::move(outcome), options, sources, diff));
   return refusal ? with_betas : refusal;
 }
 

@@ -57,11 +57,11 @@ Result<> end_beta(Session& session, const std::string& key) {
 }  // namespace
 
 Result<> import_betas(Session& session, const std::string& environment, const Betas& betas,
-                      const boost::json::value& outcome) {
+                      const contract::Imported& outcome) {
   TRY(const auto running, running_betas(session, environment));
   Result<> result;
-  for (const boost::json::value& each : outcome.at("published").as_array()) {
-    const std::string key = member_text(each, "key");
+  for (const contract::ImportedConfig& each : outcome.published) {
+    const std::string& key = each.key;
     const auto beta = betas.find(key.substr(environment.size() + 1));
     const auto here = running.find(key);
     const bool was_started_here = here != running.end() && !here->second;

@@ -4,11 +4,10 @@
 #include <map>
 #include <string>
 
-#include <boost/json/value.hpp>
-
 #include "base/result.h"
 #include "cli/session.h"
 #include "client/importers/source.h"
+#include "contract/configs/transfer.h"
 
 namespace cc::cli {
 
@@ -19,6 +18,6 @@ using Betas = std::map<std::string, importers::Beta>;
 // abandons it for the others if an import has started it. For a dry run, only prints that. An error names the config;
 // the import can then be repeated.
 Result<> import_betas(Session& session, const std::string& environment, const Betas& betas,
-                      const boost::json::value& outcome);
+                      const contract::Imported& outcome);
 
 }  // namespace cc::cli

@@ -79,7 +79,8 @@ void find_older_drafts(Session& session, const ImportOptions& options, const Tre
 
 Result<> save_drafts(Session& session, const ImportOptions& options, const Tree& tree, const Sources& sources) {
   TRY(const std::vector<DraftToSave> drafts, drafts_to_save(session, options, tree));
-  boost::json::array saved, noted;
+  boost::json::array saved;
+  std::vector<NotedDraft> noted;
   Table table(sources.empty() ? columns({"DRAFT", "KEY"}) : columns({"SOURCE", "KEY", "FORMAT", "DRAFT"}));
   Progress progress(translated("saving drafts"), drafts.size());
   for (const DraftToSave& draft : drafts) {
@@ -99,7 +100,7 @@ Result<> save_drafts(Session& session, const ImportOptions& options, const Tree&
         return fail(std::move(outcome).error().with_context(translated_plural(
             saved.size(), "{} ({} draft saved before it)", "{} ({} drafts saved before it)", name, saved.size())));
       }
-      noted.push_back({{"key", name}, {"format", to_string(format)}, {"md5", outcome->at("md5")}});
+      noted.push_back({name, format, member_text(*outcome, "md5")});
     }
     progress.advance();
     saved.push_back({{"key", name}, {"new", draft.is_new}});

@@ -15,7 +15,6 @@
 #include "cli/terminal.h"
 #include "cli/transfer/folder_manifest.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
 
 namespace cc::cli {
 namespace {
@@ -37,56 +36,56 @@ Result<std::map<std::string, Tree>> by_application(Tree tree) {
 
 // The message contains the first invalid file. This adds the others, one on each line.
 Error with_all_files(Error error) {
-  const boost::json::value details = details_of(error);
-  const boost::json::value* const listed = details.get_object().if_contains("errors");
+  const boost::json::object details = details_of(error);
+  const boost::json::value *const listed = details.if_contains("errors"), *const all = details.if_contains("count");
   if (listed == nullptr || !listed->is_array()) return error;
   const boost::json::array& files = listed->get_array();
   std::string others;
   for (std::size_t i = 1; i < files.size(); ++i)
-    others += "\n" + translated_error(error_from_problem(files[i]).with_context(member_text(files[i], "name")));
-  const std::uint64_t count = parse_uint(member_text(details, "count"), "count").value_or(files.size());
+    others += "\n" +
+              translated_error(error_from_problem(files[i]).with_context(std::string(files[i].at("name").as_string())));
+  const std::uint64_t count = all != nullptr ? all->to_number<std::uint64_t>() : files.size();
   if (count > files.size()) others += translated("\nand {} more", count - files.size());
   return std::move(error).with_advice(others);
 }
 
 // Sends one request, which imports everything or nothing.
-Result<boost::json::value> send_at_once(Session& session, const ImportOptions& options, const std::string& environment,
-                                        const std::string& application, Tree& tree) {
+Result<ImportOutcome> send_at_once(Session& session, const ImportOptions& options, const std::string& environment,
+                                   const std::string& application, Tree& tree) {
   const std::size_t count = tree.entries.size();
   if (!tree.listing.empty()) tree.entries.push_back({std::string(kManifestFile), write_manifest(tree.listing)});
   auto made = write_zip(tree.entries);
   tree.entries.resize(count);
   TRY(std::string zip, std::move(made));
-  std::string target = "/v1/import/" + percent_encode(environment);
-  if (!application.empty()) target += "/" + percent_encode(application);
   const Waiting waiting(
       translated_plural(count, "importing {} file, {}", "importing {} files, {}", count, format_size(zip.size())));
-  auto outcome =
-      session.call_json({.method = "POST",
-                         .target = with_query(target, {{"comment", options.message},
-                                                       {"dry_run", session.dry_run ? "true" : ""},
-                                                       {"force", options.force ? "true" : ""},
-                                                       {"migration", options.source.kind.empty() ? "" : "true"}}),
-                         .headers = {{"Content-Type", "application/zip"}},
-                         .body = std::move(zip),
-                         .wait = std::chrono::minutes(5)});
-  if (outcome) return outcome;
-  return fail(with_all_files(std::move(outcome).error()));
-}
-
-void append(boost::json::value& to, std::string_view member, boost::json::value& from) {
-  boost::json::array& all = to.as_object()[member].as_array();
-  for (boost::json::value& each : from.as_object()[member].as_array())
-    all.push_back(std::move(each));
+  contract::Import what{.environment = environment,
+                        .application = application,
+                        .zip = std::move(zip),
+                        .comment = options.message,
+                        .force = options.force,
+                        .migration = !options.source.kind.empty()};
+  http::ClientRequest request =
+      application.empty() ? client::request_of(contract::kImportEnvironment, {std::move(what), session.dry_run})
+                          : client::request_of(contract::kImportApplication, {std::move(what), session.dry_run});
+  request.headers.emplace_back("Content-Type", "application/zip");
+  request.wait = std::chrono::minutes(5);
+  auto response = session.call(std::move(request));
+  if (!response) return fail(with_all_files(std::move(response).error()));
+  return client::response_of(contract::kImportEnvironment, *response);
 }
 
 // Adds the response of a later request.
-void add_outcome(boost::json::value& to, boost::json::value from) {
-  for (const char* member : {"published", "deleted", "left_out", "as_text"})
-    append(to, member, from);
-  if (from.as_object().contains("kept")) append(to, "kept", from);
-  to.as_object()["revision"] = from.at("revision");
-  if (const auto* const refused = from.as_object().if_contains("refused")) to.as_object()["refused"] = *refused;
+void add_outcome(ImportOutcome& to, const contract::Imported& from) {
+  const auto append = [](auto& all, const auto& more) { all.insert(all.end(), more.begin(), more.end()); };
+  append(to.published, from.published);
+  append(to.deleted, from.deleted);
+  append(to.left_out, from.left_out);
+  append(to.as_text, from.as_text);
+  if (to.kept && from.kept) append(*to.kept, *from.kept);
+  to.revision = from.revision;
+  if (from.refusal) to.refusal = from.refusal;
+  to.json = contract::to_json<contract::Imported>(to);
 }
 
 // Not if the server is only busy: then the same request can be sent again.
@@ -107,8 +106,8 @@ Tree take_second_half(Tree& tree) {
 
 }  // namespace
 
-Result<boost::json::value> send_tree(Session& session, const ImportOptions& options, const std::string& environment,
-                                     const std::string& application, Tree tree) {
+Result<ImportOutcome> send_tree(Session& session, const ImportOptions& options, const std::string& environment,
+                                const std::string& application, Tree tree) {
   auto outcome = send_at_once(session, options, environment, application, tree);
   if (outcome || !is_too_large(outcome.error()) || tree.entries.size() < 2) return outcome;
   if (!options.in_parts) {
@@ -123,21 +122,21 @@ Result<boost::json::value> send_tree(Session& session, const ImportOptions& opti
   }
   const std::size_t files = tree.entries.size();
   Tree rest = take_second_half(tree);
-  TRY(boost::json::value all, send_tree(session, options, environment, application, std::move(tree)));
+  TRY(ImportOutcome all, send_tree(session, options, environment, application, std::move(tree)));
   auto second = send_tree(session, options, environment, application, std::move(rest));
   if (!second) {
     return fail(std::move(second).error().with_context(
         translated("{} of {} files were imported, the following ones were not; fix the problem and import again",
                    files / 2, files)));
   }
-  add_outcome(all, *std::move(second));
+  add_outcome(all, *second);
   return all;
 }
 
-Result<boost::json::value> send_by_application(Session& session, const ImportOptions& options,
-                                               const std::string& environment, Tree tree) {
+Result<ImportOutcome> send_by_application(Session& session, const ImportOptions& options,
+                                          const std::string& environment, Tree tree) {
   TRY(auto trees, by_application(std::move(tree)));
-  boost::json::value all;
+  ImportOutcome all{};
   std::vector<std::string> done;
   for (auto& [application, part] : trees) {
     auto outcome = send_tree(session, options, environment, application, std::move(part));
@@ -146,10 +145,10 @@ Result<boost::json::value> send_by_application(Session& session, const ImportOpt
           done.empty() ? translated("{} (nothing was imported before it)", application)
                        : translated("{} (imported before it: {})", application, list_text(done))));
     }
-    if (all.is_null()) {
+    if (done.empty()) {
       all = *std::move(outcome);
     } else {
-      add_outcome(all, *std::move(outcome));
+      add_outcome(all, *outcome);
     }
     done.push_back(application);
   }

@@ -3,22 +3,23 @@
 
 #include <string>
 
-#include <boost/json/value.hpp>
-
 #include "base/result.h"
 #include "cli/session.h"
 #include "cli/transfer/import_options.h"
+#include "contract/configs/transfer.h"
 
 namespace cc::cli {
+
+using ImportOutcome = client::Received<contract::Imported>;
 
 // Imports everything or nothing, in one revision. With ImportOptions::in_parts, a tree that is too large for one
 // request is sent in several, each with its own revision. If `application` is "", the folders of the tree are
 // applications. Returns the response of the server; for several requests, their combined responses.
-Result<boost::json::value> send_tree(Session& session, const ImportOptions& options, const std::string& environment,
-                                     const std::string& application, Tree tree);
+Result<ImportOutcome> send_tree(Session& session, const ImportOptions& options, const std::string& environment,
+                                const std::string& application, Tree tree);
 
 // One revision for each application.
-Result<boost::json::value> send_by_application(Session& session, const ImportOptions& options,
-                                               const std::string& environment, Tree tree);
+Result<ImportOutcome> send_by_application(Session& session, const ImportOptions& options,
+                                          const std::string& environment, Tree tree);
 
 }  // namespace cc::cli

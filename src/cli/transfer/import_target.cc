@@ -2,21 +2,19 @@
 
 #include <vector>
 
-#include <boost/json.hpp>
-
 #include "cli/translated.h"
-#include "cli/yaml.h"
+#include "contract/configs/mappings.h"
 
 namespace cc::cli {
 namespace {
 
 Result<NameMappings> fetch_mappings(Session& session) {
   // Another node may have just acknowledged a mapping.
-  TRY(const boost::json::value answer, session.get_json("/v1/mappings?consistency=strong"));
+  TRY(const auto all, session.call(contract::consistent(contract::kListMappings), {{}, {"strong", ""}}));
   std::vector<Mapping> mappings;
-  for (const boost::json::value& each : answer.at("items").as_array()) {
-    if (const auto kind = parse_mapping_kind(member_text(each, "kind")))
-      mappings.push_back({.kind = *kind, .name = member_text(each, "name"), .target = member_text(each, "target")});
+  for (const contract::ShownMapping& each : all.items) {
+    if (const auto kind = parse_mapping_kind(each.kind))
+      mappings.push_back({.kind = *kind, .name = each.name, .target = each.target});
   }
   return NameMappings(mappings);
 }

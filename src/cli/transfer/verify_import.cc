@@ -24,6 +24,7 @@
 #include "client/importers/spring_files.h"
 #include "client/importers/verification.h"
 #include "contract/gray/gray.h"
+#include "contract/places/environments.h"
 #include "server/identity/signed_request.h"
 
 namespace cc::cli {
@@ -199,7 +200,7 @@ Result<int> run_verify_import(Session& session, const VerifyOptions& options) {
   TRY(const Where where, parse_import_where(options.where));
   const ImportTarget target = import_target_of(session, where);
   TRYV(check_verifiable(options.source, options.from));
-  TRYV(session.get_json("/v1/environments/" + percent_encode(target.environment)));
+  TRYV(session.call(contract::kReadEnvironment, {target.environment}));
   TRY(const ThirdPartySource source, read_third_party(options.source, options.from, options.include, target));
   TRY(const Verification verification, verify_import(session, options.source, source));
   TRYV(session.print(verification.json, [&] { return verification.text; }));

@@ -54,27 +54,17 @@ log::Command command_for(const Context& context, const PromotionRequest& request
 }
 
 Result<> check_complete(const Promotion& promotion, const PromotionRequest& request) {
-  boost::json::array missing;
-
-  for (const PromotedConfig& config : promotion.configs) {
-    for (const std::string& key : config.missing) {
-      missing.push_back({{"config", config.key.to_string()}, {"key", key}});
-    }
-  }
-  if (missing.empty()) return {};
-  const boost::json::value& first = missing.front();
-  Error error = errors::PromotionValuesMissing{.count = missing.size(),
-                                               .environment = request.to,
-                                               .key = std::string_view(first.at("key").as_string()),
-                                               .config = std::string_view(first.at("config").as_string())};
-  return fail(std::move(error), boost::json::serialize(boost::json::object{{"missing", std::move(missing)}}));
+  if (promotion.missing.empty()) return {};
+  const contract::MissingValue& first = promotion.missing.front();
+  return fail(
+      errors::PromotionValuesMissing{
+          .count = promotion.missing.size(), .environment = request.to, .key = first.key, .config = first.config},
+      boost::json::serialize(boost::json::object{{"missing", contract::to_json(promotion.missing)}}));
 }
 
 Result<> check_drafts_of_others(const Call& call, const Promotion& promotion) {
   for (const PromotedConfig& config : promotion.configs) {
-    if (!config.draft || config.draft->author == call.caller->name || config.result == Promoted::unchanged ||
-        config.result == Promoted::hidden || config.result == Promoted::target_only)
-      continue;
+    if (!config.draft || config.draft->author == call.caller->name || !config.changes()) continue;
     const std::string time = format_time(config.draft->time);
     return fail(
         errors::PromotionWouldReplaceDraft{.author = config.draft->author, .key = config.key.to_string(), .time = time},
@@ -117,7 +107,10 @@ Task<Result<>> save_drafts(Context& context, const Call& call, const PromotionRe
 
 // The change request with the promoted configs: with their drafts, or before these are saved with their contents. It is
 // sorted, so that the next promotion of the same contents does not change it.
-ChangeRequestChange with_promoted(ChangeRequestChange change, const Promotion& promotion) {
+ChangeRequestChange with_promoted(const contract::ChangeRequestOfPromotion& given, const Promotion& promotion) {
+  ChangeRequestChange change{.number = given.number, .title = given.edit.title, .description = given.edit.description};
+  if (given.edit.configs) change.configs = *given.edit.configs;
+  if (given.if_match) change.expected = Expected(*given.if_match);
   for (const PlannedContent& each : promotion.contents) {
     WantedConfig wanted{.key = each.key};
     if (promotion.saved) {
@@ -135,7 +128,7 @@ ChangeRequestChange with_promoted(ChangeRequestChange change, const Promotion& p
 }
 
 // Returns the error that the change request would cause.
-Task<Result<>> check_change_request(Context& context, Call call, const ChangeRequestChange& wanted,
+Task<Result<>> check_change_request(Context& context, Call call, const contract::ChangeRequestOfPromotion& wanted,
                                     const Promotion& promotion) {
   ChangeRequestChange change = with_promoted(wanted, promotion);
   if (change.configs.empty()) co_return Result<>{};
@@ -146,7 +139,7 @@ Task<Result<>> check_change_request(Context& context, Call call, const ChangeReq
   co_return Result<>{};
 }
 
-Task<Result<>> open_change_request(Context& context, Call call, const ChangeRequestChange& wanted,
+Task<Result<>> open_change_request(Context& context, Call call, const contract::ChangeRequestOfPromotion& wanted,
                                    Promotion& promotion) {
   ChangeRequestChange change = with_promoted(wanted, promotion);
   if (change.configs.empty()) co_return Result<>{};
@@ -158,30 +151,12 @@ Task<Result<>> open_change_request(Context& context, Call call, const ChangeRequ
     if (promotion.saved) error = std::move(error).with_advice(errors::PromotionDraftsSaved{});
     co_return fail(std::move(error));
   }
-  promotion.change_request = done->number;
+  CO_TRY(promotion.change_request, co_await read_change_request(context, call, done->number));
   if (!promotion.saved) promotion.repeated = done->repeated;
   co_return Result<>{};
 }
 
 }  // namespace
-
-std::string_view to_string(Promoted promoted) noexcept {
-  switch (promoted) {
-    case Promoted::created:
-      return "new";
-    case Promoted::keys:
-      return "keys";
-    case Promoted::text:
-      return "text";
-    case Promoted::unchanged:
-      return "unchanged";
-    case Promoted::hidden:
-      return "hidden";
-    case Promoted::target_only:
-      break;
-  }
-  return "target_only";
-}
 
 Task<Result<Promotion>> plan_promotion(Context& context, const Call& call, const PromotionRequest& request) {
   CO_TRY(const PlaceToPromote from, parse_promoted(request.from, context.limits));
@@ -214,6 +189,10 @@ Task<Result<Promotion>> plan_promotion(Context& context, const Call& call, const
         }
         return planner.check_all_found();
       }));
+  for (const PromotedConfig& config : promotion.configs) {
+    for (const std::string& key : config.missing)
+      promotion.missing.push_back({.config = config.key.to_string(), .key = key});
+  }
   co_return promotion;
 }
 

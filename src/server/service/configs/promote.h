@@ -5,14 +5,12 @@
 // may be able to see them in the target. Values that are encrypted in the source are also encrypted in the target.
 #pragma once
 
-#include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "base/async/task.h"
 #include "base/result.h"
-#include "documents/lint/problem.h"
+#include "contract/configs/promote.h"
 #include "model/types.h"
 #include "server/service/change_requests/change_requests.h"
 #include "server/service/configs/compare.h"
@@ -20,40 +18,9 @@
 
 namespace cc::service {
 
-struct PromotionRequest {
-  std::string from;                    // "staging/shop", "staging/shop/default" or a config key
-  std::string to;                      // an environment
-  std::vector<std::string> configs{};  // names of configs; empty: all
-  std::vector<std::string> keys{};     // patterns (documents/keys/property_pattern.h); empty: all keys of each config
-  std::map<std::string, std::optional<std::string>, std::less<>> values{};  // see PromotionRules::values
-  bool force = false;                                                       // also replaces drafts of other users
-  bool with_diff = false;
-  // Opens or changes this change request with the promoted drafts, in addition to its own configs.
-  std::optional<ChangeRequestChange> change_request{};
-};
-
-enum class Promoted {
-  created,
-  keys,  // in `keys`
-  text,  // the same keys and values, or content without keys
-  unchanged,
-  hidden,       // secret, and the caller may not see it: it is not promoted
-  target_only,  // only the target has this config: it stays unchanged
-};
-std::string_view to_string(Promoted promoted) noexcept;
-
-struct PromotedConfig {
-  ConfigKey from, key;
-  Promoted result = Promoted::unchanged;
-  std::optional<Version> from_version{}, version{};  // the published versions
-  bool secret = false;
-  std::vector<ComparedKey> keys{};             // left: the published value in the target
-  std::vector<std::string> kept{}, missing{};  // see PromotedText
-  std::optional<Draft> draft{};                // the existing draft in the target, without its content
-  std::string diff{};                          // unified diff; "" for a secret config
-  std::optional<Error> problem{};              // the reason why it cannot be published
-  std::vector<lint::Problem> warnings{};
-};
+using contract::Promoted;
+using contract::PromotedConfig;
+using contract::PromotionRequest;
 
 // The new content of a config in the target, for a draft or another command that publishes it later.
 struct PlannedContent {
@@ -66,13 +33,9 @@ struct PlannedContent {
   Revision draft = 0;  // revision of the existing draft; 0: none
 };
 
-struct Promotion {
-  std::vector<PromotedConfig> configs{};   // by key in the target
+struct Promotion : contract::Promotion {
   std::vector<PlannedContent> contents{};  // contents that change, and have all values
-  Revision revision = 0;                   // of the commit; the newest revision if nothing was saved
-  bool saved = false, repeated = false;
-  std::uint64_t change_request = 0;  // the number of the opened or changed change request; 0: none
-  std::optional<Error> refusal{};  // only of a dry run: the error of the promotion itself, which the caller can correct
+  bool repeated = false;
 };
 
 // Calculates the result of a promotion. not_found if an environment, an application, a config or a key does not exist.

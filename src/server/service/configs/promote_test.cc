@@ -83,27 +83,29 @@ TEST_F(Promote, SavesNoDraftsIfTheirChangeRequestWouldBeRefused) {
   const auto propose = [&](std::string title) {
     return node.run(
         promote(node.context(), node.admin(),
-                {.from = "dev/shop", .to = "prod", .change_request = ChangeRequestChange{.title = std::move(title)}}));
+                {.from = "dev/shop",
+                 .to = "prod",
+                 .change_request = contract::ChangeRequestOfPromotion{.edit = {.title = std::move(title)}}}));
   };
   EXPECT_EQ(propose(std::string(300, 'x')).error().code, Code::invalid_argument);
   EXPECT_EQ(node.run(read_draft(node.context(), node.admin(), kPromotedTo)).error().code, Code::not_found);
 
   const auto proposed = propose("Release 2.1");
   ASSERT_TRUE(proposed) << proposed.error().message;
-  EXPECT_EQ(proposed->change_request, 1u);
+  EXPECT_EQ(proposed->change_request.value().number, 1u);
   EXPECT_EQ(node.queries().change_request(1)->configs.at(0).content, "pool: 20\ndb.url: prod\n");
   EXPECT_TRUE(node.run(read_draft(node.context(), node.admin(), kPromotedTo)));
 }
 
 TEST_F(Promote, UpdatesItsChangeRequestWhoseDraftsAreRemovedWhenItIsPublished) {
   for (const std::uint64_t number : {0u, 1u}) {
-    const auto proposed =
-        node.run(promote(node.context(), node.admin(),
-                         {.from = "dev/shop",
-                          .to = "prod",
-                          .change_request = ChangeRequestChange{.number = number, .title = "Release 2.1"}}));
+    const auto proposed = node.run(promote(
+        node.context(), node.admin(),
+        {.from = "dev/shop",
+         .to = "prod",
+         .change_request = contract::ChangeRequestOfPromotion{.number = number, .edit = {.title = "Release 2.1"}}}));
     ASSERT_TRUE(proposed) << proposed.error().message;
-    EXPECT_EQ(proposed->change_request, 1u);
+    EXPECT_EQ(proposed->change_request.value().number, 1u);
   }
   const auto published = node.run(publish_change_request(node.context(), node.admin(), {.number = 1}));
   ASSERT_TRUE(published) << published.error().message;

@@ -43,10 +43,7 @@ Result<> PromotionPlanner::plan(const PromotionJob& job, Promotion& promotion) {
     return fail(errors::PromotionTimeout{});
   }
   PromotedConfig config{.from = job.from, .key = job.key, .secret = job.is_secret_in_target()};
-  if (job.draft) {
-    config.draft = *job.draft;
-    config.draft->content.clear();
-  }
+  if (job.draft) config.draft = contract::DraftInTarget{job.draft->author, job.draft->revision, job.draft->time};
   const ReleasePtr target = job.target ? job.target->unpack() : nullptr;
   if (target) config.version = target->version;
   if (!job.source) {
@@ -167,10 +164,10 @@ Result<PlannedContent> PromotionPlanner::plan_text(const PromotionJob& job, cons
     policy.secret = config.secret;
     auto warnings = warnings_in(policy, source.format, promoted.content, until_);
     if (warnings) {
-      config.warnings = *std::move(warnings);
+      config.warnings = contract::warnings_of(*warnings);
     } else {
       TRYV(check_in_time(until_));
-      config.problem = std::move(warnings).error();
+      config.problem = contract::Invalid{std::move(warnings).error()};
     }
   }
   return PlannedContent{.key = job.key,
@@ -213,11 +210,11 @@ void PromotionPlanner::compare_with_target(const ReleasePtr& target, const Plann
   } else {
     auto keys = compare_keys(target->format, target->content, planned.format, planned.content, planned.secret);
     config.result = keys && !keys->empty() ? Promoted::keys : Promoted::text;
-    if (keys) config.keys = *std::move(keys);
-    std::erase_if(config.keys, [&](const ComparedKey& one) { return is_missing(config, one.key); });
-    for (ComparedKey& one : config.keys) {
+    for (ComparedKey& one : std::move(keys).value_or(std::vector<ComparedKey>())) {
+      if (is_missing(config, one.key)) continue;
       for (std::optional<std::string>* value : {&one.left, &one.right})
         if (*value && sealing::has_sealed_values(**value)) *value = kMask;
+      config.keys.push_back({std::move(one.key), std::move(one.left), std::move(one.right)});
     }
   }
   if (!request_.with_diff || planned.secret || !config.missing.empty()) return;
