@@ -22,6 +22,8 @@ bool is_of_kind(const json::value& value, Type::Kind kind) {
       return !wrong;
     case Type::Kind::number:
       return value.is_number();
+    case Type::Kind::text_or_number:
+      return value.is_string() || value.is_number();
     case Type::Kind::flag:
       return value.is_bool();
     case Type::Kind::list:
@@ -79,6 +81,8 @@ Phrase phrase_of(Type::Kind kind) {
       return errors::JsonWholeNumber{};
     case Type::Kind::number:
       return errors::JsonNumber{};
+    case Type::Kind::text_or_number:
+      return errors::JsonStringOrNumber{};
     case Type::Kind::flag:
       return errors::JsonBoolean{};
     case Type::Kind::list:

@@ -33,7 +33,7 @@ enum class Reading : unsigned char { strict, lenient };
 
 // Without templates, so that all loops over values are compiled once. The pointers are to values of the one C++ type.
 struct Type {
-  enum class Kind : unsigned char { text, whole_number, number, flag, list, texts, object, any };
+  enum class Kind : unsigned char { text, whole_number, number, text_or_number, flag, list, texts, object, any };
   Kind kind;
   json::value (*write)(const void* value);
   // `name`: of the member or parameter, for errors. Requires: `from` is of this kind; read_value() checks that.

@@ -19,6 +19,10 @@ struct ProjectionStatus {
     std::string trouble;  // why it does not respond
   };
 
+  struct Connections {
+    std::uint64_t open = 0, in_use = 0;
+  };
+
   bool writing = false;   // whether this node writes it, as the leader
   Revision revision = 0;  // everything up to this revision is copied
   std::uint64_t lag_revisions = 0;
@@ -27,7 +31,7 @@ struct ProjectionStatus {
   std::vector<Endpoint> endpoints;
   // Since this node started.
   std::uint64_t batches = 0, errors = 0, connects = 0, went_back = 0;
-  std::size_t connections = 0, connections_in_use = 0;
+  Connections connections{};
 };
 
 }  // namespace cc

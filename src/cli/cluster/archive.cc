@@ -7,7 +7,7 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
+#include "contract/cluster/projections.h"
 
 namespace cc::cli {
 namespace {
@@ -15,33 +15,26 @@ namespace {
 namespace json = boost::json;
 
 Result<> archive_status(Session& session) {
-  TRY(const json::value found, session.get_json("/v1/archive"));
-  return session.print(found, [&] { return projection_text(found); });
-}
-
-std::uint64_t number(const json::value& of, std::string_view outer, std::string_view inner) {
-  return of.at(outer).at(inner).to_number<std::uint64_t>();
+  TRY(const auto found, session.call(contract::kReadArchive));
+  return session.print(found.json, [&] { return projection_text(found); });
 }
 
 // Verifies the partitions one after the other.
 Result<> verify(Session& session) {
-  std::uint64_t release = 0, audit = 0, releases = 0, audits = 0;
+  contract::ArchivePosition done;
+  std::uint64_t releases = 0, audits = 0;
   json::array differences;
   std::optional<Progress> progress;
   for (;;) {
-    TRY(const json::value part, session.get_json(with_query("/v1/archive/verify", {{"release", std::to_string(release)},
-                                                                                   {"audit", std::to_string(audit)}})));
-    const std::uint64_t before = release + audit;
-    release = number(part, "until", "release");
-    audit = number(part, "until", "audit");
-    releases += number(part, "compared", "releases");
-    audits += number(part, "compared", "audit_records");
-    for (const json::value& difference : part.at("differences").as_array())
-      differences.push_back(difference);
-    const std::uint64_t all = number(part, "archive", "release") + number(part, "archive", "audit");
-    if (!progress) progress.emplace(translated("comparing"), all);
-    progress->advance(release + audit - before);
-    if (part.at("all").as_bool()) break;
+    TRY(const auto part, session.call(contract::kVerifyArchive, {done}));
+    releases += part.compared.releases;
+    audits += part.compared.audit_records;
+    for (const std::string& difference : part.differences)
+      differences.emplace_back(difference);
+    if (!progress) progress.emplace(translated("comparing"), part.archive.release + part.archive.audit);
+    progress->advance(part.until.release + part.until.audit - done.release - done.audit);
+    done = part.until;
+    if (part.all) break;
   }
   progress.reset();
   const bool equal = differences.empty();
@@ -67,7 +60,7 @@ Result<> rebuild(Session& session) {
   const std::string what = translated("write all data of the nodes to the archive again");
   if (session.dry_run) return session.print_dry_run(what);
   TRYV(session.confirm(what));
-  TRYV(session.send_json("POST", "/v1/archive/rebuild", json::object()));
+  TRYV(session.call(contract::kRebuildArchive));
   return session.print({{"rebuilding", true}}, [] {
     return translated(
         "the leader writes the data again; older data in the archive stay unchanged. For the progress: config-center "

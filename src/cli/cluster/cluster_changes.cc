@@ -3,7 +3,6 @@
 #include <thread>
 
 #include <CLI/CLI.hpp>
-#include <boost/json.hpp>
 
 #include "base/system/host_port.h"
 #include "base/text/text.h"
@@ -12,13 +11,13 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
+#include "contract/cluster/nodes.h"
 #include "model/node_id.h"
 
 namespace cc::cli {
 namespace {
 
-namespace json = boost::json;
+using contract::NewMember;
 using std::chrono::milliseconds;
 
 constexpr milliseconds kLook{500};  // interval for checking the progress of a new node
@@ -26,11 +25,6 @@ constexpr milliseconds kLook{500};  // interval for checking the progress of a n
 struct ClusterChangesOptions {
   std::string member, node, wait = "10m";
   bool observer = false;
-};
-
-struct NewMember {
-  NodeId node;
-  std::string address;
 };
 
 // node-d@10.0.0.4:7848
@@ -55,20 +49,15 @@ Check node_id() {
   };
 }
 
-std::string path_of_member(const std::string& node) {
-  return "/v1/cluster/members/" + node;
-}
-
 // Null if it is not a member, according to the server.
-const json::value* find_member(const json::value& group, const std::string& node) {
-  const json::array& members = group.at("members").as_array();
-  const auto found = std::ranges::find(members, node, [](const auto& each) { return member_text(each, "node"); });
-  return found == members.end() ? nullptr : &*found;
+const contract::Member* find_member(const contract::Group& group, const std::string& node) {
+  const auto found = std::ranges::find(group.members, node, [](const auto& each) { return each.node.text(); });
+  return found == group.members.end() ? nullptr : &*found;
 }
 
 Result<> must_be_member(Session& session, const std::string& node) {
-  TRY(const json::value group, session.get_json("/v1/cluster"));
-  if (find_member(group, node) != nullptr) return {};
+  TRY(const auto status, session.call(contract::kReadCluster));
+  if (find_member(status.group, node) != nullptr) return {};
   return fail(Code::not_found,
               translated("there is no node {} in the cluster; to list the nodes: config-center cluster status", node));
 }
@@ -79,12 +68,10 @@ enum class CaughtUp { no, yes, unknown };
 
 // A node becomes a voter when it has caught up. Only the leader and the observer itself know the progress of an
 // observer.
-CaughtUp has_caught_up(const json::value& member) {
-  const std::string membership = member_text(member, "membership");
-  if (membership != "observer") return membership == "voter" ? CaughtUp::yes : CaughtUp::no;
-  const std::string behind = member_text(member, "behind");
-  if (behind.empty()) return CaughtUp::unknown;
-  return behind == "0" && member_text(member, "reachable") == "true" ? CaughtUp::yes : CaughtUp::no;
+CaughtUp has_caught_up(const contract::Member& member) {
+  if (member.membership != "observer") return member.membership == "voter" ? CaughtUp::yes : CaughtUp::no;
+  if (!member.behind) return CaughtUp::unknown;
+  return *member.behind == 0 && member.reachable.value_or(false) ? CaughtUp::yes : CaughtUp::no;
 }
 
 // Returns false if the server does not know the progress. Then Session::notice contains advice.
@@ -92,20 +79,20 @@ Result<bool> wait_until_caught_up(Session& session, const std::string& node, mil
   const auto give_up = std::chrono::steady_clock::now() + patience;
   const Waiting waiting(translated("waiting for node {} to catch up", node));
   for (;;) {
-    auto group = session.get_json("/v1/cluster");
-    if (group) {
-      const json::value* member = find_member(*group, node);
+    auto status = session.call(contract::kReadCluster);
+    if (status) {
+      const contract::Member* member = find_member(status->group, node);
       const CaughtUp how = member == nullptr ? CaughtUp::no : has_caught_up(*member);
       if (how == CaughtUp::yes) return true;
-      if (how == CaughtUp::unknown && member_text(*group, "leader_id") != "0") {
+      if (how == CaughtUp::unknown && !status->group.leader_id.empty()) {
         session.notice = translated(
             "only the leader, node {0}, knows the progress of an observer: config-center cluster status --server "
             "URL-OF-NODE-{0}",
-            member_text(*group, "leader_id"));
+            status->group.leader_id.text());
         return false;
       }
-    } else if (group.error().code != Code::unavailable && group.error().code != Code::timeout) {
-      return fail(std::move(group).error());
+    } else if (status.error().code != Code::unavailable && status.error().code != Code::timeout) {
+      return fail(std::move(status).error());
     }
     if (std::chrono::steady_clock::now() >= give_up) {
       return fail(Code::timeout,
@@ -125,12 +112,13 @@ std::string how_to_start(const NewMember& member) {
 }
 
 Result<> add_member(Session& session, const ClusterChangesOptions& options) {
-  TRY(const NewMember member, parse_member(options.member));
+  TRY(NewMember member, parse_member(options.member));
+  member.observer = options.observer;
   auto patience = parse_duration(options.wait);
   if (!patience) return wrong_usage(std::move(patience).error());
   const std::string& node = member.node.text();
-  TRY(const json::value before, session.get_json("/v1/cluster"));
-  const bool is_new = find_member(before, node) == nullptr;
+  TRY(const auto before, session.call(contract::kReadCluster));
+  const bool is_new = find_member(before.group, node) == nullptr;
   if (session.dry_run) {
     if (is_new) {
       return session.print_dry_run(options.observer
@@ -140,9 +128,7 @@ Result<> add_member(Session& session, const ClusterChangesOptions& options) {
     return fail(Code::already_exists,
                 translated("node {} is already in the cluster; see: config-center cluster status", node));
   }
-  TRY(json::value group,
-      session.send_json("POST", "/v1/cluster/members",
-                        {{"node", to_json(member.node)}, {"address", member.address}, {"observer", options.observer}}));
+  TRY(const auto group, session.call(contract::kAddNode, member));
   const bool for_person = session.output == Output::table;
   if (for_person) {
     const std::string added = options.observer
@@ -153,9 +139,10 @@ Result<> add_member(Session& session, const ClusterChangesOptions& options) {
   if (*patience > milliseconds::zero()) {
     TRY(const bool caught_up, wait_until_caught_up(session, node, *patience));
     if (for_person) return caught_up ? write_output(translated("node {} has caught up\n", node)) : Result<>();
-    TRY(group, session.get_json("/v1/cluster"));
+    TRY(const auto after, session.call(contract::kReadCluster));
+    return session.print(after.json, {});
   }
-  return for_person ? Result<>() : session.print(group, {});
+  return for_person ? Result<>() : session.print(group.json, {});
 }
 
 // --- the others ---
@@ -168,10 +155,16 @@ Result<> remove_member(Session& session, const ClusterChangesOptions& options) {
   }
   TRYV(session.confirm(what));
   TRYV(must_be_member(session, options.node));
-  auto removed = session.call_json({.method = "DELETE", .target = path_of_member(options.node)});
-  // The node was a member, so an earlier attempt has removed it, and only its response was lost.
-  if (!removed && removed.error().code == Code::not_found) removed = session.get_json("/v1/cluster");
-  TRY(const json::value group, std::move(removed));
+  TRY(const NodeId node, NodeId::parse(options.node, "the node"));
+  TRY(const auto removed, session.find(contract::kRemoveNode, {node}));
+  boost::json::value group;
+  if (removed) {
+    group = removed->json;
+  } else {
+    // The node was a member, so an earlier attempt has removed it, and only its response was lost.
+    TRY(const auto status, session.call(contract::kReadCluster));
+    group = status.json;
+  }
   return session.print(group, [&] {
     return translated("removed node {0}; stop it now, and delete its data folder before you start a node there again\n",
                       options.node);
@@ -186,10 +179,11 @@ Result<> set_membership(Session& session, const ClusterChangesOptions& options, 
     TRYV(must_be_member(session, options.node));
     return session.print_dry_run(what);
   }
-  TRY(const json::value group, session.send_json("PUT", path_of_member(options.node), {{"membership", membership}}));
-  return session.print(group, [&] {
-    const json::value* member = find_member(group, options.node);
-    const std::string now = member == nullptr ? std::string(membership) : member_text(*member, "membership");
+  TRY(const NodeId node, NodeId::parse(options.node, "the node"));
+  TRY(const auto group, session.call(contract::kChangeNode, {node, std::string(membership)}));
+  return session.print(group.json, [&] {
+    const contract::Member* member = find_member(group, options.node);
+    const std::string now = member == nullptr ? std::string(membership) : member->membership;
     if (now == "joining") return translated("node {} is now joining: it votes when it has caught up\n", options.node);
     return translated("node {} is now {}\n", options.node, translated_word("node", now));
   });
@@ -201,15 +195,13 @@ Result<> transfer(Session& session, const ClusterChangesOptions& options) {
     return session.print_dry_run(options.node.empty() ? translated("transfer leadership to another node")
                                                       : translated("transfer leadership to node {}", options.node));
   }
-  json::object body;
+  contract::LeadershipTransfer request;
   if (!options.node.empty()) {
-    TRY(const NodeId to, NodeId::parse(options.node, "the node"));
-    body["to"] = to_json(to);
+    TRY(request.to, NodeId::parse(options.node, "the node"));
   }
-  TRY(const json::value group, session.send_json("POST", "/v1/cluster/transfer", body));
-  return session.print(group, [&] {
-    return translated("node {} is the leader, term {}\n", member_text(group, "leader_id"), member_text(group, "term"));
-  });
+  TRY(const auto group, session.call(contract::kTransferLeadership, request));
+  return session.print(
+      group.json, [&] { return translated("node {} is the leader, term {}\n", group.leader_id.text(), group.term); });
 }
 
 }  // namespace

@@ -11,7 +11,7 @@
 #include "cli/commands.h"
 #include "cli/session.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
+#include "contract/cluster/nodes.h"
 
 namespace cc::cli {
 namespace {
@@ -22,98 +22,84 @@ using namespace std::chrono_literals;
 constexpr auto kPause = 200ms;
 constexpr auto kSameEntryTimeout = 10s;  // until all nodes have applied the same log entry
 
-std::string yes_or_no(const std::string& boolean) {
-  return boolean.empty() ? "-" : boolean == "true" ? translated("yes") : translated("no");
-}
-
-std::string or_dash(std::string text) {
-  return text.empty() ? "-" : text;
+std::string yes_or_no(std::optional<bool> flag) {
+  return !flag ? "-" : *flag ? translated("yes") : translated("no");
 }
 
 // Empty if the clock of the node is right.
-std::string clock_text(const json::value& member) {
-  const auto* const ahead = member.as_object().if_contains("clock_ahead_ms");
-  if (ahead == nullptr) return "";
-  const std::chrono::milliseconds difference(ahead->to_number<std::int64_t>());
+std::string clock_text(const contract::Member& member) {
+  if (!member.clock_ahead) return "";
+  const std::chrono::milliseconds difference = *member.clock_ahead;
   std::chrono::milliseconds size = std::chrono::round<std::chrono::seconds>(std::chrono::abs(difference));
   if (size > 2min) size = std::chrono::round<std::chrono::minutes>(size);
-  const std::string node = member_text(member, "node"), time = format_duration(size);
+  const std::string node = member.node.text(), time = format_duration(size);
   return difference.count() < 0
              ? translated("clock     that of node {} is {} behind the others: synchronise it\n", node, time)
              : translated("clock     that of node {} is {} ahead of the others: synchronise it\n", node, time);
 }
 
-std::string members_text(const json::value& node) {
+std::string members_text(const contract::Group& group) {
   Table members(columns({"NODE", "ADDRESS", "MEMBERSHIP", "LEADER", "REACHABLE", "BEHIND"}));
-  for (const json::value& each : node.at("members").as_array())
-    members.add({member_text(each, "node"), member_text(each, "address"),
-                 translated_word("node", member_text(each, "membership")), yes_or_no(member_text(each, "leads")),
-                 yes_or_no(member_text(each, "reachable")), or_dash(member_text(each, "behind"))});
+  for (const contract::Member& each : group.members)
+    members.add({each.node.text(), each.address, translated_word("node", each.membership), yes_or_no(each.leads),
+                 yes_or_no(each.reachable), each.behind ? cell(each.behind) : "-"});
   return members.to_text();
 }
 
-std::string status_text(const json::value& node) {
-  const auto of = [&](std::string_view name) { return member_text(node, name); };
-  const std::string leader =
-      of("leader_id") == "0" ? translated("none; changes are not possible") : translated("node {}", of("leader_id"));
+std::string status_text(const contract::NodeStatus& node) {
+  const contract::Group& group = node.group;
+  const std::string leader = group.leader_id.empty() ? translated("none; changes are not possible")
+                                                     : translated("node {}", group.leader_id.text());
   std::string out = translated(
       "cluster   {}\nnode      {} ({}), version {}\nleader    {}, term {}\nrevision  {}\n"
       "log       entries {} to {}, the last of term {}, committed {}, applied {}\n",
-      of("cluster_id"), of("node_id"), translated_word("node", of("role")), of("version"), leader, of("term"),
-      of("revision"), of("first"), of("last"), of("last_term"), of("commit"), of("applied"));
-  if (of("stale") == "true") {
+      node.cluster_id, group.node_id.text(), translated_word("node", group.role), node.version, leader, group.term,
+      node.revision, node.first, node.last, node.last_term, node.commit, node.applied);
+  if (group.stale) {
     out += translated(
         "stale     no contact with a leader, or still catching up: the data of this node may be out of date\n");
   }
-  if (!of("trouble").empty()) out += translated("trouble   {}\n", of("trouble"));
-  for (const json::value& member : node.at("members").as_array())
+  if (!group.trouble.empty()) out += translated("trouble   {}\n", group.trouble);
+  for (const contract::Member& member : group.members)
     out += clock_text(member);
   std::vector<std::string> counts;
-  for (const auto& [name, count] : node.at("counts").as_object())
+  const json::value by_name = contract::to_json(node.counts);
+  for (const auto& [name, count] : by_name.as_object())
     counts.push_back(fmt::format("{} {}", json::serialize(count), translated_word("count", std::string(name))));
   out += translated("holds     {}\n", list_text(counts));
-  if (const auto* sum = node.as_object().if_contains("checksum")) {
-    out += translated("checksum  {} at revision {}, entry {}\n", member_text(*sum, "sha256"),
-                      member_text(*sum, "revision"), member_text(*sum, "applied"));
+  if (const auto& sum = node.checksum) {
+    out += translated("checksum  {} at revision {}, entry {}\n", sum->sha256, sum->revision, sum->applied);
   }
-  return out + "\n" + members_text(node);
+  return out + "\n" + members_text(group);
 }
 
 Result<> cluster_status(Session& session, bool checksum) {
-  TRY(const json::value node, session.get_json(with_query("/v1/cluster", {{"checksum", checksum ? "true" : ""}})));
-  if (member_text(node, "role") != "leader" && node.at("members").as_array().size() > 1 &&
-      member_text(node, "leader_id") != "0") {
+  TRY(const auto node, session.call(contract::kReadCluster, {checksum}));
+  if (node.group.role != "leader" && node.group.members.size() > 1 && !node.group.leader_id.empty()) {
     session.notice = translated(
         "only the leader knows which nodes are reachable and how far they are behind: send the request to node {}",
-        member_text(node, "leader_id"));
+        node.group.leader_id.text());
   }
-  return session.print(node, [&] { return status_text(node); });
+  return session.print(node.json, [&] { return status_text(node); });
 }
 
 // --- comparing nodes ---
 
 struct Sum {
   std::string server;
-  json::value cluster;  // cluster ID
-  json::value node;     // as printed: number, server, and checksums
-  std::optional<Error> not_reached;
-  std::string of(std::string_view name) const { return member_text(node, name); }
+  std::string cluster_id{};
+  NodeId node{};
+  contract::NodeChecksum checksum{};
+  std::optional<Error> not_reached{};
 };
 
 Result<Sum> sum_of(Session& session, const std::string& server) {
   TRY(const http::ClientResponse answer,
-      session.send_to(server, {.target = with_query("/v1/cluster", {{"checksum", "true"}})}));
+      session.send_to(server, client::request_of(contract::kReadCluster, {.checksum = true})));
   if (answer.status >= 400) return fail(session.error_of_answer(answer).with_context(server));
-  TRY(const json::value node, session.json_of(answer));
-  const json::value& sum = node.at("checksum");
-  return Sum{.server = server,
-             .cluster = node.at("cluster_id"),
-             .node = {{"node", node.at("node_id")},
-                      {"server", server},
-                      {"revision", sum.at("revision")},
-                      {"applied", sum.at("applied")},
-                      {"sha256", sum.at("sha256")}},
-             .not_reached = {}};
+  TRY(const auto node, client::response_of(contract::kReadCluster, answer));
+  if (!node.checksum) return fail(Code::internal, "the response has no checksum");
+  return Sum{.server = server, .cluster_id = node.cluster_id, .node = node.group.node_id, .checksum = *node.checksum};
 }
 
 bool is_out_of_reach(const Error& error) {
@@ -127,7 +113,7 @@ Result<std::vector<Sum>> comparable_sums(Session& session, const std::vector<std
   const auto give_up = std::chrono::steady_clock::now() + kSameEntryTimeout;
   std::vector<Sum> sums;
   for (const std::string& server : servers)
-    sums.push_back({.server = server, .cluster = {}, .node = {}, .not_reached = {}});
+    sums.push_back({.server = server});
   for (;;) {
     std::vector<const Sum*> reached;
     for (Sum& sum : sums) {
@@ -140,18 +126,18 @@ Result<std::vector<Sum>> comparable_sums(Session& session, const std::vector<std
       }
       sum = *std::move(asked);
       const auto same = [&](const Sum* other) {
-        return other->cluster == sum.cluster && other->of("node") == sum.of("node");
+        return other->cluster_id == sum.cluster_id && other->node == sum.node;
       };
       if (const auto twice = std::ranges::find_if(reached, same); twice != reached.end()) {
         return wrong_usage(translated("{} and {} are both node {}: give each node only once", (*twice)->server,
-                                      sum.server, sum.of("node")));
+                                      sum.server, sum.node.text()));
       }
       reached.push_back(&sum);
     }
     if (reached.empty())
       return fail(Code::unavailable, translated("cannot reach any node: {}",
                                                 translated_error(sums.front().not_reached.value_or(Error{}))));
-    const auto same = [&](const Sum* sum) { return sum->of("applied") == reached.front()->of("applied"); };
+    const auto same = [&](const Sum* sum) { return sum->checksum.applied == reached.front()->checksum.applied; };
     if (std::ranges::all_of(reached, same)) return sums;
     if (std::chrono::steady_clock::now() >= give_up) {
       return fail(Code::unavailable, translated("the nodes cannot be compared, because they were at different log "
@@ -166,7 +152,7 @@ Result<> compare(Session& session, const std::vector<std::string>& servers) {
   const auto is_reached = [](const Sum& sum) { return !sum.not_reached; };
   const Sum& first = *std::ranges::find_if(sums, is_reached);
   const bool different = std::ranges::any_of(
-      sums, [&](const Sum& sum) { return is_reached(sum) && sum.of("sha256") != first.of("sha256"); });
+      sums, [&](const Sum& sum) { return is_reached(sum) && sum.checksum.sha256 != first.checksum.sha256; });
   const auto reached = static_cast<std::size_t>(std::ranges::count_if(sums, is_reached));
   const bool identical = !different && reached == sums.size();
   json::array nodes;
@@ -174,8 +160,12 @@ Result<> compare(Session& session, const std::vector<std::string>& servers) {
   std::string missing;
   for (const Sum& sum : sums) {
     if (!sum.not_reached) {
-      nodes.push_back(sum.node);
-      table.add({sum.of("node"), sum.server, sum.of("revision"), sum.of("applied"), sum.of("sha256")});
+      nodes.push_back({{"node", to_json(sum.node)},
+                       {"server", sum.server},
+                       {"revision", sum.checksum.revision},
+                       {"applied", sum.checksum.applied},
+                       {"sha256", sum.checksum.sha256}});
+      table.add(cells(sum.node.text(), sum.server, sum.checksum.revision, sum.checksum.applied, sum.checksum.sha256));
     } else {
       nodes.push_back({{"server", sum.server}, {"not_reached", sum.not_reached->message}});
       table.add({"-", sum.server, "-", "-", translated("not reached")});
@@ -186,8 +176,8 @@ Result<> compare(Session& session, const std::vector<std::string>& servers) {
       session.print({{"identical", identical}, {"complete", reached == sums.size()}, {"nodes", std::move(nodes)}}, [&] {
         return table.to_text() + "\n" +
                (missing.empty() ? "" : translated("{} of {} nodes compared: ", reached, sums.size())) +
-               (identical   ? translated("identical at revision {}\n", first.of("revision"))
-                : different ? translated("different at log entry {}\n", first.of("applied"))
+               (identical   ? translated("identical at revision {}\n", first.checksum.revision)
+                : different ? translated("different at log entry {}\n", first.checksum.applied)
                             : translated("the result is incomplete\n"));
       }));
   if (different) {

@@ -1,9 +1,9 @@
 #include <CLI/CLI.hpp>
-#include <boost/json.hpp>
 
 #include "cli/cluster/projection_output.h"
 #include "cli/commands.h"
 #include "cli/session.h"
+#include "contract/cluster/projections.h"
 
 namespace cc::cli {
 void add_edge(CLI::App& root, Session& session) {
@@ -14,8 +14,8 @@ void add_edge(CLI::App& root, Session& session) {
   status->footer(examples({"config-center edge status", "config-center edge status -o json",
                            "config-center edge status --server http://10.0.0.2:8848"}));
   on_run(*status, session, [&session]() -> Result<> {
-    TRY(const boost::json::value edge, session.get_json("/v1/edge"));
-    return session.print(edge, [&] { return projection_text(edge); });
+    TRY(const auto edge, session.call(contract::kReadEdge));
+    return session.print(edge.json, [&] { return projection_text(edge); });
   });
 }
 

@@ -1,5 +1,6 @@
+#include "contract/cluster/encryption.h"
+
 #include <CLI/CLI.hpp>
-#include <boost/json.hpp>
 
 #include "cli/commands.h"
 #include "cli/session.h"
@@ -8,12 +9,11 @@
 namespace cc::cli {
 namespace {
 
-std::string encryption_text(const boost::json::value& status) {
-  const auto keys = status.at("keys").to_number<std::uint64_t>();
-  if (keys == 0) return translated("there are no keys yet: the leader is creating them\n");
-  std::string text = translated("keys      {}, the newest is used for encryption\n", keys);
+std::string encryption_text(const contract::EncryptionStatus& status) {
+  if (status.keys == 0) return translated("there are no keys yet: the leader is creating them\n");
+  std::string text = translated("keys      {}, the newest is used for encryption\n", status.keys);
   text +=
-      status.at("current").as_bool()
+      status.current
           ? translated(
                 "settings  only security.encryption_key is needed; security.previous_encryption_key can be removed\n")
           : translated("settings  another key can also decrypt them; to stop that: config-center encryption rotate\n");
@@ -28,8 +28,8 @@ void add_encryption(CLI::App& root, Session& session) {
   CLI::App* status = add_command(*group, "status", "Show which keys are in use");
   status->footer(examples({"config-center encryption status"}));
   on_run(*status, session, [&session]() -> Result<> {
-    TRY(const boost::json::value answer, session.get_json("/v1/encryption"));
-    return session.print(answer, [&] { return encryption_text(answer); });
+    TRY(const auto answer, session.call(contract::kReadEncryption));
+    return session.print(answer.json, [&] { return encryption_text(answer); });
   });
   CLI::App* rotate =
       add_command(*group, "rotate",
@@ -40,8 +40,8 @@ void add_encryption(CLI::App& root, Session& session) {
   on_run(*rotate, session, [&session]() -> Result<> {
     TRYV(session.confirm(
         translated("require the new security.encryption_key for secret configs; nodes without it will stop")));
-    TRY(const boost::json::value answer, session.send_json("POST", "/v1/encryption/rotate", boost::json::object()));
-    return session.print(answer, [&] { return encryption_text(answer); });
+    TRY(const auto answer, session.call(contract::kRotateEncryption));
+    return session.print(answer.json, [&] { return encryption_text(answer); });
   });
 }
 

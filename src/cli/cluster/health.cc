@@ -1,3 +1,5 @@
+#include "contract/cluster/health.h"
+
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 
@@ -10,12 +12,15 @@ namespace {
 
 struct Asked {
   bool ready = false, for_writes = false;
-  std::string target() const { return for_writes ? "/readyz?for=writes" : ready ? "/readyz" : "/livez"; }
+  http::ClientRequest request() const {
+    if (for_writes) return client::request_of(contract::kIsReady, {"writes"});
+    return ready ? client::request_of(contract::kIsReady, {}) : client::request_of(contract::kIsAlive, {});
+  }
 };
 
 // Requires no login, for Docker's HEALTHCHECK, load balancers and scripts.
 Result<int> health(Session& session, const Asked& asked) {
-  TRY(const http::ClientResponse answer, session.send_as("", {.target = asked.target()}));
+  TRY(const http::ClientResponse answer, session.send_as("", asked.request()));
   if (answer.status != 200 && answer.status != 503) return fail(session.error_of_answer(answer));
   const bool well = answer.status == 200;
   const std::string said(trim(answer.body));

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <map>
+#include <vector>
 
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
@@ -12,7 +13,6 @@
 #include "cli/configs/known_instances.h"
 #include "cli/session.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
 
 namespace cc::cli {
 namespace {
@@ -22,37 +22,43 @@ struct InstancesOptions {
   bool behind = false;
 };
 
-Result<boost::json::array> instances_of(Session& session, const std::string& url, const Query& where) {
-  boost::json::array all;
-  std::string cursor;
+using ReceivedInstance = client::Received<contract::Instance>;
+using ReceivedInstances = client::Received<std::vector<contract::Instance>>;
+
+void append_instance(ReceivedInstances& list, const contract::Instance& instance, boost::json::value json) {
+  list.push_back(instance);
+  list.json.as_array().push_back(std::move(json));
+}
+
+Result<std::vector<ReceivedInstance>> instances_of(Session& session, const std::string& url,
+                                                   contract::InstanceFilter filter) {
+  std::vector<ReceivedInstance> all;
+  filter.page.limit = PageRequest::kMostItems;
   do {
-    Query query = where;
-    query.emplace_back("limit", "1000");
-    query.emplace_back("cursor", cursor);
-    TRY(const http::ClientResponse answer, session.send_to(url, {.target = with_query("/v1/instances", query)}));
+    TRY(const http::ClientResponse answer, session.send_to(url, client::request_of(contract::kListInstances, filter)));
     if (answer.status >= 400) return fail(session.error_of_answer(answer));
-    TRY(boost::json::value page, session.json_of(answer));
-    for (boost::json::value& each : page.at("items").as_array())
-      all.push_back(std::move(each));
-    cursor = member_text(page, "next");
-  } while (!cursor.empty());
+    TRY(auto page, client::response_of(contract::kListInstances, answer));
+    for (std::size_t i = 0; i < page.items.size(); ++i)
+      all.push_back({std::move(page.items[i]), std::move(page.json.at("items").at(i))});
+    filter.page.cursor = page.next;
+  } while (!filter.page.cursor.empty());
   return all;
 }
 
 }  // namespace
 
-Result<Query> key_or_prefix(const std::string& where) {
+Result<contract::InstanceFilter> key_or_prefix(const std::string& where) {
   TRY(const Where parts, parse_where(where));
-  if (!parts.name_prefix.empty()) return Query{{"key", where}};
+  if (!parts.name_prefix.empty()) return contract::InstanceFilter{.key = where};
   std::string prefix = where;
   while (prefix.ends_with('/'))
     prefix.pop_back();
-  return Query{{"prefix", prefix.empty() ? "" : prefix + "/"}};
+  return prefix.empty() ? contract::InstanceFilter() : contract::InstanceFilter{.prefix = prefix + "/"};
 }
 
-Result<boost::json::array> known_instances(Session& session, const Query& where) {
+Result<ReceivedInstances> known_instances(Session& session, const contract::InstanceFilter& where) {
   TRY(const std::vector<std::string> servers, session.servers());
-  std::map<std::vector<std::string>, boost::json::value> newest;
+  std::map<std::vector<std::string>, ReceivedInstance> newest;
   std::size_t answered = 0;
   Error last;
   for (const std::string& url : servers) {
@@ -63,47 +69,39 @@ Result<boost::json::array> known_instances(Session& session, const Query& where)
       continue;
     }
     ++answered;
-    for (boost::json::value& each : *found) {
-      boost::json::value& known =
-          newest[{member_text(each, "key"), member_text(each, "address"), member_text(each, "client"),
-                  member_text(each, "protocol"), member_text(each, "instance")}];
-      if (known.is_null() || member_text(known, "seen") < member_text(each, "seen")) known = std::move(each);
+    for (ReceivedInstance& each : *found) {
+      ReceivedInstance& known = newest[{each.key, each.address, each.client, each.protocol, each.name}];
+      if (known.json.is_null() || known.seen < each.seen) known = std::move(each);
     }
   }
   if (answered == 0) return fail(std::move(last));
-  boost::json::array out;
+  ReceivedInstances out{{}, boost::json::array()};
   for (auto& [who, each] : newest)
-    out.push_back(std::move(each));
+    append_instance(out, each, std::move(each.json));
   return out;
 }
 
 namespace {
 
 Result<> list_instances(Session& session, const InstancesOptions& options) {
-  TRY(const Query where, key_or_prefix(options.where));
-  TRY(boost::json::array all, known_instances(session, where));
+  TRY(const auto where, key_or_prefix(options.where));
+  TRY(auto all, known_instances(session, where));
   const std::size_t count = all.size();
-  const auto is_behind = [](const boost::json::value& each) { return member_text(each, "behind") == "true"; };
-  const auto behind = static_cast<std::size_t>(std::ranges::count_if(all, is_behind));
-  boost::json::array shown;
-  for (boost::json::value& each : all) {
-    if (!options.behind || is_behind(each)) shown.push_back(std::move(each));
-  }
+  const auto behind = static_cast<std::size_t>(std::ranges::count_if(all, &contract::Instance::behind));
+  ReceivedInstances shown{{}, boost::json::array()};
+  for (std::size_t i = 0; i < count; ++i)
+    if (!options.behind || all[i].behind) append_instance(shown, all[i], std::move(all.json.at(i)));
   if (count != 0) {
     session.notice = translated_plural(count, "{} of {} instance behind", "{} of {} instances behind", behind, count);
   }
-  return session.print_list(shown,
-                            {{"KEY", "key"},
-                             {"VERSION", "version"},
-                             {"BEHIND", "behind"},
-                             {"GRAY RELEASE", "gray"},
-                             {"ADDRESS", "address"},
-                             {"INSTANCE", "instance"},
-                             {"CLIENT", "client"},
-                             {"PROTOCOL", "protocol"},
-                             {"SEEN", "seen"}},
-                            count == 0 ? translated("no client has requested it in the last 15 minutes")
-                                       : translated("all have the latest version"));
+  return session.print_list(
+      shown, columns({"KEY", "VERSION", "BEHIND", "GRAY RELEASE", "ADDRESS", "INSTANCE", "CLIENT", "PROTOCOL", "SEEN"}),
+      [](const contract::Instance& each) {
+        return cells(each.key, each.version, each.behind, each.gray, each.address, each.name, each.client,
+                     each.protocol, each.seen);
+      },
+      count == 0 ? translated("no client has requested it in the last 15 minutes")
+                 : translated("all have the latest version"));
 }
 
 }  // namespace

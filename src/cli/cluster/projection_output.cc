@@ -1,30 +1,24 @@
 #include "cli/cluster/projection_output.h"
 
-#include <boost/json.hpp>
-
 #include "base/text/table.h"
+#include "cli/table_output.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
 
 namespace cc::cli {
 
-std::string projection_text(const boost::json::value& status) {
-  const auto of = [&](std::string_view name) { return member_text(status, name); };
-  const double lag = status.at("lag_seconds").to_number<double>();
-  std::string out = of("lag_revisions") == "0"
-                        ? translated("revision  {}, which is the latest\n", of("revision"))
-                        : translated("revision  {}, {} behind, {:.1f} s\n", of("revision"), of("lag_revisions"), lag);
-  out += of("writing") == "true" ? translated("written   by this node, the leader\n")
-                                 : translated("written   by the leader\n");
-  if (!of("trouble").empty()) out += translated("trouble   {}\n", of("trouble"));
-  out += translated("so far    {} batches, {} errors, {} connections; {} times older than before\n", of("batches"),
-                    of("errors"), of("connects"), of("went_back"));
+std::string projection_text(const ProjectionStatus& status) {
+  const double lag = std::chrono::duration<double>(status.lag).count();
+  std::string out = status.lag_revisions == 0
+                        ? translated("revision  {}, which is the latest\n", status.revision)
+                        : translated("revision  {}, {} behind, {:.1f} s\n", status.revision, status.lag_revisions, lag);
+  out += status.writing ? translated("written   by this node, the leader\n") : translated("written   by the leader\n");
+  if (!status.trouble.empty()) out += translated("trouble   {}\n", status.trouble);
+  out += translated("so far    {} batches, {} errors, {} connections; {} times older than before\n", status.batches,
+                    status.errors, status.connects, status.went_back);
   Table endpoints(columns({"SERVER", "ROLE", "REVISION", "TROUBLE"}));
-  for (const boost::json::value& each : status.at("endpoints").as_array()) {
-    const std::string role = member_text(each, "role");
-    const std::string revision = member_text(each, "revision");
-    endpoints.add({member_text(each, "address"), role.empty() ? "-" : translated_word("node", role),
-                   revision == "0" ? "-" : revision, member_text(each, "trouble")});
+  for (const ProjectionStatus::Endpoint& each : status.endpoints) {
+    endpoints.add({each.address, each.role.empty() ? "-" : translated_word("node", each.role),
+                   each.revision == 0 ? "-" : cell(each.revision), each.trouble});
   }
   return out + "\n" + endpoints.to_text();
 }

@@ -2,13 +2,11 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 
-#include <boost/json/value.hpp>
+#include "model/projection_status.h"
 
 namespace cc::cli {
 
-// `status`: the response of GET /v1/archive or GET /v1/edge.
-std::string projection_text(const boost::json::value& status);
+std::string projection_text(const ProjectionStatus& status);
 
 }  // namespace cc::cli

@@ -141,13 +141,14 @@ Result<> change_gray(Session& session, const GrayOptions& options, bool starts) 
 }
 
 // Adds the number of instances on all servers.
-Result<> count_instances(Session& session, const Query& where, client::Received<contract::GrayList>& found) {
+Result<> count_instances(Session& session, const contract::InstanceFilter& where,
+                         client::Received<contract::GrayList>& found) {
   TRY(const std::vector<std::string> servers, session.servers());
   if (found.items.empty() || servers.size() < 2) return {};
-  TRY(const boost::json::array instances, known_instances(session, where));
+  TRY(const auto instances, known_instances(session, where));
   std::map<std::pair<std::string, std::string>, std::uint64_t> counts;
-  for (const boost::json::value& each : instances)
-    ++counts[{member_text(each, "key"), member_text(each, "gray")}];
+  for (const contract::Instance& each : instances)
+    ++counts[{each.key, each.gray}];
   for (std::size_t i = 0; i < found.items.size(); ++i) {
     ShownGrayRelease& gray = found.items[i];
     gray.instances = counts[{gray.key, gray.name}];
@@ -157,9 +158,10 @@ Result<> count_instances(Session& session, const Query& where, client::Received<
 }
 
 Result<> list_gray(Session& session, const GrayOptions& options) {
-  TRY(const Query where, key_or_prefix(options.where));
+  TRY(const auto where, key_or_prefix(options.where));
   contract::GrayFilter filter;
-  (where.front().first == "key" ? filter.key : filter.prefix) = where.front().second;
+  filter.key = where.key;
+  filter.prefix = where.prefix;
   TRY(auto found, session.call(contract::kListGrayReleases, filter));
   TRYV(count_instances(session, where, found));
   return session.print(found.json.at("items"), [&]() -> std::string {

@@ -12,6 +12,7 @@
 #include "cli/address.h"
 #include "cli/transfer/folder_manifest.h"
 #include "cli/yaml.h"
+#include "contract/cluster/nodes.h"
 #include "contract/configs/releases.h"
 
 namespace cc::cli {
@@ -102,8 +103,8 @@ Result<> renew_revisions(Session& session, const Path& folder) {
   if (!std::filesystem::is_directory(folder, error)) return {};
   TRY(ExportManifest listing, read_folder_listing(folder));
   if (std::ranges::none_of(listing.configs, [](const auto& each) { return !each.second.proposed.empty(); })) return {};
-  TRY(const boost::json::value cluster, session.get_json("/v1/cluster"));
-  if (member_text(cluster, "cluster_id") != listing.origin.cluster_id) return {};
+  TRY(const auto node, session.call(contract::kReadCluster));
+  if (node.cluster_id != listing.origin.cluster_id) return {};
   TRY(const auto current, current_revisions(session, listing.origin.place));
   bool changed = false;
   for (auto next = listing.configs.begin(); next != listing.configs.end();) {

@@ -6,6 +6,7 @@
 
 #include "base/async/interruptible_sleep.h"
 #include "client/call.h"
+#include "contract/cluster/nodes.h"
 #include "contract/identity/login.h"
 #include "operations/drill/errors.h"
 #include "operations/drill/json_answer.h"
@@ -15,17 +16,10 @@ namespace {
 
 constexpr std::chrono::milliseconds kBetweenReads{100}, kBetweenPublishes{1000};
 
-http::ClientRequest post_json(const char* target, const boost::json::object& body) {
-  return {.method = "POST",
-          .target = target,
-          .headers = {{"Content-Type", "application/json"}},
-          .body = boost::json::serialize(body)};
-}
-
 Result<std::string> log_in(const ClientAccess& access) {
   TRY(EntryPoints client, EntryPoints::open(access.entry_points, access.ca_file, access.token));
   if (!access.token.empty()) {
-    TRYV(client.send({.target = "/v1/cluster"}));
+    TRYV(client.send(client::request_of(contract::kReadCluster, {})));
     return access.token;
   }
   TRY(const auto response, client.send(client::request_of(contract::kLogIn, {"admin", access.password})));
@@ -108,7 +102,7 @@ Result<> Clients::check_entry_points() {
 }
 
 Result<> Clients::make_leader(std::uint64_t node) {
-  TRYV(own_.send(post_json("/v1/cluster/transfer", {{"to", node}})));
+  TRYV(own_.send(client::request_of(contract::kTransferLeadership, {NodeId::of(std::to_string(node))})));
   return {};
 }
 

@@ -207,8 +207,7 @@ ProjectionStatus Archive::status(Revision here) const {
                           .errors = written.errors,
                           .connects = use.connects,
                           .went_back = written.went_back,
-                          .connections = use.open,
-                          .connections_in_use = use.taken};
+                          .connections = {.open = use.open, .in_use = use.taken}};
   bool has_primary = false, looked = false;
   const std::vector<ServerState> servers = impl_->servers.all();
   for (std::size_t i = 0; i < servers.size(); ++i) {

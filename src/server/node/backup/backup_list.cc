@@ -7,11 +7,13 @@
 namespace cc::node {
 namespace {
 
-service::KnownBackup known(const backup::StoredBackup& kept) {
-  service::KnownBackup out{.name = kept.file.name, .bytes = kept.bytes, .trouble = kept.trouble};
-  if (!kept.manifest) return out;
+contract::KnownBackup known(const backup::StoredBackup& kept) {
+  contract::KnownBackup out{
+      .name = kept.file.name, .bytes = kept.bytes, .outcome = "unreadable", .trouble = kept.trouble};
+  if (!kept.manifest || !kept.trouble.empty()) return out;
   out.time = kept.manifest->time;
   out.revision = kept.manifest->contents.position.revision;
+  out.outcome = kept.verified ? "verified" : "not_verified";
   out.verified = kept.verified;
   out.restored = kept.restored;
   return out;
@@ -19,9 +21,9 @@ service::KnownBackup known(const backup::StoredBackup& kept) {
 
 }  // namespace
 
-Result<service::BackupReport> StoredBackupList::report() {
+Result<contract::BackupReport> StoredBackupList::report() {
   TRY(const auto storage, open_storage(settings_, clock_));
-  service::BackupReport report{.where = storage->where("")};
+  contract::BackupReport report{.where = storage->where("")};
   TRY(const auto all, backup::list(storage, settings_.security.encryption_key, clock_.wall()));
   for (const backup::StoredBackup& kept : all)
     report.backups.push_back(known(kept));

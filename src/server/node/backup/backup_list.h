@@ -13,7 +13,7 @@ class StoredBackupList final : public service::BackupList {
   StoredBackupList(const Settings& settings, const ScheduledBackups* made, const Clock& clock)
       : settings_(settings), made_(made), clock_(clock) {}
 
-  Result<service::BackupReport> report() override;
+  Result<contract::BackupReport> report() override;
 
  private:
   const Settings& settings_;

@@ -192,8 +192,8 @@ void add_archive(monitor::Exposition& page, const ProjectionStatus& status) {
   add_projection(page, "archive", status);
   const auto gauge = [&](std::string_view name, auto value) { page.add(name, static_cast<double>(value)); };
   gauge("config_center_archive_writing", status.writing);
-  gauge("config_center_archive_connections", status.connections);
-  gauge("config_center_archive_connections_in_use", status.connections_in_use);
+  gauge("config_center_archive_connections", status.connections.open);
+  gauge("config_center_archive_connections_in_use", status.connections.in_use);
 }
 
 // Unix time; 0 for never.

@@ -65,20 +65,20 @@ Totals totals_of(const MetricsSources& sources, std::size_t watchers) {
   return totals;
 }
 
-// Has the order of RecentMetrics::kSeries.
+// Has the order of contract::kMetricSeries.
 service::RecentMetrics::Sample sample_of(const Totals& now, const Totals& before, double seconds) {
   const auto rate = [&](std::uint64_t Totals::* total) {
     return static_cast<double>(now.*total - before.*total) / seconds;
   };
-  const std::array<double, service::RecentMetrics::kSeries.size()> values = {rate(&Totals::requests),
-                                                                             rate(&Totals::errors),
-                                                                             p99_ms(now.latencies, before.latencies),
-                                                                             rate(&Totals::publishes),
-                                                                             p99_ms(now.commits, before.commits),
-                                                                             now.watchers,
-                                                                             now.memory,
-                                                                             now.disk_used,
-                                                                             now.disk_free};
+  const std::array<double, contract::kMetricSeries.size()> values = {rate(&Totals::requests),
+                                                                     rate(&Totals::errors),
+                                                                     p99_ms(now.latencies, before.latencies),
+                                                                     rate(&Totals::publishes),
+                                                                     p99_ms(now.commits, before.commits),
+                                                                     now.watchers,
+                                                                     now.memory,
+                                                                     now.disk_used,
+                                                                     now.disk_free};
   service::RecentMetrics::Sample sample{};
   for (std::size_t i = 0; i < values.size(); ++i)
     sample.at(i) = static_cast<float>(values.at(i));

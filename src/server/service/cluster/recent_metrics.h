@@ -5,10 +5,10 @@
 #include <chrono>
 #include <cstddef>
 #include <mutex>
-#include <string_view>
 #include <vector>
 
 #include "base/clock.h"
+#include "contract/cluster/metrics.h"
 
 namespace cc::service {
 
@@ -17,11 +17,8 @@ class RecentMetrics {
  public:
   static constexpr std::chrono::seconds kStep{10};
   static constexpr std::size_t kMost = 360;  // number of samples: one hour
-  static constexpr std::array<std::string_view, 9> kSeries = {
-      "requests_per_second", "errors_per_second", "request_p99_ms", "publishes_per_second", "commit_p99_ms", "watchers",
-      "memory_bytes",        "disk_used_bytes",   "disk_free_bytes"};
-  // In the order of kSeries. NaN: not measured, such as the latency without requests.
-  using Sample = std::array<float, kSeries.size()>;
+  // In the order of contract::kMetricSeries. NaN: not measured, such as the latency without requests.
+  using Sample = std::array<float, contract::kMetricSeries.size()>;
 
   // The measurements of the last kStep.
   void add(Wall now, const Sample& sample);

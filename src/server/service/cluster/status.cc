@@ -1,5 +1,6 @@
 #include "server/service/cluster/status.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "server/archive/archive.h"
@@ -9,23 +10,68 @@
 #include "server/service/on_worker.h"
 
 namespace cc::service {
+namespace {
 
-Task<Result<NodeStatus>> node_status(Context& context, const Call& call) {
+contract::Member member_status(const consensus::Status& log, const consensus::Status::Server& server) {
+  contract::Member member{.node = server.id,
+                          .address = server.address,
+                          .membership = std::string(consensus::to_string(server.membership)),
+                          .leads = server.id == log.leader_id};
+  const bool itself = server.id == log.node_id;
+  if (itself || log.role == consensus::Role::leader) {
+    const consensus::Index match = itself ? log.last : server.match;
+    member.reachable = itself || server.reachable;
+    member.match = match;
+    member.behind = log.last - std::min(log.last, match);
+  }
+  const auto clock = std::ranges::find(log.clocks, server.id, &consensus::ClockDifference::node);
+  if (clock != log.clocks.end()) member.clock_ahead = clock->ahead;
+  return member;
+}
+
+}  // namespace
+
+contract::Group group_status(const consensus::Status& log) {
+  contract::Group group{.node_id = log.node_id,
+                        .role = std::string(to_string(log.role)),
+                        .leader_id = log.leader_id,
+                        .term = log.term,
+                        .stale = log.stale,
+                        .trouble = log.trouble};
+  for (const auto& server : log.servers)
+    group.members.push_back(member_status(log, server));
+  return group;
+}
+
+Task<Result<contract::NodeStatus>> node_status(Context& context, const Call& call,
+                                               contract::NodeStatusRequest request) {
   CO_TRYV(require_login(context, call, "cluster.status"));
   CO_TRY(const auto counts, co_await query_state(context, call, Work::query,
                                                  [](const state::Queries& queries) { return queries.counts(); }));
-  co_return NodeStatus{.cluster_id = context.cluster_id,
-                       .version = context.node_version,
-                       .revision = context.view.revision(),
-                       .log = context.group->status(),
-                       .configs = context.view.configs(),
-                       .counts = counts};
-}
-
-Task<Result<state::Queries::Checksum>> state_checksum(Context& context, const Call& call) {
+  const consensus::Status log = context.group->status();
+  contract::NodeStatus status{.group = group_status(log),
+                              .cluster_id = context.cluster_id,
+                              .first = log.first,
+                              .last = log.last,
+                              .last_term = log.last_term,
+                              .commit = log.commit,
+                              .applied = log.applied,
+                              .revision = context.view.revision(),
+                              .version = context.node_version,
+                              .counts = {.environments = counts.environments,
+                                         .applications = counts.applications,
+                                         .configs = context.view.configs(),
+                                         .releases = counts.releases,
+                                         .drafts = counts.drafts,
+                                         .users = counts.users,
+                                         .keys = counts.keys,
+                                         .audit_records = counts.audit_records}};
+  if (!request.checksum) co_return status;
   CO_TRYV(authorise(context, call, Permission::operate, "cluster.checksum", "state"));
-  co_return co_await query_state(context, call, Work::scan,
-                                 [](const state::Queries& queries) { return queries.checksum(); });
+  CO_TRY(const auto sum, co_await query_state(context, call, Work::scan,
+                                              [](const state::Queries& queries) { return queries.checksum(); }));
+  status.checksum = contract::NodeChecksum{.revision = sum.revision, .applied = sum.applied, .sha256 = sum.sha256};
+  co_return status;
 }
 
 Health health(const Context& context) {

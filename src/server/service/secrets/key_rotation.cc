@@ -19,7 +19,7 @@ Task<Result<state::Sealing>> read_sealing(Context& context, const Call& call) {
                                  [](const state::Queries& queries) { return queries.sealing(); });
 }
 
-EncryptionStatus status_of(const Context& context, const state::Sealing& sealing) {
+contract::EncryptionStatus status_of(const Context& context, const state::Sealing& sealing) {
   return {.keys = context.keyring ? context.keyring->size() : 0,
           .current = sealing::can_unwrap(sealing.wrapped, context.encryption_key) &&
                      sealing::count_wraps(sealing.wrapped) == 1};
@@ -31,13 +31,13 @@ Error no_encryption_yet() {
   return errors::EncryptionNotReady{};
 }
 
-Task<Result<EncryptionStatus>> encryption_status(Context& context, const Call& call) {
+Task<Result<contract::EncryptionStatus>> encryption_status(Context& context, const Call& call) {
   CO_TRYV(authorise(context, call, Permission::operate, "encryption.status", ""));
   CO_TRY(const state::Sealing now, co_await read_sealing(context, call));
   co_return status_of(context, now);
 }
 
-Task<Result<EncryptionStatus>> rotate_encryption(Context& context, const Call& call) {
+Task<Result<contract::EncryptionStatus>> rotate_encryption(Context& context, const Call& call) {
   CO_TRYV(authorise(context, call, Permission::operate, "encryption.rotate", ""));
   CO_TRY(const state::Sealing now, co_await read_sealing(context, call));
   if (!context.keyring) {

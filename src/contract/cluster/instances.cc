@@ -1,0 +1,45 @@
+#include "contract/cluster/instances.h"
+
+#include "contract/cluster/errors.h"
+
+namespace cc::contract {
+namespace {
+
+Result<> check_instance_filter(const InstanceFilter& filter) {
+  if (filter.key && filter.prefix) return fail(errors::InstanceFilterAmbiguous{});
+  return {};
+}
+
+}  // namespace
+
+Record describe(Of<Instance> of) {
+  using T = Instance;
+  return record(
+      of,
+      {.name = "Instance", .example = R"({"key": "prod/order-service/default/application.yaml", "address": "10.0.0.7",
+          "client": "order-service/2.1", "protocol": "config-center", "version": 3, "revision": 42,
+          "behind": false, "seen": "2026-01-02T03:04:05.678Z", "instance": "order-3",
+          "gray": "canary"})"},
+      member<&T::key>("key"),
+      member<&T::address>("address",
+                          "The address by which gray releases select the instance: the one that it sends, otherwise "
+                          "that of its connection"),
+      member<&T::client>("client", "The User-Agent of the client"),
+      member<&T::name>("instance", "The name of the instance in X-Config-Instance; can be empty"),
+      member<&T::protocol>("protocol", "config-center, apollo, nacos, consul or spring"),
+      member<&T::version>("version", "The version of the config that the instance has"),
+      member<&T::revision>("revision"),
+      member<&T::gray>("gray",
+                       "The gray release that the instance has; empty: the content published for all instances"),
+      member<&T::behind>("behind", "Whether there is a newer version"),
+      member<&T::seen>("seen", "The time of its latest request"));
+}
+
+Record describe(Of<InstanceFilter> of) {
+  using T = InstanceFilter;
+  return checked_by<T, check_instance_filter>(record(
+      of, {}, in_query<&T::key>("key", "Only instances that read this config"),
+      in_query<&T::prefix>("prefix", "Only instances that read configs whose keys begin with this"), flat<&T::page>()));
+}
+
+}  // namespace cc::contract

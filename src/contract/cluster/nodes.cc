@@ -1,0 +1,183 @@
+#include "contract/cluster/nodes.h"
+
+#include <boost/json.hpp>
+
+#include "contract/cluster/errors.h"
+
+namespace cc::contract {
+namespace {
+
+// A client reads 0 as no node.
+Result<> read_node_id(const json::value& from, void* into, std::string_view name, Reading reading) {
+  if (reading == Reading::lenient && from == 0) return {};
+  const std::string text = from.is_string() ? std::string(from.get_string()) : json::serialize(from);
+  TRY(*static_cast<NodeId*>(into), NodeId::parse(text, name));
+  return {};
+}
+
+json::object node_id_schema(json::object& named) {
+  return add_named_schema(named, "NodeId",
+                          json::parse(R"({"description": "A node: its raft.node_id, a name or a number",
+          "oneOf": [{"type": "integer", "minimum": 1, "maximum": 4294967296}, {"type": "string",
+          "pattern": "^[A-Za-z][A-Za-z0-9._-]*$", "maxLength": 63}]})")
+                              .as_object());
+}
+
+const Type& leader_id_type() {
+  static const Type kType = [] {
+    Type type = type_of(Of<NodeId>());
+    type.schema = [](json::object& named) {
+      return json::object{
+          {"anyOf", json::array{json::object{{"type", "integer"}, {"const", 0}}, node_id_schema(named)}}};
+    };
+    return type;
+  }();
+  return kType;
+}
+
+const Type& node_in_path_type() {
+  return converted<NodeId, std::string, [](const NodeId& node) { return node.text(); },
+                   [](const std::string& text) { return NodeId::parse(text, "the node"); }>([](json::object&) {
+    return json::parse(R"({"type": "string", "pattern": "^([1-9][0-9]*|[A-Za-z][A-Za-z0-9._-]*)$", "maxLength": 63})")
+        .as_object();
+  });
+}
+
+Result<> check_membership(const MembershipChange& change) {
+  if (change.membership == "voter" || change.membership == "observer") return {};
+  return fail(errors::MembershipWordUnknown{.value = change.membership});
+}
+
+}  // namespace
+
+const Type& type_of(Of<NodeId>) {
+  static constexpr Type kType{
+      .kind = Type::Kind::text_or_number,
+      .write = [](const void* value) { return cc::to_json(*static_cast<const NodeId*>(value)); },
+      .read = read_node_id,
+      .schema = node_id_schema};
+  return kType;
+}
+
+Record describe(Of<Member> of) {
+  using T = Member;
+  return record(of, {.name = "Member"}, member<&T::node>("node"),
+                member<&T::address>("address", "The address for the other nodes"),
+                member<&T::membership>("membership",
+                                       "voter; observer: replicates and serves reads, but does not vote; joining: "
+                                       "becomes a voter when it has caught up")
+                    .schema(R"({"enum": ["voter", "observer", "joining"]})"),
+                member<&T::leads>("leads"),
+                member<&T::reachable>("reachable",
+                                      "Whether it responded within the election timeout. The leader knows this and the "
+                                      "following members for all nodes, other nodes only for themselves."),
+                member<&T::match>("match", "The index up to which the node has the log"),
+                member<&T::behind>("behind", "The number of log entries that the node lacks"),
+                member<&T::clock_ahead>("clock_ahead_ms",
+                                        "How far its clock is ahead of those of the other nodes; negative: behind. "
+                                        "Absent below a second. Each node knows this of all."));
+}
+
+Record describe(Of<Group> of) {
+  using T = Group;
+  return record(of,
+                {.name = "Group",
+                 .description = "The members after a change, as known by this node",
+                 .example = R"({"node_id": 1, "role": "leader", "leader_id": 1, "term": 2, "stale": false,
+          "members": [{"node": 1, "address": "10.0.0.1:7848", "membership": "voter", "leads": true,
+          "reachable": true, "match": 57, "behind": 0}, {"node": 2, "address": "10.0.0.2:7848",
+          "membership": "voter", "leads": false, "reachable": true, "match": 57,
+          "behind": 0}, {"node": 3, "address": "10.0.0.3:7848", "membership": "voter",
+          "leads": false, "reachable": false, "match": 41, "behind": 16}, {"node": 4,
+          "address": "10.0.0.4:7848", "membership": "joining", "leads": false, "reachable": false,
+          "match": 0, "behind": 57}]})"},
+                member<&T::node_id>("node_id"),
+                member<&T::role>("role").schema(R"({"enum": ["unavailable", "follower", "candidate", "leader"]})"),
+                member<&T::leader_id>("leader_id", "0: there is no leader").as(leader_id_type()),
+                member<&T::term>("term"),
+                member<&T::stale>("stale",
+                                  "The node has no contact with a leader, or is still fetching what it has missed: "
+                                  "other nodes may have acknowledged newer changes"),
+                member<&T::members>("members"),
+                member<&T::trouble>("trouble", "Why changes are refused; absent: they are accepted").if_set());
+}
+
+Record describe(Of<NodeCounts> of) {
+  using T = NodeCounts;
+  return record(of, {}, member<&T::environments>("environments"), member<&T::applications>("applications"),
+                member<&T::configs>("configs"), member<&T::releases>("releases"), member<&T::drafts>("drafts"),
+                member<&T::users>("users"), member<&T::keys>("keys"), member<&T::audit_records>("audit_records"));
+}
+
+Record describe(Of<NodeChecksum> of) {
+  using T = NodeChecksum;
+  return record(of, {}, member<&T::revision>("revision"),
+                member<&T::applied>("applied", "The index of the latest applied entry"), member<&T::sha256>("sha256"));
+}
+
+Record describe(Of<NodeStatus> of) {
+  using T = NodeStatus;
+  return record(
+      of,
+      {.name = "Node",
+       .description = "The state of this node, and what it knows about its cluster",
+       .example = R"({"cluster_id": "01jgk3m2v4w5x6y7z8a9b0c1d2", "node_id": 1, "role": "leader",
+          "leader_id": 1, "term": 2, "first": 1, "last": 57, "last_term": 2, "commit": 57,
+          "applied": 57, "revision": 42, "version": "0.1.0", "counts": {"environments": 3,
+          "applications": 1, "configs": 1, "releases": 3, "drafts": 0, "users": 2, "keys": 1,
+          "audit_records": 917}, "stale": false, "members": [{"node": 1, "address": "10.0.0.1:7848",
+          "membership": "voter", "leads": true, "reachable": true, "match": 57,
+          "behind": 0}, {"node": 2, "address": "10.0.0.2:7848", "membership": "voter",
+          "leads": false, "reachable": true, "match": 57, "behind": 0}, {"node": 3,
+          "address": "10.0.0.3:7848", "membership": "voter", "leads": false, "reachable": false,
+          "match": 41, "behind": 16}], "checksum": {"revision": 42, "applied": 57,
+          "sha256": "c0b9dc8a9b2d8b9d3c0cd0b9d7d7a2c70f6d1f8a47ad6b9e2f27f8a8f0f2b0c3"}})"},
+      flat<&T::group>(), member<&T::cluster_id>("cluster_id"),
+      member<&T::first>("first", "The index of the first entry in the log"), member<&T::last>("last"),
+      member<&T::last_term>("last_term",
+                            "The term of the last entry. If the majority of the nodes is lost, the node with the "
+                            "highest last_term, and among those with the highest last, has all acknowledged changes."),
+      member<&T::commit>("commit"), member<&T::applied>("applied", "The index up to which the log has been applied"),
+      member<&T::revision>("revision", "The latest revision that this node serves"),
+      member<&T::version>("version", "The version of config-center"), member<&T::counts>("counts"),
+      member<&T::checksum>("checksum",
+                           "The checksum of the whole state: nodes that have applied the log up to the same entry have "
+                           "the same one. Only with ?checksum=true"));
+}
+
+Record describe(Of<NodeStatusRequest> of) {
+  using T = NodeStatusRequest;
+  return record(of, {},
+                in_query<&T::checksum>(
+                    "checksum", "true: also return a checksum of the whole state. Requires `operate`.", R"("true")")
+                    .schema(R"({"type": "string", "enum": ["true", "false"]})"));
+}
+
+Record describe(Of<NewMember> of) {
+  using T = NewMember;
+  return record(of, {.name = "NewMember", .example = R"({"node": 4, "address": "10.0.0.4:7848", "observer": false})"},
+                member<&T::node>("node"), member<&T::address>("address", "host:port, its raft.address"),
+                member<&T::observer>("observer", "The node will never vote").defaulted());
+}
+
+Record describe(Of<MemberName> of) {
+  using T = MemberName;
+  return record(
+      of, {}, in_path<&T::node>("node", "The node: its raft.node_id, a name or a number", "4").as(node_in_path_type()));
+}
+
+Record describe(Of<MembershipChange> of) {
+  using T = MembershipChange;
+  return checked_by<T, check_membership>(
+      record(of, {.name = "MembershipChange", .example = R"({"membership": "observer"})"},
+             in_path<&T::node>("node", "The node: its raft.node_id, a name or a number", "4").as(node_in_path_type()),
+             member<&T::membership>("membership").schema(R"({"enum": ["voter", "observer"]})")));
+}
+
+Record describe(Of<LeadershipTransfer> of) {
+  using T = LeadershipTransfer;
+  return record(of, {.name = "Transfer", .example = R"({"to": 2})"},
+                member<&T::to>("to", "The new leader; default: the most up-to-date node"));
+}
+
+}  // namespace cc::contract

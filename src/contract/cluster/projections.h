@@ -1,0 +1,85 @@
+// The copies outside the nodes: the archive in PostgreSQL, and the edge copy in Redis.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "contract/common.h"
+#include "model/projection_status.h"
+
+namespace cc::contract {
+
+Record describe(Of<ProjectionStatus::Endpoint>);
+Record describe(Of<ProjectionStatus::Connections>);
+Record describe(Of<ProjectionStatus>);
+
+struct ArchivePosition {
+  std::uint64_t release = 0, audit = 0;
+};
+Record describe(Of<ArchivePosition>);
+
+struct VerificationRequest {
+  ArchivePosition after;
+};
+Record describe(Of<VerificationRequest>);
+
+struct ComparedRows {
+  std::uint64_t releases = 0, audit_records = 0;
+};
+Record describe(Of<ComparedRows>);
+
+struct VerifiedPart {
+  ArchivePosition until, archive;
+  ComparedRows compared;
+  std::vector<std::string> differences;
+  bool all = false;
+};
+Record describe(Of<VerifiedPart>);
+
+inline constexpr Operation<Nothing, ProjectionStatus> kReadArchive{
+    {.path = "/v1/archive",
+     .id = "readArchive",
+     .tag = "Node",
+     .summary = "Show the state of the archive",
+     .successes = {{{200, "The state as seen by this node"}}},
+     .further_errors = {404},
+     .never = {403, 504}}};
+
+inline constexpr Operation<VerificationRequest, VerifiedPart> kVerifyArchive{
+    {.path = "/v1/archive/verify",
+     .id = "verifyArchive",
+     .tag = "Node",
+     .summary = "Compare a part of the node's data with the archive",
+     .description = "Requires `operate`. Each request compares one part; continue with the end of the previous one.",
+     .successes = {{{200, "The compared data, and a description of each difference"}}},
+     .further_errors = {404}}};
+
+inline constexpr Operation<Nothing, Nothing> kRebuildArchive{
+    {.method = Method::post,
+     .path = "/v1/archive/rebuild",
+     .id = "rebuildArchive",
+     .tag = "Node",
+     .summary = "Write all data of the nodes to the archive again",
+     .description = "Requires `operate`. The leader does this; data that only the archive has is kept.",
+     .successes = {{{202, "The leader will write the data"}}},
+     .further_errors = {404, 408, 413}}};
+
+inline constexpr Operation<Nothing, ProjectionStatus> kReadEdge{
+    {.path = "/v1/edge",
+     .id = "readEdge",
+     .tag = "Node",
+     .summary = "Show the state of the copy in Redis",
+     .accepts = kConsistency,
+     .successes = {{{200,
+                     "The state of the copy",
+                     {},
+                     R"({"revision": 42, "lag_revisions": 0, "lag_seconds": 0.0, "writing": true,
+          "endpoints": [{"address": "10.0.0.21:6379", "role": "primary", "revision": 42}],
+          "batches": 17, "errors": 0, "connects": 1, "went_back": 0, "connections": {"open": 1,
+          "in_use": 1}})"}}},
+     .further_errors = {404},
+     .never = {403}}};
+
+}  // namespace cc::contract
