@@ -1,6 +1,5 @@
 #include "contract/cluster/encryption.h"
 
-#include "server/api/native/handler.h"
 #include "server/api/native/routes.h"
 #include "server/service/secrets/key_rotation.h"
 
