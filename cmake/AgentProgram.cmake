@@ -8,7 +8,7 @@ set(names_model noun quote types)
 set(names_documents formats/format_check formats/format_yaml formats/yaml_cpp_workarounds keys/flat_json keys/flat_keys
   keys/flat_properties keys/flat_scalar keys/flat_toml keys/flat_yaml keys/nested_keys keys/properties_text
   keys/document_tree keys/merged_document keys/source_selection)
-set(names_contract operation record type)
+set(names_contract common configs/configs configs/published configs/watch operation record type)
 set(names_client call)
 set(names_agent action atomic_file config_watcher configs environment_variables managed_files merged_configs
   process_group program server_pool settings template)

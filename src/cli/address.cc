@@ -100,4 +100,15 @@ std::string etag_of(std::uint64_t revision) {
   return fmt::format("\"{}\"", revision);
 }
 
+std::string etag_of(const std::optional<std::uint64_t>& revision) {
+  return revision ? etag_of(*revision) : std::string();
+}
+
+Result<std::optional<Format>> parse_format_option(std::string_view text) {
+  if (text.empty()) return std::nullopt;
+  auto format = parse_format(text);
+  if (!format) return wrong_usage(std::move(format).error());
+  return *format;
+}
+
 }  // namespace cc::cli

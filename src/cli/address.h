@@ -2,6 +2,7 @@
 // usage errors.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -9,6 +10,7 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "cli/session.h"
+#include "contract/configs/configs.h"
 #include "model/types.h"
 
 namespace cc::cli {
@@ -21,10 +23,7 @@ std::string path_of(std::string_view collection, const ConfigKey& key);
 
 // A part of a key: "prod", "prod/shop", "prod/shop/default", or "prod/shop/default/app" for names with this prefix.
 // Empty members match everything.
-struct Where {
-  std::string environment, application, cluster, name_prefix;
-  bool operator==(const Where&) const = default;
-};
+using Where = contract::KeyFilter;
 Result<Where> parse_where(std::string_view text);
 // environment=…&application=…&cluster=…&prefix=…
 Query query_of(const Where& where);
@@ -42,5 +41,10 @@ Result<Wall> parse_time_or_ago(std::string_view text, Wall now);
 
 // A revision as an ETag for If-Match: `"17"`.
 std::string etag_of(std::uint64_t revision);
+// The same for an option; empty if it is not given.
+std::string etag_of(const std::optional<std::uint64_t>& revision);
+
+// The value of --format, which may be empty.
+Result<std::optional<Format>> parse_format_option(std::string_view text);
 
 }  // namespace cc::cli

@@ -1,7 +1,6 @@
 #include "cli/completion.h"
 
 #include <CLI/CLI.hpp>
-#include <boost/json.hpp>
 
 #include "base/text/text.h"
 #include "cli/address.h"
@@ -10,15 +9,30 @@
 #include "cli/option_checks.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/yaml.h"
+#include "contract/identity/users.h"
+#include "contract/places/applications.h"
+#include "contract/places/environments.h"
 
 namespace cc::cli {
 namespace {
 
-namespace json = boost::json;
-
 constexpr std::chrono::milliseconds kCompletionTimeout{1500};
 constexpr std::string_view kFiles = ":files";  // completed by the shell
+
+// Of an item of any list, only what is completed. The whole records would enlarge config-center-agent.
+struct NamedItem {
+  std::string name, key;
+};
+contract::Record describe(contract::Of<NamedItem> of) {
+  return record(of, {}, contract::member<&NamedItem::name>("name"), contract::member<&NamedItem::key>("key"));
+}
+template <class Request>
+using ListOfNames = contract::Operation<Request, Page<NamedItem>>;
+
+constexpr ListOfNames<PageRequest> kEnvironmentNames{{.path = contract::kListEnvironments.path}};
+constexpr ListOfNames<PageRequest> kApplicationNames{{.path = contract::kListApplications.path}};
+constexpr ListOfNames<PageRequest> kUserNames{{.path = contract::kListUsers.path}};
+constexpr ListOfNames<contract::ConfigSearch> kConfigNames{{.path = contract::kListConfigs.path}};
 
 // Sends requests to the server. Prints nothing if it does not answer.
 class QuietServer {
@@ -37,18 +51,15 @@ class QuietServer {
     if (client) client_ = *std::move(client);
   }
 
-  // The member `name` of each item on the first page of a list.
-  std::vector<std::string> names(const std::string& target, std::string_view name) {
+  // The key or else the name of each item on the first page of a list.
+  template <class Request>
+  std::vector<std::string> names(const ListOfNames<Request>& list, const Request& request) {
     std::vector<std::string> out;
     if (!client_) return out;
-    const auto answer = client_->send({.target = target});
-    if (!answer || answer->status != 200) return out;
-    boost::system::error_code error;
-    const json::value body = json::parse(answer->body, error);
-    const json::value* items = !error && body.is_object() ? body.get_object().if_contains("items") : nullptr;
-    if (items == nullptr || !items->is_array()) return out;
-    for (const json::value& each : items->get_array())
-      out.push_back(member_text(each, name));
+    const auto page = client::call(*client_, list, request);
+    if (!page) return out;
+    for (const NamedItem& each : page->items)
+      out.push_back(each.key.empty() ? each.name : each.key);
     return out;
   }
 
@@ -58,8 +69,9 @@ class QuietServer {
 
 std::vector<Candidate> config_keys(Session& session, std::string_view typed) {
   QuietServer server(session);
+  const PageRequest all{.limit = PageRequest::kMostItems};
   if (typed.find('/') == std::string_view::npos) {
-    std::vector<std::string> environments = server.names("/v1/environments", "name");
+    std::vector<std::string> environments = server.names(kEnvironmentNames, all);
     for (std::string& each : environments)
       each += '/';
     return next_steps(typed, environments);
@@ -67,9 +79,7 @@ std::vector<Candidate> config_keys(Session& session, std::string_view typed) {
   // The server filters by complete segments. The incomplete last segment is compared here.
   const auto where = parse_where(typed.substr(0, typed.rfind('/') + 1));
   if (!where) return {};
-  Query query = query_of(*where);
-  query.emplace_back("limit", "1000");
-  return next_steps(typed, server.names(with_query("/v1/configs", query), "key"));
+  return next_steps(typed, server.names(kConfigNames, {.where = *where, .page = all}));
 }
 
 std::vector<Candidate> starting_with(std::string_view typed, const std::vector<std::string>& names) {
@@ -86,6 +96,7 @@ int print_candidates(const CLI::App& root, Session& session, const std::vector<s
   session.server_option = completion.server;
   session.tls_option = completion.tls;
   const std::string_view typed = completion.typed;
+  const PageRequest all{.limit = PageRequest::kMostItems};
   std::vector<Candidate> found;
   switch (completion.ask) {
     case Completion::Ask::nothing:
@@ -97,13 +108,13 @@ int print_candidates(const CLI::App& root, Session& session, const std::vector<s
       found = config_keys(session, typed);
       break;
     case Completion::Ask::environments:
-      found = starting_with(typed, QuietServer(session).names("/v1/environments", "name"));
+      found = starting_with(typed, QuietServer(session).names(kEnvironmentNames, all));
       break;
     case Completion::Ask::applications:
-      found = starting_with(typed, QuietServer(session).names("/v1/applications?limit=1000", "name"));
+      found = starting_with(typed, QuietServer(session).names(kApplicationNames, all));
       break;
     case Completion::Ask::users:
-      found = starting_with(typed, QuietServer(session).names("/v1/users?limit=1000", "name"));
+      found = starting_with(typed, QuietServer(session).names(kUserNames, all));
       break;
   }
   found.insert(found.begin(), completion.candidates.begin(), completion.candidates.end());

@@ -357,11 +357,12 @@ Result<json::array> Session::list(const std::string& path, Query query, const Li
 }
 
 Result<json::array> Session::read_pages(const contract::OperationInfo& operation, const void* request,
-                                        PageRequest& page, const ListOptions& options) {
+                                        PageRequest& page, const ListOptions& options,
+                                        const ReadConsistency& consistency) {
   json::array items;
   for (page.cursor = options.cursor;;) {
     page.limit = std::min(PageRequest::kMostItems, options.limit == 0 ? SIZE_MAX : options.limit - items.size());
-    auto response = call(client::make_request(operation, request));
+    auto response = call(client::consistent(client::make_request(operation, request), consistency));
     // Only the server can check a cursor, so its error is a usage error here.
     if (!response && response.error().code == Code::invalid_argument && !page.cursor.empty() &&
         page.cursor == options.cursor)

@@ -148,9 +148,10 @@ class Session {
   template <class Request, class Item>
   Result<client::Received<std::vector<Item>>> list(const contract::Operation<Request, Page<Item>>& operation,
                                                    std::type_identity_t<Request> request = {},
-                                                   const ListOptions& options = {}) {
+                                                   const ListOptions& options = {},
+                                                   const ReadConsistency& consistency = {}) {
     client::Received<std::vector<Item>> all{};
-    TRY(all.json, read_pages(operation, &request, page_in(request), options));
+    TRY(all.json, read_pages(operation, &request, page_in(request), options, consistency));
     TRY(static_cast<std::vector<Item>&>(all),
         contract::from_json<std::vector<Item>>(all.json, contract::Reading::lenient, "items"));
     return all;
@@ -181,7 +182,8 @@ class Session {
   static PageRequest& page_in(auto& request) { return request.page; }
   // `page` is a part of `request`.
   Result<boost::json::array> read_pages(const contract::OperationInfo& operation, const void* request,
-                                        PageRequest& page, const ListOptions& options);
+                                        PageRequest& page, const ListOptions& options,
+                                        const ReadConsistency& consistency);
   Result<> print_table(const boost::json::value& items, const Table& table, std::string_view when_empty);
   Result<http::Client> client_to(const std::string& url, const std::string& bearer,
                                  http::ChooseBearer choose_bearer = {});

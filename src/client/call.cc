@@ -10,6 +10,22 @@ namespace cc::client {
 
 using In = contract::Field::In;
 
+namespace {
+
+void add_query(std::string& target, const contract::Record& table, const void* request) {
+  for (const auto& each : fields_in(In::query, table, request)) {
+    if (const auto text = write_parameter(each))
+      target += fmt::format("{}{}={}", target.contains('?') ? '&' : '?', each.field.name, percent_encode(*text));
+  }
+}
+
+}  // namespace
+
+http::ClientRequest consistent(http::ClientRequest request, const contract::ReadConsistency& consistency) {
+  add_query(request.target, contract::record_of<contract::ReadConsistency>(), &consistency);
+  return request;
+}
+
 http::ClientRequest make_request(const contract::OperationInfo& operation, const void* request) {
   const contract::Record& table = operation.request();
   http::ClientRequest out{.method = std::string(to_string(operation.method)), .target = std::string(operation.path)};
@@ -19,11 +35,7 @@ http::ClientRequest make_request(const contract::OperationInfo& operation, const
     const std::string capture = is_rest ? rest : fmt::format("{{{}}}", each.field.name);
     out.target.replace(out.target.find(capture), capture.size(), percent_encode(*write_parameter(each), is_rest));
   }
-  for (const auto& each : fields_in(In::query, table, request)) {
-    if (const auto text = write_parameter(each))
-      out.target +=
-          fmt::format("{}{}={}", out.target.contains('?') ? '&' : '?', each.field.name, percent_encode(*text));
-  }
+  add_query(out.target, table, request);
   for (const auto& each : fields_in(In::header, table, request))
     if (auto text = write_parameter(each)) out.headers.emplace_back(each.field.name, *std::move(text));
   for (const auto& each : fields_in(In::content, table, request))

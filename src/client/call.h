@@ -3,7 +3,7 @@
 
 #include <type_traits>
 
-#include "contract/operation.h"
+#include "contract/common.h"
 #include "net/http/client/client.h"
 
 namespace cc::client {
@@ -18,6 +18,9 @@ http::ClientRequest make_request(const contract::OperationInfo& operation, const
 // Errors: that of the response, if its status is 400 or more; corruption if its body is not of this operation.
 Result<boost::json::value> read_response(const contract::OperationInfo& operation, const http::ClientResponse& from,
                                          void* into);
+
+// Requires: the request is of an operation that accepts kConsistency.
+http::ClientRequest consistent(http::ClientRequest request, const contract::ReadConsistency& consistency);
 
 // With the path, query, headers and body that the request's table gives.
 template <class Request, class Response>

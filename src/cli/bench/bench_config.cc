@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include <CLI/CLI.hpp>
-#include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "base/text/text.h"
@@ -13,7 +12,7 @@
 #include "cli/option_checks.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
+#include "contract/places/applications.h"
 
 namespace cc::cli {
 namespace {
@@ -38,17 +37,17 @@ void add_bench_place(CLI::App& command, BenchPlace& place) {
 
 BenchConfigs::~BenchConfigs() {
   if (place_.keep) return;
-  Progress progress(translated("cleaning up"), made_.size() + new_place_.size());
+  Progress progress(translated("cleaning up"), made_.size() + removals_.size());
   std::size_t left = 0;
-  const auto remove = [&](const std::string& path) {
-    const auto answer = session_.send({.method = "DELETE", .target = path});
+  const auto remove = [&](const http::ClientRequest& request) {
+    const auto answer = session_.send(request);
     if (!answer || (answer->status >= 400 && answer->status != 404)) ++left;
     progress.advance();
   };
   for (const ConfigKey& key : made_)
-    remove(path_of("/v1/configs", key));
-  for (const std::string& path : new_place_)
-    remove(path);
+    remove(client::request_of(contract::kDeleteConfig, {key}));
+  for (const http::ClientRequest& request : removals_)
+    remove(request);
   if (left > 0) {
     fmt::print(stderr, "{}",
                translated("cannot delete {} of the benchmark; to list them: config-center list {}/{}\n", left,
@@ -57,18 +56,14 @@ BenchConfigs::~BenchConfigs() {
 }
 
 void BenchConfigs::find_missing_parents() {
-  const std::string application = "/v1/applications/" + percent_encode(place_.application);
-  const auto there = session_.is_there(application);
-  const auto clusters =
-      session_.list("/v1/clusters", {{"environment", place_.environment}, {"application", place_.application}}, {});
-  const bool has_cluster = !clusters || std::ranges::any_of(*clusters, [](const auto& each) {
-    return member_text(each, "cluster") == kCluster;
-  });
-  if (!has_cluster) {
-    new_place_.push_back(fmt::format("/v1/clusters/{}/{}/{}", percent_encode(place_.environment),
-                                     percent_encode(place_.application), kCluster));
+  const auto application = session_.find(contract::kReadApplication, {place_.application});
+  const auto clusters = session_.list(contract::kListClusters, {place_.environment, place_.application});
+  if (clusters && std::ranges::find(*clusters, kCluster, &Cluster::name) == clusters->end()) {
+    removals_.push_back(
+        client::request_of(contract::kDeleteCluster, {place_.environment, place_.application, std::string(kCluster)}));
   }
-  if (!there.value_or(true)) new_place_.push_back(application);
+  if (application && !*application)
+    removals_.push_back(client::request_of(contract::kDeleteApplication, {place_.application}));
 }
 
 ConfigKey BenchConfigs::key(const std::string& name) {
@@ -79,11 +74,8 @@ ConfigKey BenchConfigs::key(const std::string& name) {
 }
 
 Result<Revision> BenchConfigs::publish(const ConfigKey& key, const std::string& start) {
-  TRY(const boost::json::value outcome, session_.call_json({.method = "PUT",
-                                                            .target = path_of("/v1/configs", key),
-                                                            .headers = {},
-                                                            .body = content(start, place_.size)}));
-  return parse_uint(member_text(outcome, "revision"), "revision");
+  TRY(const auto outcome, session_.call(contract::kPublishConfig, {key, content(start, place_.size)}));
+  return outcome.revision;
 }
 
 std::string BenchConfigs::content(const std::string& start, std::size_t size) {

@@ -39,7 +39,7 @@ class BenchConfigs {
   DeferredSignals signals_;  // destroyed last
   Session& session_;
   BenchPlace place_;
-  std::vector<std::string> new_place_;  // the paths of the cluster and application that the benchmark creates
+  std::vector<http::ClientRequest> removals_;  // of the cluster and application that the benchmark creates
   std::vector<ConfigKey> made_;
 };
 

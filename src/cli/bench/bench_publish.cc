@@ -29,7 +29,8 @@ Result<> bench_publish(Session& session, const BenchPublishOptions& options) {
   std::vector<Publisher> publishers;
   publishers.reserve(options.load.connections);
   for (std::size_t i = 0; i < options.load.connections; ++i)
-    publishers.push_back({path_of("/v1/configs", configs.key(fmt::format("publish-{}", i)))});
+    publishers.push_back(
+        {client::request_of(contract::kPublishConfig, {configs.key(fmt::format("publish-{}", i))}).target});
   // Publishes once before the benchmark, so that an error is reported once and not for each request.
   TRYV(configs.publish(configs.key("publish-first"), "bench publish"));
 

@@ -40,9 +40,10 @@ Result<> bench_read(Session& session, const BenchReadOptions& options) {
     TRYV(configs.publish(key, "bench read"));
   } else {
     TRY(key, parse_key(options.key));
-    TRYV(session.call({.target = path_of("/v1/configs", key)}));
+    TRYV(session.call(client::request_of(contract::kReadConfig, {key})));
   }
-  return load_with(session, options, endpoint, request_head("GET", path_of("/v1/configs", key), endpoint, token));
+  const std::string target = client::request_of(contract::kReadConfig, {key}).target;
+  return load_with(session, options, endpoint, request_head("GET", target, endpoint, token));
 }
 
 }  // namespace

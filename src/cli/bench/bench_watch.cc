@@ -32,15 +32,15 @@ struct BenchWatchOptions {
 
 // The path of a request that waits for a revision newer than this one.
 std::string poll_target(std::string_view protocol, const ConfigKey& key, Revision revision) {
-  const std::string after = std::to_string(revision), wait(kLongestWait);
-  if (protocol == "consul") return with_query("/v1/kv/" + key.to_string(), {{"index", after}, {"wait", wait}});
+  if (protocol == "consul") return fmt::format("/v1/kv/{}?index={}&wait={}", key.to_string(), revision, kLongestWait);
   if (protocol == "apollo") {
     const boost::json::array followed{{{"namespaceName", key.name}, {"notificationId", revision}}};
-    return with_query(
-        fmt::format("/apollo/{}/notifications/v2", percent_encode(key.environment)),
-        {{"appId", key.application}, {"cluster", key.cluster}, {"notifications", boost::json::serialize(followed)}});
+    return fmt::format("/apollo/{}/notifications/v2?appId={}&cluster={}&notifications={}",
+                       percent_encode(key.environment), percent_encode(key.application), percent_encode(key.cluster),
+                       percent_encode(boost::json::serialize(followed)));
   }
-  return with_query(path_of("/v1/configs", key), {{"after", after}, {"wait", wait}});
+  return client::request_of(contract::kReadConfig, {.key = key, .after = revision, .wait = std::string(kLongestWait)})
+      .target;
 }
 
 class Watchers {

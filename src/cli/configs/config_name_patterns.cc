@@ -3,26 +3,44 @@
 #include <fnmatch.h>
 
 #include "cli/translated.h"
-#include "cli/yaml.h"
 
 namespace cc::cli {
+namespace {
+
+template <class Request, class Item>
+Result<std::vector<Item>> items_matching(Session& session, const contract::Operation<Request, Page<Item>>& list,
+                                         const std::string& pattern, std::string when_none) {
+  const std::string environment = pattern.substr(0, pattern.find('/'));
+  if (is_pattern(environment))
+    return wrong_usage(translated("{}: the pattern must contain the name of one environment", pattern));
+  TRY(std::vector<Item> items, session.list(list, {.where = {.environment = environment}}));
+  std::erase_if(items,
+                [&](const Item& each) { return ::fnmatch(pattern.c_str(), each.key.c_str(), FNM_PATHNAME) != 0; });
+  if (items.empty()) return fail(Code::not_found, std::move(when_none));
+  return items;
+}
+
+}  // namespace
 
 bool is_pattern(std::string_view key) {
   return key.find_first_of("*?[") != std::string_view::npos;
 }
 
+Result<std::vector<contract::Config>> matching_configs(Session& session, const std::string& pattern) {
+  return items_matching(session, contract::kListConfigs, pattern, translated("no config matches {}", pattern));
+}
+
+Result<std::vector<Draft>> matching_drafts(Session& session, const std::string& pattern) {
+  return items_matching(session, contract::kListDrafts, pattern, translated("no draft matches {}", pattern));
+}
+
 Result<boost::json::array> matching(Session& session, const std::string& list, const std::string& pattern) {
-  const std::string environment = pattern.substr(0, pattern.find('/'));
-  if (is_pattern(environment))
-    return wrong_usage(translated("{}: the pattern must contain the name of one environment", pattern));
-  TRY(const boost::json::array all, session.list(list, {{"environment", environment}}, {}));
-  boost::json::array out;
-  for (const boost::json::value& each : all) {
-    if (::fnmatch(pattern.c_str(), member_text(each, "key").c_str(), FNM_PATHNAME) == 0) out.push_back(each);
+  if (list == contract::kListDrafts.path) {
+    TRY(const auto drafts, matching_drafts(session, pattern));
+    return contract::to_json(drafts).as_array();
   }
-  if (!out.empty()) return out;
-  return fail(Code::not_found, list == "/v1/drafts" ? translated("no draft matches {}", pattern)
-                                                    : translated("no config matches {}", pattern));
+  TRY(const auto configs, matching_configs(session, pattern));
+  return contract::to_json(configs).as_array();
 }
 
 }  // namespace cc::cli

@@ -2,50 +2,46 @@
 
 #include <algorithm>
 
-#include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "base/text/text.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
+#include "contract/places/applications.h"
+#include "contract/places/environments.h"
 
 namespace cc::cli {
 namespace {
-
-namespace json = boost::json;
 
 struct NewPlace {
   std::string note, what;  // "this makes the application \"shpo\"", "make the application \"shpo\""
   std::string near;        // an existing name, or ""
 };
 
-std::string near_in(const json::array& places, std::string_view member, const std::string& name) {
-  std::vector<std::string> names;
-  for (const json::value& each : places)
-    names.push_back(member_text(each, member));
-  return std::string(closest_match(name, {names.begin(), names.end()}));
+template <class Place>
+std::string near_in(const std::vector<Place>& places, const std::string& name) {
+  std::vector<std::string_view> names;
+  names.reserve(places.size());
+  for (const Place& each : places)
+    names.push_back(each.name);
+  return std::string(closest_match(name, names));
 }
 
 // nullopt if everything exists, or if the application is only new in this environment.
 Result<std::optional<NewPlace>> new_place(Session& session, const ConfigKey& key) {
-  TRY(const bool known, session.is_there("/v1/applications/" + percent_encode(key.application)));
+  TRY(const auto known, session.find(contract::kReadApplication, {key.application}));
   if (!known) {
-    TRYV(session.get_json("/v1/environments/" + percent_encode(key.environment)));  // must exist
-    TRY(const json::array applications, session.list("/v1/applications", {}, {}));
+    TRYV(session.call(contract::kReadEnvironment, {key.environment}));  // must exist
+    TRY(const std::vector<Application> applications, session.list(contract::kListApplications));
     return NewPlace{translated("this makes the application \"{}\"", key.application),
-                    translated("make the application \"{}\"", key.application),
-                    near_in(applications, "name", key.application)};
+                    translated("make the application \"{}\"", key.application), near_in(applications, key.application)};
   }
   if (key.cluster.empty()) return std::nullopt;
-  TRY(const json::value clusters, session.get_json(with_query("/v1/clusters", {{"environment", key.environment},
-                                                                               {"application", key.application}})));
-  const json::array& all = clusters.at("items").as_array();
-  const auto is_it = [&](const json::value& each) { return member_text(each, "cluster") == key.cluster; };
-  if (all.empty() || std::ranges::any_of(all, is_it)) return std::nullopt;
+  TRY(const std::vector<Cluster> all, session.list(contract::kListClusters, {key.environment, key.application}));
+  if (all.empty() || std::ranges::find(all, key.cluster, &Cluster::name) != all.end()) return std::nullopt;
   return NewPlace{translated("the cluster \"{}\" of {} is new", key.cluster, key.application),
                   translated("use the new cluster \"{}\" of {}", key.cluster, key.application),
-                  near_in(all, "cluster", key.cluster)};
+                  near_in(all, key.cluster)};
 }
 
 }  // namespace

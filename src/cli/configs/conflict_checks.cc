@@ -1,30 +1,23 @@
 #include "cli/configs/conflict_checks.h"
 
-#include <boost/json.hpp>
-
-#include "cli/address.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
+#include "contract/configs/drafts.h"
 #include "contract/configs/releases.h"
+#include "contract/identity/login.h"
 
 namespace cc::cli {
 
 Result<> check_draft_is_own(Session& session, const ConfigKey& key) {
   const std::string name = key.to_string();
-  TRY(const boost::json::array drafts, session.list("/v1/drafts",
-                                                    {{"environment", key.environment},
-                                                     {"application", key.application},
-                                                     {"cluster", key.cluster},
-                                                     {"prefix", key.name}},
-                                                    {}));
-  for (const boost::json::value& draft : drafts) {
-    if (member_text(draft, "key") != name) continue;
-    TRY(const boost::json::value caller, session.get_json("/v1/whoami"));
-    const std::string author = member_text(draft, "author");
-    if (author == member_text(caller, "name")) return {};
+  TRY(const auto drafts,
+      session.list(contract::kListDrafts, {.where = {key.environment, key.application, key.cluster, key.name}}));
+  for (const Draft& draft : drafts) {
+    if (draft.key != name) continue;
+    TRY(const auto caller, session.call(contract::kWhoAmI));
+    if (draft.author == caller.name) return {};
     return fail(Code::conflict,
-                translated("{} saved a draft of {} at {}: check it, then repeat this command with --force", author,
-                           name, member_text(draft, "time")));
+                translated("{} saved a draft of {} at {}: check it, then repeat this command with --force",
+                           draft.author, name, format_time(draft.time)));
   }
   return {};
 }

@@ -1,12 +1,9 @@
 #include <CLI/CLI.hpp>
-#include <boost/json.hpp>
 
 #include "cli/address.h"
 #include "cli/commands.h"
-#include "cli/configs/release_output.h"
 #include "cli/session.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
 
 namespace cc::cli {
 namespace {
@@ -19,18 +16,13 @@ struct DeleteOptions {
 Result<> delete_config(Session& session, const DeleteOptions& options) {
   TRY(const ConfigKey key, parse_key(options.key));
   const std::string what = translated("delete {}", options.key);
-  http::ClientRequest request{.method = "DELETE",
-                              .target = with_query(path_of("/v1/configs", key), {{"comment", options.message}})};
-  if (options.if_match) request.headers.emplace_back("If-Match", etag_of(*options.if_match));
-  if (session.dry_run) {
-    TRYV(session.check_change(std::move(request)));
-    return session.print_dry_run(what);
-  }
+  const contract::ConfigToDelete config{.key = key, .comment = options.message, .if_match = etag_of(options.if_match)};
+  if (session.dry_run) return session.print_checked(client::request_of(contract::kDeleteConfig, config), what);
   TRYV(session.confirm(what));
-  TRY(const boost::json::value outcome, session.call_json(std::move(request)));
-  return print_release(session, outcome,
-                       translated("deleted {}: version {}, revision {}\n", member_text(outcome, "key"),
-                                  member_text(outcome, "version"), member_text(outcome, "revision")));
+  TRY(const auto deleted, session.call(contract::kDeleteConfig, config));
+  return session.print(deleted.json, [&] {
+    return translated("deleted {}: version {}, revision {}\n", deleted.key, cell(deleted.version), deleted.revision);
+  });
 }
 
 }  // namespace

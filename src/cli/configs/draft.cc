@@ -5,7 +5,6 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "base/error_json.h"
 #include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
@@ -19,7 +18,8 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
+#include "contract/configs/drafts.h"
+#include "contract/places/environments.h"
 
 namespace cc::cli {
 namespace {
@@ -33,22 +33,19 @@ struct DraftOptions {
   ReadConsistency read_consistency;
 };
 
-std::string option_text(const std::optional<std::uint64_t>& number) {
-  return number ? std::to_string(*number) : "";
-}
-
 // For --dry-run: returns the error that the server would return.
 Result<> check_draft(Session& session, const DraftOptions& options, const ConfigKey& key) {
-  TRY(const http::ClientResponse draft, session.send({.target = path_of("/v1/drafts", key)}));
+  TRY(const http::ClientResponse draft, session.send(client::request_of(contract::kReadDraft, {key})));
   if (draft.status >= 400 && draft.status != 404) return fail(session.error_of_answer(draft));
-  if (draft.status == 404) TRYV(session.get_json("/v1/environments/" + percent_encode(key.environment)));
+  if (draft.status == 404) TRYV(session.call(contract::kReadEnvironment, {key.environment}));
   const std::string revision(draft.status == 404 ? "" : draft.header("X-Config-Revision"));
   if (!options.if_match && !options.force) TRYV(check_draft_is_own(session, key));
   return check_draft_revision(options.key, revision, options.if_match);
 }
 
 // Adds advice on --force to a conflict with another user's draft.
-Result<boost::json::value> with_way_out(Result<boost::json::value> outcome) {
+template <class Outcome>
+Result<Outcome> with_way_out(Result<Outcome> outcome) {
   if (!outcome && outcome.error().code == Code::conflict)
     outcome = fail(std::move(outcome).error().with_advice(
         translated(" (--if-match REVISION), or replace any draft with --force")));
@@ -63,25 +60,24 @@ Result<> save(Session& session, const DraftOptions& options) {
     TRYV(check_draft(session, options, key));
     return session.print_dry_run(translated("save the draft of {} ({} bytes)", options.key, content.size()));
   }
-  http::ClientRequest request{
-      .method = "PUT",
-      .target = with_query(path_of("/v1/drafts", key), {{"format", options.format},
-                                                        {"base_version", option_text(options.base_version)},
-                                                        {"empty", options.empty ? "true" : ""},
-                                                        {"force", options.force ? "true" : ""}}),
-      .headers = {},
-      .body = std::move(content)};
-  if (options.if_match) request.headers.emplace_back("If-Match", etag_of(*options.if_match));
-  TRY(const boost::json::value outcome, with_way_out(session.call_json(std::move(request))));
-  if (const auto* problem = outcome.as_object().if_contains("problem"))
-    session.notice = translated("warning: the draft cannot be published in this state: {}",
-                                translated_error(error_from_problem(*problem)));
-  print_warnings(session, outcome);
-  return session.print(outcome, [&] {
-    const std::string base = member_text(outcome, "base_version"), revision = member_text(outcome, "revision");
-    const std::string saved = base == "0" ? translated("saved the draft of {}: revision {}\n", options.key, revision)
-                                          : translated("saved the draft of {}, based on version {}: revision {}\n",
-                                                       options.key, base, revision);
+  TRY(const auto format, parse_format_option(options.format));
+  TRY(const auto draft,
+      with_way_out(session.call(contract::kSaveDraft, {.key = key,
+                                                       .content = std::move(content),
+                                                       .format = format,
+                                                       .base_version = options.base_version,
+                                                       .may_be_empty = options.empty,
+                                                       .force = options.force,
+                                                       .precondition = {etag_of(options.if_match), {}}})));
+  if (draft.problem)
+    session.notice =
+        translated("warning: the draft cannot be published in this state: {}", translated_error(draft.problem->error));
+  print_warnings(session, draft.key, draft.warnings);
+  return session.print(draft.json, [&] {
+    const std::string saved = draft.base_version == 0
+                                  ? translated("saved the draft of {}: revision {}\n", options.key, draft.revision)
+                                  : translated("saved the draft of {}, based on version {}: revision {}\n", options.key,
+                                               draft.base_version, draft.revision);
     return saved + translated("to see the changes: config-center diff {}\n", options.key);
   });
 }
@@ -89,7 +85,7 @@ Result<> save(Session& session, const DraftOptions& options) {
 Result<> show_draft(Session& session, const DraftOptions& options) {
   TRY(const ConfigKey key, parse_key(options.key));
   TRY(const http::ClientResponse answer,
-      session.call({.target = with_query(path_of("/v1/drafts", key), with_consistency({}, options.read_consistency))}));
+      session.call(client::consistent(client::request_of(contract::kReadDraft, {key}), options.read_consistency)));
   return session.print({{"key", options.key},
                         {"format", answer.header("X-Config-Format")},
                         {"base_version", answer.header("X-Config-Base-Version")},
@@ -102,49 +98,44 @@ Result<> discard(Session& session, const DraftOptions& options) {
   TRY(const ConfigKey key, parse_key(options.key));
   const std::string what = translated("discard the draft of {}", options.key);
   if (session.dry_run) {
-    TRYV(session.call({.target = path_of("/v1/drafts", key)}));
+    TRYV(session.call(client::request_of(contract::kReadDraft, {key})));
     TRYV(check_draft(session, options, key));
     return session.print_dry_run(what);
   }
   TRYV(session.confirm(what));
-  http::ClientRequest request{
-      .method = "DELETE", .target = with_query(path_of("/v1/drafts", key), {{"force", options.force ? "true" : ""}})};
-  if (options.if_match) request.headers.emplace_back("If-Match", etag_of(*options.if_match));
-  TRY(const boost::json::value outcome, with_way_out(session.call_json(std::move(request))));
-  return session.print(outcome, [&] { return translated("discarded the draft of {}\n", options.key); });
+  TRY(const auto discarded,
+      with_way_out(session.call(contract::kDiscardDraft,
+                                {.key = key, .force = options.force, .if_match = etag_of(options.if_match)})));
+  return session.print(discarded.json, [&] { return translated("discarded the draft of {}\n", options.key); });
 }
 
 Result<> list_drafts(Session& session, const DraftOptions& options) {
   TRY(const Where where, parse_where(options.where));
-  TRY(const boost::json::array drafts,
-      session.list("/v1/drafts", with_consistency(query_of(where), options.read_consistency), options.page));
-  return session.print_list(drafts,
-                            {{"KEY", "key"},
-                             {"FORMAT", "format"},
-                             {"FROM VERSION", "base_version"},
-                             {"REVISION", "revision"},
-                             {"SIZE", "size"},
-                             {"AUTHOR", "author"},
-                             {"TIME", "time"}},
-                            translated("no drafts"));
+  TRY(const auto drafts, session.list(contract::kListDrafts, {.where = where}, options.page, options.read_consistency));
+  return session.print_list(
+      drafts, columns({"KEY", "FORMAT", "FROM VERSION", "REVISION", "SIZE", "AUTHOR", "TIME"}),
+      [](const Draft& each) {
+        return cells(each.key, to_string(each.format), each.base_version, each.revision, format_size(each.size),
+                     each.author, each.time);
+      },
+      translated("no drafts"));
 }
 
 Result<> publish_draft(Session& session, const DraftOptions& options) {
   TRY(const ConfigKey key, parse_key(options.key));
-  http::ClientRequest request{
-      .method = "PUT",
-      .target = with_query(path_of("/v1/configs", key), {{"from", "draft"},
-                                                         {"comment", options.message},
-                                                         {"draft_revision", option_text(options.draft_revision)},
-                                                         {"force", options.force ? "true" : ""}})};
-  if (options.if_match) request.headers.emplace_back("If-Match", etag_of(*options.if_match));
+  const contract::ConfigToPublish config{.key = key,
+                                         .comment = options.message,
+                                         .from = contract::kFromDraft,
+                                         .draft_revision = options.draft_revision,
+                                         .force = options.force,
+                                         .precondition = {etag_of(options.if_match), {}}};
   if (session.dry_run) {
-    TRY(const http::ClientResponse draft, session.call({.target = path_of("/v1/drafts", key)}));
-    TRYV(session.check_change(std::move(request)));
+    TRY(const http::ClientResponse draft, session.call(client::request_of(contract::kReadDraft, {key})));
+    TRYV(session.check_change(client::request_of(contract::kPublishConfig, config)));
     TRY(const auto before, published(session, key));
     return print_planned_release(session, translated("publish the draft of {}", options.key), key, before, draft.body);
   }
-  TRY(const boost::json::value outcome, session.call_json(std::move(request)));
+  TRY(const auto outcome, session.call(contract::kPublishConfig, config));
   return print_published(session, outcome);
 }
 
@@ -152,30 +143,29 @@ Result<> publish_draft(Session& session, const DraftOptions& options) {
 Result<> publish_drafts(Session& session, const DraftOptions& options) {
   if (options.if_match || options.draft_revision || options.force)
     return wrong_usage(translated("--if-match, --draft-revision and --force require a single config"));
-  boost::json::array configs;
+  contract::ConfigWrites writes{.configs = {}, .comment = options.message};
   std::set<std::string> named;
-  for (const std::string& key : options.keys) {
-    TRY(const boost::json::array drafts, matching(session, "/v1/drafts", key));
-    for (const boost::json::value& draft : drafts) {
-      if (named.insert(member_text(draft, "key")).second)
-        configs.push_back({{"key", draft.at("key")}, {"draft_revision", draft.at("revision")}});
+  std::string list;
+  for (const std::string& pattern : options.keys) {
+    TRY(const std::vector<Draft> drafts, matching_drafts(session, pattern));
+    for (const Draft& draft : drafts) {
+      if (!named.insert(draft.key).second) continue;
+      TRY(ConfigKey key, parse_key(draft.key));
+      writes.configs.push_back({.key = std::move(key), .draft_revision = draft.revision});
+      list += translated("to be published: {}\n", draft.key);
     }
   }
-  std::string list;
-  for (const boost::json::value& each : configs)
-    list += translated("to be published: {}\n", member_text(each, "key"));
-  const std::string what = translated_plural(configs.size(), "publish {} draft", "publish {} drafts", configs.size());
-  const std::string target = with_query("/v1/configs", {{"comment", options.message}});
+  const std::string what = translated_plural(named.size(), "publish {} draft", "publish {} drafts", named.size());
   if (session.dry_run) {
-    TRYV(session.check_change(json_request("POST", target, {{"configs", configs}})));
-    return session.print({{"dry_run", true}, {"configs", configs}},
+    TRYV(session.check_change(client::request_of(contract::kWriteConfigs, writes)));
+    return session.print({{"dry_run", true}, {"configs", contract::to_json(writes.configs)}},
                          [&] { return list + translated("would {}; nothing was changed\n", what); });
   }
   if (std::ranges::any_of(options.keys, is_pattern)) {
     fmt::print(stderr, "{}", list);
     TRYV(session.confirm(what));
   }
-  TRY(const boost::json::value outcome, session.send_json("POST", target, {{"configs", std::move(configs)}}));
+  TRY(const auto outcome, session.call(contract::kWriteConfigs, writes));
   return print_commit(session, outcome);
 }
 

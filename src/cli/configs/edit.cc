@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
-#include "base/error_json.h"
 #include "base/system/file.h"
+#include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/agent/hook.h"
 #include "cli/commands.h"
@@ -17,7 +17,7 @@
 #include "cli/signals.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
+#include "contract/configs/drafts.h"
 
 namespace cc::cli {
 namespace {
@@ -30,9 +30,9 @@ struct EditOptions {
 // The state before an edit. It must be unchanged when the edit is sent.
 struct Beginning {
   std::string content;
-  std::string published;           // revision of the config; "": there was none
-  std::string draft;               // revision of its draft, with --draft; "": there was none
-  std::string base_version = "0";  // the version on which a new draft is based
+  Revision published = 0;    // of the config; 0: there was none
+  Revision draft = 0;        // of its draft, with --draft; 0: there was none
+  Version base_version = 0;  // the version on which a new draft is based
 };
 
 std::string editor() {
@@ -46,15 +46,15 @@ Result<Beginning> beginning_of(Session& session, const ConfigKey& key, bool draf
   TRY(const auto before, published(session, key));
   if (before) {
     begins.content = before->content;
-    begins.published = before->revision;
-    begins.base_version = before->version;
+    TRY(begins.published, parse_uint(before->revision, "revision"));
+    TRY(begins.base_version, parse_uint(before->version, "version"));
   }
   if (!draft) return begins;
-  TRY(http::ClientResponse answer, session.send({.target = path_of("/v1/drafts", key)}));
+  TRY(http::ClientResponse answer, session.send(client::request_of(contract::kReadDraft, {key})));
   if (answer.status == 404) return begins;
   if (answer.status >= 400) return fail(session.error_of_answer(answer));
-  begins.draft = answer.header("X-Config-Revision");
-  begins.base_version = answer.header("X-Config-Base-Version");
+  TRY(begins.draft, parse_uint(answer.header("X-Config-Revision"), "revision"));
+  TRY(begins.base_version, parse_uint(answer.header("X-Config-Base-Version"), "version"));
   begins.content = std::move(answer.body);
   return begins;
 }
@@ -73,25 +73,21 @@ Result<std::string> edited(const Path& file) {
   return read_file(file);
 }
 
-Result<boost::json::value> send_edited(Session& session, const EditOptions& options, const ConfigKey& key,
-                                       const Beginning& begins, const std::string& content) {
-  const auto guard = [](const std::string& revision) -> std::pair<std::string, std::string> {
-    if (revision.empty()) return {"If-None-Match", "*"};
-    return {"If-Match", fmt::format("\"{}\"", revision)};
-  };
+Result<http::ClientResponse> send_edited(Session& session, const EditOptions& options, const ConfigKey& key,
+                                         const Beginning& begins, const std::string& content) {
   if (!options.draft) {
-    return session.call_json(
-        {.method = "PUT",
-         .target = with_query(path_of("/v1/configs", key),
-                              {{"comment", options.message}, {"empty", options.empty ? "true" : ""}}),
-         .headers = {guard(begins.published)},
-         .body = content});
+    return session.call(
+        client::request_of(contract::kPublishConfig, {.key = key,
+                                                      .content = content,
+                                                      .comment = options.message,
+                                                      .may_be_empty = options.empty,
+                                                      .precondition = contract::expecting(begins.published)}));
   }
-  return session.call_json({.method = "PUT",
-                            .target = with_query(path_of("/v1/drafts", key), {{"base_version", begins.base_version},
-                                                                              {"empty", options.empty ? "true" : ""}}),
-                            .headers = {guard(begins.draft)},
-                            .body = content});
+  return session.call(client::request_of(contract::kSaveDraft, {.key = key,
+                                                                .content = content,
+                                                                .base_version = begins.base_version,
+                                                                .may_be_empty = options.empty,
+                                                                .precondition = contract::expecting(begins.draft)}));
 }
 
 // Saves a text that was not published, and returns its file name.
@@ -111,20 +107,23 @@ Error with_kept_text(Error error, const ConfigKey& key, const std::string& conte
                                            : "\n" + translated_error(kept.error()));
 }
 
-Result<> print_edited(Session& session, const EditOptions& options, const boost::json::value& outcome) {
-  if (!options.draft) return print_published(session, outcome);
-  if (const auto* problem = outcome.as_object().if_contains("problem"))
-    session.notice = translated("warning: the draft cannot be published in this state: {}",
-                                translated_error(error_from_problem(*problem)));
-  return session.print(outcome, [&] {
-    return translated("saved the draft of {}: revision {}\n", options.key, member_text(outcome, "revision"));
-  });
+Result<> print_edited(Session& session, const EditOptions& options, const http::ClientResponse& response) {
+  if (!options.draft) {
+    TRY(const auto release, client::response_of(contract::kPublishConfig, response));
+    return print_published(session, release);
+  }
+  TRY(const auto draft, client::response_of(contract::kSaveDraft, response));
+  if (draft.problem)
+    session.notice =
+        translated("warning: the draft cannot be published in this state: {}", translated_error(draft.problem->error));
+  return session.print(draft.json,
+                       [&] { return translated("saved the draft of {}: revision {}\n", options.key, draft.revision); });
 }
 
 Result<> edit(Session& session, const EditOptions& options) {
   TRY(const ConfigKey key, parse_key(options.key));
   TRY(const Beginning begins, beginning_of(session, key, options.draft));
-  if (begins.published.empty() && begins.draft.empty()) TRYV(confirm_new_application(session, key));
+  if (begins.published == 0 && begins.draft == 0) TRYV(confirm_new_application(session, key));
   TRY(const TempDirectory folder, TempDirectory::make());
   const Path file = folder.path() / key.name.substr(key.name.rfind('/') + 1);
   TRYV(write_file(file, begins.content, 0600));

@@ -18,8 +18,8 @@ namespace {
 constexpr unsigned kForOwner = 0600, kForAll = 0666;  // modes of new files, before the umask is applied
 
 struct GetOptions {
-  std::string key, version, gray, output_file, profiles, configs, as = "properties";
-  std::optional<std::uint64_t> if_none_match;
+  std::string key, gray, output_file, profiles, configs, as = "properties";
+  std::optional<std::uint64_t> version, if_none_match;
   bool merged = false, resolve = false, sealed = false;
   ReadConsistency read_consistency;
 };
@@ -31,35 +31,35 @@ Result<> get_merged(Session& session, const GetOptions& options) {
     return wrong_usage(translated(
         "{} is not an application. Use environment/application or environment/application/cluster", options.key));
   }
-  const std::string path =
-      fmt::format("/v1/merged/{}/{}/{}", percent_encode(where.environment), percent_encode(where.application),
-                  percent_encode(where.cluster.empty() ? "default" : where.cluster));
-  TRY(const boost::json::value merged,
-      session.get_json(with_query(path, with_consistency({{"profiles", options.profiles},
-                                                          {"configs", options.configs},
-                                                          {"as", options.as == "properties" ? "" : options.as},
-                                                          {"resolve", options.resolve ? "true" : ""}},
-                                                         options.read_consistency))));
+  contract::ConfigsToMerge wanted{.environment = where.environment,
+                                  .application = where.application,
+                                  .cluster = where.cluster.empty() ? "default" : where.cluster,
+                                  .resolve = options.resolve};
+  if (!options.profiles.empty()) wanted.profiles = options.profiles;
+  if (!options.configs.empty()) wanted.configs = options.configs;
+  if (options.as != "properties") wanted.as = options.as;
+  TRY(const http::ClientResponse response,
+      session.call(client::consistent(client::request_of(contract::kReadMerged, wanted), options.read_consistency)));
+  TRY(const auto merged, client::response_of(contract::kReadMerged, response));
   FlatKeys keys;
-  for (const auto& [key, value] : merged.at("keys").as_object())
-    keys.push_back({key, std::string(value.as_string())});
-  const std::string text =
-      options.as == "properties" ? properties_text(keys) : std::string(merged.at("document").as_string());
+  for (const auto& [key, value] : merged.keys)
+    keys.push_back({key, value});
+  const std::string text = merged.document ? *merged.document : properties_text(keys);
   if (!options.output_file.empty() && options.output_file != "-")
-    return write_output_file(options.output_file, text, merged.at("secret").as_bool() ? kForOwner : kForAll);
-  return session.print(merged, [&] { return for_output(text); });
+    return write_output_file(options.output_file, text, merged.secret ? kForOwner : kForAll);
+  return session.print(merged.json, [&] { return for_output(text); });
 }
 
 Result<> get(Session& session, const GetOptions& options) {
   if (options.merged) return get_merged(session, options);
   TRY(const ConfigKey key, parse_key(options.key));
-  http::ClientRequest request{
-      .target = with_query(
-          path_of("/v1/configs", key),
-          with_consistency({{"version", options.version}, {"gray", options.gray}}, options.read_consistency))};
-  if (options.sealed) request.headers.emplace_back("X-Config-Values", "sealed");
-  if (options.if_none_match) request.headers.emplace_back("If-None-Match", etag_of(*options.if_none_match));
-  TRY(const http::ClientResponse answer, session.call(std::move(request)));
+  const contract::ConfigToRead wanted{.key = key,
+                                      .version = options.version,
+                                      .gray = options.gray,
+                                      .if_none_match = etag_of(options.if_none_match),
+                                      .values = options.sealed ? contract::kSealedValues : ""};
+  TRY(const http::ClientResponse answer,
+      session.call(client::consistent(client::request_of(contract::kReadConfig, wanted), options.read_consistency)));
   const bool for_person = session.output == Output::table;
   if (answer.status == 304) {
     if (!for_person) return session.print({{"key", options.key}, {"changed", false}}, {});

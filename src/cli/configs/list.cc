@@ -1,6 +1,6 @@
 #include <CLI/CLI.hpp>
-#include <boost/json.hpp>
 
+#include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/session.h"
@@ -21,22 +21,17 @@ Result<> list_configs(Session& session, const ConfigListOptions& options) {
   if (options.in_content && options.search.empty()) {
     return wrong_usage(translated("--content requires --search WORDS"));
   }
-  Query query = query_of(where);
-  query.emplace_back("q", options.search);
-  query.emplace_back("in", options.in_content ? "content" : "");
-  TRY(const boost::json::array configs,
-      session.list("/v1/configs", with_consistency(std::move(query), options.read_consistency), options.page));
-  return session.print_list(configs,
-                            {{"KEY", "key"},
-                             {"FORMAT", "format"},
-                             {"SECRET", "secret"},
-                             {"VERSION", "version"},
-                             {"REVISION", "revision"},
-                             {"SIZE", "size"},
-                             {"AUTHOR", "author"},
-                             {"TIME", "time"},
-                             {"COMMENT", "comment"}},
-                            translated("no config matches"));
+  TRY(const auto configs,
+      session.list(contract::kListConfigs,
+                   {.where = where, .text = options.search, .in = options.in_content ? "content" : ""}, options.page,
+                   options.read_consistency));
+  return session.print_list(
+      configs, columns({"KEY", "FORMAT", "SECRET", "VERSION", "REVISION", "SIZE", "AUTHOR", "TIME", "COMMENT"}),
+      [](const contract::Config& each) {
+        return cells(each.key, to_string(each.format), each.secret, each.version, each.revision, format_size(each.size),
+                     each.author, each.time, each.comment);
+      },
+      translated("no config matches"));
 }
 
 }  // namespace

@@ -1,25 +1,28 @@
 #include "cli/configs/older_drafts.h"
 
-#include <utility>
 #include <vector>
 
 #include <boost/json.hpp>
 
 #include "cli/translated.h"
-#include "cli/yaml.h"
+#include "contract/identity/login.h"
 
 namespace cc::cli {
 
 void name_older_drafts(Session& session, const boost::json::array& drafts,
                        const std::function<bool(const std::string& key)>& compares) {
+  if (const auto typed = contract::from_json<std::vector<Draft>>(drafts, contract::Reading::lenient))
+    name_older_drafts(session, *typed, compares);
+}
+
+void name_older_drafts(Session& session, const std::vector<Draft>& drafts,
+                       const std::function<bool(const std::string& key)>& compares) {
   if (drafts.empty()) return;
-  const auto caller = session.get_json("/v1/whoami");
+  const auto caller = session.call(contract::kWhoAmI);
   if (!caller) return;
   std::vector<std::string> older;
-  for (const boost::json::value& draft : drafts) {
-    std::string key = member_text(draft, "key");
-    if (member_text(draft, "author") == member_text(*caller, "name") && compares(key)) older.push_back(std::move(key));
-  }
+  for (const Draft& draft : drafts)
+    if (draft.author == caller->name && compares(draft.key)) older.push_back(draft.key);
   if (older.empty()) return;
   if (!session.notice.empty()) session.notice += '\n';
   session.notice += translated_plural(

@@ -3,15 +3,19 @@
 
 #include <functional>
 #include <string>
+#include <vector>
 
 #include <boost/json/array.hpp>
 
 #include "cli/session.h"
+#include "contract/configs/drafts.h"
 
 namespace cc::cli {
 
-// Names the caller's own drafts among `drafts` (items of GET /v1/drafts) whose configs the command has compared, but
+// Names the caller's own drafts among `drafts` whose configs the command has compared, but
 // did not save: they do not belong to its result, and would be published with it by a pattern.
+void name_older_drafts(Session& session, const std::vector<Draft>& drafts,
+                       const std::function<bool(const std::string& key)>& compares);
 void name_older_drafts(Session& session, const boost::json::array& drafts,
                        const std::function<bool(const std::string& key)>& compares);
 

@@ -1,5 +1,4 @@
 #include <CLI/CLI.hpp>
-#include <boost/json.hpp>
 
 #include "base/text/text.h"
 #include "cli/address.h"
@@ -12,6 +11,7 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
+#include "contract/configs/drafts.h"
 
 namespace cc::cli {
 namespace {
@@ -22,20 +22,19 @@ struct PublishOptions {
   bool only_new = false, from_draft = false, secret = false, not_secret = false, force = false, empty = false;
 };
 
-Result<> show_only(Session& session, const PublishOptions& options, const ConfigKey& key, http::ClientRequest request) {
-  std::string content = request.body;
+Result<> show_only(Session& session, const PublishOptions& options, const contract::ConfigToPublish& config) {
+  const ConfigKey& key = config.key;
+  std::string content = config.content;
   if (options.from_draft) {
-    TRY(http::ClientResponse draft, session.call({.target = path_of("/v1/drafts", key)}));
+    TRY(http::ClientResponse draft, session.call(client::request_of(contract::kReadDraft, {key})));
     content = std::move(draft.body);
   }
   TRY(const auto before, published(session, key));
-  Format format = before ? parse_format(before->format).value_or(Format::text) : format_of_name(key.name);
-  if (!options.format.empty()) {
-    TRY(format, parse_format(options.format));
-  }
+  const Format format =
+      config.format.value_or(before ? parse_format(before->format).value_or(Format::text) : format_of_name(key.name));
   const bool secret = options.secret || (before && before->secret && !options.not_secret);
   TRYV(check_content(session, key, format, content, secret));
-  TRYV(session.check_change(std::move(request)));
+  TRYV(session.check_change(client::request_of(contract::kPublishConfig, config)));
   const std::string size = format_size(content.size());
   const std::string what = secret ? translated("publish {} ({}, {}, secret)", options.key, to_string(format), size)
                                   : translated("publish {} ({}, {})", options.key, to_string(format), size);
@@ -51,28 +50,23 @@ Result<> publish_config(Session& session, const PublishOptions& options) {
   }
   if (options.from_draft && !options.format.empty())
     return wrong_usage(translated("a draft has its own format; omit --format"));
-  std::string content;
-  if (!options.from_draft) {
-    TRY(content, read_content(options.file, options.empty));
+  contract::ConfigToPublish config{
+      .key = key,
+      .comment = options.message,
+      .may_be_empty = options.empty,
+      .force = options.force,
+      .precondition = {.if_match = etag_of(options.if_match), .if_none_match = options.only_new ? "*" : ""}};
+  TRY(config.format, parse_format_option(options.format));
+  if (options.secret || options.not_secret) config.secret = options.secret;
+  if (options.from_draft) {
+    config.from = contract::kFromDraft;
+  } else {
+    TRY(config.content, read_content(options.file, options.empty));
   }
   TRYV(confirm_new_application(session, key));
 
-  http::ClientRequest request{
-      .method = "PUT",
-      .target = with_query(path_of("/v1/configs", key), {{"comment", options.message},
-                                                         {"format", options.format},
-                                                         {"secret", options.secret       ? "true"
-                                                                    : options.not_secret ? "false"
-                                                                                         : ""},
-                                                         {"from", options.from_draft ? "draft" : ""},
-                                                         {"empty", options.empty ? "true" : ""},
-                                                         {"force", options.force ? "true" : ""}}),
-      .headers = {},
-      .body = std::move(content)};
-  if (options.if_match) request.headers.emplace_back("If-Match", etag_of(*options.if_match));
-  if (options.only_new) request.headers.emplace_back("If-None-Match", "*");
-  if (session.dry_run) return show_only(session, options, key, std::move(request));
-  TRY(const boost::json::value outcome, session.call_json(std::move(request)));
+  if (session.dry_run) return show_only(session, options, config);
+  TRY(const auto outcome, session.call(contract::kPublishConfig, config));
   return print_published(session, outcome);
 }
 

@@ -75,8 +75,9 @@ Result<> print_commit(Session& session, const boost::json::value& outcome) {
 Result<std::optional<Published>> published(Session& session, const ConfigKey& key,
                                            const ReadConsistency& read_consistency) {
   TRY(http::ClientResponse answer,
-      session.send({.target = with_query(path_of("/v1/configs", key), with_consistency({}, read_consistency)),
-                    .headers = {{"X-Config-Values", "sealed"}}}));
+      session.send(
+          client::consistent(client::request_of(contract::kReadConfig, {.key = key, .values = contract::kSealedValues}),
+                             read_consistency)));
   if (answer.status == 404) return std::nullopt;
   if (answer.status >= 400) return fail(session.error_of_answer(answer));
   return Published{std::move(answer.body), std::string(answer.header("X-Config-Version")),

@@ -1,8 +1,5 @@
 #include <CLI/CLI.hpp>
-#include <boost/json.hpp>
-#include <fmt/format.h>
 
-#include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/configs/config_name_patterns.h"
@@ -10,7 +7,6 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
 
 namespace cc::cli {
 namespace {
@@ -31,13 +27,8 @@ Result<> seal(Session& session, const SealOptions& options) {
   TRY(const Where where, parse_where(options.place));
   if (where.application.empty()) return wrong_usage(translated("give the application: environment/application"));
   TRY(const std::string value, value_of(options));
-  TRY(const boost::json::value answer,
-      session.call_json({.method = "POST",
-                         .target = fmt::format("/v1/seal/{}/{}", percent_encode(where.environment),
-                                               percent_encode(where.application)),
-                         .headers = {},
-                         .body = value}));
-  return session.print(answer, [&] { return member_text(answer, "sealed") + "\n"; });
+  TRY(const auto answer, session.call(contract::kSealValue, {where.environment, where.application, value}));
+  return session.print(answer.json, [&] { return answer.sealed + "\n"; });
 }
 
 }  // namespace

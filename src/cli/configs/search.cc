@@ -1,5 +1,4 @@
 #include <CLI/CLI.hpp>
-#include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "base/text/text.h"
@@ -7,7 +6,6 @@
 #include "cli/commands.h"
 #include "cli/session.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
 
 namespace cc::cli {
 namespace {
@@ -20,19 +18,13 @@ struct SearchOptions {
 };
 
 // KEY:LINE: TEXT for each line, as in grep; only KEY if the text is in the key.
-std::string search_text(const boost::json::array& configs) {
+std::string search_text(const std::vector<contract::Config>& configs) {
   std::string out;
-  for (const boost::json::value& config : configs) {
-    const std::string key = member_text(config, "key");
-    const boost::json::value* const matches = config.as_object().if_contains("matches");
-    if (matches == nullptr) {
-      out += key + "\n";
-      continue;
-    }
-    for (const boost::json::value& match : matches->as_array()) {
-      const bool hidden = !match.as_object().contains("text");
-      out += fmt::format("{}:{}: {}\n", key, member_text(match, "line"),
-                         hidden ? translated("(secret)") : printable(member_text(match, "text")));
+  for (const contract::Config& config : configs) {
+    if (config.matches.empty()) out += config.key + "\n";
+    for (const TextMatch& match : config.matches) {
+      out += fmt::format("{}:{}: {}\n", config.key, match.line,
+                         match.text.empty() ? translated("(secret)") : printable(match.text));
     }
   }
   return out.empty() ? translated("nothing found\n") : out;
@@ -40,12 +32,10 @@ std::string search_text(const boost::json::array& configs) {
 
 Result<> search(Session& session, const SearchOptions& options) {
   TRY(const Where where, parse_where(options.where));
-  Query query = query_of(where);
-  query.emplace_back("q", options.text);
-  query.emplace_back("in", options.keys ? "keys" : "all");
-  TRY(const boost::json::array configs,
-      session.list("/v1/configs", with_consistency(std::move(query), options.read_consistency), options.page));
-  return session.print(configs, [&] { return search_text(configs); });
+  TRY(const auto configs,
+      session.list(contract::kListConfigs, {.where = where, .text = options.text, .in = options.keys ? "keys" : "all"},
+                   options.page, options.read_consistency));
+  return session.print(configs.json, [&] { return search_text(configs); });
 }
 
 }  // namespace

@@ -1,17 +1,16 @@
 #include <algorithm>
-#include <cstdlib>
 
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/configs/config_name_patterns.h"
 #include "cli/configs/release_output.h"
 #include "cli/session.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
 #include "documents/diff/diff.h"
 #include "documents/keys/set_value.h"
 
@@ -30,7 +29,7 @@ struct Assignment {
 
 // A config before and after the change.
 struct Edited {
-  std::string key;
+  ConfigKey key;
   Published before;
   std::string after;
 };
@@ -64,25 +63,23 @@ Result<> edit_one(Session& session, const SetOptions& options, const std::string
     }
     return fail(std::move(error));
   }
-  if (*after != before->content) edited.push_back({name, *std::move(before), *std::move(after)});
+  if (*after != before->content) edited.push_back({key, *std::move(before), *std::move(after)});
   return {};
 }
 
-http::ClientRequest publish_request(const SetOptions& options, const std::vector<Edited>& edited) {
-  boost::json::array configs;
+Result<contract::ConfigWrites> writes_of_edits(const SetOptions& options, const std::vector<Edited>& edited) {
+  contract::ConfigWrites writes{.configs = {}, .comment = options.message};
   for (const Edited& each : edited) {
-    configs.push_back({{"key", each.key},
-                       {"content", each.after},
-                       {"if_match", std::strtoull(each.before.revision.c_str(), nullptr, 10)}});
+    TRY(const Revision revision, parse_uint(each.before.revision, "revision"));
+    writes.configs.push_back({.key = each.key, .content = each.after, .if_match = revision});
   }
-  return json_request("POST", with_query("/v1/configs", {{"comment", options.message}}),
-                      {{"configs", std::move(configs)}});
+  return writes;
 }
 
 Result<> print_changes(Session& session, const std::vector<Edited>& edited) {
   std::string diff;
   for (const Edited& each : edited)
-    diff += planned_diff(each.key, each.before, each.after, each.before.secret);
+    diff += planned_diff(each.key.to_string(), each.before, each.after, each.before.secret);
   return session.print({{"dry_run", true}, {"configs", edited.size()}, {"diff", diff}}, [&] {
     return translated_plural(edited.size(), "would change {} config; nothing was changed\n",
                              "would change {} configs; nothing was changed\n", edited.size()) +
@@ -111,28 +108,30 @@ Result<> set_values(Session& session, const SetOptions& options) {
       continue;
     }
     any_pattern = true;
-    TRY(const boost::json::array found, matching(session, "/v1/configs", key));
-    for (const boost::json::value& each : found)
-      TRYV(edit_one(session, options, member_text(each, "key"), values, false, edited));
+    TRY(const std::vector<contract::Config> found, matching_configs(session, key));
+    for (const contract::Config& each : found)
+      TRYV(edit_one(session, options, each.key, values, false, edited));
   }
-  std::ranges::sort(edited, {}, &Edited::key);
-  const auto repeated = std::ranges::unique(edited, {}, &Edited::key);
+  const auto key_text = [](const Edited& each) { return each.key.to_string(); };
+  std::ranges::sort(edited, {}, key_text);
+  const auto repeated = std::ranges::unique(edited, {}, key_text);
   edited.erase(repeated.begin(), repeated.end());
 
   if (edited.empty()) {
     return session.print({{"revision", nullptr}, {"published", boost::json::array()}},
                          [] { return translated("nothing was changed\n"); });
   }
+  TRY(const contract::ConfigWrites writes, writes_of_edits(options, edited));
   if (session.dry_run) {
-    TRYV(session.check_change(publish_request(options, edited)));
+    TRYV(session.check_change(client::request_of(contract::kWriteConfigs, writes)));
     return print_changes(session, edited);
   }
   if (any_pattern) {
     for (const Edited& each : edited)
-      fmt::print(stderr, "{}", translated("to be changed: {}\n", each.key));
+      fmt::print(stderr, "{}", translated("to be changed: {}\n", each.key.to_string()));
     TRYV(session.confirm(translated_plural(edited.size(), "change {} config", "change {} configs", edited.size())));
   }
-  TRY(const boost::json::value outcome, session.call_json(publish_request(options, edited)));
+  TRY(const auto outcome, session.call(contract::kWriteConfigs, writes));
   return print_commit(session, outcome);
 }
 

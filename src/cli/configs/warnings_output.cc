@@ -7,6 +7,7 @@
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
+#include "contract/configs/check.h"
 #include "documents/lint/problem.h"
 
 namespace cc::cli {
@@ -82,16 +83,12 @@ void print_warnings(Session& session, const boost::json::value& outcome) {
 }
 
 Result<> check_content(Session& session, const ConfigKey& key, Format format, std::string_view content, bool secret) {
-  TRY(const boost::json::value checked,
-      session.send_json("POST", "/v1/check",
-                        {{"key", key.to_string()}, {"content", content}, {"format", to_string(format)}}));
-  TRY(const auto problems,
-      contract::from_json<std::vector<contract::Problem>>(checked.at("problems"), contract::Reading::lenient));
+  TRY(const auto checked, session.call(contract::kCheckConfig, {key, std::string(content), format}));
   const auto is_hidden = [&](const contract::Problem& problem) {
     return secret && !problem.code.empty() && problem.code != lint::kSyntax;
   };
   std::string errors;  // one on each line
-  for (const contract::Problem& problem : problems) {
+  for (const contract::Problem& problem : checked.problems) {
     if (problem.severity != "error") continue;
     errors += errors.empty() ? "" : "\n";
     errors += is_hidden(problem) ? translated("{}: line {}, column {}: violates the rule {}", key.name,
@@ -100,7 +97,7 @@ Result<> check_content(Session& session, const ConfigKey& key, Format format, st
   }
   if (!errors.empty()) return fail(Code::invalid_argument, std::move(errors));
   Notices notices(session);
-  for (const contract::Problem& problem : problems) {
+  for (const contract::Problem& problem : checked.problems) {
     contract::Warning warning{
         .code = problem.code, .line = problem.line.value_or(0), .column = problem.column.value_or(0)};
     if (is_hidden(problem)) {

@@ -1,3 +1,5 @@
+#include "contract/configs/watch.h"
+
 #include <chrono>
 #include <optional>
 #include <set>
@@ -19,6 +21,7 @@
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
+#include "contract/places/environments.h"
 
 namespace cc::cli {
 namespace {
@@ -43,8 +46,8 @@ bool is_prefix(std::string_view text) {
   return text.ends_with('/') || std::ranges::count(text, '/') < 3;
 }
 
-Result<json::array> items_of(const WatchOptions& options) {
-  json::array items;
+Result<std::vector<contract::WatchItem>> items_of(const WatchOptions& options) {
+  std::vector<contract::WatchItem> items;
   for (const std::string& each : options.what) {
     if (is_prefix(each)) {
       TRY(const Where where, parse_where(each));
@@ -52,10 +55,10 @@ Result<json::array> items_of(const WatchOptions& options) {
         return wrong_usage(
             translated("give configs to watch: a config key, or a prefix such as dev, dev/shop or dev/shop/default/"));
       }
-      items.push_back({{"prefix", each.ends_with('/') ? each : each + "/"}});
+      items.push_back({.prefix = each.ends_with('/') ? each : each + "/"});
     } else {
       TRY(const ConfigKey key, parse_key(each));
-      items.push_back({{"key", key.to_string()}});
+      items.push_back({.key = key.to_string()});
     }
   }
   return items;
@@ -69,7 +72,7 @@ bool is_passing(const Error& error) {
 
 class Watch {
  public:
-  Watch(Session& session, const WatchOptions& options, json::array items)
+  Watch(Session& session, const WatchOptions& options, std::vector<contract::WatchItem> items)
       : session_(session), options_(options), items_(std::move(items)) {}
 
   Result<> run() {
@@ -83,13 +86,15 @@ class Watch {
       auto answer = persistently([&] { return wait_once(); });
       if (!answer) return fail(std::move(answer).error());
       bool seen = false;
-      for (const json::value& change : answer->at("changes").as_array()) {
-        if (begins_with_all && member_text(change, "deleted") == "true") continue;  // currently not published
+      for (std::size_t i = 0; i < answer->changes.size(); ++i) {
+        const contract::Change& change = answer->changes[i];
+        if (begins_with_all && change.deleted) continue;  // currently not published
         seen = true;
-        TRYV(handle(change));
+        TRYV(print(change, answer->json.at("changes").at(i)));
+        if (!options_.command.empty()) TRYV(run_command(change));
       }
       begins_with_all = false;
-      revision_ = answer->at("revision").to_number<std::uint64_t>();
+      revision_ = answer->revision;
       if (options_.once && seen) return {};
       if (until_ && clock_.now() >= *until_) {
         if (!options_.once) return {};
@@ -117,7 +122,7 @@ class Watch {
       names.insert(each.substr(0, each.find('/')));
     for (const std::string& name : names) {
       TRY(const http::ClientResponse answer,
-          persistently([&] { return session_.send({.target = "/v1/environments/" + percent_encode(name)}); }));
+          persistently([&] { return session_.send(client::request_of(contract::kReadEnvironment, {name})); }));
       if (answer.status == 404) return fail(session_.error_of_answer(answer));
     }
     return tell_of_missing();
@@ -129,25 +134,24 @@ class Watch {
       if (is_prefix(each)) continue;
       TRY(const ConfigKey key, parse_key(each));
       TRY(const http::ClientResponse answer,
-          persistently([&] { return session_.send({.method = "HEAD", .target = path_of("/v1/configs", key)}); }));
+          persistently([&] { return session_.send(client::request_of(contract::kReadConfigHead, {key})); }));
       if (answer.status == 404)
         fmt::print(stderr, "{}", translated("{} does not exist; waiting for it\n", key.to_string()));
     }
     return {};
   }
 
-  Result<json::value> wait_once() {
+  Result<client::Received<contract::Changes>> wait_once() {
     milliseconds wait = kLongPoll;
     if (until_) {
       wait = std::clamp(std::chrono::duration_cast<milliseconds>(*until_ - clock_.now()), milliseconds(0), kLongPoll);
     }
-    for (json::value& item : items_)
-      item.as_object()["revision"] = revision_;
-    return session_.call_json({.method = "POST",
-                               .target = "/v1/watch",
-                               .headers = {{"Content-Type", "application/json"}},
-                               .body = json::serialize(json::value{{"wait", format_duration(wait)}, {"items", items_}}),
-                               .wait = wait});
+    for (contract::WatchItem& item : items_)
+      item.revision = revision_;
+    http::ClientRequest request = client::request_of(contract::kWatch, {format_duration(wait), items_});
+    request.wait = wait;
+    TRY(const http::ClientResponse response, session_.call(std::move(request)));
+    return client::response_of(contract::kWatch, response);
   }
 
   // Retries temporary failures with growing pauses. No change is missed: the next request waits for changes after the
@@ -172,35 +176,27 @@ class Watch {
     }
   }
 
-  Result<> handle(const json::value& change) {
-    TRYV(print(change));
-    return options_.command.empty() ? Result<>() : run_command(change);
-  }
-
-  Result<> print(const json::value& change) {
-    if (session_.output == Output::json) return write_output(escape_json_for_terminal(json::serialize(change)) + "\n");
-    if (session_.output == Output::yaml) return write_output("---\n" + to_yaml(change));
-    const bool deleted = member_text(change, "deleted") == "true";
-    return write_output(fmt::format(
-        "{}  {}  {}  {}\n", time_text(format_time(clock_.wall())),
-        deleted ? translated("deleted  ") : translated("published"), member_text(change, "key"),
-        translated("version {}  revision {}", member_text(change, "version"), member_text(change, "revision"))));
+  Result<> print(const contract::Change& change, const json::value& as_sent) {
+    if (session_.output == Output::json) return write_output(escape_json_for_terminal(json::serialize(as_sent)) + "\n");
+    if (session_.output == Output::yaml) return write_output("---\n" + to_yaml(as_sent));
+    return write_output(fmt::format("{}  {}  {}  {}\n", time_text(clock_.wall()),
+                                    change.deleted ? translated("deleted  ") : translated("published"), change.key,
+                                    translated("version {}  revision {}", change.version, change.revision)));
   }
 
   // The published content, as applications get it: with decrypted values, and that of a gray release if this instance
   // has one. It can be newer than the change. `version` would select a release of the history, which has neither.
-  Result<http::ClientResponse> read_config(const json::value& change) {
-    TRY(const ConfigKey key, parse_key(member_text(change, "key")));
+  Result<http::ClientResponse> read_config(const contract::Change& change) {
+    TRY(const ConfigKey key, parse_key(change.key));
     // The request may go to a node that does not have this revision yet.
-    const ReadConsistency fresh{.consistency = "", .min_revision = member_text(change, "revision")};
-    return persistently([&] {
-      return session_.call({.target = with_query(path_of("/v1/configs", key), with_consistency({}, fresh))});
-    });
+    const ReadConsistency fresh{.consistency = "", .min_revision = std::to_string(change.revision)};
+    return persistently(
+        [&] { return session_.call(client::consistent(client::request_of(contract::kReadConfig, {key}), fresh)); });
   }
 
   // What the command gets. Nothing if there is nothing to run it with; then the reason was printed.
-  Result<std::optional<http::ClientResponse>> content_for_command(const json::value& change) {
-    const std::string key = member_text(change, "key");
+  Result<std::optional<http::ClientResponse>> content_for_command(const contract::Change& change) {
+    const std::string& key = change.key;
     auto answer = read_config(change);
     if (!answer && answer.error().code == Code::not_found) {
       fmt::print(stderr, "{}", translated("{} was deleted meanwhile; the deletion follows\n", key));
@@ -215,12 +211,12 @@ class Watch {
     return std::nullopt;
   }
 
-  Result<> run_command(const json::value& change) {
-    const bool deleted = member_text(change, "deleted") == "true";
+  Result<> run_command(const contract::Change& change) {
+    const bool deleted = change.deleted;
     std::map<std::string, std::string> variables = {
-        {"CONFIG_CENTER_KEY", member_text(change, "key")},
-        {"CONFIG_CENTER_REVISION", member_text(change, "revision")},
-        {"CONFIG_CENTER_VERSION", member_text(change, "version")},
+        {"CONFIG_CENTER_KEY", change.key},
+        {"CONFIG_CENTER_REVISION", std::to_string(change.revision)},
+        {"CONFIG_CENTER_VERSION", std::to_string(change.version)},
         {"CONFIG_CENTER_DELETED", deleted ? "true" : "false"},
         {"CONFIG_CENTER_FILE", ""},
     };
@@ -237,15 +233,14 @@ class Watch {
     TRY(const TempDirectory folder, TempDirectory::make());
     Path input = "/dev/null";
     if (!deleted) {
-      const std::string key = member_text(change, "key");
+      const std::string& key = change.key;
       input = folder.path() / key.substr(key.rfind('/') + 1);
       TRYV(write_file(input, content, 0600));
       variables["CONFIG_CENTER_FILE"] = input.string();
     }
     TRY(const int status, run_hook(options_.command, variables, input, signals));
     if (status == 0 || DeferredSignals::noted() != 0) return {};
-    const std::string message =
-        translated("the command failed with status {} for {}", status, member_text(change, "key"));
+    const std::string message = translated("the command failed with status {} for {}", status, change.key);
     if (options_.once) return fail(Code::internal, message);
     fmt::print(stderr, "{}", translated("{}; watching on\n", message));
     return {};
@@ -253,14 +248,14 @@ class Watch {
 
   Session& session_;
   const WatchOptions& options_;
-  json::array items_;
+  std::vector<contract::WatchItem> items_;
   const SystemClock clock_;
   std::optional<Mono> until_;
   std::uint64_t revision_ = 0;
 };
 
 Result<> watch(Session& session, const WatchOptions& options) {
-  TRY(json::array items, items_of(options));
+  TRY(auto items, items_of(options));
   return Watch(session, options, std::move(items)).run();
 }
 

@@ -10,6 +10,8 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "client/agent/errors.h"
+#include "client/call.h"
+#include "contract/configs/watch.h"
 
 namespace cc::agent {
 namespace {
@@ -19,12 +21,13 @@ using std::chrono::milliseconds;
 
 constexpr milliseconds kLongPoll{60'000};
 constexpr milliseconds kCatchUp{10'000};  // how long a server waits for min_revision
-constexpr int kMostRounds = 100;          // maximum rounds if configs change while they are read
+constexpr std::size_t kShownOfResponse = 80;
+constexpr int kMostRounds = 100;  // maximum rounds if configs change while they are read
 
-std::string path_of_config(std::string_view key) {
-  const KeyParts parts = parts_of(key);
-  return fmt::format("/v1/configs/{}/{}/{}/{}", percent_encode(parts.environment), percent_encode(parts.application),
-                     percent_encode(parts.cluster), percent_encode(parts.name, true));
+// Of a node that has this revision; 0: any node.
+http::ClientRequest from_revision(http::ClientRequest request, Revision revision) {
+  if (revision == 0) return request;
+  return client::consistent(std::move(request), {.consistency = {}, .min_revision = std::to_string(revision)});
 }
 
 std::uint64_t number_in(const http::ClientResponse& answer, std::string_view header) {
@@ -33,9 +36,8 @@ std::uint64_t number_in(const http::ClientResponse& answer, std::string_view hea
 
 // Reads a config at `revision` or later.
 Result<Config> read_config(ServerPool& servers, const std::string& key, Revision revision) {
-  std::string target = path_of_config(key);
-  if (revision != 0) target += fmt::format("?min_revision={}", revision);
-  TRY(http::ClientResponse answer, servers.ask({.target = std::move(target)}));
+  TRY(http::ClientResponse answer,
+      servers.ask(from_revision(client::request_of(contract::kReadConfig, {ConfigKey::of(parts_of(key))}), revision)));
   if (!answer.header("X-Config-Masked").empty()) {
     return fail(errors::AgentSecretDenied{.key = key});
   }
@@ -47,56 +49,30 @@ Result<Config> read_config(ServerPool& servers, const std::string& key, Revision
                 .content = std::move(answer.body)};
 }
 
-struct ChangedConfig {
-  std::string key;
-  Revision revision = 0;
-  bool deleted = false;
-};
-struct ChangedConfigs {
-  Revision revision = 0;
-  std::vector<ChangedConfig> items;
-};
-
-Result<ChangedConfigs> changes_of(const std::string& body) {
-  // at() and as_…() throw if the response has another structure.
-  try {
-    const json::value answer = json::parse(body);
-    ChangedConfigs changes{.revision = answer.at("revision").to_number<Revision>()};
-    for (const json::value& each : answer.at("changes").as_array()) {
-      const json::object& change = each.as_object();
-      const json::value* const deleted = change.if_contains("deleted");
-      changes.items.push_back({.key = std::string(change.at("key").as_string()),
-                               .revision = change.at("revision").to_number<Revision>(),
-                               .deleted = deleted != nullptr && deleted->is_bool() && deleted->as_bool()});
-    }
-    return changes;
-  } catch (const std::exception& e) {
-    return fail(errors::AgentUnexpectedResponse{.cause = e.what()});
+Result<contract::Changes> watch_configs(ServerPool& servers, std::span<const std::string> names, Revision after,
+                                        milliseconds wait, Revision at_least = 0) {
+  contract::WatchRequest wanted{.wait = format_duration(wait)};
+  for (const std::string& name : names) {
+    contract::WatchItem& item = wanted.items.emplace_back(contract::WatchItem{.revision = after});
+    (is_prefix(name) ? item.prefix : item.key) = name;
   }
-}
-
-Result<ChangedConfigs> watch_configs(ServerPool& servers, std::span<const std::string> names, Revision after,
-                                     milliseconds wait, Revision at_least = 0) {
-  json::array items;
-  for (const std::string& name : names)
-    items.push_back({{is_prefix(name) ? "prefix" : "key", name}, {"revision", after}});
-  const json::value body{{"wait", format_duration(wait)}, {"items", std::move(items)}};
-  std::string target = at_least == 0 ? "/v1/watch" : fmt::format("/v1/watch?min_revision={}", at_least);
-  TRY(const http::ClientResponse answer, servers.ask({.method = "POST",
-                                                      .target = std::move(target),
-                                                      .headers = {{"Content-Type", "application/json"}},
-                                                      .body = json::serialize(body),
-                                                      .wait = wait + (at_least == 0 ? milliseconds(0) : kCatchUp)}));
-  return changes_of(answer.body);
+  http::ClientRequest request = from_revision(client::request_of(contract::kWatch, wanted), at_least);
+  request.wait = wait + (at_least == 0 ? milliseconds(0) : kCatchUp);
+  TRY(const http::ClientResponse answer, servers.ask(std::move(request)));
+  const auto changes = client::response_of(contract::kWatch, answer);
+  // Any other JSON object would be read as "there are no configs".
+  if (!changes || !changes->json.is_object() || !changes->json.get_object().contains("changes"))
+    return fail(errors::AgentUnexpectedResponse{.cause = printable(answer.body, kShownOfResponse)});
+  return contract::Changes(*changes);
 }
 
 // Reads the changed configs, and those that are published meanwhile. So configs that were published together are
 // updated together.
-Result<bool> take_changes(ServerPool& servers, std::span<const std::string> names, ChangedConfigs changes,
+Result<bool> take_changes(ServerPool& servers, std::span<const std::string> names, contract::Changes changes,
                           Configs& configs) {
-  const bool any = !changes.items.empty();
+  const bool any = !changes.changes.empty();
   for (int round = 0;; ++round) {
-    for (const ChangedConfig& change : changes.items) {
+    for (const contract::Change& change : changes.changes) {
       auto config = change.deleted ? Result<Config>(fail(Code::not_found, ""))
                                    : read_config(servers, change.key, change.revision);
       if (config) {
@@ -108,7 +84,7 @@ Result<bool> take_changes(ServerPool& servers, std::span<const std::string> name
       }
     }
     configs.revision = std::max(configs.revision, changes.revision);
-    if (changes.items.empty() || round == kMostRounds) return any;
+    if (changes.changes.empty() || round == kMostRounds) return any;
     TRY(changes, watch_configs(servers, names, configs.revision, milliseconds(0)));
   }
 }
@@ -143,13 +119,13 @@ std::vector<const Config*> select(const Configs& configs, std::span<const std::s
 
 Result<Configs> read_configs(ServerPool& servers, std::span<const std::string> names, Revision at_least) {
   Configs configs;
-  TRY(ChangedConfigs all, watch_configs(servers, names, 0, milliseconds(0), at_least));
+  TRY(contract::Changes all, watch_configs(servers, names, 0, milliseconds(0), at_least));
   TRYV(take_changes(servers, names, std::move(all), configs));
   return configs;
 }
 
 Result<bool> await_change(ServerPool& servers, std::span<const std::string> names, Configs& configs) {
-  TRY(ChangedConfigs changes, watch_configs(servers, names, configs.revision, kLongPoll));
+  TRY(contract::Changes changes, watch_configs(servers, names, configs.revision, kLongPoll));
   // A copy, so that a lost connection does not leave a partial update.
   Configs next = configs;
   TRY(const bool any, take_changes(servers, names, std::move(changes), next));

@@ -7,6 +7,8 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "client/call.h"
+#include "contract/configs/configs.h"
 #include "operations/drill/errors.h"
 #include "operations/drill/json_answer.h"
 #include "server/identity/probe_signature.h"
@@ -15,32 +17,30 @@ namespace cc::drill {
 namespace {
 
 constexpr std::chrono::milliseconds kLongPoll{500};
-constexpr const char* kConfigPath = "/v1/configs/dev/drill/default/drill.txt";
 
 // The content is the ID of the run, followed by the number.
 class ConfigTraffic final : public Traffic {
  public:
   Result<Written> write(EntryPoints& through, std::uint64_t number) override {
-    return read_json(through.send({.method = "PUT", .target = kConfigPath, .body = fmt::format("{}{}", run_, number)}),
-                     [&](const boost::json::value& body) {
-                       const auto version = body.at("version").to_number<std::uint64_t>();
-                       // A version is only used again if the release that had it is gone.
-                       const std::uint64_t before = std::exchange(version_, version);
-                       return Written{.revision = body.at("revision").to_number<std::uint64_t>(),
-                                      .lost = version > before ? 0 : before - version + 1};
-                     });
+    TRY(const http::ClientResponse response,
+        through.send(client::request_of(contract::kPublishConfig, {key_, fmt::format("{}{}", run_, number)})));
+    TRY(const auto published, client::response_of(contract::kPublishConfig, response));
+    // A version is only used again if the release that had it is gone.
+    const std::uint64_t before = std::exchange(version_, published.version);
+    return Written{.revision = published.revision, .lost = version_ > before ? 0 : before - version_ + 1};
   }
 
   Result<> read(EntryPoints& through) override {
-    TRY(const http::ClientResponse response, through.send({.target = kConfigPath}));
+    TRY(const http::ClientResponse response, through.send(client::request_of(contract::kReadConfig, {key_})));
     TRYV(number_in(response));
     return {};
   }
 
   Result<std::uint64_t> watch(EntryPoints& through, std::uint64_t) override {
-    TRY(const http::ClientResponse response,
-        through.send({.target = fmt::format("{}?after={}&wait={}ms", kConfigPath, watched_, kLongPoll.count()),
-                      .wait = kLongPoll}));
+    http::ClientRequest request =
+        client::request_of(contract::kReadConfig, {.key = key_, .after = watched_, .wait = format_duration(kLongPoll)});
+    request.wait = kLongPoll;
+    TRY(const http::ClientResponse response, through.send(request));
     if (response.status == 304) return 0;
     TRY(watched_, parse_uint(response.header("X-Config-Revision"), "X-Config-Revision"));
     return number_in(response);
@@ -52,6 +52,7 @@ class ConfigTraffic final : public Traffic {
     return parse_uint(std::string_view(response.body).substr(run_.size()), "content");
   }
 
+  const ConfigKey key_{"dev", "drill", "default", "drill.txt"};
   const std::string run_ = random_id();
   std::uint64_t version_ = 0;  // of the latest acknowledged publish
   std::uint64_t watched_ = 0;  // a revision
