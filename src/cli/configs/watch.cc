@@ -21,6 +21,7 @@
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
+#include "contract/cluster/health.h"
 #include "contract/places/environments.h"
 
 namespace cc::cli {
@@ -109,8 +110,8 @@ class Watch {
     TRYV(find_environments());
     if (options_.after) revision_ = *options_.after;
     if (options_.after || options_.initial) return {};
-    TRY(const json::value health, persistently([&] { return session_.get_json("/healthz"); }));
-    revision_ = std::strtoull(member_text(health, "revision").c_str(), nullptr, 10);
+    TRY(const auto health, persistently([&] { return session_.call(contract::kReadHealth); }));
+    revision_ = health.revision;
     return {};
   }
 
