@@ -62,13 +62,6 @@ Result<Where> parse_where(std::string_view text) {
   return where;
 }
 
-Query query_of(const Where& where) {
-  return {{"environment", where.environment},
-          {"application", where.application},
-          {"cluster", where.cluster},
-          {"prefix", where.name_prefix}};
-}
-
 Result<VersionRange> parse_range(std::string_view text) {
   if (text.empty()) return VersionRange{"published", "draft"};
   const std::size_t dots = text.find("..");

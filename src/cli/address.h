@@ -25,8 +25,6 @@ std::string path_of(std::string_view collection, const ConfigKey& key);
 // Empty members match everything.
 using Where = contract::KeyFilter;
 Result<Where> parse_where(std::string_view text);
-// environment=…&application=…&cluster=…&prefix=…
-Query query_of(const Where& where);
 
 // "3..5", "draft..published", "3" (3..published), "" (published..draft).
 struct VersionRange {

@@ -80,21 +80,6 @@ struct ReadConsistency {
 };
 Record describe(Of<ReadConsistency>);
 
-template <class Request>
-struct ConsistentRead {
-  Request request;
-  ReadConsistency consistency;
-};
-template <class Request>
-Record describe(Of<ConsistentRead<Request>> of) {
-  return record(of, {}, flat<&ConsistentRead<Request>::request>(), flat<&ConsistentRead<Request>::consistency>());
-}
-// The form of a read for a client that sends them.
-template <class Request, class Response>
-constexpr Operation<ConsistentRead<Request>, Response> consistent(const Operation<Request, Response>& read) {
-  return {read};
-}
-
 // ?limit= and ?cursor=. The request of a list is this, or has it as its member `page`.
 Record describe(Of<PageRequest>);
 

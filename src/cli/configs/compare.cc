@@ -51,8 +51,7 @@ Result<std::optional<std::string>> text_of_side(Session& session, const std::str
                                                 std::optional<Version> version) {
   if (!version) return std::optional<std::string>("");
   TRY(const ConfigKey key, parse_key(name));
-  TRY(http::ClientResponse answer,
-      session.call({.target = with_query(path_of("/v1/configs", key), {{"version", std::to_string(*version)}})}));
+  TRY(http::ClientResponse answer, session.call(client::request_of(contract::kReadConfig, {key, version})));
   if (!answer.header("X-Config-Secret").empty()) return std::nullopt;
   return std::move(answer.body);
 }
@@ -99,7 +98,10 @@ Result<int> compare(Session& session, CompareOptions options) {
     return wrong_usage(translated("give a second part to compare with, or an earlier time with --left-at"));
   TRY(const auto left, place_at(options.left, options.left_at));
   TRY(const auto right, place_at(options.right, options.right_at));
-  TRY(auto found, session.call(contract::consistent(contract::kCompare), {{left, right}, options.read_consistency}));
+  TRY(const http::ClientResponse response,
+      session.call(
+          client::consistent(client::request_of(contract::kCompare, {left, right}), options.read_consistency)));
+  TRY(auto found, client::response_of(contract::kCompare, response));
   const auto& configs = found.configs;
   TRY(const std::string diffs, options.diff ? add_diffs(session, options, found) : Result<std::string>());
   TRYV(session.print(found.json, [&] {

@@ -2,18 +2,10 @@
 
 #include <vector>
 
-#include <boost/json.hpp>
-
 #include "cli/translated.h"
 #include "contract/identity/login.h"
 
 namespace cc::cli {
-
-void name_older_drafts(Session& session, const boost::json::array& drafts,
-                       const std::function<bool(const std::string& key)>& compares) {
-  if (const auto typed = contract::from_json<std::vector<Draft>>(drafts, contract::Reading::lenient))
-    name_older_drafts(session, *typed, compares);
-}
 
 void name_older_drafts(Session& session, const std::vector<Draft>& drafts,
                        const std::function<bool(const std::string& key)>& compares) {

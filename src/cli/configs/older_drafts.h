@@ -5,8 +5,6 @@
 #include <string>
 #include <vector>
 
-#include <boost/json/array.hpp>
-
 #include "cli/session.h"
 #include "contract/configs/drafts.h"
 
@@ -15,8 +13,6 @@ namespace cc::cli {
 // Names the caller's own drafts among `drafts` whose configs the command has compared, but
 // did not save: they do not belong to its result, and would be published with it by a pattern.
 void name_older_drafts(Session& session, const std::vector<Draft>& drafts,
-                       const std::function<bool(const std::string& key)>& compares);
-void name_older_drafts(Session& session, const boost::json::array& drafts,
                        const std::function<bool(const std::string& key)>& compares);
 
 }  // namespace cc::cli

@@ -18,7 +18,6 @@
 #include "cli/table_output.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
 #include "contract/places/environments.h"
 #include "documents/keys/property_pattern.h"
 
@@ -178,11 +177,11 @@ bool find_other_drafts(Session& session, const PromoteOptions& options, const Pr
     if (config.result == Promoted::target_only) target_only.insert(config.key.to_string());
   }
   const std::string application = target_application(options).substr(options.to.size() + 1);
-  const auto drafts = session.list("/v1/drafts", {{"environment", options.to}, {"application", application}}, {});
+  const auto drafts = session.list(contract::kListDrafts, {{options.to, application}});
   if (!drafts) return true;  // not known
-  boost::json::array others;
-  for (const boost::json::value& draft : *drafts)
-    if (!promoted.contains(member_text(draft, "key"))) others.push_back(draft);
+  std::vector<Draft> others;
+  for (const Draft& draft : *drafts)
+    if (!promoted.contains(draft.key)) others.push_back(draft);
   const auto compares = compared_by(options, promotion);
   name_older_drafts(session, others,
                     [&](const std::string& key) { return compares(key) && !target_only.contains(key); });
@@ -193,7 +192,7 @@ Result<> print_promotion(Session& session, const PromoteOptions& options,
                          const client::Received<Promotion>& promotion) {
   const std::vector<PromotedConfig>& configs = promotion.configs;
   for (const PromotedConfig& config : configs) {
-    print_warnings(session, contract::to_json(config));
+    print_warnings(session, config.key.to_string(), config.warnings);
     if (config.problem) {
       session.add_notice(translated("warning: {} cannot be published in this state: {}", config.key.to_string(),
                                     translated_error(config.problem->error)));

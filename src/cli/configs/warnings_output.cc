@@ -1,12 +1,9 @@
 #include "cli/configs/warnings_output.h"
 
-#include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "base/error_json.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
 #include "contract/configs/check.h"
 #include "documents/lint/problem.h"
 
@@ -63,23 +60,6 @@ void print_warnings(Session& session, const std::vector<contract::Published>& co
       session.warn_of_gray_release(config.key, name);
   }
   notices.finish();
-}
-
-void print_warnings(Session& session, const boost::json::value& outcome) {
-  std::vector<contract::Published> configs;
-  const auto add = [&](const boost::json::value& of) {
-    boost::json::object known{{"key", member_text(of, of.as_object().contains("pattern") ? "pattern" : "key")}};
-    for (const std::string_view name : {"warnings", "gray_releases"})
-      if (const auto* const value = of.as_object().if_contains(name)) known[name] = *value;
-    if (auto config = contract::from_json<contract::Published>(known, contract::Reading::lenient))
-      configs.push_back(*std::move(config));
-  };
-  add(outcome);
-  if (const boost::json::value* const published = outcome.as_object().if_contains("published")) {
-    for (const boost::json::value& each : published->as_array())
-      add(each);
-  }
-  print_warnings(session, configs);
 }
 
 Result<> check_content(Session& session, const ConfigKey& key, Format format, std::string_view content, bool secret) {

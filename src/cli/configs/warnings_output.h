@@ -1,8 +1,6 @@
 // Prints the server's warnings about published or saved contents and schemas.
 #pragma once
 
-#include <boost/json/value.hpp>
-
 #include "cli/session.h"
 #include "contract/configs/published.h"
 #include "model/types.h"
@@ -13,10 +11,6 @@ namespace cc::cli {
 void print_warnings(Session& session, const std::string& key, const std::vector<contract::Warning>& warnings);
 // The same for all these configs, and their gray releases.
 void print_warnings(Session& session, const std::vector<contract::Published>& configs);
-
-// Adds the "warnings" of the response, and those of each config in "published", to the notices after the command's
-// output. Includes the lines with problems.
-void print_warnings(Session& session, const boost::json::value& outcome);
 
 // For --dry-run: checks the content with POST /v1/check. Returns invalid_argument if it is rejected, and prints its
 // warnings. For a secret content these contain only the rule and the line.

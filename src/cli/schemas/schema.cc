@@ -45,7 +45,7 @@ Result<> put_schema(Session& session, const SchemaOptions& options) {
                                                             .content = std::move(content),
                                                             .dry_run = session.dry_run,
                                                             .precondition = contract::expecting(options.if_match)}));
-  print_warnings(session, saved.json);
+  print_warnings(session, saved.pattern, saved.warnings);
   return session.print(saved.json, [&] {
     const std::string done =
         session.dry_run ? translated("would save the schema for {}\n", options.pattern)
@@ -81,8 +81,7 @@ Result<> delete_schema(Session& session, const SchemaOptions& options) {
     return session.print_dry_run(what);
   }
   TRYV(session.confirm(what));
-  TRY(const auto removed,
-      session.call(contract::kDeleteSchema, {pattern, options.if_match ? etag_of(*options.if_match) : ""}));
+  TRY(const auto removed, session.call(contract::kDeleteSchema, {pattern, etag_of(options.if_match)}));
   return session.print(removed.json, [&] { return translated("deleted the schema for {}\n", options.pattern); });
 }
 

@@ -5,13 +5,11 @@
 #include <map>
 #include <utility>
 
-#include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/transfer/folder_manifest.h"
-#include "cli/yaml.h"
 #include "contract/cluster/nodes.h"
 #include "contract/configs/releases.h"
 
@@ -56,10 +54,10 @@ Result<Revision> published_proposal(Session& session, const std::string& key, co
 // The revisions of the published configs by key.
 Result<std::map<std::string, Revision>> current_revisions(Session& session, const std::string& place) {
   TRY(const Where where, parse_where(place));
-  TRY(const boost::json::array configs, session.list("/v1/configs", query_of(where), {}));
+  TRY(const auto configs, session.list(contract::kListConfigs, {where}));
   std::map<std::string, Revision> current;
-  for (const boost::json::value& each : configs)
-    current.emplace(member_text(each, "key"), each.at("revision").to_number<Revision>());
+  for (const contract::Config& each : configs)
+    current.emplace(each.key, each.revision);
   return current;
 }
 

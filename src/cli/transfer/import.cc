@@ -30,7 +30,6 @@
 #include "cli/transfer/import_target.h"
 #include "cli/transfer/verify_import.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
 
 namespace cc::cli {
 namespace {
@@ -126,6 +125,14 @@ void tell_exceptions(const contract::Imported& outcome) {
                translated("not imported, because changed here since the last import: {}\n", visible(key)));
 }
 
+void warn_of_imported(Session& session, const contract::Imported& outcome) {
+  std::vector<contract::Published> configs;
+  configs.reserve(outcome.published.size());
+  for (const contract::ImportedConfig& each : outcome.published)
+    configs.push_back({.key = each.key, .warnings = each.warnings, .gray_releases = each.gray_releases});
+  print_warnings(session, configs);
+}
+
 Result<> print_outcome(Session& session, ImportOutcome outcome, const ImportOptions& options, const Sources& sources,
                        const std::string& diff, const std::string& verification = {}) {
   for (std::size_t index = 0; index < outcome.published.size(); ++index) {
@@ -133,7 +140,7 @@ Result<> print_outcome(Session& session, ImportOutcome outcome, const ImportOpti
       outcome.json.at("published").at(index).as_object()["source"] = *source;
   }
   if (options.diff) outcome.json.as_object()["diff"] = diff;
-  print_warnings(session, outcome.json);
+  warn_of_imported(session, outcome);
   return session.print(outcome.json, [&] {
     std::array<std::size_t, 2> counts{};  // changed, unchanged
     const bool foreign = !options.source.kind.empty();
@@ -208,10 +215,10 @@ Result<> find_removed(Session& session, const ImportOptions& options, const Wher
   std::set<std::string_view> files;
   for (const ZipEntry& each : tree.entries)
     files.insert(each.name);
-  TRY(const boost::json::array there, session.list("/v1/configs", query_of(where), {}));
+  TRY(const auto there, session.list(contract::kListConfigs, {where}));
   std::size_t count = 0;
-  for (const boost::json::value& each : there) {
-    const std::string name = member_text(each, "key").substr(options.where.size() + 1);
+  for (const contract::Config& each : there) {
+    const std::string name = each.key.substr(options.where.size() + 1);
     if (files.contains(name) || is_unread(tree, name) || matches_any_pattern(name, options.source.exclude)) continue;
     // Skips hidden files, except for exported ones.
     if (!options.selection.hidden && is_hidden(name) && tree.listing.find(name) == nullptr) continue;

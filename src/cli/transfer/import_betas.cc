@@ -3,14 +3,12 @@
 #include <map>
 #include <utility>
 
-#include <boost/json.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "cli/address.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
 #include "contract/gray/gray.h"
 
 namespace cc::cli {

@@ -17,7 +17,6 @@
 #include "cli/terminal.h"
 #include "cli/transfer/folder_revisions.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
 #include "contract/configs/releases.h"
 
 namespace cc::cli {
@@ -27,17 +26,18 @@ struct DraftToSave {
   ConfigKey key;
   const ZipEntry* file = nullptr;
   bool is_new = false;
-  std::string base_version;  // base of the draft: the exported release; empty: the newest
+  std::optional<Version> base_version{};  // the exported release; absent: the newest
 };
 
-// The version of the config at the revision of the export. Empty if it is the newest one, or unknown.
-Result<std::string> exported_version(Session& session, const ConfigKey& key, const Published& before,
-                                     const ManifestEntry* listed) {
-  if (listed == nullptr || listed->revision == 0 || std::to_string(listed->revision) == before.revision) return "";
+// The version of the config at the revision of the export. nullopt if it is the newest one, or unknown.
+Result<std::optional<Version>> exported_version(Session& session, const ConfigKey& key, const Published& before,
+                                                const ManifestEntry* listed) {
+  if (listed == nullptr || listed->revision == 0 || std::to_string(listed->revision) == before.revision)
+    return std::nullopt;
   TRY(const auto history, session.list(contract::kReadHistory, {.key = key}));
   for (const ReleaseInfo& each : history)
-    if (each.revision == listed->revision) return std::to_string(each.version);
-  return "";
+    if (each.revision == listed->revision) return each.version;
+  return std::nullopt;
 }
 
 // The configs whose content differs from the published one. Returns conflict, before anything is saved, if another user
@@ -71,7 +71,7 @@ void find_older_drafts(Session& session, const ImportOptions& options, const Tre
   if (equal.empty()) return;
   const auto where = parse_where(options.where);
   if (!where) return;
-  if (const auto drafts = session.list("/v1/drafts", query_of(*where), {}))
+  if (const auto drafts = session.list(contract::kListDrafts, {*where}))
     name_older_drafts(session, *drafts, [&](const std::string& key) { return equal.contains(key); });
 }
 
@@ -88,19 +88,17 @@ Result<> save_drafts(Session& session, const ImportOptions& options, const Tree&
     const ManifestEntry* const listed = tree.listing.find(draft.file->name);
     const Format format = listed != nullptr ? listed->format : format_of_name(draft.file->name);
     if (!session.dry_run) {
-      auto outcome = session.call_json(
-          {.method = "PUT",
-           .target = with_query(path_of("/v1/drafts", draft.key),
-                                {{"format", listed != nullptr ? std::string(to_string(listed->format)) : ""},
-                                 {"base_version", draft.base_version},
-                                 {"force", options.force ? "true" : ""}}),
-           .headers = {},
-           .body = draft.file->content});
+      auto outcome = session.call(contract::kSaveDraft,
+                                  {.key = draft.key,
+                                   .content = draft.file->content,
+                                   .format = listed != nullptr ? std::optional(listed->format) : std::nullopt,
+                                   .base_version = draft.base_version,
+                                   .force = options.force});
       if (!outcome) {
         return fail(std::move(outcome).error().with_context(translated_plural(
             saved.size(), "{} ({} draft saved before it)", "{} ({} drafts saved before it)", name, saved.size())));
       }
-      noted.push_back({name, format, member_text(*outcome, "md5")});
+      noted.push_back({name, format, outcome->md5});
     }
     progress.advance();
     saved.push_back({{"key", name}, {"new", draft.is_new}});

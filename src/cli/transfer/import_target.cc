@@ -10,7 +10,9 @@ namespace {
 
 Result<NameMappings> fetch_mappings(Session& session) {
   // Another node may have just acknowledged a mapping.
-  TRY(const auto all, session.call(contract::consistent(contract::kListMappings), {{}, {"strong", ""}}));
+  TRY(const http::ClientResponse response,
+      session.call(client::consistent(client::request_of(contract::kListMappings, {}), {"strong", ""})));
+  TRY(const auto all, client::response_of(contract::kListMappings, response));
   std::vector<Mapping> mappings;
   for (const contract::ShownMapping& each : all.items) {
     if (const auto kind = parse_mapping_kind(each.kind))

@@ -19,7 +19,6 @@
 #include "cli/terminal.h"
 #include "cli/transfer/import_target.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
 #include "client/importers/server.h"
 #include "client/importers/spring_files.h"
 #include "client/importers/verification.h"
@@ -75,11 +74,10 @@ Result<std::shared_ptr<importers::Server>> server_of_applications(const SourceOp
 }
 
 Result<std::vector<ConfigKey>> keys_to_verify(Session& session, const ThirdPartySource& source) {
-  TRY(const boost::json::array configs,
-      session.list("/v1/configs", {{"environment", source.options.target.environment}}, {}));
+  TRY(const auto configs, session.list(contract::kListConfigs, {{source.options.target.environment}}));
   std::vector<ConfigKey> keys;
-  for (const boost::json::value& each : configs) {
-    TRY(ConfigKey key, parse_key(member_text(each, "key")));
+  for (const contract::Config& each : configs) {
+    TRY(ConfigKey key, parse_key(each.key));
     if (source.selects(key)) keys.push_back(std::move(key));
   }
   return keys;
