@@ -22,11 +22,11 @@ Result<std::string> log_in(const ClientAccess& access) {
     TRYV(client.send(client::request_of(contract::kReadCluster, {})));
     return access.token;
   }
-  TRY(const auto response, client.send(client::request_of(contract::kLogIn, {"admin", access.password})));
-  const auto issued = client::response_of(contract::kLogIn, response);
-  if (issued) return issued->token;
-  if (issued.error().code != Code::unauthenticated) return fail(issued.error());
-  return fail(errors::DrillNeedsAdmin{});
+  const auto response = client.send(client::request_of(contract::kLogIn, {"admin", access.password}));
+  if (!response && response.error().code == Code::unauthenticated) return fail(errors::DrillNeedsAdmin{});
+  if (!response) return fail(response.error());
+  TRY(const auto issued, client::response_of(contract::kLogIn, *response));
+  return issued.token;
 }
 
 struct Copies {
