@@ -114,7 +114,8 @@ json::object operation_object(const OperationInfo& operation, json::object& name
   json::object responses;
   const std::set<unsigned> errors = error_statuses_of(operation);
   for (const auto& [status, name] : kErrorResponses)
-    if (errors.contains(status)) responses[std::to_string(status)] = reference_to("responses", name);
+    if (errors.contains(status))
+      responses[std::to_string(status)] = reference_to("responses", status == 404 ? operation.not_found : name);
   if ((operation.accepts & kDryRun) != 0 && std::ranges::count(operation.never, 204U) == 0)
     responses["204"] = reference_to("responses", "WouldBeAccepted");
   for (const Success& success : operation.successes) {

@@ -61,6 +61,7 @@ struct OperationInfo {
   std::array<Success, 3> successes{};
   // The usual errors are 400, 414, 431, 500, 503 and 504; with a login 401, 403 and 429; with a body 408 and 413.
   std::array<unsigned, 5> further_errors{}, never{};
+  std::string_view not_found = "NotFound";  // the response of openapi_common.json for 404
 
   std::array<const Type& (*)(), 4> schemas{};  // type_for<T> of the records that `body` and Success::content refer to
 

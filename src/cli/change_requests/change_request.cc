@@ -61,11 +61,11 @@ Result<std::vector<WantedConfig>> configs_of(Session& session, const ChangeOptio
       return wrong_usage(translated("--format, --secret and --empty require --file; a draft has its own format"));
     std::set<std::string> named;
     for (const std::string& key : options.keys) {
-      TRY(const boost::json::array drafts, matching(session, "/v1/drafts", key));
-      for (const boost::json::value& draft : drafts) {
-        if (!named.insert(member_text(draft, "key")).second) continue;
-        TRY(ConfigKey drafted, parse_key(member_text(draft, "key")));
-        configs.push_back({.key = std::move(drafted), .draft = draft.at("revision").to_number<Revision>()});
+      TRY(const std::vector<Draft> drafts, matching_drafts(session, key));
+      for (const Draft& draft : drafts) {
+        if (!named.insert(draft.key).second) continue;
+        TRY(ConfigKey drafted, parse_key(draft.key));
+        configs.push_back({.key = std::move(drafted), .draft = draft.revision});
       }
     }
   }

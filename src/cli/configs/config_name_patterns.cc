@@ -34,13 +34,4 @@ Result<std::vector<Draft>> matching_drafts(Session& session, const std::string& 
   return items_matching(session, contract::kListDrafts, pattern, translated("no draft matches {}", pattern));
 }
 
-Result<boost::json::array> matching(Session& session, const std::string& list, const std::string& pattern) {
-  if (list == contract::kListDrafts.path) {
-    TRY(const auto drafts, matching_drafts(session, pattern));
-    return contract::to_json(drafts).as_array();
-  }
-  TRY(const auto configs, matching_configs(session, pattern));
-  return contract::to_json(configs).as_array();
-}
-
 }  // namespace cc::cli

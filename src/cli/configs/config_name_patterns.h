@@ -5,8 +5,6 @@
 #include <string_view>
 #include <vector>
 
-#include <boost/json.hpp>
-
 #include "cli/session.h"
 #include "contract/configs/drafts.h"
 
@@ -17,9 +15,5 @@ bool is_pattern(std::string_view key);
 // Those whose keys match the pattern, which must contain the name of an environment. not_found if there are none.
 Result<std::vector<contract::Config>> matching_configs(Session& session, const std::string& pattern);
 Result<std::vector<Draft>> matching_drafts(Session& session, const std::string& pattern);
-
-// The items of the list (/v1/configs or /v1/drafts) whose keys match the pattern, which must contain the name of an
-// environment. Returns not_found if there are none.
-Result<boost::json::array> matching(Session& session, const std::string& list, const std::string& pattern);
 
 }  // namespace cc::cli

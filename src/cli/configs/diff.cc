@@ -4,12 +4,14 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/configs/release_output.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
+#include "contract/configs/drafts.h"
 #include "contract/configs/releases.h"
 
 namespace cc::cli {
@@ -47,14 +49,14 @@ struct DraftSides {
 Result<DraftSides> sides_of(Session& session, const ConfigKey& key, const ReadConsistency& read_consistency) {
   DraftSides sides;
   TRY(http::ClientResponse draft,
-      session.call({.target = with_query(path_of("/v1/drafts", key), with_consistency({}, read_consistency))}));
+      session.call(client::consistent(client::request_of(contract::kReadDraft, {key}), read_consistency)));
   sides.revision = draft.header("X-Config-Revision");
   sides.base_version = draft.header("X-Config-Base-Version");
   sides.draft = std::move(draft.body);
   TRY(sides.published, published(session, key, read_consistency));
   if (!sides.outdated() || sides.base_version == "0") return sides;
-  TRY(http::ClientResponse base,
-      session.call({.target = with_query(path_of("/v1/configs", key), {{"version", sides.base_version}})}));
+  TRY(const Version base_version, parse_uint(sides.base_version, "version"));
+  TRY(http::ClientResponse base, session.call(client::request_of(contract::kReadConfig, {key, base_version})));
   sides.base = std::move(base.body);
   return sides;
 }

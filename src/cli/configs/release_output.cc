@@ -9,7 +9,6 @@
 #include "cli/configs/warnings_output.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
 #include "documents/diff/diff.h"
 
 namespace cc::cli {
@@ -55,21 +54,6 @@ Result<> print_commit(Session& session, const client::Received<contract::Committ
     return table.to_text() + translated_plural(count, "published {} config; revision {}\n",
                                                "published {} configs; revision {}\n", count, outcome.revision);
   });
-}
-
-Result<> print_release(Session& session, const boost::json::value& outcome, const std::string& done) {
-  TRY(const auto typed, contract::from_json<contract::Published>(outcome, contract::Reading::lenient));
-  return print_release(session, client::Received<contract::Published>{typed, outcome}, done);
-}
-
-Result<> print_published(Session& session, const boost::json::value& outcome) {
-  TRY(const auto typed, contract::from_json<contract::Published>(outcome, contract::Reading::lenient));
-  return print_published(session, client::Received<contract::Published>{typed, outcome});
-}
-
-Result<> print_commit(Session& session, const boost::json::value& outcome) {
-  TRY(const auto typed, contract::from_json<contract::Committed>(outcome, contract::Reading::lenient));
-  return print_commit(session, client::Received<contract::Committed>{typed, outcome});
 }
 
 Result<std::optional<Published>> published(Session& session, const ConfigKey& key,

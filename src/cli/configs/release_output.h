@@ -4,8 +4,6 @@
 #include <string>
 #include <string_view>
 
-#include <boost/json/value.hpp>
-
 #include "cli/session.h"
 #include "contract/configs/published.h"
 #include "model/types.h"
@@ -14,14 +12,11 @@ namespace cc::cli {
 
 // Prints "published prod/shop/default/a.yaml: version 3, revision 17".
 Result<> print_published(Session& session, const client::Received<contract::Published>& outcome);
-Result<> print_published(Session& session, const boost::json::value& outcome);
 // Prints `done`, unless the config was unchanged.
 Result<> print_release(Session& session, const client::Received<contract::Published>& outcome, const std::string& done);
-Result<> print_release(Session& session, const boost::json::value& outcome, const std::string& done);
 
 // Prints the result of POST /v1/configs.
 Result<> print_commit(Session& session, const client::Received<contract::Committed>& outcome);
-Result<> print_commit(Session& session, const boost::json::value& outcome);
 
 // The published content of a config.
 struct Published {

@@ -64,7 +64,7 @@ Result<> roll_back_config(Session& session, const RollbackOptions& options) {
     TRYV(session.check_change(client::request_of(contract::kRollBackConfig, wanted)));
     TRY(const auto before, published(session, key));
     TRY(const http::ClientResponse old,
-        session.call({.target = with_query(path_of("/v1/configs", key), {{"version", version}})}));
+        session.call(client::request_of(contract::kReadConfig, {key, options.version})));
     return print_planned_release(session, translated("roll back {} to version {}", options.key, version), key, before,
                                  old.body);
   }

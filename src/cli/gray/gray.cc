@@ -183,7 +183,7 @@ Result<> promote_gray(Session& session, const GrayOptions& options) {
     TRYV(note_other_configs(session, key, options.name));
     TRY(const auto before, published(session, key));
     TRY(const http::ClientResponse gray,
-        session.call({.target = with_query(path_of("/v1/configs", key), {{"gray", options.name}})}));
+        session.call(client::request_of(contract::kReadConfig, {.key = key, .gray = options.name})));
     return print_planned_release(session, translated("promote the gray release {} of {}", options.name, options.key),
                                  key, before, gray.body, !gray.header("X-Config-Secret").empty());
   }

@@ -112,7 +112,8 @@ inline constexpr Operation<ConfigToRead, Raw> kReadConfig{
                        "text/event-stream": {"schema": {"type": "string"},
                          "example": "id: 42\nevent: published\ndata: {\"key\": \"prod/shop/default/a.yaml\", …}\n\n"}})"},
                     kConfigNotModified}},
-     .further_errors = {404}}};
+     .further_errors = {404},
+     .not_found = "ConfigNotFound"}};
 
 inline constexpr Operation<ConfigToRead, Nothing> kReadConfigHead{
     {.method = Method::head,
@@ -126,7 +127,8 @@ inline constexpr Operation<ConfigToRead, Nothing> kReadConfigHead{
                      "ETag X-Config-Revision X-Config-Version X-Config-Format X-Config-Secret X-Config-Masked "
                      "X-Config-Md5 X-Config-Gray"},
                     kConfigNotModified}},
-     .further_errors = {404}}};
+     .further_errors = {404},
+     .not_found = "ConfigNotFound"}};
 
 struct ConfigToPublish {
   ConfigKey key;

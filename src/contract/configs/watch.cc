@@ -5,6 +5,16 @@
 namespace cc::contract {
 namespace {
 
+// A table cannot say that an item has one of two forms.
+constexpr std::string_view kWatchItems = R"({"maxItems": 10000, "items": {"oneOf": [
+  {"type": "object", "required": ["key"], "properties": {"key": {"type": "string", "description": "A config key"},
+    "revision": {"type": "integer", "minimum": 0,
+      "description": "The revision that the client has; absent or 0: none"}}},
+  {"type": "object", "required": ["prefix"], "properties": {
+    "prefix": {"type": "string", "description": "The beginning of the keys: prod/shop/"},
+    "revision": {"type": "integer", "minimum": 0,
+      "description": "The revision that the client has; absent or 0: none"}}}]}})";
+
 Result<> check_watch_item(const WatchItem& item) {
   if (item.key.has_value() == item.prefix.has_value()) return fail(errors::WatchItemOfNoSingleKind{});
   return {};
@@ -14,10 +24,8 @@ Result<> check_watch_item(const WatchItem& item) {
 
 Record describe(Of<WatchItem> of) {
   using T = WatchItem;
-  return checked_by<T, check_watch_item>(
-      record(of, {.description = "Has either a key or a prefix"}, member<&T::key>("key", "A config key"),
-             member<&T::prefix>("prefix", "The beginning of the keys: prod/shop/"),
-             member<&T::revision>("revision", "The revision that the client has; absent or 0: none").defaulted()));
+  return checked_by<T, check_watch_item>(record(of, {}, member<&T::key>("key"), member<&T::prefix>("prefix"),
+                                                member<&T::revision>("revision").defaulted()));
 }
 
 Record describe(Of<WatchRequest> of) {
@@ -32,7 +40,7 @@ Record describe(Of<WatchRequest> of) {
       member<&T::wait>("wait", "How long to wait if nothing has changed: 30s, at most 5m. Default: do not wait")
           .if_set()
           .schema(R"({"examples": ["30s"]})"),
-      member<&T::items>("items").schema(R"({"maxItems": 10000})"), last_event_header<&T::last_event>());
+      member<&T::items>("items").schema(kWatchItems), last_event_header<&T::last_event>());
 }
 
 Record describe(Of<Changes> of) {

@@ -44,10 +44,15 @@ std::string_view lines_of(Format format) {
   return kLines[static_cast<std::size_t>(format)];
 }
 
-http::Response dry_run_answer(const service::Change& change) {
-  http::Response response(204);
-  name_gray_releases(response, change);
-  return response;
+contract::Published published_record(const service::Published& published) {
+  return {.key = published.key,
+          .version = published.version,
+          .revision = published.revision,
+          .md5 = published.md5,
+          .sha256 = published.sha256,
+          .unchanged = published.unchanged,
+          .warnings = contract::warnings_of(published.warnings),
+          .gray_releases = published.gray_releases};
 }
 
 ReplyHead head_of_change(const service::Change& change) {
@@ -90,17 +95,6 @@ http::Response no_content_answer(const http::Request& request, std::string_view 
   return response;
 }
 
-contract::Published published_record(const service::Published& published) {
-  return {.key = published.key,
-          .version = published.version,
-          .revision = published.revision,
-          .md5 = published.md5,
-          .sha256 = published.sha256,
-          .unchanged = published.unchanged,
-          .warnings = contract::warnings_of(published.warnings),
-          .gray_releases = published.gray_releases};
-}
-
 Result<Reply<contract::Published>> published_reply(const service::Change& change) {
   Reply<contract::Published> reply{.body = {}, .head = head_of_change(change)};
   if (change.dry_run) return reply;
@@ -119,72 +113,6 @@ Reply<contract::Committed> committed_reply(const service::Change& change) {
   for (const service::Published& one : change.published)
     committed.published.emplace_back(published_record(one)).deleted = one.deleted;
   return {.body = std::move(committed), .head = head_of_change(change)};
-}
-
-void add_warnings(json::object& to, const std::vector<lint::Problem>& warnings) {
-  if (warnings.empty()) return;
-  json::array all;
-  for (const lint::Problem& warning : warnings)
-    all.push_back(lint::to_json(warning));
-  to["warnings"] = std::move(all);
-}
-
-json::object published_json(const service::Published& published) {
-  json::object out{{"key", published.key},
-                   {"version", published.version},
-                   {"revision", published.revision},
-                   {"md5", published.md5},
-                   {"sha256", published.sha256}};
-  if (published.unchanged) out["unchanged"] = true;
-  add_warnings(out, published.warnings);
-  if (!published.gray_releases.empty()) {
-    json::array names;
-    for (const std::string& name : published.gray_releases)
-      names.emplace_back(name);
-    out["gray_releases"] = std::move(names);
-  }
-  return out;
-}
-
-Result<http::Response> published_answer(const service::Change& change) {
-  if (change.dry_run) return dry_run_answer(change);
-  if (change.published.size() != 1 + change.together_with.size())
-    return fail(Code::internal,
-                "the log did not return the published configs: check that all nodes have the same version");
-  const service::Published& published = change.published.front();
-  json::object body = published_json(published);
-  mark_emergency(body, change);
-  add_other_configs(body, change.together_with);
-  http::Response response = http::Response::json(published.first ? 201 : 200, json::serialize(body));
-  mark_repeated(response, change.repeated);
-  return response;
-}
-
-http::Response committed_answer(const service::Change& change) {
-  if (change.dry_run) return dry_run_answer(change);
-  json::array published;
-  for (const service::Published& one : change.published) {
-    json::object item = published_json(one);
-    item["deleted"] = one.deleted;
-    published.push_back(std::move(item));
-  }
-  json::object body{{"revision", change.revision}, {"published", std::move(published)}};
-  mark_emergency(body, change);
-  http::Response response = json_response(200, body);
-  mark_repeated(response, change.repeated);
-  return response;
-}
-
-void add_other_configs(json::object& body, const std::vector<std::string>& together_with) {
-  if (together_with.empty()) return;
-  json::array keys;
-  for (const std::string& key : together_with)
-    keys.emplace_back(key);
-  body["together_with"] = std::move(keys);
-}
-
-void mark_emergency(json::object& body, const service::Change& change) {
-  if (change.emergency) body["emergency"] = true;
 }
 
 void mark_repeated(http::Response& response, bool repeated) {
