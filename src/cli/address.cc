@@ -39,11 +39,6 @@ Result<ConfigKey> parse_key(std::string_view text) {
   return key;
 }
 
-std::string path_of(std::string_view collection, const ConfigKey& key) {
-  return fmt::format("{}/{}/{}/{}/{}", collection, percent_encode(key.environment), percent_encode(key.application),
-                     percent_encode(key.cluster), percent_encode(key.name, true));
-}
-
 Result<Where> parse_where(std::string_view text) {
   Where where;
   const std::array<std::string*, 3> members = {&where.environment, &where.application, &where.cluster};

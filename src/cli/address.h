@@ -1,5 +1,4 @@
-// Parses config keys, version ranges and times from the command line, and builds API paths from them. All errors are
-// usage errors.
+// Parses config keys, version ranges and times from the command line. All errors are usage errors.
 #pragma once
 
 #include <optional>
@@ -17,9 +16,6 @@ namespace cc::cli {
 
 // "prod/order-service/default/application.yaml".
 Result<ConfigKey> parse_key(std::string_view text);
-
-// The encoded API path of a config: `collection` ("/v1/configs") and the key.
-std::string path_of(std::string_view collection, const ConfigKey& key);
 
 // A part of a key: "prod", "prod/shop", "prod/shop/default", or "prod/shop/default/app" for names with this prefix.
 // Empty members match everything.

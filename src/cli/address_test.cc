@@ -7,14 +7,14 @@ namespace {
 
 using namespace std::chrono_literals;
 
-TEST(PathOf, EncodesEachSegmentAndKeepsTheSlashesOfTheName) {
+TEST(RequestOfConfig, EncodesEachSegmentAndKeepsTheSlashesOfTheName) {
   const ConfigKey key{"prod", "订单 service", "default", "conf.d/a b?.yaml"};
-  EXPECT_EQ(path_of("/v1/configs", key), "/v1/configs/prod/%E8%AE%A2%E5%8D%95%20service/default/conf.d/a%20b%3F.yaml");
+  EXPECT_EQ(client::request_of(contract::kReadConfig, {key}).target,
+            "/v1/configs/prod/%E8%AE%A2%E5%8D%95%20service/default/conf.d/a%20b%3F.yaml");
 }
 
-TEST(WithQuery, OmitsEmptyValuesAndEncodesOthers) {
-  EXPECT_EQ(with_query("/v1/configs", {}), "/v1/configs");
-  EXPECT_EQ(with_query("/v1/configs", {{"environment", ""}, {"q", "a&b=c/d"}, {"limit", "10"}}),
+TEST(RequestOfConfig, OmitsEmptyParametersAndEncodesOthers) {
+  EXPECT_EQ(client::request_of(contract::kListConfigs, {.text = "a&b=c/d", .page = {.limit = 10}}).target,
             "/v1/configs?q=a%26b%3Dc%2Fd&limit=10");
 }
 

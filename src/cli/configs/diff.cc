@@ -42,7 +42,7 @@ struct DraftSides {
   std::string draft, revision, base_version, base;
   std::optional<Published> published;
 
-  std::string published_version() const { return published ? published->version : "0"; }
+  std::string published_version() const { return std::to_string(published ? published->version : 0); }
   bool outdated() const { return base_version != published_version(); }
 };
 

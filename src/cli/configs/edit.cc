@@ -46,8 +46,8 @@ Result<Beginning> beginning_of(Session& session, const ConfigKey& key, bool draf
   TRY(const auto before, published(session, key));
   if (before) {
     begins.content = before->content;
-    TRY(begins.published, parse_uint(before->revision, "revision"));
-    TRY(begins.base_version, parse_uint(before->version, "version"));
+    begins.published = before->revision;
+    begins.base_version = before->version;
   }
   if (!draft) return begins;
   TRY(http::ClientResponse answer, session.send(client::request_of(contract::kReadDraft, {key})));

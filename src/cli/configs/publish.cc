@@ -30,8 +30,7 @@ Result<> show_only(Session& session, const PublishOptions& options, const contra
     content = std::move(draft.body);
   }
   TRY(const auto before, published(session, key));
-  const Format format =
-      config.format.value_or(before ? parse_format(before->format).value_or(Format::text) : format_of_name(key.name));
+  const Format format = config.format.value_or(before ? before->format : format_of_name(key.name));
   const bool secret = options.secret || (before && before->secret && !options.not_secret);
   TRYV(check_content(session, key, format, content, secret));
   TRYV(session.check_change(client::request_of(contract::kPublishConfig, config)));

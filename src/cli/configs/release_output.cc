@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "base/text/table.h"
+#include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/configs/visible_diff.h"
 #include "cli/configs/warnings_output.h"
@@ -64,9 +65,12 @@ Result<std::optional<Published>> published(Session& session, const ConfigKey& ke
                              read_consistency)));
   if (answer.status == 404) return std::nullopt;
   if (answer.status >= 400) return fail(session.error_of_answer(answer));
-  return Published{std::move(answer.body), std::string(answer.header("X-Config-Version")),
-                   std::string(answer.header("X-Config-Revision")), std::string(answer.header("X-Config-Format")),
-                   !answer.header("X-Config-Secret").empty()};
+  Published config{.content = std::move(answer.body),
+                   .format = parse_format(answer.header("X-Config-Format")).value_or(Format::text),
+                   .secret = !answer.header("X-Config-Secret").empty()};
+  TRY(config.version, parse_uint(answer.header("X-Config-Version"), "X-Config-Version"));
+  TRY(config.revision, parse_uint(answer.header("X-Config-Revision"), "X-Config-Revision"));
+  return config;
 }
 
 Result<> check_draft_revision(std::string_view key, std::string_view is_at, std::optional<std::uint64_t> wanted) {

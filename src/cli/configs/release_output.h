@@ -20,7 +20,10 @@ Result<> print_commit(Session& session, const client::Received<contract::Committ
 
 // The published content of a config.
 struct Published {
-  std::string content, version, revision, format;
+  std::string content;
+  Version version = 0;
+  Revision revision = 0;
+  Format format = Format::text;
   bool secret = false;
 };
 Result<std::optional<Published>> published(Session& session, const ConfigKey& key,

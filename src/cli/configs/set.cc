@@ -4,7 +4,6 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/configs/config_name_patterns.h"
@@ -35,10 +34,9 @@ struct Edited {
 };
 
 Result<std::string> with_values(const Published& config, const std::vector<Assignment>& values, bool add) {
-  TRY(const Format format, parse_format(config.format));
   std::string content = config.content;
   for (const auto& [key, value] : values) {
-    TRY(content, set_value(format, content, key, value, add));
+    TRY(content, set_value(config.format, content, key, value, add));
   }
   return content;
 }
@@ -58,8 +56,9 @@ Result<> edit_one(Session& session, const SetOptions& options, const std::string
   if (!after) {
     Error error = std::move(after).error().with_context(name);
     if (error.code == Code::not_found) {
-      error = std::move(error).with_advice(before->format == "properties" ? translated(" (--add adds it)")
-                                                                          : translated("; config-center edit adds it"));
+      error = std::move(error).with_advice(before->format == Format::properties
+                                               ? translated(" (--add adds it)")
+                                               : translated("; config-center edit adds it"));
     }
     return fail(std::move(error));
   }
@@ -67,12 +66,10 @@ Result<> edit_one(Session& session, const SetOptions& options, const std::string
   return {};
 }
 
-Result<contract::ConfigWrites> writes_of_edits(const SetOptions& options, const std::vector<Edited>& edited) {
+contract::ConfigWrites writes_of_edits(const SetOptions& options, const std::vector<Edited>& edited) {
   contract::ConfigWrites writes{.configs = {}, .comment = options.message};
-  for (const Edited& each : edited) {
-    TRY(const Revision revision, parse_uint(each.before.revision, "revision"));
-    writes.configs.push_back({.key = each.key, .content = each.after, .if_match = revision});
-  }
+  for (const Edited& each : edited)
+    writes.configs.push_back({.key = each.key, .content = each.after, .if_match = each.before.revision});
   return writes;
 }
 
@@ -121,7 +118,7 @@ Result<> set_values(Session& session, const SetOptions& options) {
     return session.print({{"revision", nullptr}, {"published", boost::json::array()}},
                          [] { return translated("nothing was changed\n"); });
   }
-  TRY(const contract::ConfigWrites writes, writes_of_edits(options, edited));
+  const contract::ConfigWrites writes = writes_of_edits(options, edited);
   if (session.dry_run) {
     TRYV(session.check_change(client::request_of(contract::kWriteConfigs, writes)));
     return print_changes(session, edited);

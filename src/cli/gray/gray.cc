@@ -117,8 +117,7 @@ Result<> check_gray_change(Session& session, const GrayOptions& options, const c
                                   : translated("change the gray release {} of {}", options.name, options.key);
   TRY(const auto before, published(session, key));
   const bool secret = before && before->secret;
-  if (before && !content.empty())
-    TRYV(check_content(session, key, parse_format(before->format).value_or(Format::text), content, secret));
+  if (before && !content.empty()) TRYV(check_content(session, key, before->format, content, secret));
   TRYV(session.check_change(client::request_of(contract::kPutGrayRelease, change)));
   if (!starts) TRYV(note_other_configs(session, key, options.name));
   return content.empty() ? session.print_dry_run(what)

@@ -32,8 +32,7 @@ struct DraftToSave {
 // The version of the config at the revision of the export. nullopt if it is the newest one, or unknown.
 Result<std::optional<Version>> exported_version(Session& session, const ConfigKey& key, const Published& before,
                                                 const ManifestEntry* listed) {
-  if (listed == nullptr || listed->revision == 0 || std::to_string(listed->revision) == before.revision)
-    return std::nullopt;
+  if (listed == nullptr || listed->revision == 0 || listed->revision == before.revision) return std::nullopt;
   TRY(const auto history, session.list(contract::kReadHistory, {.key = key}));
   for (const ReleaseInfo& each : history)
     if (each.revision == listed->revision) return each.version;
