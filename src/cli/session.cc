@@ -19,6 +19,7 @@
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
+#include "contract/configs/check.h"
 #include "contract/identity/login.h"
 #include "model/errors.h"
 #include "server/identity/token.h"
@@ -81,23 +82,6 @@ std::unexpected<Error> wrong_usage(Error error) {
 
 bool is_wrong_usage(const Error& error) {
   return details_of(error).contains("usage");
-}
-
-std::string with_query(std::string path, const Query& query) {
-  char separator = '?';
-  for (const auto& [name, value] : query) {
-    if (value.empty()) continue;
-    path += fmt::format("{}{}={}", separator, name, percent_encode(value));
-    separator = '&';
-  }
-  return path;
-}
-
-http::ClientRequest json_request(std::string_view method, std::string target, const json::value& body) {
-  return {.method = std::string(method),
-          .target = std::move(target),
-          .headers = {{"Content-Type", "application/json"}},
-          .body = json::serialize(body)};
 }
 
 Result<std::vector<std::string>> Session::servers() {
@@ -235,7 +219,8 @@ std::string Session::next_idempotency_key() {
 Result<http::ClientResponse> Session::send(http::ClientRequest request) {
   const bool change = changes_something(request.method);
   // A dry run first checks the content. The check needs no key, so that the dry run has the key of the change.
-  if (change && request.target != "/v1/check") request.headers.emplace_back("Idempotency-Key", next_idempotency_key());
+  if (change && request.target != contract::kCheckConfig.path)
+    request.headers.emplace_back("Idempotency-Key", next_idempotency_key());
   if (change && !emergency.empty()) request.headers.emplace_back("X-Config-Emergency", percent_encode(emergency));
   const auto began = std::chrono::steady_clock::now();
   for (std::size_t attempt = 0;; ++attempt) {
@@ -280,11 +265,6 @@ Result<http::ClientResponse> Session::call(http::ClientRequest request) {
   return answer;
 }
 
-Result<json::value> Session::call_json(http::ClientRequest request) {
-  TRY(const http::ClientResponse answer, call(std::move(request)));
-  return json_of(answer);
-}
-
 void Session::warn_of_gray_release(const std::string& key, const std::string& name) {
   add_notice(
       translated("warning: instances with the gray release {} of {} do not get this change; to end it: config-center "
@@ -305,13 +285,6 @@ Result<> Session::check_change(http::ClientRequest request) {
   return {};
 }
 
-Result<bool> Session::is_there(const std::string& target) {
-  TRY(const http::ClientResponse answer, send({.target = target}));
-  if (answer.status == 404) return false;
-  if (answer.status >= 400) return fail(error_of_answer(answer));
-  return true;
-}
-
 Result<json::value> Session::json_of(const http::ClientResponse& answer) {
   if (answer.body.empty()) return json::value();
   boost::system::error_code error;
@@ -321,39 +294,6 @@ Result<json::value> Session::json_of(const http::ClientResponse& answer) {
     return fail(Code::corruption, translated("the response of {} is not JSON; is it a config-center server?", url));
   }
   return body;
-}
-
-Result<json::value> Session::send_json(std::string_view method, const std::string& target, const json::value& body) {
-  return call_json(json_request(method, target, body));
-}
-
-Result<json::array> Session::list(const std::string& path, Query query, const ListOptions& page) {
-  json::array items;
-  std::string cursor = page.cursor;
-  for (;;) {
-    const std::size_t want = page.limit == 0 ? kLargestPage : std::min(kLargestPage, page.limit - items.size());
-    Query asked = query;
-    asked.emplace_back("limit", std::to_string(want));
-    asked.emplace_back("cursor", cursor);
-    auto got_page = get_json(with_query(path, asked));
-    // Only the server can check a cursor, so its error is a usage error here.
-    if (!got_page && got_page.error().code == Code::invalid_argument && cursor == page.cursor && !cursor.empty()) {
-      return wrong_usage(std::move(got_page).error());
-    }
-    TRY(json::value answer, std::move(got_page));
-    const json::value* got = answer.is_object() ? answer.get_object().if_contains("items") : nullptr;
-    if (got == nullptr || !got->is_array())
-      return fail(Code::corruption,
-                  translated("the response of {} is not a list; is it a config-center server?", path));
-    for (json::value& each : answer.get_object()["items"].as_array())
-      items.push_back(std::move(each));
-    cursor = member_text(answer, "next");
-    if (cursor.empty()) return items;
-    if (page.limit != 0 && items.size() >= page.limit) {
-      notice = translated("there are more; to continue: --cursor {}", cursor);
-      return items;
-    }
-  }
 }
 
 Result<json::array> Session::read_pages(const contract::OperationInfo& operation, const void* request,
@@ -399,32 +339,6 @@ Result<> Session::print(const json::value& value, const std::function<std::strin
       break;
   }
   return write_output(as_text());
-}
-
-Result<> Session::print_list(const json::array& items, const std::vector<std::pair<std::string, std::string>>& columns,
-                             std::string_view when_empty) {
-  return print(items, [&] {
-    if (items.empty()) return std::string(when_empty) + "\n";
-    std::vector<std::string> header;
-    header.reserve(columns.size());
-    for (const auto& [title, member] : columns)
-      header.push_back(translation_of(title));
-    Table table(header);
-    for (const json::value& item : items) {
-      std::vector<std::string> row;
-      for (const auto& [title, member] : columns) {
-        const json::value* const value = item.as_object().if_contains(member);
-        std::string text = member_text(item, member);
-        if (value != nullptr && value->is_bool()) text = value->get_bool() ? translated("yes") : "";
-        if (member == "size") text = format_size(std::strtoull(text.c_str(), nullptr, 10));
-        if (member == "outcome" || member == "result") text = translated_word(member.c_str(), text);
-        if (member == "time" || member == "created") text = time_text(text);
-        row.push_back(std::move(text));
-      }
-      table.add(std::move(row));
-    }
-    return table_text(table);
-  });
 }
 
 Result<> Session::confirm(std::string_view what) {
@@ -520,12 +434,6 @@ void add_consistency_options(CLI::App& command, ReadConsistency& read_consistenc
                   "Wait until the requested node has this revision, at most 10 s")
       ->check(whole_number())
       ->type_name("REVISION");
-}
-
-Query with_consistency(Query query, const ReadConsistency& read_consistency) {
-  query.emplace_back("consistency", read_consistency.consistency);
-  query.emplace_back("min_revision", read_consistency.min_revision);
-  return query;
 }
 
 void add_if_match(CLI::App& command, std::optional<std::uint64_t>& revision, const std::string& meaning) {

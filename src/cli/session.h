@@ -40,14 +40,7 @@ struct ListOptions {
   std::string cursor;     // the end of an earlier page
 };
 
-using Query = std::vector<std::pair<std::string_view, std::string>>;
-
 using contract::ReadConsistency;
-
-// Returns path?name=value&…, encoded. Skips empty values.
-std::string with_query(std::string path, const Query& query);
-
-http::ClientRequest json_request(std::string_view method, std::string target, const boost::json::value& body);
 
 class Session {
  public:
@@ -93,29 +86,15 @@ class Session {
                                       const std::function<bool(std::string_view)>& on_bytes);
   // Like send(), but returns a status >= 400 as an error with advice.
   Result<http::ClientResponse> call(http::ClientRequest request);
-  // Like call(), and parses the JSON body. An empty body is null.
-  Result<boost::json::value> call_json(http::ClientRequest request);
-  Result<boost::json::value> get_json(const std::string& target) { return call_json({.target = target}); }
   // For --dry-run: returns the error that the change would cause. The server checks it by the same rules and changes
   // nothing. Warns of the gray releases that would keep the change from instances.
   Result<> check_change(http::ClientRequest request);
-  // Whether the target exists: true for 200, false for 404, and an error for other statuses.
-  Result<bool> is_there(const std::string& target);
-  // Sends a request with a JSON body.
-  Result<boost::json::value> send_json(std::string_view method, const std::string& target,
-                                       const boost::json::value& body);
   Result<boost::json::value> json_of(const http::ClientResponse& answer);
   Error error_of_answer(const http::ClientResponse& answer);
   bool has_asked() const { return client_.has_value(); }
 
-  // Returns the items of a paged list. If there are more than page.limit, prints to standard error how to continue.
-  Result<boost::json::array> list(const std::string& path, Query query, const ListOptions& page);
-
   // Prints `value` as JSON or YAML, or the result of `as_text`.
   Result<> print(const boost::json::value& value, const std::function<std::string()>& as_text);
-  // Prints a list as a table. `columns`: title and member of the item. A "size" is shown with a unit.
-  Result<> print_list(const boost::json::array& items, const std::vector<std::pair<std::string, std::string>>& columns,
-                      std::string_view when_empty);
 
   // Asks for confirmation of `what` ("delete prod/shop/default/a.yaml"). Returns a usage error if there is no terminal.
   Result<> confirm(std::string_view what);
@@ -212,8 +191,6 @@ void add_dry_run(CLI::App& command, Session& session);
 void add_emergency(CLI::App& command, Session& session);
 void add_page_options(CLI::App& command, ListOptions& page);
 void add_consistency_options(CLI::App& command, ReadConsistency& read_consistency);
-// Adds the parameters for the consistency to the query.
-Query with_consistency(Query query, const ReadConsistency& read_consistency);
 void add_if_match(CLI::App& command, std::optional<std::uint64_t>& revision, const std::string& meaning);
 
 // Sets the function of a command. `run` returns Result<> or Result<int> (the exit status).

@@ -117,10 +117,4 @@ std::string to_pretty_json(const json::value& value) {
   return escape_json_for_terminal(out) + "\n";
 }
 
-std::string member_text(const json::value& object, std::string_view name) {
-  const json::value* member = object.is_object() ? object.get_object().if_contains(name) : nullptr;
-  if (member == nullptr || member->is_null()) return "";
-  return member->is_string() ? std::string(member->get_string()) : json::serialize(*member);
-}
-
 }  // namespace cc::cli

@@ -10,7 +10,4 @@ namespace cc::cli {
 std::string to_yaml(const boost::json::value& value);         // ends with a newline
 std::string to_pretty_json(const boost::json::value& value);  // two blanks, ends with a newline
 
-// Returns the member as text: strings unchanged, numbers and booleans as JSON, and "" for null or a missing member.
-std::string member_text(const boost::json::value& object, std::string_view name);
-
 }  // namespace cc::cli

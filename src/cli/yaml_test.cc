@@ -56,15 +56,6 @@ TEST(PrettyJson, IndentsAndRoundTrips) {
   EXPECT_EQ(json::parse(text), value);
 }
 
-TEST(MemberText, ConvertsAnyTypeToText) {
-  const json::value value = json::parse(R"({"name":"a","version":3,"deleted":true,"nothing":null})");
-  EXPECT_EQ(member_text(value, "name"), "a");
-  EXPECT_EQ(member_text(value, "version"), "3");
-  EXPECT_EQ(member_text(value, "deleted"), "true");
-  EXPECT_EQ(member_text(value, "nothing"), "");
-  EXPECT_EQ(member_text(value, "absent"), "");
-}
-
 TEST(Yaml, EscapesControlCharactersLikeJson) {
   const json::value text = {{"a", "\x1b[31m \x7f \xc2\x9b \xe2\x80\xae"}};
   EXPECT_EQ(to_yaml(text), "a: \"\\u001b[31m \\u007f \\u009b \\u202e\"\n");

@@ -133,7 +133,7 @@ json::object operation_object(const OperationInfo& operation, json::object& name
 
 json::object openapi_document(std::span<const OperationInfo* const> operations) {
   json::object document = json::parse(embedded::openapi_common.front().second).as_object();
-  json::object paths = document.at("paths").as_object();
+  json::object paths;
   json::object named = document.at("components").at("schemas").as_object();
   for (const OperationInfo* const operation : operations) {
     std::string path(operation->path), method(to_string(operation->method));

@@ -6,7 +6,7 @@ import json
 import pathlib
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-CURRENT = ROOT / "src/server/api/native/openapi.json"
+CURRENT = ROOT / "src/contract/openapi.json"
 PROMISED = ROOT / "tests/data/promised_api.json"
 
 FOR_READERS = {"description", "summary", "example", "examples", "tags"}

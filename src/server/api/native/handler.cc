@@ -22,8 +22,7 @@
 namespace cc::api::native {
 namespace {
 
-constexpr std::size_t kMostItems = 1000;
-constexpr std::string_view kConsistency = "consistency", kMinRevision = "min_revision", kDryRun = "dry_run";
+constexpr std::string_view kConsistency = "consistency", kMinRevision = "min_revision";
 constexpr std::string_view kUserHeader = "X-Config-User";
 
 Task<http::Response> answer(service::Context& context, const Action& act, service::Call call, http::Request& request) {
@@ -127,27 +126,10 @@ http::Handler without_authentication(service::Context& context, Action act) {
   };
 }
 
-Result<PageRequest> page_of(const http::Request& request) {
-  PageRequest page;
-  if (const auto limit = request.query("limit")) {
-    TRY(page.limit, parse_uint(*limit, "limit"));
-    if (page.limit < 1 || page.limit > kMostItems) {
-      return fail(Code::invalid_argument, fmt::format("limit is {}: give 1 to {}", page.limit, kMostItems));
-    }
-  }
-  if (auto cursor = request.query("cursor")) page.cursor = *std::move(cursor);
-  return page;
-}
-
-Result<ConfigKey> key_of(const http::Request& request, std::size_t first_capture) {
+Result<ConfigKey> key_of(const http::Request& request) {
   const auto& captures = request.captures;
-  if (captures.size() < first_capture + 4) {
-    return fail(Code::internal, fmt::format("the route {} names no config", request.route));
-  }
-  ConfigKey key{.environment = captures[first_capture],
-                .application = captures[first_capture + 1],
-                .cluster = captures[first_capture + 2],
-                .name = captures[first_capture + 3]};
+  ConfigKey key{
+      .environment = captures.at(0), .application = captures.at(1), .cluster = captures.at(2), .name = captures.at(3)};
   TRYV(check(key));
   return key;
 }
@@ -157,19 +139,6 @@ Result<json::object> json_object_of(const http::Request& request, JsonLimits lim
   if (request.body.empty()) return json::object{};
   TRY(json::value value, parse_json(request.body, limits));
   if (!value.is_object()) return fail(errors::BodyNotJsonObject{});
-  return std::move(value.get_object());
-}
-
-Result<json::object> object_of(const http::Request& request, std::initializer_list<std::string_view> known,
-                               JsonLimits limits) {
-  TRY(json::value value, json_object_of(request, limits));
-  for (const auto& member : value.get_object()) {
-    const std::string_view name = member.key();
-    if (std::ranges::find(known, name) == known.end()) {
-      return fail(Code::invalid_argument,
-                  fmt::format("the body has an unknown member {}; there are: {}", quote(name), fmt::join(known, ", ")));
-    }
-  }
   return std::move(value.get_object());
 }
 
@@ -209,24 +178,6 @@ Result<> only_query_of_read(const http::Request& request, std::initializer_list<
   std::vector<std::string_view> all(known);
   all.insert(all.end(), {kConsistency, kMinRevision});
   return check_query(request, all);
-}
-
-Result<std::optional<bool>> flag_of(const http::Request& request, std::string_view name) {
-  const auto given = request.query(name);
-  if (!given) return std::nullopt;
-  if (*given != "true" && *given != "false") return fail(errors::ParameterIsNoFlag{.name = name, .value = *given});
-  return *given == "true";
-}
-
-Result<> read_dry_run(const http::Request& request, service::Call& call) {
-  TRY(const auto dry_run, flag_of(request, kDryRun));
-  call.dry_run = dry_run.value_or(false);
-  return {};
-}
-
-Result<> only_dry_run(const http::Request& request, service::Call& call) {
-  TRYV(only_query(request, {kDryRun}));
-  return read_dry_run(request, call);
 }
 
 Result<service::ReadConsistency> consistency_of(const http::Request& request) {

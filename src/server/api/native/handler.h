@@ -1,4 +1,4 @@
-// The common steps of all handlers of the native protocol: authentication, page parameters, JSON, errors.
+// The common steps of all handlers of the native protocol: authentication, the query, JSON, errors.
 #pragma once
 
 #include <functional>
@@ -40,25 +40,16 @@ http::Handler authenticated(service::Context& context, Action act);
 // The same without authentication: the call's caller is anonymous.
 http::Handler without_authentication(service::Context& context, Action act);
 
-Result<PageRequest> page_of(const http::Request& request);
-Result<ConfigKey> key_of(const http::Request& request,
-                         std::size_t first_capture = 0);  // captures env, app, cluster, name
-// Returns invalid_argument unless the body is a JSON object with members from `known` only, sent as application/json or
-// without a type; exhausted when it is larger than the limits. An empty body is an empty object.
-Result<json::object> object_of(const http::Request& request, std::initializer_list<std::string_view> known,
-                               JsonLimits limits = {});
-Result<json::object> json_object_of(const http::Request& request, JsonLimits limits);  // with any members
+// Of a route with the captures env, app, cluster and name.
+Result<ConfigKey> key_of(const http::Request& request);
+// Returns invalid_argument unless the body is a JSON object, sent as application/json or without a type; exhausted when
+// it is larger than the limits. An empty body is an empty object.
+Result<json::object> json_object_of(const http::Request& request, JsonLimits limits = {});
 // invalid_argument, with the name of the first query parameter that is not in `known`, or is duplicated.
 Result<> check_query(const http::Request& request, std::span<const std::string_view> known);
-// ?name=true or false; nullopt when it is absent.
-Result<std::optional<bool>> flag_of(const http::Request& request, std::string_view name);
-// For changes: with ?dry_run=true the call only checks the change. The response is 204 or the error.
-Result<> read_dry_run(const http::Request& request, service::Call& call);
-// The same for changes without other query parameters, which are refused.
-Result<> only_dry_run(const http::Request& request, service::Call& call);
 // If-Match: "<revision>" → revision; If-Match: * → any; If-None-Match: * → 0; neither → nullopt.
 Result<std::optional<service::Expected>> expected_of(const http::Request& request);
-// invalid_argument, with the name of the first query parameter that is not in `known`, or is duplicated.
+// check_query(), for routes without a declared operation.
 Result<> only_query(const http::Request& request, std::initializer_list<std::string_view> known);
 // The same for reads, all of which accept ?consistency=strong and ?min_revision=N.
 Result<> only_query_of_read(const http::Request& request, std::initializer_list<std::string_view> known);
@@ -69,14 +60,5 @@ state::ConfigFilter filter_of(contract::KeyFilter where);
 void mark_source(archive::Source source, http::Response& response);
 
 http::Response json_response(unsigned status, const json::value& body);
-template <class T, class ToJson>
-json::object page_json(const Page<T>& page, const ToJson& to_json) {
-  json::array items;
-  for (const T& item : page.items)
-    items.push_back(to_json(item));
-  json::object out{{"items", std::move(items)}};
-  if (!page.next.empty()) out["next"] = page.next;
-  return out;
-}
 
 }  // namespace cc::api::native

@@ -15,34 +15,34 @@ http::Request request_with(std::string body) {
   return request;
 }
 
-TEST(JsonBody, IsAnObjectWithKnownMembers) {
-  EXPECT_EQ(object_of(request_with(R"({"a":1})"), {"a", "b"})->at("a").as_int64(), 1);
-  EXPECT_TRUE(object_of(request_with(""), {"a"})->empty());
-  for (const char* body : {"[]", "1", "{", R"({"c":1})", "{\"\xff\":1}"}) {
-    const auto refused = object_of(request_with(body), {"a", "b"});
+TEST(JsonBody, IsAnObject) {
+  EXPECT_EQ(json_object_of(request_with(R"({"a":1})"))->at("a").as_int64(), 1);
+  EXPECT_TRUE(json_object_of(request_with(""))->empty());
+  for (const char* body : {"[]", "1", "{", "{\"\xff\":1}"}) {
+    const auto refused = json_object_of(request_with(body));
     ASSERT_FALSE(refused) << body;
     EXPECT_EQ(refused.error().code, Code::invalid_argument) << body;
   }
 }
 
 TEST(JsonBody, RejectsLargeBodiesWithoutParsing) {
-  const auto refused = object_of(request_with(R"({"a":")" + std::string(100, 'x')), {"a"}, {.bytes = 100});
+  const auto refused = json_object_of(request_with(R"({"a":")" + std::string(100, 'x')), {.bytes = 100});
   ASSERT_FALSE(refused);
   EXPECT_EQ(http::Response::error(refused.error(), "").status, 413u);
-  EXPECT_TRUE(object_of(request_with(R"({"a":")" + std::string(92, 'x') + R"("})"), {"a"}, {.bytes = 100}));
+  EXPECT_TRUE(json_object_of(request_with(R"({"a":")" + std::string(92, 'x') + R"("})"), {.bytes = 100}));
 }
 
 TEST(JsonBody, RejectsBodiesWithTooManyValuesWithoutParsing) {
   std::string many = R"({"a":[)";
   for (int i = 0; i < 1'000'000; ++i)
     many += "[],";
-  const auto refused = object_of(request_with(many), {"a"}, {.bytes = many.size()});
+  const auto refused = json_object_of(request_with(many), {.bytes = many.size()});
   ASSERT_FALSE(refused);
   EXPECT_THAT(refused.error().message, HasSubstr("1000 values")) << "and not that it is no JSON";
 
-  EXPECT_TRUE(object_of(request_with(R"({"a":[1,{"b":2}],"c":3})"), {"a", "c"}, {.values = 6}));
-  EXPECT_FALSE(object_of(request_with(R"({"a":[1,{"b":2}],"c":3})"), {"a", "c"}, {.values = 5}));
-  EXPECT_TRUE(object_of(request_with(R"({"a":"[{,\",[{\\"})"), {"a"}, {.values = 2}))
+  EXPECT_TRUE(json_object_of(request_with(R"({"a":[1,{"b":2}],"c":3})"), {.values = 6}));
+  EXPECT_FALSE(json_object_of(request_with(R"({"a":[1,{"b":2}],"c":3})"), {.values = 5}));
+  EXPECT_TRUE(json_object_of(request_with(R"({"a":"[{,\",[{\\"})"), {.values = 2}))
       << "what strings say does not count";
 }
 

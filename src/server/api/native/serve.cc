@@ -21,7 +21,11 @@ Result<> read_query(const contract::OperationInfo& operation, const http::Reques
   if ((operation.accepts & contract::kConsistency) != 0) known.insert(known.end(), {"consistency", "min_revision"});
   if ((operation.accepts & contract::kDryRun) != 0) known.emplace_back("dry_run");
   TRYV(check_query(from, known));
-  if ((operation.accepts & contract::kDryRun) != 0) TRYV(read_dry_run(from, call));
+  if ((operation.accepts & contract::kDryRun) != 0) {
+    const contract::Field dry_run{
+        .presence = contract::Field::Presence::if_set, .name = "dry_run", .type = &contract::type_for<bool>()};
+    TRYV(contract::read_parameter({dry_run, &call.dry_run}, from.query(dry_run.name)));
+  }
   for (const auto& each : parameters)
     TRYV(read_parameter(each, from.query(each.field.name)));
   return {};

@@ -70,7 +70,6 @@ class Routes {
   // For a HEAD that the handler of GET serves.
   void describe(const contract::OperationInfo& operation) { operations_.push_back(&operation); }
 
-  http::Router& router() const { return router_; }  // goes when all operations are declared
   service::Context& context() const { return context_; }
   const std::vector<const contract::OperationInfo*>& operations() const { return operations_; }
 
