@@ -82,13 +82,14 @@ class DiffText {
  private:
   static constexpr std::string_view kEnd = "]}";  // of the lines and of the body
 
+  // Writes a contract::ComparedLine directly: its table would be too slow for a million lines.
   void add(std::string& out, DiffLine line) {
     if (line.text.ends_with('\n')) line.text.remove_suffix(1);
-    if (!std::exchange(first_, false)) out += ',';
-    out += json::serialize(contract::to_json(contract::ComparedLine{.kind = std::string(word(line.kind)),
-                                                                    .text = std::string(line.text),
-                                                                    .old_line = line.old_line,
-                                                                    .new_line = line.new_line}));
+    out += fmt::format(R"({}{{"kind":"{}","text":{})", std::exchange(first_, false) ? "" : ",", word(line.kind),
+                       json::serialize(line.text));
+    if (line.old_line != 0) out += fmt::format(R"(,"old_line":{})", line.old_line);
+    if (line.new_line != 0) out += fmt::format(R"(,"new_line":{})", line.new_line);
+    out += '}';
   }
 
   const service::Sides sides_;
