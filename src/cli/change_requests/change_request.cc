@@ -3,7 +3,6 @@
 #include <set>
 
 #include <CLI/CLI.hpp>
-#include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "base/text/text.h"
@@ -20,7 +19,6 @@
 #include "cli/table_output.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
 #include "contract/identity/login.h"
 
 namespace cc::cli {
@@ -51,9 +49,7 @@ Result<std::vector<WantedConfig>> configs_of(Session& session, const ChangeOptio
     TRY(const ConfigKey key, parse_key(options.keys.front()));
     WantedConfig config{.key = key, .may_be_empty = options.empty};
     TRY(config.content, read_content(options.file, options.empty));
-    if (!options.format.empty()) {
-      TRY(config.format, parse_format(options.format));
-    }
+    TRY(config.format, parse_format_option(options.format));
     if (options.secret) config.secret = true;
     configs.push_back(std::move(config));
   } else {

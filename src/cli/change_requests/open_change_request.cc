@@ -9,7 +9,6 @@
 #include <fmt/format.h>
 
 #include "cli/translated.h"
-#include "cli/yaml.h"
 #include "contract/identity/login.h"
 
 namespace cc::cli {

@@ -99,11 +99,10 @@ Result<> diff(Session& session, const DiffOptions& options) {
   }
   TRY(const VersionRange range, parse_range(options.range));
   const bool as_lines = session.output != Output::table;
+  const contract::DiffQuery query{
+      .key = key, .diff = range.from + ".." + range.to, .output = as_lines ? "json" : "unified"};
   TRY(const http::ClientResponse answer,
-      session.call(client::request_of(contract::kReadDiff, {.key = key,
-                                                            .diff = range.from + ".." + range.to,
-                                                            .output = as_lines ? "json" : "unified",
-                                                            .consistency = options.read_consistency})));
+      session.call(client::consistent(client::request_of(contract::kReadDiff, query), options.read_consistency)));
   if (as_lines) {
     TRY(const boost::json::value lines, session.json_of(answer));
     return session.print(lines, [] { return std::string(); });

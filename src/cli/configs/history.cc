@@ -40,8 +40,7 @@ std::string release_comment(const ReleaseInfo& release) {
 
 Result<> history(Session& session, const HistoryOptions& options) {
   TRY(const ConfigKey key, parse_key(options.key));
-  TRY(const auto releases,
-      session.list(contract::kReadHistory, {.key = key, .consistency = options.read_consistency}, options.page));
+  TRY(const auto releases, session.list(contract::kReadHistory, {.key = key}, options.page, options.read_consistency));
   return session.print(releases.json, [&] {
     const bool any_warnings =
         std::ranges::any_of(releases, [](const ReleaseInfo& each) { return !each.warnings.empty(); });

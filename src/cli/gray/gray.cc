@@ -17,7 +17,6 @@
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/translated.h"
-#include "cli/yaml.h"
 
 namespace cc::cli {
 namespace {
@@ -38,9 +37,7 @@ Result<contract::GrayChange> gray_change_of(const GrayOptions& options, const Co
   if (options.no_steps) change.rollout.steps = contract::StepsOrNone{};
   if (options.hold || options.resume) change.held = options.hold;
   if (options.for_all && !change.rollout.labels) change.rollout.labels = change.rollout.addresses.emplace();
-  if (!options.format.empty()) {
-    TRY(change.format, parse_format(options.format));
-  }
+  TRY(change.format, parse_format_option(options.format));
   if (!options.message.empty()) change.comment = options.message;
   if (options.if_match) {
     change.precondition.if_match = etag_of(*options.if_match);
@@ -57,9 +54,8 @@ bool changes_nothing(const contract::GrayChange& change) {
 
 Result<contract::GrayEnd> gray_end_of(const GrayOptions& options) {
   TRY(ConfigKey key, parse_key(options.key));
-  return contract::GrayEnd{.gray = {std::move(key), options.name},
-                           .comment = options.message,
-                           .if_match = options.if_match ? etag_of(*options.if_match) : ""};
+  return contract::GrayEnd{
+      .gray = {std::move(key), options.name}, .comment = options.message, .if_match = etag_of(options.if_match)};
 }
 
 // "label blue, 10.0.0.0/24"

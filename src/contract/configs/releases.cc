@@ -106,13 +106,12 @@ Record describe(Of<ReleasesQuery> of) {
 }
 
 Record describe(Of<HistoryQuery> of) {
-  return record(of, {}, flat<&HistoryQuery::key>(key_in_path()), flat<&HistoryQuery::page>(),
-                flat<&HistoryQuery::consistency>());
+  return record(of, {}, flat<&HistoryQuery::key>(key_in_path()), flat<&HistoryQuery::page>());
 }
 
 Record describe(Of<DiffQuery> of) {
   return record(of, {}, flat<&DiffQuery::key>(key_in_path()), diff_in_query<&DiffQuery::diff>(),
-                diff_output_in_query<&DiffQuery::output>(), flat<&DiffQuery::consistency>());
+                diff_output_in_query<&DiffQuery::output>());
 }
 
 Record describe(Of<ConfigRollback> of) {

@@ -126,13 +126,11 @@ inline constexpr Operation<ReleasesQuery, Raw> kReadReleases{
 struct HistoryQuery {
   ConfigKey key;
   PageRequest page{};
-  ReadConsistency consistency{};
 };
 Record describe(Of<HistoryQuery>);
 struct DiffQuery {
   ConfigKey key;
   std::string diff, output;
-  ReadConsistency consistency{};
 };
 Record describe(Of<DiffQuery>);
 // Its forms for clients.
