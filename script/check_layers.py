@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Checks every #include under src/ against cmake/Layers.cmake: which folder may include which, and that third-party
 headers are included only by the folders that own them, also indirectly. Also checks that no code detaches a coroutine,
-that only base/ reads the system's clock, and that files named in comments exist."""
+that only base/ reads the system's clock, that errors have reasons, and that files named in comments exist."""
 
 import pathlib
 import re
@@ -16,6 +16,11 @@ ONE_WAY = [
     (re.compile(r"system_clock::now|\btime\(nullptr\)|gettimeofday"), ("src/base/",), "Clock (base/clock.h)"),
     (re.compile(r"\bstd::regex\b"), (), "plain parsing"),
 ]
+
+# An error with a sentence of its own would stay English. The command line translates its own, clients of other
+# protocols show no Chinese, and the rest is for tests.
+FINISHED_SENTENCE = re.compile(r'\bfail\(\s*Code::(?!internal)\w+,\s*(?:fmt::format\(\s*)?R?"[^"]*[a-z] [a-z]')
+OWN_SENTENCES = re.compile(r"^src/cli/|/api/(apollo|consul|nacos|spring)/|/simulation/|_test\.|/test_|fixture|/fake_")
 
 
 def read_layers():
@@ -96,6 +101,10 @@ def main():
             for pattern, places, instead in ONE_WAY:
                 if pattern.search(line) and not is_test and not name.startswith(places or ("\0",)):
                     complaints.append(f"{name}:{number}: use {instead}")
+        if not OWN_SENTENCES.search(name):
+            for found in FINISHED_SENTENCE.finditer(path.read_text()):
+                number = found.string.count("\n", 0, found.start()) + 1
+                complaints.append(f"{name}:{number}: declare this error in an errors.toml: see src/base/error.h")
         complaints += [
             f"{name}:{number}: the comment names {file}, which does not exist"
             for number, file in missing_files_in_comments(path, files, allowed)

@@ -151,14 +151,14 @@ Result<http::Client*> Session::current_client() {
     TRY(const std::string bearer, token());
     http::ChooseBearer choose;
     if (bearer.empty()) {
-      TRY(choose, login_of_group(url));
+      TRY(choose, login_of_cluster(url));
     }
     TRY(client_, client_to(url, bearer, std::move(choose)));
   }
   return &*client_;
 }
 
-Result<http::ChooseBearer> Session::login_of_group(const std::string& url) {
+Result<http::ChooseBearer> Session::login_of_cluster(const std::string& url) {
   TRY(const CredentialsContent kept, credentials_.load());
   const auto last = kept.servers.find(kept.current);
   if (last == kept.servers.end() || last->second.token.empty()) return http::ChooseBearer();

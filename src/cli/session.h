@@ -167,7 +167,7 @@ class Session {
   Result<http::Client> client_to(const std::string& url, const std::string& bearer,
                                  http::ChooseBearer choose_bearer = {});
   // For a server without a login: uses the last login if the server belongs to the same cluster.
-  Result<http::ChooseBearer> login_of_group(const std::string& url);
+  Result<http::ChooseBearer> login_of_cluster(const std::string& url);
   Result<http::Client*> current_client();
   void use_next_server();
   std::string next_idempotency_key();

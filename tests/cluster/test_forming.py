@@ -66,7 +66,7 @@ def test_rejects_a_node_with_the_data_of_another_cluster(make_group):
     node.wipe()
     shutil.copytree(others[2].data, node.data, dirs_exist_ok=True)
     reason = node.refusal()
-    assert "another group" in reason or "other group" in reason, reason
+    assert "other cluster" in reason, reason
     publish(ours, 3, "ours goes on")
     node.wipe()
     ours.start()

@@ -63,13 +63,13 @@ json::object sarif(const std::vector<LintedFile>& files) {
 constexpr std::string_view kMask = "***";
 
 // Adds violations of the schema, unless the parser already rejects the file.
-void check_schema(const schema::Schema& schema, Format format, std::string_view content,
-                  const lint::ClientParsers& readers, std::vector<lint::Problem>& problems) {
+void check_schema(const schema::Schema& schema, Format format, std::string_view content, const lint::Readers& readers,
+                  std::vector<lint::Problem>& problems) {
   if (std::ranges::find(problems, lint::kSyntax, &lint::Problem::code) != problems.end()) return;
   schema::add_problems(problems, schema.check(format, content, true, readers));
 }
 
-Result<LintedFile> lint_file(const LintOptions& options, const std::string& name, const lint::ClientParsers& chosen,
+Result<LintedFile> lint_file(const LintOptions& options, const std::string& name, const lint::Readers& chosen,
                              const schema::Schema* schema) {
   TRY(std::string content, read_file_or_input(name));
   Format format = format_of_name(name);
@@ -92,7 +92,7 @@ Result<LintedFile> lint_file(const LintOptions& options, const std::string& name
     file.problems = lint::check(format, content, chosen);
   }
   if (schema != nullptr)
-    check_schema(*schema, format, content, options.readers.empty() ? lint::ClientParsers() : chosen, file.problems);
+    check_schema(*schema, format, content, options.readers.empty() ? lint::Readers() : chosen, file.problems);
   file.verdict = lint::verdict_of(file.problems);
   return file;
 }
@@ -100,9 +100,9 @@ Result<LintedFile> lint_file(const LintOptions& options, const std::string& name
 Result<int> run_lint(const Session& session, const LintOptions& options) {
   if (options.fix && std::ranges::find(options.files, "-") != options.files.end())
     return wrong_usage(translated("--fix needs a file, not standard input"));
-  lint::ClientParsers chosen;
+  lint::Readers chosen;
   for (const std::string& name : options.readers) {
-    auto reader = lint::client_parser(name);
+    auto reader = lint::parse_reader(name);
     if (!reader) return wrong_usage(std::move(reader).error());
     if (const int newest = lint::newest_major(reader->name); reader->version.major > newest) {
       fmt::print(stderr, "{}",
@@ -110,7 +110,7 @@ Result<int> run_lint(const Session& session, const LintOptions& options) {
     }
     chosen.push_back(*std::move(reader));
   }
-  if (chosen.empty()) chosen = lint::common_parsers();
+  if (chosen.empty()) chosen = lint::common_readers();
   std::optional<schema::Schema> schema;
   if (!options.schema.empty()) {
     TRY(const std::string text, read_file_or_input(options.schema));

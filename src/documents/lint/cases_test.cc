@@ -72,7 +72,7 @@ TEST(LintCases, WarnNamedParsersThatMergeOrDropKeys) {
     std::set<std::string> named;
     for (const char* const reader :
          {"go-yaml", "go-toml", "go-toml-burntsushi", "typesafe-config", "jackson-properties"}) {
-      for (const Problem& problem : check(each.format, each.content, {*client_parser(reader)})) {
+      for (const Problem& problem : check(each.format, each.content, {*parse_reader(reader)})) {
         if (codes.contains(problem.code)) named.insert(reader);
       }
     }

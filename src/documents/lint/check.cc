@@ -154,9 +154,9 @@ void find_lines(std::string_view content, std::vector<Problem>& problems) {
   }
 }
 
-std::vector<Problem> check(Format format, std::string_view content, const ClientParsers& readers) {
+std::vector<Problem> check(Format format, std::string_view content, const Readers& readers) {
   const std::size_t mark = content.starts_with(kFirstMark) ? kFirstMark.size() : 0;
-  Problems problems(content.substr(mark), parsers_of(format, readers));
+  Problems problems(content.substr(mark), readers_of(format, readers));
   if (auto checked = lint_format(format, problems); !checked) return {problem_of(checked.error())};
   std::vector<Problem> found = problems.take();
   std::ranges::sort(found, {}, [](const Problem& problem) { return std::pair(problem.offset, problem.code); });
@@ -168,7 +168,7 @@ std::vector<Problem> check(Format format, std::string_view content, const Client
   const bool is_yaml = format == Format::yaml;
   if (mark != 0 && format != Format::xml && format != Format::text &&
       (!is_yaml || is_indented_by_mark(problems.content()))) {
-    Problems first(content, parsers_of(format, readers));
+    Problems first(content, readers_of(format, readers));
     first.add(is_yaml ? kYamlMark : kByteOrderMarkRule, 0, Replacement{0, mark, ""});
     std::vector<Problem> begin = first.take();
     found.insert(found.begin(), std::make_move_iterator(begin.begin()), std::make_move_iterator(begin.end()));
@@ -176,7 +176,7 @@ std::vector<Problem> check(Format format, std::string_view content, const Client
   return found;
 }
 
-Corrected correct(Format format, std::string_view content, const ClientParsers& readers) {
+Corrected correct(Format format, std::string_view content, const Readers& readers) {
   const Corrected unchanged{.content = std::string(content), .problems = check(format, content, readers)};
   Corrected corrected = unchanged;
   // check() reports a limited number of problems, and changes may overlap.

@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "documents/lint/client_parser.h"
 #include "documents/lint/problem.h"
+#include "documents/lint/reader.h"
 #include "model/types.h"
 
 namespace cc::lint {
@@ -17,7 +17,7 @@ std::string_view to_string(Verdict verdict) noexcept;
 Verdict verdict_of(const std::vector<Problem>& problems) noexcept;
 
 // Sorted by position. When check_format() refuses the document, only that error. Takes O(n log n).
-std::vector<Problem> check(Format format, std::string_view content, const ClientParsers& readers = common_parsers());
+std::vector<Problem> check(Format format, std::string_view content, const Readers& readers = common_readers());
 
 // Fills in line, column and text of problems, which are in the order of their offsets. `content`: without a byte order
 // mark.
@@ -29,6 +29,6 @@ struct Corrected {
   std::size_t changes = 0;
   std::vector<Problem> problems;
 };
-Corrected correct(Format format, std::string_view content, const ClientParsers& readers = common_parsers());
+Corrected correct(Format format, std::string_view content, const Readers& readers = common_readers());
 
 }  // namespace cc::lint

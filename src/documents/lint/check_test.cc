@@ -12,15 +12,14 @@ namespace {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-ClientParsers named(std::initializer_list<std::string_view> names) {
-  ClientParsers readers;
+Readers named(std::initializer_list<std::string_view> names) {
+  Readers readers;
   for (const std::string_view name : names)
-    readers.push_back(*client_parser(name));
+    readers.push_back(*parse_reader(name));
   return readers;
 }
 
-std::vector<std::string> codes(Format format, std::string_view content,
-                               const ClientParsers& readers = common_parsers()) {
+std::vector<std::string> codes(Format format, std::string_view content, const Readers& readers = common_readers()) {
   std::vector<std::string> out;
   for (const Problem& problem : check(format, content, readers))
     out.push_back(fmt::format("{}:{} {}", problem.line, problem.column, problem.code));
@@ -40,7 +39,7 @@ TEST(LintCheck, ReportsWhatEachParserReads) {
 }
 
 TEST(LintCheck, ReportsProfileKeysThatSpringBootRefuses) {
-  const ClientParsers boot = named({"spring-boot"});
+  const Readers boot = named({"spring-boot"});
   EXPECT_THAT(codes(Format::yaml, "a: 1\n---\nspring:\n  profiles: dev\n", boot),
               ElementsAre("4:3 spring-old-profile-key"));
   EXPECT_THAT(codes(Format::properties, "a=1\nspring.profiles=dev\n"), ElementsAre("2:1 spring-old-profile-key"));
@@ -60,7 +59,7 @@ TEST(LintCheck, ReportsOnlyProblemsOfTheParsersOfAnApplication) {
 }
 
 TEST(LintCheck, ReportsAllChangedValuesForAGivenParser) {
-  const ClientParsers spring = named({"spring-boot"});
+  const Readers spring = named({"spring-boot"});
   EXPECT_THAT(codes(Format::yaml, "p: 0644\nq: 12:30\nr: NO\ns: 08:30\nt: 0x1F\n", spring),
               ElementsAre("1:4 yaml-leading-zero", "2:4 yaml-base-60", "3:4 yaml-yes-no"));
   EXPECT_THAT(codes(Format::yaml, "p:\n  /api/**: x\n  \"[/api]\": y\n  my_key-1: z\n", spring),
@@ -105,9 +104,9 @@ TEST(LintCheck, KnowsVersionsOfParsers) {
 }
 
 TEST(LintCheck, RejectsAnUnknownParser) {
-  EXPECT_FALSE(client_parser("spring"));
-  EXPECT_FALSE(client_parser("spring-boot@new"));
-  EXPECT_EQ(client_parser("js-yaml@4")->version, (Version{4, 3}));
+  EXPECT_FALSE(parse_reader("spring"));
+  EXPECT_FALSE(parse_reader("spring-boot@new"));
+  EXPECT_EQ(parse_reader("js-yaml@4")->version, (Version{4, 3}));
 }
 
 TEST(LintCheck, ReportsOnlyTheErrorOfAnInvalidDocument) {

@@ -60,7 +60,7 @@ class KeyCaseFinder {
 
 void lint_key_case(Format format, Problems& problems) {
   const Rule& rule = format == Format::toml ? kTomlCase : kYamlCase;
-  if (std::ranges::none_of(problems.readers(), &ClientParser::is_named) || !problems.concerns(rule)) return;
+  if (std::ranges::none_of(problems.readers(), &Reader::is_named) || !problems.concerns(rule)) return;
   const DocumentTree tree = read_tree(format, problems.content());
   KeyCaseFinder finder;
   for (const TreePtr& document : tree.documents)

@@ -73,7 +73,7 @@ class PropertiesLinter {
   explicit PropertiesLinter(Problems& problems)
       : problems_(problems),
         content_(problems.content()),
-        is_named_(std::ranges::any_of(problems.readers(), &ClientParser::is_named)),
+        is_named_(std::ranges::any_of(problems.readers(), &Reader::is_named)),
         reads_tree_(problems.concerns(kParentKey)),
         has_cr_(content_.contains('\r')),
         is_ascii_(std::ranges::all_of(content_, [](char c) { return static_cast<unsigned char>(c) < 0x80; })) {}

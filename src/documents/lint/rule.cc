@@ -15,7 +15,7 @@ namespace {
 // limits memory; more than a person reads
 constexpr std::size_t kMostProblems = 1000;
 
-bool is_about(const Exception& exception, const ClientParser& reader) {
+bool is_about(const Exception& exception, const Reader& reader) {
   return exception.reader == reader.name && reader.version >= exception.since && reader.version < exception.before;
 }
 
@@ -91,7 +91,7 @@ bool Problems::is_full(Severity severity, std::string_view code) const {
 }
 
 bool Problems::concerns(const Rule& rule) const {
-  return std::ranges::any_of(readers_, [&](const ClientParser& reader) {
+  return std::ranges::any_of(readers_, [&](const Reader& reader) {
     return std::ranges::any_of(rule.exceptions,
                                [&](const Exception& exception) { return is_about(exception, reader); });
   });
@@ -100,7 +100,7 @@ bool Problems::concerns(const Rule& rule) const {
 void Problems::add(const Rule& rule, std::size_t offset, std::optional<Replacement> fix) {
   if (is_full(rule.severity, rule.code)) return;
   std::vector<Reading> readings;
-  for (const ClientParser& reader : readers_) {
+  for (const Reader& reader : readers_) {
     for (const Exception& exception : rule.exceptions) {
       if (!is_about(exception, reader)) continue;
       const auto same = std::ranges::find(readings, exception.reads, &Reading::reads);

@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "documents/lint/client_parser.h"
 #include "documents/lint/problem.h"
+#include "documents/lint/reader.h"
 #include "documents/lint/tool_files.h"
 
 namespace cc::lint {
@@ -34,10 +34,10 @@ std::string shortened(std::string_view text);
 // Collects the problems found so far; a rule is reported once for each position.
 class Problems {
  public:
-  Problems(std::string_view content, ClientParsers readers) : content_(content), readers_(std::move(readers)) {}
+  Problems(std::string_view content, Readers readers) : content_(content), readers_(std::move(readers)) {}
 
   std::string_view content() const { return content_; }
-  const ClientParsers& readers() const { return readers_; }
+  const Readers& readers() const { return readers_; }
 
   // Ignored when none of the parsers is among the rule's exceptions.
   void add(const Rule& rule, std::size_t offset, std::optional<Replacement> fix = {});
@@ -53,7 +53,7 @@ class Problems {
   template <class Read>
   std::vector<Reading> readings(const Read& read) const {
     std::vector<Reading> all;
-    for (const ClientParser& reader : readers_) {
+    for (const Reader& reader : readers_) {
       std::string reads = read(reader);
       if (reads.empty()) continue;
       const auto same = std::ranges::find(all, reads, &Reading::reads);
@@ -73,7 +73,7 @@ class Problems {
   void keep(Problem problem);
 
   std::string_view content_;
-  ClientParsers readers_;
+  Readers readers_;
   std::vector<Problem> found_;
   std::set<std::pair<Severity, std::string_view>> kinds_;  // of `found_`
 };

@@ -19,7 +19,7 @@ void lint_spring_key(Problems& problems, std::string_view key, std::size_t offse
     if (c == '[' || c == ']') is_in_brackets = c == '[';
     return is_in_brackets || std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view("-_.]").contains(c);
   });
-  if (!is_kept && std::ranges::any_of(problems.readers(), &ClientParser::is_named)) problems.add(kSpringKey, offset);
+  if (!is_kept && std::ranges::any_of(problems.readers(), &Reader::is_named)) problems.add(kSpringKey, offset);
 }
 
 }  // namespace cc::lint

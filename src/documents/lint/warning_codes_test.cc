@@ -29,7 +29,7 @@ TEST(WarningCodes, IncludeAllCodesOfTheCases) {
 
 TEST(WarningCodes, IncludeCodesForGivenParsers) {
   const auto code = [](Format format, std::string_view content, std::string_view reader) {
-    return check(format, content, {*client_parser(reader)}).at(0).code;
+    return check(format, content, {*parse_reader(reader)}).at(0).code;
   };
   for (const std::string_view each :
        {code(Format::yaml, "a: 1\nA: 2\n", "go-yaml"), code(Format::toml, "a = 1\nA = 2\n", "go-toml"),

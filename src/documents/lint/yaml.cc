@@ -48,9 +48,8 @@ class Linter : public YamlVisitor {
       : problems_(problems),
         content_(problems.content()),
         has_blanks_(has_unusual_blanks(content_)),
-        spring_boot_(std::ranges::find(problems.readers(), "spring-boot", &ClientParser::name) !=
-                     problems.readers().end()),
-        is_named_(std::ranges::any_of(problems.readers(), &ClientParser::is_named)) {}
+        spring_boot_(std::ranges::find(problems.readers(), "spring-boot", &Reader::name) != problems.readers().end()),
+        is_named_(std::ranges::any_of(problems.readers(), &Reader::is_named)) {}
 
   void document(std::size_t offset) override {
     if (++documents_ == 2) second_document_ = offset;
@@ -370,13 +369,13 @@ class Linter : public YamlVisitor {
   }
 
   void key_in_list(std::string_view text, std::size_t at) {
-    static const ClientParser boot = *client_parser("spring-boot");
+    static const Reader boot = *parse_reader("spring-boot");
     if (is_true_or_false(text) || !read_plain(boot, text).starts_with('"')) problems_.add(kListKey, at);
   }
 
   // 1 and 0x1, true and True; for Spring Boot also yes and true.
   void same_value(const YamlNode& node, std::size_t at) {
-    static const ClientParser boot = *client_parser("spring-boot");
+    static const Reader boot = *parse_reader("spring-boot");
     const std::string_view text = node.text;
     if (text.empty() || !(std::string_view("0123456789-+.").contains(text[0]) ||
                           (text.size() <= 5 && (may_differ(text) || is_true_or_false(text)))))
@@ -386,12 +385,12 @@ class Linter : public YamlVisitor {
     const auto [same, is_new] = same_values_.try_emplace(fmt::format("{} {}", open_.back().offset, value), text);
     if (is_new) return;
     const std::string& first = same->second;
-    std::vector<Reading> read = problems_.readings([&](const ClientParser& reader) -> std::string {
+    std::vector<Reading> read = problems_.readings([&](const Reader& reader) -> std::string {
       if (!is_one_key(reader, first, text)) return "";
       return reader.name == "pyyaml" ? "the last one counts" : "refused";
     });
     if (read.empty()) return;
-    static const ClientParser script = *client_parser("js-yaml");
+    static const Reader script = *parse_reader("js-yaml");
     problems_.add({.severity = is_one_key(boot, first, text) && is_one_key(script, first, text) ? Severity::error
                                                                                                 : Severity::warning,
                    .code = "yaml-same-key",

@@ -51,7 +51,7 @@ constexpr std::array kScalars = {
 // clang-format on
 
 // Null for a parser of another format.
-const Scalars* scalars_of(const ClientParser& reader) {
+const Scalars* scalars_of(const Reader& reader) {
   const Scalars* scalars = nullptr;
   for (const Scalars& line : kScalars) {
     if (line.reader == reader.name && reader.version >= line.since) scalars = &line;
@@ -276,11 +276,11 @@ bool may_differ(std::string_view text) noexcept {
   return text.size() <= 3 && (is_yes_or_no(text) || is_letter(text));
 }
 
-bool read_plain_alike(const ClientParser& one, const ClientParser& other) {
+bool read_plain_alike(const Reader& one, const Reader& other) {
   return scalars_of(one) == scalars_of(other);
 }
 
-std::string read_plain(const ClientParser& reader, std::string_view text) {
+std::string read_plain(const Reader& reader, std::string_view text) {
   const Scalars* const scalars = scalars_of(reader);
   if (scalars == nullptr) return as_text(text);
   if (text == "=") return reader.name == "pyyaml" ? "refused" : as_text(text);

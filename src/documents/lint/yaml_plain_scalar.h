@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "documents/lint/client_parser.h"
+#include "documents/lint/reader.h"
 
 namespace cc::lint {
 
@@ -12,9 +12,9 @@ namespace cc::lint {
 bool may_differ(std::string_view text) noexcept;
 
 // `420`, `"0644"`, `true`, "a date" or "refused". Two parsers that read the same value return the same text.
-std::string read_plain(const ClientParser& reader, std::string_view text);
+std::string read_plain(const Reader& reader, std::string_view text);
 
 // Whether read_plain() gives the same for both parsers, for every text.
-bool read_plain_alike(const ClientParser& one, const ClientParser& other);
+bool read_plain_alike(const Reader& one, const Reader& other);
 
 }  // namespace cc::lint

@@ -39,7 +39,7 @@ bool is_decimal(std::string_view text) {
          text.find_first_not_of("0123456789.eE+-") == std::string_view::npos;
 }
 
-std::string read_integer(const ClientParser& reader, std::string_view text) {
+std::string read_integer(const Reader& reader, std::string_view text) {
   const bool is_hexadecimal = text.contains("0x");
   if (!is_hexadecimal && text.find_first_of(".eE") != std::string_view::npos) return std::string(kRefused);
   if (text.starts_with("0o") && reader.name == "pyyaml") return "octal";
@@ -49,7 +49,7 @@ std::string read_integer(const ClientParser& reader, std::string_view text) {
 
 }  // namespace
 
-std::string read_tagged(const ClientParser& reader, std::string_view tag, std::string_view text) {
+std::string read_tagged(const Reader& reader, std::string_view tag, std::string_view text) {
   std::string word = text.size() <= 5 && !text.empty() ? word_of(text) : std::string();
   if (tag == "str") return std::string(text);
   if (tag == "null") {
@@ -74,7 +74,7 @@ bool is_true_or_false(std::string_view text) noexcept {
   return std::ranges::find(words, text) != words.end();
 }
 
-std::string read_key(const ClientParser& reader, std::string_view text) {
+std::string read_key(const Reader& reader, std::string_view text) {
   if (text.size() <= 5 && !text.empty()) {
     std::string word = is_true_or_false(text) || text.contains('.') ? word_of(text) : std::string();
     if (is_any_of(word, {"true", "false", ".inf", "-.inf", "+.inf", ".nan"})) return word;
@@ -82,7 +82,7 @@ std::string read_key(const ClientParser& reader, std::string_view text) {
   return read_plain(reader, text);
 }
 
-bool is_one_key(const ClientParser& reader, std::string_view one, std::string_view other) {
+bool is_one_key(const Reader& reader, std::string_view one, std::string_view other) {
   if (reader.name == "go-yaml") return false;
   const std::string reads = read_key(reader, one);
   if (reads.starts_with('"') || reads != read_key(reader, other)) return false;

@@ -4,18 +4,18 @@
 #include <string>
 #include <string_view>
 
-#include "documents/lint/client_parser.h"
+#include "documents/lint/reader.h"
 
 namespace cc::lint {
 
 // Returns "refused" or the value. `tag`: "int".
-std::string read_tagged(const ClientParser& reader, std::string_view tag, std::string_view text);
+std::string read_tagged(const Reader& reader, std::string_view tag, std::string_view text);
 
 // Like read_plain(), with one spelling of `true`, `infinity` and similar values.
-std::string read_key(const ClientParser& reader, std::string_view text);
+std::string read_key(const Reader& reader, std::string_view text);
 // Fast.
 bool is_true_or_false(std::string_view text) noexcept;
 // Whether a parser considers two plain keys with different texts equal.
-bool is_one_key(const ClientParser& reader, std::string_view one, std::string_view other);
+bool is_one_key(const Reader& reader, std::string_view one, std::string_view other);
 
 }  // namespace cc::lint

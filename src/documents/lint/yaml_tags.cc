@@ -47,7 +47,7 @@ const Rule kTaggedNumber{
 YamlTagLint::YamlTagLint(Problems& problems)
     : problems_(problems),
       content_(problems.content()),
-      is_named_(std::ranges::any_of(problems.readers(), &ClientParser::is_named)) {}
+      is_named_(std::ranges::any_of(problems.readers(), &Reader::is_named)) {}
 
 void YamlTagLint::document(std::size_t offset) {
   // Only comments can be between a directive and its document.
@@ -86,19 +86,19 @@ bool YamlTagLint::has_wrong_name(const YamlNode& node) {
 }
 
 void YamlTagLint::value(const YamlNode& node, std::string_view name) {
-  const auto refuse = [&](const ClientParsers& readers) {
+  const auto refuse = [&](const Readers& readers) {
     return std::ranges::count_if(
-        readers, [&](const ClientParser& reader) { return read_tagged(reader, name, node.text) == "refused"; });
+        readers, [&](const Reader& reader) { return read_tagged(reader, name, node.text) == "refused"; });
   };
   if (refuse(problems_.readers()) == 0) return;
-  static const ClientParsers usual = parsers_of(Format::yaml, common_parsers());
+  static const Readers usual = readers_of(Format::yaml, common_readers());
   const bool is_error = refuse(usual) + 1 >= std::ssize(usual);
   problems_.add(
       {.severity = is_error ? Severity::error : Severity::warning,
        .code = "yaml-tag-value",
        .offset = node.offset,
        .message = fmt::format("value {} with the tag !!{}", shortened(node.text), name),
-       .readings = problems_.readings([&](const ClientParser& reader) { return read_tagged(reader, name, node.text); }),
+       .readings = problems_.readings([&](const Reader& reader) { return read_tagged(reader, name, node.text); }),
        .write = "remove the tag, or write such a value"});
 }
 

@@ -42,7 +42,7 @@ std::optional<std::string> octal_number(std::string_view text) {
 YamlValueLint::YamlValueLint(Problems& problems)
     : problems_(problems),
       content_(problems.content()),
-      is_named_(std::ranges::any_of(problems.readers(), &ClientParser::is_named)) {}
+      is_named_(std::ranges::any_of(problems.readers(), &Reader::is_named)) {}
 
 bool YamlValueLint::looks_like_version(std::string_view text, std::size_t key_offset) const {
   const std::size_t dot = text.find('.');
@@ -76,8 +76,7 @@ std::optional<Replacement> YamlValueLint::quotes(std::string_view text, std::siz
 void YamlValueLint::check(const YamlNode& node, std::size_t at, std::size_t key_offset) {
   const std::string_view code = code_of(node.text);
   if (problems_.is_full(Severity::warning, code)) return;
-  std::vector<Reading> read =
-      problems_.readings([&](const ClientParser& reader) { return read_plain(reader, node.text); });
+  std::vector<Reading> read = problems_.readings([&](const Reader& reader) { return read_plain(reader, node.text); });
   if (read.size() < 2) return changed(node, at, std::move(read));
   if (code == "yaml-date" && !is_named_ && is_date_meant(read, key_offset)) return;
   const bool is_text = code == "yaml-base-60" || code == "yaml-date" || code == "yaml-equals-sign";

@@ -7,15 +7,15 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "documents/lint/client_parser.h"
+#include "documents/lint/reader.h"
 #include "model/types.h"
 
 namespace cc::schema {
 
 struct Sample {
   Format format = Format::yaml;
-  std::string_view content;       // passes check_format()
-  lint::ClientParsers readers{};  // as for Schema::check()
+  std::string_view content;  // passes check_format()
+  lint::Readers readers{};   // as for Schema::check()
 };
 
 // Returns the schema as JSON. It contains keys and types, but no values of the samples. Returns exhausted if

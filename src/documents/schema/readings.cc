@@ -10,8 +10,8 @@ namespace cc::schema {
 namespace {
 
 // JSON Schema has no dates, so they are texts.
-TreePtr node_as_read_by(const lint::ClientParser& reader, std::string_view text, std::uint64_t place) {
-  static const lint::ClientParser boot = *lint::client_parser("spring-boot");
+TreePtr node_as_read_by(const lint::Reader& reader, std::string_view text, std::uint64_t place) {
+  static const lint::Reader boot = *lint::parse_reader("spring-boot");
   std::string value = lint::read_plain(reader, text);
   if (value == lint::read_plain(boot, text)) return plain_node(text, place);
   const bool is_number = value.find_first_not_of("0123456789+-.e") == std::string::npos;
@@ -21,9 +21,9 @@ TreePtr node_as_read_by(const lint::ClientParser& reader, std::string_view text,
 
 }  // namespace
 
-void for_each_reading(Format format, std::string_view content, const lint::ClientParsers& readers,
+void for_each_reading(Format format, std::string_view content, const lint::Readers& readers,
                       const std::function<bool(const DocumentTree&)>& use) {
-  const lint::ClientParsers parsers = lint::parsers_of(format, readers);
+  const lint::Readers parsers = lint::readers_of(format, readers);
   if (format != Format::yaml || parsers.empty()) {
     use(read_tree(format, content));
     return;

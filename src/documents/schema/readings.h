@@ -5,14 +5,14 @@
 #include <string_view>
 
 #include "documents/keys/document_tree.h"
-#include "documents/lint/client_parser.h"
+#include "documents/lint/reader.h"
 
 namespace cc::schema {
 
 // Calls `use` with the tree of each of `readers`, until it returns false. Skips readers that are known to get the same
 // tree. Only unquoted scalars of YAML differ; without a reader of YAML, they are read as by Spring Boot.
 // requires: `content` passes check_format()
-void for_each_reading(Format format, std::string_view content, const lint::ClientParsers& readers,
+void for_each_reading(Format format, std::string_view content, const lint::Readers& readers,
                       const std::function<bool(const DocumentTree&)>& use);
 
 }  // namespace cc::schema

@@ -69,8 +69,8 @@ std::vector<lint::Problem> problems_of_violations(std::vector<Violation> violati
 }
 
 // The problems that `check` finds for the first reader that has any.
-std::vector<lint::Problem> problems_of_readings(Format format, std::string_view content,
-                                                const lint::ClientParsers& readers, const auto& check) {
+std::vector<lint::Problem> problems_of_readings(Format format, std::string_view content, const lint::Readers& readers,
+                                                const auto& check) {
   std::vector<lint::Problem> problems;
   for_each_reading(format, content, readers, [&](const DocumentTree& tree) {
     problems = check(tree);
@@ -97,7 +97,7 @@ Result<Schema> Schema::parse(std::string_view text) {
 }
 
 std::vector<lint::Problem> Schema::check(Format format, std::string_view content, bool quotes_values,
-                                         const lint::ClientParsers& readers) const {
+                                         const lint::Readers& readers) const {
   if (!has_schema(format)) return {};
   Budget budget;
   return problems_of_readings(format, content, readers, [&](const DocumentTree& tree) {
@@ -107,7 +107,7 @@ std::vector<lint::Problem> Schema::check(Format format, std::string_view content
 
 std::vector<lint::Problem> Schema::check_all(std::span<const std::string_view> texts, Format format,
                                              std::string_view content, bool quotes_values, Budget& budget,
-                                             const lint::ClientParsers& readers) {
+                                             const lint::Readers& readers) {
   if (texts.empty() || !has_schema(format)) return {};
   return problems_of_readings(format, content, readers, [&](const DocumentTree& tree) {
     std::vector<lint::Problem> problems;

@@ -16,8 +16,8 @@
 
 #include "base/async/deadline.h"
 #include "base/result.h"
-#include "documents/lint/client_parser.h"
 #include "documents/lint/problem.h"
+#include "documents/lint/reader.h"
 #include "model/types.h"
 
 namespace cc::schema {
@@ -49,12 +49,12 @@ class Schema {
   // YAML must be valid as each of `readers` reads it; without a reader of YAML, as Spring Boot does.
   // Takes at most half a second. requires: `content` passes check_format()
   std::vector<lint::Problem> check(Format format, std::string_view content, bool quotes_values = true,
-                                   const lint::ClientParsers& readers = {}) const;
+                                   const lint::Readers& readers = {}) const;
 
   // The same for several schemas, with one budget. Ignores texts that parse() refuses: a newer version has saved them.
   static std::vector<lint::Problem> check_all(std::span<const std::string_view> texts, Format format,
                                               std::string_view content, bool quotes_values, Budget& budget,
-                                              const lint::ClientParsers& readers = {});
+                                              const lint::Readers& readers = {});
 
  private:
   explicit Schema(std::deque<Subschema> all);

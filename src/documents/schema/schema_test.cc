@@ -133,9 +133,9 @@ TEST(Schema, AcceptsNamedGroupsInPatterns) {
 
 TEST(Schema, ReadsYamlAsEachReaderOfTheApplication) {
   const auto read_by = [](std::initializer_list<std::string_view> names, std::string_view content) {
-    lint::ClientParsers readers;
+    lint::Readers readers;
     for (const std::string_view name : names)
-      readers.push_back(*lint::client_parser(name));
+      readers.push_back(*lint::parse_reader(name));
     return problems(R"({"properties": {"on": {"type": "string"}, "mode": {"const": 644}, "tls": {"type": "boolean"}},
                         "additionalProperties": false})",
                     content, Format::yaml, true, readers);

@@ -15,7 +15,7 @@ namespace cc::schema {
 // "line:column: message" of each problem.
 inline std::vector<std::string> problems(std::string_view schema, std::string_view content,
                                          Format format = Format::yaml, bool quotes_values = true,
-                                         const lint::ClientParsers& readers = {}) {
+                                         const lint::Readers& readers = {}) {
   const auto parsed = Schema::parse(schema);
   EXPECT_TRUE(parsed) << parsed.error().message;
   std::vector<std::string> out;

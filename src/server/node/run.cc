@@ -80,7 +80,7 @@ void set_logging(const Settings& settings) {
 void warn_of_even_group(const Settings& settings) {
   const auto peers = parse_peers(settings.raft.peers, settings.raft.node_id);
   if (!peers || peers->empty() || peers->size() % 2 != 0) return;
-  kLog.warn("a group with an even number of nodes tolerates no more failures than with one node less; use 3, 5 or 7",
+  kLog.warn("a cluster with an even number of nodes tolerates no more failures than with one node less; use 3, 5 or 7",
             {{"nodes", peers->size()}});
 }
 

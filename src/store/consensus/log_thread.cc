@@ -222,7 +222,7 @@ Result<> LogThread::check_members() const {
   for (const Peer& peer : options.peers) {
     if (members.empty() || members.find_node(peer.id) != nullptr) continue;
     log.warn(
-        "raft.peers has a node that is not a member; the setting is only used to form a new group. To add the node: "
+        "raft.peers has a node that is not a member; the setting is only used to form a new cluster. To add the node: "
         "config-center cluster add",
         {{"node", peer.id.text()}, {"address", peer.address}, {"group", names_of(members)}});
   }

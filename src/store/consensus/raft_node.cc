@@ -185,7 +185,7 @@ void RaftNode::receive(MemberId from, std::string_view message) {
   process_ready();
   if (status_.leader == from) leader_heard_ = heard_[from];
   if (was_empty && !empty())
-    log.info("this node joins the group", {{"by", owner_.node_of(from).text()}, {"term", term()}});
+    log.info("this node joins the cluster", {{"by", owner_.node_of(from).text()}, {"term", term()}});
 }
 
 void RaftNode::hello_received(MemberId member) {

@@ -31,10 +31,10 @@ void raise_version(consensus::Log& log, const Clock& clock, const std::function<
     if (status.versions.used >= status.versions.known) return;
     if (const std::uint64_t next = status.version_known_by_all; next > status.versions.used && !cluster_id().empty()) {
       if (const auto raised = raise_to(next, log, clock, stop); raised) {
-        kLog.info("all nodes support newer commands: raised the command version of the group",
+        kLog.info("all nodes support newer commands: raised the command version of the cluster",
                   {{"version", next}, {"before", status.versions.used}});
       } else if (!stop.stop_requested()) {
-        kLog.warn("cannot raise the command version of the group; retrying", {{"reason", raised.error()}});
+        kLog.warn("cannot raise the command version of the cluster; retrying", {{"reason", raised.error()}});
       }
     }
     interruptible_sleep(kAskAgain, stop);

@@ -36,7 +36,7 @@ void add_leader_jobs(LeaderJobs& jobs, const JobContext& context) {
                              .encryption_keys = encryption_keys(context.settings)},
                             stop);
   });
-  jobs.add("raise the version of the group", [context](const std::stop_token& stop, consensus::Term) {
+  jobs.add("raise the version of the cluster", [context](const std::stop_token& stop, consensus::Term) {
     raise_version(context.log, context.clock, context.cluster_id, stop);
   });
   if (archive::Archive* archive = context.archive) {

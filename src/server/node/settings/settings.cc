@@ -303,7 +303,7 @@ Result<> check_secrets(const Settings& settings) {
   // In development missing secrets are generated.
   std::optional<Phrase> needed, needed_by_group;
   if (settings.production()) needed = Phrase(errors::SecretNeededInProduction{});
-  if (has_other_nodes(settings)) needed_by_group = Phrase(errors::SecretNeededByGroup{});
+  if (has_other_nodes(settings)) needed_by_group = Phrase(errors::SecretNeededByCluster{});
   TRYV(check_secret(settings, "security.jwt_secret", needed));
   TRYV(check_secret(settings, "security.encryption_key", needed));
   return check_secret(settings, "raft.secret", needed_by_group);

@@ -93,7 +93,7 @@ std::vector<Setting> make_table() {
               AT(server.stop_timeout), milliseconds(0ms), milliseconds(10min)),
       bounded("server.drain", "2s",
               "how long a stopping node continues to serve requests after /readyz returns 503, so that load balancers "
-              "switch to other nodes. If not set, a group of one node does not wait",
+              "switch to other nodes. If not set, a cluster of one node does not wait",
               AT(server.drain), milliseconds(0ms), milliseconds(10min)),
       size("server.max_content", "1MiB", "maximum size of the content of a config", AT(server.max_content)),
       size("server.max_body", "8MiB",
@@ -186,7 +186,7 @@ std::vector<Setting> make_table() {
             AT(cache.tls_certificate_file)),
       plain("cache.tls.key_file", "", "PEM private key", AT(cache.tls_key_file)),
 
-      plain("raft.node_id", "1", "name of this node in its group, such as node-a, or a number", AT(raft.node_id)),
+      plain("raft.node_id", "1", "name of this node in its cluster, such as node-a, or a number", AT(raft.node_id)),
       checked(plain("raft.address", "127.0.0.1:7848",
                     "host:port at which the other nodes reach this node; default: its address in raft.peers",
                     AT(raft.address)),
@@ -195,13 +195,13 @@ std::vector<Setting> make_table() {
           plain("raft.listen", "", "host:port to listen on for the other nodes; empty: raft.address", AT(raft.listen)),
           check_addresses),
       plain("raft.peers", "",
-            "node_id@host:port of every node of a new group, comma-separated, the same on all of them; empty: a group "
-            "of one",
+            "node_id@host:port of every node of a new cluster, comma-separated, the same on all of them; empty: a "
+            "cluster of one",
             AT(raft.peers)),
-      plain("raft.join", "false", "a new node waits until it is added to a running group, instead of creating one",
+      plain("raft.join", "false", "a new node waits until it is added to a running cluster, instead of creating one",
             AT(raft.join)),
       secret("raft.secret",
-             "authenticates the nodes of a group to each other; the same on all nodes, at least 32 bytes",
+             "authenticates the nodes of a cluster to each other; the same on all nodes, at least 32 bytes",
              AT(raft.secret)),
       plain("raft.tls.certificate_file", "",
             "PEM certificate chain; with key_file and ca_file the nodes also verify each other's certificates",

@@ -21,7 +21,7 @@ ClientLanguage client_language(std::string_view protocol, std::string_view clien
   return sign == std::end(kSigns) ? ClientLanguage::unknown : sign->second;
 }
 
-std::span<const std::string_view> parsers_of(ClientLanguage runtime) noexcept {
+std::span<const std::string_view> readers_of(ClientLanguage runtime) noexcept {
   static constexpr std::string_view kJava[] = {"spring-boot", "java-properties", "jackson"};
   static constexpr std::string_view kGo[] = {"go-yaml", "go-json", "go-toml", "go-toml-burntsushi"};
   static constexpr std::string_view kPython[] = {"pyyaml", "python-json", "tomllib"};

@@ -12,7 +12,7 @@ enum class ClientLanguage { unknown, java, go, python, node, rust };
 // `protocol` and `client` are those of Instance.
 ClientLanguage client_language(std::string_view protocol, std::string_view client) noexcept;
 
-// Names as in documents/lint/client_parser.h; none for an unknown runtime.
-std::span<const std::string_view> parsers_of(ClientLanguage runtime) noexcept;
+// Names as in documents/lint/reader.h; none for an unknown runtime.
+std::span<const std::string_view> readers_of(ClientLanguage runtime) noexcept;
 
 }  // namespace cc::service

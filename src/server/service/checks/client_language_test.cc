@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "documents/lint/client_parser.h"
+#include "documents/lint/reader.h"
 
 namespace cc::service {
 namespace {
@@ -21,11 +21,11 @@ TEST(ClientLanguage, IsDetectedFromTheUserAgent) {
 TEST(ClientLanguage, HasKnownParsers) {
   for (const ClientLanguage runtime :
        {ClientLanguage::java, ClientLanguage::go, ClientLanguage::python, ClientLanguage::node, ClientLanguage::rust}) {
-    EXPECT_FALSE(parsers_of(runtime).empty());
-    for (const std::string_view reader : parsers_of(runtime))
-      EXPECT_TRUE(lint::client_parser(reader)) << reader;
+    EXPECT_FALSE(readers_of(runtime).empty());
+    for (const std::string_view reader : readers_of(runtime))
+      EXPECT_TRUE(lint::parse_reader(reader)) << reader;
   }
-  EXPECT_TRUE(parsers_of(ClientLanguage::unknown).empty());
+  EXPECT_TRUE(readers_of(ClientLanguage::unknown).empty());
 }
 
 }  // namespace

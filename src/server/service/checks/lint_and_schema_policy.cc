@@ -19,11 +19,11 @@ constexpr std::size_t kMostTold = 100;  // maximum number of problems in a respo
 constexpr std::size_t kMostKept = 20;   // maximum number of warnings that are stored with a release
 constexpr std::size_t kMostInMessage = 3;
 
-lint::ClientParsers parse_all(const auto& names) {
-  lint::ClientParsers all;
+lint::Readers parse_all(const auto& names) {
+  lint::Readers all;
   for (const auto& name : names) {
     // The name may come from a newer version.
-    if (auto reader = lint::client_parser(name)) all.push_back(*std::move(reader));
+    if (auto reader = lint::parse_reader(name)) all.push_back(*std::move(reader));
   }
   return all;
 }
@@ -137,14 +137,14 @@ std::vector<lint::Problem> violations_in_format(const ContentPolicy& policy, For
 // readers and its clients only select which other warnings are shown.
 std::vector<lint::Problem> parser_problems_in(const ContentPolicy& policy, Format format, std::string_view content) {
   // Parsers of other formats are ignored.
-  const bool named = !lint::parsers_of(format, policy.readers).empty();
+  const bool named = !lint::readers_of(format, policy.readers).empty();
   std::vector<lint::Problem> problems;
-  if (!named || !policy.refused.empty()) problems = lint::check(format, content, lint::common_parsers());
+  if (!named || !policy.refused.empty()) problems = lint::check(format, content, lint::common_readers());
   const bool any_refused = std::ranges::any_of(problems, [&](const lint::Problem& problem) {
     return problem.severity == lint::Severity::error || is_refused(policy, problem);
   });
   if (named && !any_refused) problems = lint::check(format, content, policy.readers);
-  const bool for_seen = !named && !any_refused && !problems.empty() && !lint::parsers_of(format, policy.seen).empty();
+  const bool for_seen = !named && !any_refused && !problems.empty() && !lint::readers_of(format, policy.seen).empty();
   if (for_seen) problems = lint::check(format, content, policy.seen);
   if (policy.secret) std::ranges::for_each(problems, hide_values);
   // Which warnings are refused must not depend on the clients that this node has seen. These parsers can have warnings
@@ -192,9 +192,9 @@ std::vector<lint::Problem> schema_problems_in(const ContentPolicy& policy, Forma
 
 }  // namespace
 
-lint::ClientParsers readers_of(const identity::ContentRules& rules, const std::string& application) {
+lint::Readers readers_of(const identity::ContentRules& rules, const std::string& application) {
   const auto readers = rules.readers.find(application);
-  return readers == rules.readers.end() ? lint::ClientParsers() : parse_all(readers->second);
+  return readers == rules.readers.end() ? lint::Readers() : parse_all(readers->second);
 }
 
 ContentPolicy content_policy(const Context& context, const ConfigKey& key, bool secret) {

@@ -18,8 +18,8 @@ namespace cc::service {
 struct ContentPolicy {
   ConfigKey key;
   bool secret = false;               // messages do not quote the content, since they may appear in logs of pipelines
-  lint::ClientParsers readers;       // parsers set for the application; empty: the usual ones
-  lint::ClientParsers seen;          // parsers that its clients seem to use, when none are set; empty: unknown
+  lint::Readers readers;             // parsers set for the application; empty: the usual ones
+  lint::Readers seen;                // parsers that its clients seem to use, when none are set; empty: unknown
   std::vector<std::string> refused;  // codes of warnings that the environment refuses, or "all"
   std::vector<const state::Schema*> schemas{};          // schemas that the config must satisfy
   std::shared_ptr<const state::Schemas> all_schemas{};  // the owner of `schemas`; null: there are none
@@ -29,7 +29,7 @@ struct ContentPolicy {
 ContentPolicy content_policy(const Context& context, const ConfigKey& key, bool secret);
 
 // The parsers that are set for an application.
-lint::ClientParsers readers_of(const identity::ContentRules& rules, const std::string& application);
+lint::Readers readers_of(const identity::ContentRules& rules, const std::string& application);
 
 // The following functions block. Where a schema or refused warnings apply, they also check the content in the format in
 // which applications read it: that of the config's name, otherwise that of the published release. Content that is

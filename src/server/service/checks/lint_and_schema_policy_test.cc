@@ -10,7 +10,7 @@ namespace {
 // yaml-case is only for Go parsers that are named. Two nodes may have seen different clients.
 TEST(ContentPolicy, WarningsForParsersOfSeenClientsAreNotRefused) {
   constexpr std::string_view kContent = "port: 1\nPort: 2\ncountry: NO\n";
-  const lint::ClientParsers go{*lint::client_parser("go-yaml")};
+  const lint::Readers go{*lint::parse_reader("go-yaml")};
   ContentPolicy rules{
       .key = ConfigKey::parse("prod/shop/default/a.yaml").value(), .readers = {}, .seen = go, .refused = {"yaml-case"}};
   const std::vector<lint::Problem> seen = problems_in(rules, Format::yaml, kContent);
@@ -26,7 +26,7 @@ TEST(ContentPolicy, WarningsForParsersOfSeenClientsAreNotRefused) {
 
 TEST(ContentPolicy, ReadersDoNotLiftARefusal) {
   ContentPolicy rules{.key = ConfigKey::parse("prod/shop/default/a.yaml").value(),
-                      .readers = {*lint::client_parser("js-yaml")}};
+                      .readers = {*lint::parse_reader("js-yaml")}};
   EXPECT_TRUE(problems_in(rules, Format::yaml, "country: NO\n").empty());
   rules.refused = {"all"};
   EXPECT_FALSE(warnings_in(rules, Format::yaml, "country: NO\n"));
@@ -56,7 +56,7 @@ TEST(ContentPolicy, SchemasUseTheReadersThatAreSetAndNotThoseThatANodeHasSeen) {
   state::Schema text;
   text.content = R"({"properties": {"mode": {"type": "string"}}})";
   ContentPolicy rules{.key = ConfigKey::parse("prod/shop/default/a.yaml").value(),
-                      .seen = {*lint::client_parser("js-yaml")},
+                      .seen = {*lint::parse_reader("js-yaml")},
                       .schemas = {&text}};
   EXPECT_FALSE(warnings_in(rules, Format::yaml, "mode: off\n"));
   rules.readers = rules.seen;

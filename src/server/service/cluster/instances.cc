@@ -105,7 +105,7 @@ std::vector<std::string_view> Instances::readers(std::string_view environment, s
   if (place == runtimes_.end()) return all;
   for (const auto& [runtime, seen] : place->second) {
     if (seen < now - kForgottenAfter) continue;
-    const auto readers = parsers_of(runtime);
+    const auto readers = readers_of(runtime);
     if (readers.empty()) return {};
     all.insert(all.end(), readers.begin(), readers.end());
   }

@@ -63,7 +63,7 @@ class Instances {
   std::vector<Instance> list(std::string_view key, bool prefix, Wall now, const InstancePage& page = {}) const;
   // The number of clients of one config that have this gray release.
   std::uint64_t count_with_gray(std::string_view key, std::string_view gray, Wall now) const;
-  // The parsers that clients of an application probably use (documents/lint/client_parser.h), by their User-Agent.
+  // The parsers that clients of an application probably use (documents/lint/reader.h), by their User-Agent.
   // Empty when one of them is unknown.
   std::vector<std::string_view> readers(std::string_view environment, std::string_view application, Wall now) const;
 

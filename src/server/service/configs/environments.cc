@@ -258,7 +258,7 @@ Task<Result<PutResult<Application>>> put_application(Context& context, const Cal
   CO_TRYV(check_text(context.limits, what.description(), "description"));
   if (change.readers) {
     for (const std::string& reader : *change.readers)
-      CO_TRYV(lint::client_parser(reader));
+      CO_TRYV(lint::parse_reader(reader));
     what.set_readers(fmt::format("{}", fmt::join(*change.readers, ",")));
   }
   const Application given{.name = change.name,

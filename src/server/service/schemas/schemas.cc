@@ -60,7 +60,7 @@ std::vector<view::PackedPtr> published_configs(const Context& context, const Cal
 // Like a publish, it checks the content in the format of its name, too.
 std::vector<lint::Problem> problems_of_release(const schema::Schema& schema, const Release& release,
                                                const identity::ContentRules& rules) {
-  const lint::ClientParsers readers = readers_of(rules, release.key.application);
+  const lint::Readers readers = readers_of(rules, release.key.application);
   if (const Format named = format_of_name(release.key.name); named != release.format && schema::has_schema(named)) {
     if (!check_format(named, release.content)) return lint::check(named, release.content);  // the syntax error
     std::vector<lint::Problem> problems = schema.check(named, release.content, !release.secret, readers);

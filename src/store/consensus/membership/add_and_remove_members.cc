@@ -103,7 +103,7 @@ Result<> RaftNode::transfer(const NodeId& to) {
     if (all.empty()) return fail(errors::NoOtherVoterCanLead{});
     member = members_.find_node(all.front());
   }
-  if (member == nullptr) return fail(errors::NodeNotInGroup{.node = to.text()});
+  if (member == nullptr) return fail(errors::NodeNotInCluster{.node = to.text()});
   if (member->id == self_) return fail(errors::NodeAlreadyLeads{.node = to.text()});
   if (member->membership != Membership::voter) {
     return fail(errors::NodeWithoutVoteCannotLead{.node = to.text()});

@@ -65,11 +65,11 @@ Bootstrap check_bootstrap(const Options& options, MemberId self, const std::map<
   out.can_form = !out.exists && missing.empty();
   if (out.exists) {
     out.waits_for = fmt::format(
-        "the leader of the existing group, to join the group; if node {} is not a member, add it: config-center "
+        "the leader of the existing cluster, to join the cluster; if node {} is not a member, add it: config-center "
         "cluster add",
         options.node_id);
   } else if (!out.can_form) {
-    out.waits_for = "all nodes of raft.peers, to form the group; not ready yet: " + missing;
+    out.waits_for = "all nodes of raft.peers, to form the cluster; not ready yet: " + missing;
   }
   return out;
 }

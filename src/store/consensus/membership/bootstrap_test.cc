@@ -58,7 +58,7 @@ TEST(Bootstrap, DoesNotHappenTwice) {
   const Bootstrap bootstrap = check_bootstrap(kFirst, 10, {{2, fresh(2)}, {3, {.node = 3, .formed = true}}});
   EXPECT_FALSE(bootstrap.can_form);
   EXPECT_TRUE(bootstrap.exists);
-  EXPECT_THAT(bootstrap.waits_for, AllOf(HasSubstr("the existing group"), HasSubstr("config-center cluster add")));
+  EXPECT_THAT(bootstrap.waits_for, AllOf(HasSubstr("the existing cluster"), HasSubstr("config-center cluster add")));
 }
 
 TEST(Bootstrap, DoesNotHappenOnAJoiningNode) {

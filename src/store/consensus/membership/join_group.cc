@@ -24,7 +24,7 @@ Result<> PeerDiscovery::form_or_join(RaftNode& raft) {
   const bool alone = options_.peers.size() <= 1;
   if (bootstrap.can_form && (!alone || std::chrono::steady_clock::now() - began_ >= kUntilOthersCall)) {
     TRYV(raft.form(bootstrap.members));
-    log.info("forming a group", {{"nodes", bootstrap.members.all.size()}});
+    log.info("forming a cluster", {{"nodes", bootstrap.members.all.size()}});
     return {};
   }
   if (bootstrap.waits_for != waits_for_) {

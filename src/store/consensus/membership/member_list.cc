@@ -54,7 +54,7 @@ Result<Members> Members::changed(const Change& change, MemberId id) const {
     case Change::Kind::add:
     case Change::Kind::add_observer:
       if (found != next.all.end()) {
-        return fail(errors::NodeAlreadyInGroup{
+        return fail(errors::NodeAlreadyInCluster{
             .node = found->node.text(), .address = found->address, .membership = to_string(found->membership)});
       }
       break;
@@ -62,7 +62,7 @@ Result<Members> Members::changed(const Change& change, MemberId id) const {
     case Change::Kind::step_down:
       return fail(Code::internal, "a leadership transfer is not a membership change");
     default:
-      if (found == next.all.end()) return fail(errors::NodeNotInGroup{.node = change.node.text()});
+      if (found == next.all.end()) return fail(errors::NodeNotInCluster{.node = change.node.text()});
   }
   if (!change.address.empty() && same_address != all.end()) {
     return fail(errors::NodeAddressTaken{.address = change.address, .node = same_address->node.text()});
@@ -98,14 +98,14 @@ Result<Members> Members::changed(const Change& change, MemberId id) const {
     case Change::Kind::step_down:
       break;
   }
-  if (next.voters() == 0) return fail(errors::GroupNeedsVoter{});
+  if (next.voters() == 0) return fail(errors::ClusterNeedsVoter{});
   return next;
 }
 
 Result<Members> Members::with_new_folder(const NodeId& node, MemberId id) const {
   Members next = *this;
   const auto found = std::ranges::find(next.all, node, &Member::node);
-  if (found == next.all.end()) return fail(errors::NodeNotInGroup{.node = node.text()});
+  if (found == next.all.end()) return fail(errors::NodeNotInCluster{.node = node.text()});
   found->id = id;
   if (found->membership == Membership::voter) found->membership = Membership::joining;
   if (next.voters() == 0) return fail(errors::OnlyVoterLostData{.node = node.text()});

@@ -86,7 +86,7 @@ void PeerDiscovery::refuse_replaced(Network& network, const RaftNode& raft) {
     const Mono since = replaced_.emplace(member.node, now).first->second;
     if (now - since < 2 * options_.election_timeout) continue;
     replaced_.erase(member.node);
-    network.refuse(member.node, errors::NodeReplacedInGroup{.node = member.node.text()});
+    network.refuse(member.node, errors::NodeReplacedInCluster{.node = member.node.text()});
   }
 }
 

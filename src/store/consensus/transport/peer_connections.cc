@@ -30,15 +30,15 @@ Task<> wait_for(asio::steady_timer& timer) {
 
 // The reason why `refuses` rejects `refused`.
 Error group_mismatch(const NodeInfo& refuses, const NodeInfo& refused) {
-  return errors::PeerOfOtherGroup{.peer = refuses.node.text(),
-                                  .address = refuses.address,
-                                  .peer_group = refuses.group,
-                                  .node = refused.node.text(),
-                                  .group = refused.group};
+  return errors::PeerOfOtherCluster{.peer = refuses.node.text(),
+                                    .address = refuses.address,
+                                    .peer_group = refuses.group,
+                                    .node = refused.node.text(),
+                                    .group = refused.group};
 }
 
 Error too_old(const NodeInfo& node, const StateMachine::Versions& group) {
-  return errors::NodeTooOldForGroup{.used = group.used, .node = node.node.text(), .known = node.versions.known};
+  return errors::NodeTooOldForCluster{.used = group.used, .node = node.node.text(), .known = node.versions.known};
 }
 
 }  // namespace

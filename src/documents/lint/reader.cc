@@ -1,4 +1,4 @@
-#include "documents/lint/client_parser.h"
+#include "documents/lint/reader.h"
 
 #include <algorithm>
 #include <charconv>
@@ -11,9 +11,9 @@ namespace {
 
 // With those that are checked only when they are named. Libraries that read properties as a tree lose values in many
 // files that are correct for all others.
-const ClientParsers& known_parsers() {
-  static const ClientParsers all = [] {
-    ClientParsers known = common_parsers();
+const Readers& known_readers() {
+  static const Readers all = [] {
+    Readers known = common_readers();
     known.push_back({"typesafe-config", "Typesafe Config", {1, 4}, {Format::properties}});
     known.push_back({"jackson-properties", "Jackson", {2, 21}, {Format::properties}});
     return known;
@@ -31,9 +31,9 @@ std::optional<int> version_number(std::string_view text) {
 }  // namespace
 
 // The newest versions whose behaviour was tested.
-const ClientParsers& common_parsers() {
+const Readers& common_readers() {
   using enum Format;
-  static const ClientParsers all = {
+  static const Readers all = {
       {"spring-boot", "Spring Boot", {3, 5}, {yaml, properties}},
       {"pyyaml", "PyYAML", {6, 0}, {yaml}},
       {"go-yaml", "go-yaml", {3, 0}, {yaml}},
@@ -58,19 +58,19 @@ const ClientParsers& common_parsers() {
   return all;
 }
 
-Result<ClientParser> client_parser(std::string_view text) {
+Result<Reader> parse_reader(std::string_view text) {
   const std::size_t at = text.find('@');
   const std::string_view name = text.substr(0, at);
   std::set<std::string_view> names;
-  const ClientParser* newest = nullptr;
-  for (const ClientParser& reader : known_parsers()) {
+  const Reader* newest = nullptr;
+  for (const Reader& reader : known_readers()) {
     names.insert(reader.name);
     if (reader.name == name) newest = &reader;
   }
   if (newest == nullptr) {
     return fail(errors::ReaderUnknown{.name = name, .names = names});
   }
-  ClientParser reader = *newest;
+  Reader reader = *newest;
   reader.is_named = true;
   if (at == std::string_view::npos) return reader;
   const std::string_view version = text.substr(at + 1);
@@ -82,7 +82,7 @@ Result<ClientParser> client_parser(std::string_view text) {
   if (!major || (dot != std::string_view::npos && !minor)) {
     return fail(errors::ReaderVersionInvalid{.version = version, .name = name});
   }
-  for (const ClientParser& each : known_parsers()) {
+  for (const Reader& each : known_readers()) {
     if (each.name == name && each.version.major == *major) {
       reader = each;
       reader.is_named = true;
@@ -95,15 +95,15 @@ Result<ClientParser> client_parser(std::string_view text) {
 
 int newest_major(std::string_view name) {
   int newest = name == "spring-boot" ? 4 : 0;  // 3.5 is the usual one
-  for (const ClientParser& reader : known_parsers()) {
+  for (const Reader& reader : known_readers()) {
     if (reader.name == name) newest = std::max(newest, reader.version.major);
   }
   return newest;
 }
 
-ClientParsers parsers_of(Format format, const ClientParsers& all) {
-  ClientParsers some;
-  std::ranges::copy_if(all, std::back_inserter(some), [&](const ClientParser& reader) {
+Readers readers_of(Format format, const Readers& all) {
+  Readers some;
+  std::ranges::copy_if(all, std::back_inserter(some), [&](const Reader& reader) {
     return std::ranges::find(reader.formats, format) != reader.formats.end();
   });
   return some;

@@ -16,25 +16,25 @@ struct Version {
   auto operator<=>(const Version&) const = default;
 };
 
-struct ClientParser {
+struct Reader {
   std::string_view name, title;  // "spring-boot", "Spring Boot"
   Version version;
   std::vector<Format> formats;
   bool is_named = false;  // set for an application, which enables more warnings
 };
-using ClientParsers = std::vector<ClientParser>;
+using Readers = std::vector<Reader>;
 
 // The parsers to check for when an application has none set.
-const ClientParsers& common_parsers();
+const Readers& common_readers();
 
 // "spring-boot", "spring-boot@3.5", "js-yaml@4"; also parsers that are not common. The default is the newest known
 // version, or the newest known minor version. invalid_argument lists the known names.
-Result<ClientParser> client_parser(std::string_view text);
+Result<Reader> parse_reader(std::string_view text);
 
 // The newest major version whose behaviour was tested. Later ones are treated like it.
 int newest_major(std::string_view name);
 
 // Those parsers of `all` that read this format.
-ClientParsers parsers_of(Format format, const ClientParsers& all);
+Readers readers_of(Format format, const Readers& all);
 
 }  // namespace cc::lint
