@@ -17,8 +17,8 @@
 #include "server/service/on_worker.h"
 #include "server/service/propose.h"
 #include "store/proto/command.pb.h"
+#include "store/state/apply/environment_change.h"
 #include "store/state/apply/errors.h"
-#include "store/state/apply/freezes.h"
 
 namespace cc::service {
 namespace {
@@ -46,7 +46,8 @@ Result<> check_look(const EnvironmentChange& change) {
   return {};
 }
 
-Result<> put_freeze(Context& context, Freeze freeze, log::Freeze& into) {
+// Also looks up the offsets of its time zone.
+Result<> check_freeze(Context& context, Freeze& freeze) {
   const Wall now = context.clock.wall();
   TRYV(check_text(context.limits, freeze.reason, "reason of a freeze time"));
   TRYV(check_label(freeze.reason, "reason of a freeze time"));
@@ -57,26 +58,19 @@ Result<> put_freeze(Context& context, Freeze freeze, log::Freeze& into) {
   } else if (freeze.until <= now) {
     return fail(errors::FreezeTimeInPast{.until = format_time(freeze.until)});
   }
-  state::put(freeze, into);
   return {};
 }
 
-// Adds approvals and freeze times to the command.
-Result<> put_rules(Context& context, const EnvironmentChange& change, log::PutEnvironment& into) {
+Result<> check_approvals_and_freezes(Context& context, EnvironmentChange& change) {
   constexpr std::uint64_t kMostApprovals = 10;
-  if (!change.approvals && !change.freezes && change.more_freezes.empty()) return {};
-  if (change.approvals) {
-    if (*change.approvals > kMostApprovals)
-      return fail(errors::InvalidApprovalCount{.approvals = *change.approvals, .limit = kMostApprovals});
-    into.set_approvals(static_cast<std::uint32_t>(*change.approvals));
-  }
+  if (change.approvals > kMostApprovals)
+    return fail(errors::InvalidApprovalCount{.approvals = *change.approvals, .limit = kMostApprovals});
   if (change.freezes) {
-    log::Freezes& freezes = *into.mutable_freezes();
-    for (const Freeze& freeze : *change.freezes)
-      TRYV(put_freeze(context, freeze, *freezes.add_all()));
+    for (Freeze& freeze : *change.freezes)
+      TRYV(check_freeze(context, freeze));
   }
-  for (const Freeze& freeze : change.more_freezes)
-    TRYV(put_freeze(context, freeze, *into.add_add_freezes()));
+  for (Freeze& freeze : change.more_freezes)
+    TRYV(check_freeze(context, freeze));
   return {};
 }
 
@@ -191,24 +185,12 @@ Task<Result<PutResult<Environment>>> put_environment(Context& context, const Cal
   if (change.description) CO_TRYV(check_text(context.limits, *change.description, "description"));
   CO_TRYV(check_look(change));
   if (change.refuse_warnings) CO_TRYV(check_refused_warnings(*change.refuse_warnings));
+  CO_TRYV(check_approvals_and_freezes(context, change));
   log::Command command;
-  auto& what = *command.mutable_put_environment();
-  what.set_name(change.name);
-  if (change.description) what.set_description(*change.description);
-  if (change.order) what.set_order(static_cast<std::uint32_t>(*change.order));
-  if (change.color) what.set_color(*change.color);
-  if (change.production) what.set_production(*change.production);
-  if (change.refuse_warnings) what.set_refuse_warnings(fmt::format("{}", fmt::join(*change.refuse_warnings, ",")));
-  CO_TRYV(put_rules(context, change, what));
-  const Environment given{.name = change.name,
-                          .description = what.description(),
-                          .created = context.clock.wall(),
-                          .order = what.order(),
-                          .color = what.color(),
-                          .production = what.production(),
-                          .refuse_warnings = change.refuse_warnings.value_or(std::vector<std::string>()),
-                          .approvals = what.approvals(),
-                          .freezes = change.freezes.value_or(change.more_freezes)};
+  state::put(change, *command.mutable_put_environment());
+  const Environment given = state::changed_by(
+      command.put_environment(),
+      {.name = change.name, .created = context.clock.wall(), .freezes = change.freezes.value_or(change.more_freezes)});
   CO_TRY(const CommitResult done, co_await propose_done(context, call, std::move(command)));
   const auto now = co_await find_environment(context, call, change.name);
   co_return PutResult<Environment>{

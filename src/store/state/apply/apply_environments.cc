@@ -5,6 +5,7 @@
 #include "model/errors.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/change_rules.h"
+#include "store/state/apply/environment_change.h"
 #include "store/state/apply/environment_rows.h"
 #include "store/state/apply/errors.h"
 #include "store/state/apply/freezes.h"
@@ -89,13 +90,15 @@ boost::json::array describe_freezes(const std::vector<Freeze>& freezes) {
 
 // Fields without a value are left out.
 std::string describe(const Environment& environment) {
-  boost::json::object object{{"description", environment.description}};
-  if (environment.order != 0) object["order"] = environment.order;
-  if (!environment.color.empty()) object["color"] = environment.color;
-  if (environment.production) object["production"] = true;
-  if (!environment.refuse_warnings.empty()) object["refuse_warnings"] = CommasCodec::write(environment.refuse_warnings);
-  if (environment.approvals != 0) object["approvals"] = environment.approvals;
-  if (!environment.freezes.empty()) object["freezes"] = describe_freezes(environment.freezes);
+  const auto& [name, description, revision, created, order, color, production, refuse_warnings, approvals, freezes] =
+      environment;
+  boost::json::object object{{"description", description}};
+  if (order != 0) object["order"] = order;
+  if (!color.empty()) object["color"] = color;
+  if (production) object["production"] = true;
+  if (!refuse_warnings.empty()) object["refuse_warnings"] = CommasCodec::write(refuse_warnings);
+  if (approvals != 0) object["approvals"] = approvals;
+  if (!freezes.empty()) object["freezes"] = describe_freezes(freezes);
   return json_text(object);
 }
 
@@ -254,18 +257,41 @@ void ensure_application_and_cluster(ApplyContext& context, const std::string& en
   context.audit_change("cluster.create", fmt::format("{}/{}/{}", environment, application, cluster), "", "{}");
 }
 
-Result<> apply(ApplyContext& context, const log::PutEnvironment& what) {
-  const auto before = find_environment(context.db, what.name());
-  context.set_action(before && !what.create_only() ? "environment.update" : "environment.create", what.name());
-  if (before && what.create_only()) return fail(errors::EnvironmentExists{.name = what.name()});
-  context.outcome.set_created(!before);
-  Environment after = before.value_or(new_record<Environment>(context, what.name()));
+void put(const EnvironmentChange& change, log::PutEnvironment& into) {
+  // A new member does not compile until it is named here.
+  const auto& [name, description, order, color, production, refuse_warnings, approvals, freezes, more_freezes] = change;
+  into.set_name(name);
+  if (description) into.set_description(*description);
+  if (order) into.set_order(static_cast<std::uint32_t>(*order));
+  if (color) into.set_color(*color);
+  if (production) into.set_production(*production);
+  if (refuse_warnings) into.set_refuse_warnings(CommasCodec::write(*refuse_warnings));
+  if (approvals) into.set_approvals(static_cast<std::uint32_t>(*approvals));
+  if (freezes) {
+    log::Freezes& all = *into.mutable_freezes();  // also if there are none
+    for (const Freeze& freeze : *freezes)
+      put(freeze, *all.add_all());
+  }
+  for (const Freeze& freeze : more_freezes)
+    put(freeze, *into.add_add_freezes());
+}
+
+Environment changed_by(const log::PutEnvironment& what, Environment after) {
   if (what.has_description()) after.description = what.description();
   if (what.has_order()) after.order = what.order();
   if (what.has_color()) after.color = what.color();
   if (what.has_production()) after.production = what.production();
   if (what.has_refuse_warnings()) after.refuse_warnings = CommasCodec::parse(what.refuse_warnings());
   if (what.has_approvals()) after.approvals = what.approvals();
+  return after;
+}
+
+Result<> apply(ApplyContext& context, const log::PutEnvironment& what) {
+  const auto before = find_environment(context.db, what.name());
+  context.set_action(before && !what.create_only() ? "environment.update" : "environment.create", what.name());
+  if (before && what.create_only()) return fail(errors::EnvironmentExists{.name = what.name()});
+  context.outcome.set_created(!before);
+  Environment after = changed_by(what, before.value_or(new_record<Environment>(context, what.name())));
   if (what.has_freezes() || !what.add_freezes().empty()) {
     TRY(after.freezes, changed_freezes(context, what, after.freezes));
   }
