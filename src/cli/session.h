@@ -95,6 +95,8 @@ class Session {
 
   // Prints `value` as JSON or YAML, or the result of `as_text`.
   Result<> print(const boost::json::value& value, const std::function<std::string()>& as_text);
+  // Prints `items`, an array, or the table of them.
+  Result<> print_table(const boost::json::value& items, const Table& table, std::string_view when_empty);
 
   // Asks for confirmation of `what` ("delete prod/shop/default/a.yaml"). Returns a usage error if there is no terminal.
   Result<> confirm(std::string_view what);
@@ -163,7 +165,6 @@ class Session {
   Result<boost::json::array> read_pages(const contract::OperationInfo& operation, const void* request,
                                         PageRequest& page, const ListOptions& options,
                                         const ReadConsistency& consistency);
-  Result<> print_table(const boost::json::value& items, const Table& table, std::string_view when_empty);
   Result<http::Client> client_to(const std::string& url, const std::string& bearer,
                                  http::ChooseBearer choose_bearer = {});
   // For a server without a login: uses the last login if the server belongs to the same cluster.

@@ -179,18 +179,15 @@ Result<> list_backups(Session& session, const BackupOptions& options) {
   TRY(const auto storage, node::open_storage(settings, kSystemClock));
   TRY(const auto all, backup::list(storage, key, kSystemClock.wall()));
   boost::json::array items;
-  for (const backup::StoredBackup& each : all)
+  Table table(columns({"FILE", "MADE", "REVISION", "CONFIGS", "SIZE", "VERIFIED", "RESTORED", "TROUBLE"}));
+  for (const backup::StoredBackup& each : all) {
     items.push_back(json_of(each));
-  return session.print_list(items,
-                            {{"FILE", "file"},
-                             {"MADE", "time"},
-                             {"REVISION", "revision"},
-                             {"CONFIGS", "configs"},
-                             {"SIZE", "size"},
-                             {"VERIFIED", "verified"},
-                             {"RESTORED", "restored"},
-                             {"TROUBLE", "trouble"}},
-                            translated("no backups; to create one: config-center backup create"));
+    const auto& made = each.manifest;
+    table.add(cells(each.file.where(), made ? cell(made->time) : "", made ? cell(made->contents.position.revision) : "",
+                    made ? cell(made->contents.configs) : "", format_size(each.bytes), each.verified, each.restored,
+                    each.trouble));
+  }
+  return session.print_table(items, table, translated("no backups; to create one: config-center backup create"));
 }
 
 Result<> prune(Session& session, const BackupOptions& options) {

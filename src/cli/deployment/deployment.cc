@@ -28,17 +28,13 @@ Result<> list_deployments(Session& session, const DeploymentOptions& options) {
   TRY(const Installation installation, open_installation(options.file));
   TRY(const auto records, installation.records.all());
   boost::json::array items;
-  for (const deploy::Record& record : records)
+  Table table(columns({"NUMBER", "OPERATION", "RELEASE", "BEGAN", "WHO", "STEPS", "RESULT"}));
+  for (const deploy::Record& record : records) {
     items.push_back(json_of(record));
-  return session.print_list(items,
-                            {{"NUMBER", "number"},
-                             {"OPERATION", "operation"},
-                             {"RELEASE", "release"},
-                             {"BEGAN", "began"},
-                             {"WHO", "who"},
-                             {"STEPS", "steps"},
-                             {"RESULT", "result"}},
-                            translated("no deployments; to start: config-center plan"));
+    table.add(cells(record.number, record.operation, record.release, record.began, record.who, record.outcomes.size(),
+                    translated_word("result", record.result)));
+  }
+  return session.print_table(items, table, translated("no deployments; to start: config-center plan"));
 }
 
 Result<> show_deployment(Session& session, const DeploymentOptions& options) {
