@@ -1,35 +1,128 @@
 #!/usr/bin/env python3
-"""Checks the documentation: every `src/file.cc: function` of the pages for developers exists, every relative link leads to a
-file and to a heading in it, docs/X.zh-CN.md has the code and as many headings, items and rows as docs/X.md, Chinese
-sentences have full-width punctuation, and the navigation of the site (docs/site) has every page."""
+"""Checks the documentation: every name in the pages for developers exists, every folder of src/ has a README, the table of
+layers is that of cmake/Layers.cmake, every relative link leads to a file and to a heading in it, docs/X.zh-CN.md has the
+code and as many headings, items and rows as docs/X.md, Chinese sentences have full-width punctuation, and the navigation
+of the site (docs/site) has every page."""
 
 import collections
 import functools
+import os
 import pathlib
 import re
 import sys
 import tomllib
 import urllib.parse
 
+from check_layers import read_layers
+
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-FOR_DEVELOPERS = ("docs/ARCHITECTURE.md", "docs/development.md")
+SRC = ROOT / "src"
+PRODUCT = ("src", "proto", "sql", "cmake")
+# The pages for developers, and the folders whose code has the names that they use.
+FOR_DEVELOPERS = {
+    ROOT / "docs/ARCHITECTURE.md": PRODUCT,
+    ROOT / "docs/development.md": (*PRODUCT, "script", "tests", "console/src", "po"),
+    **dict.fromkeys(sorted(SRC.rglob("README.md")), PRODUCT),
+}
+CODE = (".h", ".cc", ".rs", ".proto", ".sql", ".cmake", ".py", ".sh", ".ts", ".tsx", ".po")
+FILE_NAME = re.compile(rf"[\w.*/-]*({'|'.join(map(re.escape, CODE))}|\.md|\.json|\.toml|\.txt)")
+STRING_OR_COMMENT = re.compile(r'("(?:[^"\\\n]|\\.)*")|//.*')
 
 
-def steps_that_are_gone(page):
-    for line in page.read_text().splitlines():
-        source = None
-        for quoted in re.findall(r"`([^`]+)`", line):
-            found = re.match(r"(src/[\w/.*]+)(?:: (\S+))?$", quoted)
-            if found:
-                source = ROOT / found.group(1)
-                if not list(ROOT.glob(found.group(1))):
-                    yield f"{found.group(1)} does not exist"
-                    source = None
-            function = found.group(2) if found else quoted
-            # The words after a file's function are further functions of that file.
-            if source and source.is_file() and function and re.fullmatch(r"[\w:]+", function):
-                if not re.search(rf"\b{re.escape(function.split('::')[-1])}\b", source.read_text()):
-                    yield f"{source.relative_to(ROOT)} has no {function}"
+@functools.cache
+def files_in(top):
+    found = []
+    for folder, folders, files in os.walk(top):
+        folders[:] = [name for name in folders if name not in ("build", "node_modules", "__pycache__", ".git")]
+        found += [pathlib.Path(folder, name) for name in files]
+    return found
+
+
+@functools.cache
+def code_of(file):
+    """Without the comments of C++, which may still have an old name."""
+    text = file.read_text(errors="replace")
+    return STRING_OR_COMMENT.sub(r"\1", text) if file.suffix in (".h", ".cc") else text
+
+
+@functools.cache
+def code_in(tops):
+    files = [file for top in tops for file in files_in(ROOT / top) if file.suffix in ("", *CODE)]
+    return [code_of(file) for file in files if not {"data", "corpus", "seeds"} & {*file.relative_to(ROOT).parts}]
+
+
+def has_word(code, word):
+    return word in code and re.search(rf"(?<!\w){re.escape(word)}(?!\w)", code)
+
+
+def has_name(code, name):
+    """`Scope::name` is written so, or is in the body of that class or in a file of that namespace."""
+    scope, _, last = name.rpartition("::")
+    if not has_word(code, last):
+        return False
+    if has_word(code, name) or re.search(rf"^namespace (\w+::)*{scope} {{", code, re.M):
+        return True
+    bodies = re.findall(rf"^(?:class|struct|enum class) {scope}\b[^;{{]*{{$(.*?)^}};", code, re.M | re.S)
+    return any(has_word(body, last) for body in bodies)
+
+
+def files_named(name, page):
+    """A path starts at the page, at src/ or at the root. A README names files in or below its folder by their names alone."""
+    found = [file for start in (page.parent, SRC, ROOT) for file in start.glob(name.rstrip("/"))]
+    if found or "/" in name:
+        return found
+    return [file for file in files_in(page.parent if page.is_relative_to(SRC) else ROOT) if file.match(name)]
+
+
+def exists(name, page):
+    """A path, a file, a test of CTest, a setting, or a name in the code."""
+    if re.fullmatch(r"\w+/\w+", name) and (ROOT / "tests" / f"{name.replace('/', '/test_')}.py").exists():
+        return True
+    first = name.split("/")[0]
+    if FILE_NAME.fullmatch(name) or ("/" in name and any((top / first).is_dir() for top in (page.parent, SRC, ROOT))):
+        return files_named(name, page)
+    settings = code_of(SRC / "server/node/settings/settings_table.cc")
+    if re.fullmatch(r"\w+(\.\w+)+", name) and f'("{name.split(".")[0]}.' in settings:
+        return f'("{name}"' in settings
+    if any((start / name).exists() or (start / f"{name}.h").exists() for start in (page.parent, SRC, ROOT)):
+        return True
+    return any(has_name(code, name) for code in code_in(FOR_DEVELOPERS[page]))
+
+
+def names_that_are_gone(page):
+    """Checks `name`, `name(…)`, `file: name`, and the paths and `Scope::name` in longer code."""
+    for quoted in re.findall(r"`([^`\n]+)`", without_examples(page.read_text())):
+        if in_file := re.fullmatch(r"(\S+\.\w+): ([\w:]+)", quoted):
+            if not any(has_name(code_of(file), in_file[2]) for file in files_named(in_file[1], page)):
+                yield f"there is no {in_file[2]} in {in_file[1]}"
+            continue
+        whole = re.fullmatch(r"(?!/|-)([\w.*/:-]+)(<>)?(\(.*\))?", quoted)
+        parts = re.findall(r"\w+(?:::\w+)+|(?<![\w/])(?:src|script|tests|docs)/[\w./-]+", quoted)
+        for name in dict.fromkeys([whole[1], *parts] if whole else parts):
+            if not name.startswith("build/") and not exists(name, page):
+                yield f"there is no {name}"
+
+
+def folders_without_readme():
+    folders = {folder for file in files_in(SRC) for folder in file.parents if folder.is_relative_to(SRC)}
+    return sorted(folder.relative_to(ROOT) for folder in folders if not (folder / "README.md").exists())
+
+
+def differences_of_layers(page):
+    """Its table has a row for each folder of src/, from the top: its libraries, and the folders that they may use."""
+    allowed, _ = read_layers()
+    groups = list(dict.fromkeys(library.split("/")[0] for library in allowed))
+    expected = []
+    for group in reversed(groups):
+        libraries = [library for library in allowed if library.split("/")[0] == group]
+        used = {other.split("/")[0] for library in libraries for other in allowed[library]} - {group, "base", "model"}
+        inside = [library.split("/")[1] for library in libraries if "/" in library]
+        expected.append((group, ", ".join(inside), ", ".join(sorted(used, key=groups.index))))
+    section = page.read_text().partition("\n## Layers\n")[2].partition("\n## ")[0]
+    rows = re.findall(r"^\| `(\w+)` \| ?(.*?) \|.*\| ?(.*?) \|$", section, re.M)
+    if rows != expected:
+        wrong = [" | ".join(row) for row in expected if row not in rows] or [", ".join(reversed(groups))]
+        yield f"the table of layers is not that of cmake/Layers.cmake, which has: {'; '.join(wrong)}"
 
 
 def without_examples(text):
@@ -91,7 +184,9 @@ def differences_of_translation(page, translation):
 
 def main():
     pages = [page for page in ROOT.rglob("*.md") if not {"build", "node_modules"} & {*page.relative_to(ROOT).parts}]
-    complaints = [f"{page}: {what}" for page in FOR_DEVELOPERS for what in steps_that_are_gone(ROOT / page)]
+    complaints = [f"{page.relative_to(ROOT)}: {what}" for page in FOR_DEVELOPERS for what in names_that_are_gone(page)]
+    complaints += [f"{folder}: it has no README.md" for folder in folders_without_readme()]
+    complaints += [f"docs/ARCHITECTURE.md: {what}" for what in differences_of_layers(ROOT / "docs/ARCHITECTURE.md")]
     complaints += [f"{page.relative_to(ROOT)}: {what}" for page in pages for what in links_that_are_broken(page)]
     complaints += [f"docs/site/navigation.toml: {what}" for what in pages_that_the_site_lacks()]
     complaints += [
