@@ -56,12 +56,14 @@ def has_word(code, word):
 
 
 def has_name(code, name):
-    """`Scope::name` is written so, or is in the body of that class or in a file of that namespace."""
+    """`Scope::name` is written so, or is declared in that namespace, or is in the body of that class."""
     scope, _, last = name.rpartition("::")
     if not has_word(code, last):
         return False
-    if has_word(code, name) or re.search(rf"^namespace (\w+::)*{scope} {{", code, re.M):
+    if has_word(code, name):
         return True
+    if re.search(rf"^namespace (\w+::)*{scope} {{", code, re.M):
+        return bool(re.search(rf"^[\w\[][^(=\n]* {last}( final)?(\(|;| ?{{| [=:] )", code, re.M))
     bodies = re.findall(rf"^(?:class|struct|enum class) {scope}\b[^;{{]*{{$(.*?)^}};", code, re.M | re.S)
     return any(has_word(body, last) for body in bodies)
 
