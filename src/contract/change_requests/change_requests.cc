@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "contract/change_requests/errors.h"
+#include "contract/configs/wanted_format.h"
 
 namespace cc::contract {
 namespace {
@@ -200,7 +201,8 @@ Record describe(Of<WantedConfig> of) {
                         "Use the content of the draft, if it still has this revision. The draft is kept until the "
                         "change request is published.")
           .schema(kFromOne),
-      member<&T::format>("format"), member<&T::remove>("delete", "Delete the config instead").if_set(),
+      member<&T::format>("format").as(wanted_format_type()),
+      member<&T::remove>("delete", "Delete the config instead").if_set(),
       member<&T::expected>("if_match", "The expected revision of the config; 0: it must not exist"),
       member<&T::may_be_empty>("empty", "Blank content can replace other content").if_set(),
       member<&T::secret>("secret"),

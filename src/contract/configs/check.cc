@@ -1,13 +1,16 @@
 #include "contract/configs/check.h"
 
+#include "contract/configs/wanted_format.h"
+
 namespace cc::contract {
 
 Record describe(Of<ContentToCheck> of) {
   using T = ContentToCheck;
-  return record(of, {.name = "ContentToCheck", .example = R"({"key": "prod/order-service/default/application.yaml",
+  return record(
+      of, {.name = "ContentToCheck", .example = R"({"key": "prod/order-service/default/application.yaml",
                    "content": "port: 1\nhost: a\nport: 2\n"})"},
-                member<&T::key>("key"), member<&T::content>("content").defaulted(),
-                member<&T::format>("format", "Default: that of the config, otherwise that of its name"));
+      member<&T::key>("key"), member<&T::content>("content").defaulted(),
+      member<&T::format>("format", "Default: that of the config, otherwise that of its name").as(wanted_format_type()));
 }
 
 Record describe(Of<Checked> of) {

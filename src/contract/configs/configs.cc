@@ -4,6 +4,7 @@
 #include <set>
 
 #include "contract/configs/errors.h"
+#include "contract/configs/wanted_format.h"
 
 namespace cc::contract {
 namespace {
@@ -21,7 +22,8 @@ const Record& table_of_write() {
              member<&T::content>("content", "The content to publish"),
              member<&T::draft_revision>("draft_revision", "Publish the draft instead, if it still has this revision")
                  .schema(kFromOne),
-             member<&T::format>("format"), member<&T::remove>("delete", "Delete the config instead").if_set(),
+             member<&T::format>("format").as(wanted_format_type()),
+             member<&T::remove>("delete", "Delete the config instead").if_set(),
              member<&T::if_match>("if_match", "The expected revision of the config; 0: it must not exist"),
              member<&T::may_be_empty>("empty", "Blank content can replace other content"));
   return kTable;

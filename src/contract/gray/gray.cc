@@ -3,6 +3,7 @@
 #include <boost/json.hpp>
 
 #include "base/text/text.h"
+#include "contract/configs/wanted_format.h"
 #include "contract/gray/errors.h"
 
 namespace cc::contract {
@@ -150,7 +151,7 @@ Record describe(Of<GrayChange> of) {
        .description = "Absent members stay unchanged",
        .example = R"({"content": "pool: 20\n", "percent": 20, "comment": "larger pool"})"},
       flat<&T::gray>(), flat<&T::precondition>(), member<&T::content>("content", "Required to start a gray release"),
-      member<&T::format>("format"), member<&T::comment>("comment"), flat<&T::rollout>(),
+      member<&T::format>("format").as(wanted_format_type()), member<&T::comment>("comment"), flat<&T::rollout>(),
       member<&T::held>("held", "true: pause the automatic steps; false: resume them"),
       member<&T::may_be_empty>("empty", "The content can be blank").if_set(),
       member<&T::force>("force", "Publish even if previously encrypted values are now in clear text").if_set());

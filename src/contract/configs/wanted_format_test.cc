@@ -1,0 +1,19 @@
+#include <boost/json.hpp>
+#include <gtest/gtest.h>
+
+#include "contract/configs/check.h"
+
+namespace cc::contract {
+namespace {
+
+TEST(WantedFormat, IsAbsentIfItIsEmpty) {
+  const auto read = [](const char* format) {
+    return from_json<ContentToCheck>(json::object{{"key", "dev/shop/default/a"}, {"format", format}}, Reading::strict);
+  };
+  EXPECT_FALSE(read("").value().format.has_value());
+  EXPECT_TRUE(read("yaml").value().format == Format::yaml);
+  EXPECT_FALSE(read("yml2").has_value());
+}
+
+}  // namespace
+}  // namespace cc::contract
