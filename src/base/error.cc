@@ -124,22 +124,44 @@ void add_value(Error& error, std::string_view name, const ErrorValue& value) {
   list.get_array().push_back(value.json());
 }
 
-// A field can occur twice in a sentence, so each level of causes could double its length.
-bool fits_sentence(const boost::json::value& value, std::size_t& room, std::size_t depth = 0) {
-  constexpr std::size_t kDeepest = 20;
-  const std::size_t size = 1 + (value.is_string() ? value.get_string().size() : 0);
-  if (depth > kDeepest || size > room) return false;
-  room -= size;
-  const auto fits = [&](const boost::json::value& inner) { return fits_sentence(inner, room, depth + 1); };
-  if (value.is_array()) return std::ranges::all_of(value.get_array(), fits);
-  return !value.is_object() ||
-         std::ranges::all_of(value.get_object(), [&](const auto& member) { return fits(member.value()); });
-}
-
 const boost::json::value& member_or_null(const boost::json::value& object, std::string_view name) {
   static const boost::json::value kNull;
   const boost::json::value* const member = object.is_object() ? object.get_object().if_contains(name) : nullptr;
   return member != nullptr ? *member : kNull;
+}
+
+// How often the sentence of {"reason","values"} repeats a field, at most.
+std::size_t most_repeats(const boost::json::value& sentence) {
+  const boost::json::value& reason = member_or_null(sentence, "reason");
+  const CatalogEntry* const entry = reason.is_string() ? find_reason(reason.get_string()) : nullptr;
+  std::size_t most = 1;
+  if (entry == nullptr) return most;
+  for (const std::string_view name : split(entry->fields, ' ')) {
+    if (name.empty()) continue;
+    const std::string field = fmt::format("{{{}", name);
+    for (const std::string_view text : {entry->english, entry->chinese}) {
+      std::size_t count = 0;
+      for (std::size_t at = text.find(field); at != std::string_view::npos; at = text.find(field, at + 1))
+        ++count;
+      most = std::max(most, count);
+    }
+  }
+  return most;
+}
+
+// A field can occur several times in a sentence, so each level of causes could multiply its length.
+bool fits_sentence(const boost::json::value& value, std::size_t& room, std::size_t repeats, std::size_t depth = 0) {
+  constexpr std::size_t kDeepest = 20;
+  const std::size_t size = repeats * (1 + (value.is_string() ? value.get_string().size() : 0));
+  if (depth > kDeepest || size > room) return false;
+  room -= size;
+  const std::size_t inner_repeats = repeats * most_repeats(value);
+  const auto fits = [&](const boost::json::value& inner) {
+    return fits_sentence(inner, room, inner_repeats, depth + 1);
+  };
+  if (value.is_array()) return std::ranges::all_of(value.get_array(), fits);
+  return !value.is_object() ||
+         std::ranges::all_of(value.get_object(), [&](const auto& member) { return fits(member.value()); });
 }
 
 // `sentence`: {"reason","values"}, not trusted.
@@ -147,7 +169,7 @@ Error received_error(Code code, const boost::json::value& message, const boost::
   std::string text = message.is_string() ? std::string(message.get_string()) : std::string();
   const boost::json::value &reason = member_or_null(sentence, "reason"), &values = member_or_null(sentence, "values");
   std::size_t room = 64u << 10;
-  if (!reason.is_string() || !values.is_object() || !fits_sentence(values, room))
+  if (!reason.is_string() || !values.is_object() || !fits_sentence(values, room, most_repeats(sentence)))
     return {.code = code, .message = std::move(text)};
   return restore_error(code, reason.get_string(), values.get_object(), std::move(text));
 }

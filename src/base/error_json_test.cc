@@ -35,6 +35,15 @@ TEST(ErrorJson, KeepsOnlyTheMessageIfTheValuesAreTooDeepOrTooLarge) {
   }
 }
 
+TEST(ErrorJson, KeepsOnlyTheMessageIfRepeatedFieldsMultiplyTheSentence) {
+  boost::json::value sent = boost::json::string(1000, 'x');
+  for (int level = 0; level < 8; ++level)  // this sentence has its field three times
+    sent = boost::json::object{{"reason", "template_key_not_single"}, {"values", boost::json::object{{"name", sent}}}};
+  sent.as_object()["code"] = "invalid_argument";
+  sent.as_object()["message"] = "short";
+  EXPECT_EQ(sentence_of(error_from_json(sent).value(), ErrorLanguage::chinese).size(), 5U);
+}
+
 TEST(ErrorJson, NeedsCodeAndMessage) {
   EXPECT_FALSE(error_from_json(boost::json::parse(R"({"message":"of a proxy"})")));
   EXPECT_FALSE(error_from_json(boost::json::parse("[]")));
