@@ -298,6 +298,17 @@ def test_reports_an_unexpected_response_as_an_error(tmp_path, body):
                 timeout=60 * PATIENCE,
             )
             assert done.returncode == 0 or (done.returncode == 1 and done.stderr), (arguments, done.stderr)
+
+
+def test_does_not_take_another_json_object_for_an_empty_response(tmp_path):
+    file = tmp_path / "application.properties"
+    file.write_text("a=1\n")
+    with server_that_answers(b'{"status": "ok"}') as url:
+        own = Command(tmp_path / "home", None, CONFIG_CENTER_SERVER=url, CONFIG_CENTER_TOKEN="x")
+        own("get", "dev/shop", "--merged", "--output-file", file, expect=1)
+        own("watch", "dev/shop/default/a", expect=1)
+        own("archive", "verify", expect=1)
+    assert file.read_text() == "a=1\n"
             assert "terminate" not in done.stderr, (arguments, done.stderr)
         own("login", "-u", "x", "--password-stdin", input="x", expect=1)
         assert not (own.home / ".config").exists()
