@@ -87,7 +87,7 @@ class Finder {
     }
     if (error) {
       return fail(error == std::errc::no_such_file_or_directory ? Code::not_found : Code::internal,
-                  translated("read folder {}: {}", folder_.string(), error.message()));
+                  translated("read folder {}: {}", folder_.string(), translated_word("system", error.message())));
     }
     std::ranges::sort(files_);
     return std::move(files_);
