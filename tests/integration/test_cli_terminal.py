@@ -298,6 +298,9 @@ def test_reports_an_unexpected_response_as_an_error(tmp_path, body):
                 timeout=60 * PATIENCE,
             )
             assert done.returncode == 0 or (done.returncode == 1 and done.stderr), (arguments, done.stderr)
+            assert "terminate" not in done.stderr, (arguments, done.stderr)
+        own("login", "-u", "x", "--password-stdin", input="x", expect=1)
+        assert not (own.home / ".config").exists()
 
 
 def test_does_not_take_another_json_object_for_an_empty_response(tmp_path):
@@ -309,9 +312,6 @@ def test_does_not_take_another_json_object_for_an_empty_response(tmp_path):
         own("watch", "dev/shop/default/a", expect=1)
         own("archive", "verify", expect=1)
     assert file.read_text() == "a=1\n"
-            assert "terminate" not in done.stderr, (arguments, done.stderr)
-        own("login", "-u", "x", "--password-stdin", input="x", expect=1)
-        assert not (own.home / ".config").exists()
 
 
 def test_interrupted_audit_export_fails_and_keeps_the_old_file(tmp_path):
