@@ -15,6 +15,7 @@
 #include "cli/terminal.h"
 #include "cli/transfer/folder_manifest.h"
 #include "cli/translated.h"
+#include "client/required_member.h"
 
 namespace cc::cli {
 namespace {
@@ -72,7 +73,9 @@ Result<ImportOutcome> send_at_once(Session& session, const ImportOptions& option
   request.wait = std::chrono::minutes(5);
   auto response = session.call(std::move(request));
   if (!response) return fail(with_all_files(std::move(response).error()));
-  return client::response_of(contract::kImportEnvironment, *response);
+  TRY(ImportOutcome outcome, client::response_of(contract::kImportEnvironment, *response));
+  TRYV(client::require_member(contract::kImportEnvironment, outcome.json, "published"));
+  return outcome;
 }
 
 // Adds the response of a later request.
