@@ -17,6 +17,7 @@
 #include "server/service/configs/revisions.h"
 #include "server/service/on_worker.h"
 #include "server/service/secrets/secret_visibility.h"
+#include "store/state/apply/errors.h"
 
 namespace cc::api::apollo {
 namespace {
@@ -44,6 +45,10 @@ std::optional<Namespace> namespace_of_config(std::string_view config) {
     if (std::ranges::find(one.configs, config) != one.configs.end()) return one;
   }
   return std::nullopt;
+}
+
+bool is_about_changed_draft(const Error& error) {
+  return error.is<errors::DraftChanged>() || error.is<errors::ExpectedDraftMissing>();
 }
 
 Task<Result<>> try_to_save_item(service::Context& context, const service::Call& call, const NamespaceAddress& address,
@@ -144,7 +149,7 @@ Task<Result<>> save_item(service::Context& context, const service::Call& call, c
   constexpr int kMostAttempts = 100;
   for (int attempt = 1;; ++attempt) {
     const auto saved = co_await try_to_save_item(context, call, address, change);
-    if (saved || saved.error().code != Code::conflict || attempt == kMostAttempts) co_return saved;
+    if (saved || !is_about_changed_draft(saved.error()) || attempt == kMostAttempts) co_return saved;
     CO_TRYV(co_await service::await_consistency(context, call.session, call.deadline, {.strong = true}));
   }
 }
