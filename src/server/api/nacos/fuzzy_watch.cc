@@ -72,21 +72,18 @@ class FuzzyWatches::Watch : public std::enable_shared_from_this<Watch> {
 
   // Finds the matching configs. False if there are too many.
   Task<Result<bool>> load(identity::CallerPtr caller) {
-    std::size_t handled = 0;
-    const bool in_pages = service::may_read_all_below(*caller, interest_.text);
     CO_TRYV(reserve(selection_.mapped_bytes()));
     for (std::string after;;) {
-      const auto some = in_pages ? context_.view.list(interest_.text, after, kConfigsAtOnce)
-                                 : service::list_readable(context_.view, *caller, interest_.text);
+      const auto some = service::list_readable(context_.view, *caller, interest_.text, after, kConfigsAtOnce);
       for (const view::PackedPtr& release : some) {
-        if (++handled % kConfigsAtOnce == 0) co_await asio::post(context_.io, asio::use_awaitable);
         if (!is_listed_for(*caller, *release)) continue;
         for (const Address& address : selection_.addresses_of(release->key()))
           CO_TRYV(add(group_key_of(address)));
         if (known_.size() > kMostMatches) co_return false;
       }
-      if (!in_pages || some.size() < kConfigsAtOnce) co_return true;
+      if (some.size() < kConfigsAtOnce) co_return true;
       after = some.back()->key();
+      co_await asio::post(context_.io, asio::use_awaitable);
     }
   }
 

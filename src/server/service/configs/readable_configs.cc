@@ -58,9 +58,15 @@ bool may_read_all_below(const identity::Caller& caller, std::string_view prefix)
 
 std::vector<view::PackedPtr> list_readable(const view::View& view, const identity::Caller& caller,
                                            std::string_view prefix, view::Tombstones tombstones) {
+  return list_readable(view, caller, prefix, "", std::numeric_limits<std::size_t>::max(), tombstones);
+}
+
+std::vector<view::PackedPtr> list_readable(const view::View& view, const identity::Caller& caller,
+                                           std::string_view prefix, std::string_view after, std::size_t limit,
+                                           view::Tombstones tombstones) {
   std::vector<view::PackedPtr> found;
   for (const std::string& readable : readable_prefixes(view, caller, prefix)) {
-    auto more = view.list(readable, "", std::numeric_limits<std::size_t>::max(), tombstones);
+    auto more = view.list(readable, after, limit - found.size(), tombstones);
     std::ranges::move(more, std::back_inserter(found));
   }
   return found;

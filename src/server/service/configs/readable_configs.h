@@ -18,6 +18,10 @@ bool may_read_all_below(const identity::Caller& caller, std::string_view prefix)
 std::vector<view::PackedPtr> list_readable(const view::View& view, const identity::Caller& caller,
                                            std::string_view prefix,
                                            view::Tombstones tombstones = view::Tombstones::omit);
+// The first `limit` of these whose keys follow `after`.
+std::vector<view::PackedPtr> list_readable(const view::View& view, const identity::Caller& caller,
+                                           std::string_view prefix, std::string_view after, std::size_t limit,
+                                           view::Tombstones tombstones = view::Tombstones::omit);
 
 // Whether list_readable() would return too many configs for an I/O thread: see http::Request::defer().
 bool is_slow_to_list(const view::View& view, const identity::Caller& caller, std::string_view prefix);
