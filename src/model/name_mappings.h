@@ -31,6 +31,11 @@ inline constexpr std::string_view kLocalDatacenter = "local";
 // For the whole cluster, because each node has all mappings in memory.
 inline constexpr std::uint64_t kMostMappings = 10'000;
 
+// Spring clients with such a label read the cluster `default` if there is no cluster of that name.
+constexpr bool is_default_branch(std::string_view label) {
+  return label == "main" || label == "master";
+}
+
 struct Mapping {
   MappingKind kind = MappingKind::nacos_namespace;
   std::string name;    // as clients send it

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "model/name_mappings.h"
 #include "model/quote.h"
 #include "server/service/configs/config_lookup.h"
 #include "server/service/configs/environments.h"
@@ -31,9 +32,7 @@ Task<bool> has_cluster(service::Context& context, const service::Call& call, con
 Task<Result<std::string>> cluster_of_label(service::Context& context, const service::Call& call,
                                            const service::SourcesRequest& asked) {
   const std::string cluster = context.mappings->target_of(MappingKind::spring_label, asked.cluster);
-  // Without configs of their own, these two get those of `default`, as every cluster does.
-  if (cluster.empty() || cluster == service::kDefaultCluster || cluster == "main" || cluster == "master")
-    co_return cluster;
+  if (cluster.empty() || cluster == service::kDefaultCluster || is_default_branch(cluster)) co_return cluster;
   if (co_await has_cluster(context, call, asked, cluster)) co_return cluster;
   co_return fail(
       Code::not_found,

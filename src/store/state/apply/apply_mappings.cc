@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "model/name_mappings.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/change_rules.h"
 #include "store/state/apply/errors.h"
@@ -25,8 +26,7 @@ std::string describe_mapping(const std::optional<std::string>& target) {
 bool leads_to_configs(Database& database, MappingKind kind, const std::string& target, const std::string& environment) {
   if (kind == MappingKind::consul_datacenter) return false;  // all data centers have the same keys
   if (kind == MappingKind::nacos_namespace && target != environment) return false;
-  // These two labels also read the configs of `default`.
-  if (kind == MappingKind::spring_label && (target == "main" || target == "master") &&
+  if (kind == MappingKind::spring_label && is_default_branch(target) &&
       leads_to_configs(database, kind, "default", environment))
     return true;
   const std::string application = kind == MappingKind::nacos_group ? target : "";
