@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "server/service/access/errors.h"
 #include "server/service/cluster/instances.h"
 
 namespace cc::service {
@@ -63,19 +62,18 @@ std::size_t Sessions::HashShown::operator()(const Shown& shown) const noexcept {
 
 Result<SessionPtr> Sessions::open(const identity::UserDirectoryPtr& directory, std::string_view authorization,
                                   std::string_view address, Wall now) {
-  // A line break begins the names of the sessions below. Nacos takes credentials from a query, which can contain one.
-  if (authorization.starts_with('\n')) return fail(errors::CredentialInvalid{});
   return open(directory, authorization, std::nullopt, address, now);
 }
 
 Result<SessionPtr> Sessions::open(const identity::UserDirectoryPtr& directory, const AccessKey& key,
                                   std::string_view address, Wall now) {
-  return open(directory, "\n" + key.id, identity::Credential{.token = {}, .key_hash = key.secret_hash}, address, now);
+  return open(directory, key.id, identity::Credential{.token = {}, .key_hash = key.secret_hash}, address, now);
 }
 
 Result<SessionPtr> Sessions::open(const identity::UserDirectoryPtr& directory, std::string_view authorization,
                                   std::optional<identity::Credential> credential, std::string_view address, Wall now) {
-  if (const auto known = sessions_.find(Shown{authorization, address}); known != sessions_.end()) {
+  const bool is_signed = credential.has_value();
+  if (const auto known = sessions_.find(Shown{authorization, address, is_signed}); known != sessions_.end()) {
     const auto& caller = known->second->caller(directory, now);
     if (caller) return known->second;
     Error refused = caller.error();
@@ -88,7 +86,7 @@ Result<SessionPtr> Sessions::open(const identity::UserDirectoryPtr& directory, s
   if (const auto& caller = session->caller(directory, now); !caller) return fail(caller.error());
   if (rates_ != nullptr) session->limit(*rates_);
   if (sessions_.size() >= forget_at_) forget_unused();
-  sessions_.emplace(Shown{session->authorization_, session->address_}, session);
+  sessions_.emplace(Shown{session->authorization_, session->address_, is_signed}, session);
   return session;
 }
 

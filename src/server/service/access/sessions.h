@@ -91,6 +91,7 @@ class Sessions {
  private:
   struct Shown {
     std::string_view authorization, address;
+    bool is_signed = false;  // then `authorization` is the ID of an access key, which is no secret
     bool operator==(const Shown&) const = default;
   };
   struct HashShown {

@@ -77,7 +77,7 @@ TEST(Sessions, OfSignedRequestsAreNotFoundByTheIdOfTheirKey) {
   auto& context = node.context();
   const Wall now = node.clock().wall();
   ASSERT_TRUE(context.sessions.open(context.directory, context.directory->keys().at(0), "10.0.0.1", now));
-  EXPECT_FALSE(context.sessions.open(context.directory, "\n" + key.id, "10.0.0.1", now));
+  EXPECT_FALSE(context.sessions.open(context.directory, key.id, "10.0.0.1", now));
 }
 
 TEST(Sessions, KeepOnlyUsedOnesBeyondTheLimit) {
