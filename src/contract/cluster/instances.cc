@@ -1,12 +1,12 @@
 #include "contract/cluster/instances.h"
 
-#include "contract/cluster/errors.h"
+#include "contract/errors.h"
 
 namespace cc::contract {
 namespace {
 
 Result<> check_instance_filter(const InstanceFilter& filter) {
-  if (filter.key && filter.prefix) return fail(errors::InstanceFilterAmbiguous{});
+  if (filter.key && filter.prefix) return fail(errors::KeyWithPrefix{});
   return {};
 }
 

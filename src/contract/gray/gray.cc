@@ -4,6 +4,7 @@
 
 #include "base/text/text.h"
 #include "contract/configs/wanted_format.h"
+#include "contract/errors.h"
 #include "contract/gray/errors.h"
 
 namespace cc::contract {
@@ -51,7 +52,7 @@ Result<> check_gray_is_named(const GrayName& gray) {
 }
 
 Result<> check_gray_filter(const GrayFilter& filter) {
-  if (filter.key && filter.prefix) return fail(errors::GrayFilterAmbiguous{});
+  if (filter.key && filter.prefix) return fail(errors::KeyWithPrefix{});
   return {};
 }
 

@@ -12,6 +12,7 @@
 #include "operations/deploy/files/monitoring_tls.h"
 #include "operations/deploy/files/node_service.h"
 #include "operations/deploy/hosts/verify.h"
+#include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/steps/systemd_services.h"
 #include "operations/drill/errors.h"
@@ -59,7 +60,7 @@ Result<std::string> output_of(const deploy::Hosts& hosts, const std::string& hos
   TRY(const ProcessResult result,
       hosts.connect(hosts.topology.host(host))
           ->run(deploy::as_root(script), {hosts.clock, hosts.clock.now() + kScriptTimeout}));
-  if (!result.good()) return fail(errors::DrillScriptFailed{.host = host, .output = trim(result.errors)});
+  if (!result.good()) return fail(errors::ScriptFailedOnHost{.host = host, .output = trim(result.errors)});
   return std::string(trim(result.output));
 }
 

@@ -14,6 +14,7 @@
 #include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/steps/systemd_services.h"
+#include "server/backup/errors.h"
 
 namespace cc::deploy {
 namespace {
@@ -70,7 +71,7 @@ std::optional<KeptBackup> kept_backup(std::string_view said, const std::string& 
 // Downloads to a new file, which appears only when it is complete.
 Result<> fetch_new(const Hosts& hosts, const KeptBackup& backup, const Path& file) {
   std::error_code error;
-  if (std::filesystem::exists(file, error)) return fail(errors::FetchedBackupExists{.file = file.string()});
+  if (std::filesystem::exists(file, error)) return fail(errors::BackupFileExists{.file = file.string()});
   const Path beside = file.string() + ".unfinished";
   const auto connection = hosts.connect(hosts.topology.host(backup.host));
   auto got = connection->get(backup.file, beside, {hosts.clock, hosts.clock.now() + kStateTimeout});

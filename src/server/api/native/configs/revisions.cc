@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "contract/configs/releases.h"
-#include "server/api/native/configs/errors.h"
+#include "server/api/native/errors.h"
 #include "server/api/native/long_poll.h"
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
@@ -45,7 +45,7 @@ Result<AwaitedRevision> revision_in_query(service::Context& context, const http:
   AwaitedRevision awaited{.session = std::move(call.session), .until = context.clock.now(), .fresh = {}};
   awaited.after = wanted.after.value_or(0);
   if (wanted.wait) {
-    if (!wanted.after) return fail(errors::WaitNeedsAfter{});
+    if (!wanted.after) return fail(errors::WaitWithoutAfter{});
     TRY(const auto patience, parse_wait(*wanted.wait));
     awaited.until += patience;
   }
