@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Checks every #include under src/ against cmake/Layers.cmake: which folder may include which, and that third-party
 headers are included only by the folders that own them, also indirectly. Also checks that no code detaches a coroutine,
-that only base/ reads the system's clock, that errors have reasons, and that files named in comments exist."""
+that only base/ reads the system's clock, that errors have reasons and all reasons are used, and that files named in
+comments exist."""
 
 import pathlib
 import re
@@ -83,6 +84,17 @@ def headers_that_leak(files, owners):
     return leaks
 
 
+def unused_reasons(files):
+    """The reasons of each errors.toml that only tests use, or nothing. noun() finds its phrases by their English."""
+    code = "".join(path.read_text() for path in files if not path.name.endswith("_test.cc"))
+    types = set(re.findall(r"\berrors::(\w+)", code))
+    for path in sorted((ROOT / "src").rglob("errors.toml")):
+        for reason, english in re.findall(r"^(\w+)\.en = .(.*).$", path.read_text(), re.M):
+            type_name = "".join(word.capitalize() for word in reason.split("_"))
+            if type_name not in types and not (reason.startswith("noun_") and f'"{english}"' in code):
+                yield path.relative_to(ROOT), reason
+
+
 def main():
     allowed, owners = read_layers()
     complaints = []
@@ -118,6 +130,7 @@ def main():
             for prefix, folders in owners.items():
                 if header.startswith(prefix) and folder not in folders:
                     complaints.append(f"{name}:{number}: only {', '.join(sorted(folders))} may include <{header}>")
+    complaints += [f"{path}: no code uses {reason}: delete it" for path, reason in unused_reasons(files)]
     for complaint in complaints:
         print(complaint)
     print(f"{len(files)} files, {len(complaints)} complaints")
