@@ -407,12 +407,7 @@ def test_server_returns_each_documented_status(seen, method, template, status):
     assert (method, template, int(status)) in seen
 
 
-# Rotating the encryption key returns the state of the encryption instead.
-REPEATABLE = [
-    (method, template)
-    for method, template, status in documented()
-    if status == "422" and template != "/v1/encryption/rotate"
-]
+REPEATABLE = [(method, template) for method, template, status in documented() if status == "422"]
 
 
 @pytest.mark.parametrize("method,template", REPEATABLE)

@@ -37,7 +37,7 @@ Task<Result<contract::EncryptionStatus>> encryption_status(Context& context, con
   co_return status_of(context, now);
 }
 
-Task<Result<contract::EncryptionStatus>> rotate_encryption(Context& context, const Call& call) {
+Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption(Context& context, const Call& call) {
   CO_TRYV(authorise(context, call, Permission::operate, "encryption.rotate", ""));
   CO_TRY(const state::Sealing now, co_await read_sealing(context, call));
   if (!context.keyring) {
@@ -58,9 +58,10 @@ Task<Result<contract::EncryptionStatus>> rotate_encryption(Context& context, con
     one.set_id(key.id);
     one.set_sealed(identity::seal_access_key(context.encryption_key, key.id, *text));
   }
-  CO_TRYV(co_await propose(context, call, std::move(command)));
+  CO_TRY(const log::Outcome outcome, co_await propose(context, call, std::move(command)));
   CO_TRY(const state::Sealing after, co_await read_sealing(context, call));
-  co_return status_of(context, after);
+  co_return PutResult<contract::EncryptionStatus>{.item = status_of(context, after),
+                                                  .repeated = outcome.repeated_request()};
 }
 
 Task<Result<std::string>> secret_for_access_keys(Context& context, const Call& call) {

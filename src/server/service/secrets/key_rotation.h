@@ -6,6 +6,7 @@
 #include "base/async/task.h"
 #include "base/result.h"
 #include "contract/cluster/encryption.h"
+#include "server/service/commit_result.h"
 #include "server/service/context.h"
 
 namespace cc::service {
@@ -16,7 +17,7 @@ Error no_encryption_yet();
 // Both require the permission `operate`.
 Task<Result<contract::EncryptionStatus>> encryption_status(Context& context, const Call& call);
 // Adds a new key for encryption. Afterwards only this node's security.encryption_key decrypts the keyring.
-Task<Result<contract::EncryptionStatus>> rotate_encryption(Context& context, const Call& call);
+Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption(Context& context, const Call& call);
 
 // The secret that encrypts new access keys: security.encryption_key. While it is being changed, this is its previous
 // value until the rotation, because some nodes may not have the new one yet.
