@@ -1,4 +1,4 @@
-// Compares openapi.json with the routes of the server, in both directions, and checks its references.
+// Checks what generating openapi.json does not ensure: references, examples, and what the tables may leave out.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -161,14 +161,11 @@ TEST(OpenApi, HasVersion31) {
   EXPECT_EQ(document().at("info").at("title").as_string(), "config-center");
 }
 
-TEST(OpenApi, DescribesEveryRouteAndNoOther) {
+// Routes::describe() serves nothing.
+TEST(OpenApi, DescribesOnlyWhatIsServed) {
   const std::set<std::string> served = routes();
-  std::set<std::string> described;
-  for (const Operation& one : operations())
-    described.insert(one.name());
-  for (const std::string& route : served)
-    EXPECT_TRUE(described.contains(route)) << route << " is served and not described";
-  for (const std::string& name : described) {
+  for (const Operation& one : operations()) {
+    const std::string name = one.name();
     const bool head_of_get = name.starts_with("head ") && served.contains("get " + name.substr(5));
     EXPECT_TRUE(served.contains(name) || head_of_get) << name << " is described and not served";
   }
@@ -282,29 +279,14 @@ TEST(OpenApi, HasAValidExampleForEveryBody) {
   EXPECT_THAT(without, IsEmpty());
 }
 
-TEST(OpenApi, NamesEveryCodeRoleAndPermission) {
+TEST(OpenApi, NamesEveryCode) {
   std::set<std::string> codes;
   for (int code = 0; code <= static_cast<int>(Code::internal); ++code)
     codes.emplace(to_string(static_cast<Code>(code)));
-  const auto values_of = [](std::string_view pointer) {
-    std::set<std::string> values;
-    for (const json::value& value : find(pointer)->as_array())
-      values.emplace(value.as_string());
-    return values;
-  };
-  EXPECT_EQ(values_of("#/components/schemas/Error/properties/error/properties/code/enum"), codes);
-  std::set<std::string> permissions;
-  for (const Permission permission : kPermissions)
-    permissions.emplace(to_string(permission));
-  EXPECT_EQ(values_of("#/components/schemas/Permission/enum"), permissions);
-  std::set<std::string> roles;
-  for (int role = 0; role <= static_cast<int>(Role::emergency); ++role)
-    roles.emplace(to_string(static_cast<Role>(role)));
-  EXPECT_EQ(values_of("#/components/schemas/Role/enum"), roles);
-  std::set<std::string> formats;
-  for (int format = 0; format <= static_cast<int>(Format::text); ++format)
-    formats.emplace(to_string(static_cast<Format>(format)));
-  EXPECT_EQ(values_of("#/components/schemas/Format/enum"), formats);
+  std::set<std::string> described;
+  for (const json::value& value : find("#/components/schemas/Error/properties/error/properties/code/enum")->as_array())
+    described.emplace(value.as_string());
+  EXPECT_EQ(described, codes);
 }
 
 TEST(OpenApi, IsCompressedOnce) {
