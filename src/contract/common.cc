@@ -22,22 +22,11 @@ const Type& type_of(Of<ConfigKey>) {
 }
 
 const Type& type_of(Of<Format>) {
-  static constexpr Type kType{
-      .kind = Type::Kind::text,
-      .write = [](const void* value) { return json::value(to_string(*static_cast<const Format*>(value))); },
-      .read = [](const json::value& from, void* into, std::string_view, Reading reading) -> Result<> {
-        auto format = parse_format(from.get_string());
-        if (!format && reading == Reading::strict) return fail(std::move(format).error());
-        *static_cast<Format*>(into) = format.value_or(Format::text);  // a client treats a newer format as text
-        return {};
-      },
-      .schema =
-          [](json::object& named) {
-            return words_schema(named, "Format",
-                                "The format of the content. All formats except text are validated before publishing.",
-                                words_until(Format::text));
-          }};
-  return kType;
+  return extensible_word<parse_format, Format::text>([](json::object& named) {
+    return words_schema(named, "Format",
+                        "The format of the content. All formats except text are validated before publishing.",
+                        words_until(Format::text));
+  });
 }
 
 const Type& type_of(Of<std::chrono::milliseconds>) {

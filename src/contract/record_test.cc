@@ -4,6 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "contract/errors.h"
+#include "contract/identity/roles.h"
+#include "contract/subscriptions/subscriptions.h"
 
 namespace cc::contract {
 
@@ -69,6 +71,14 @@ TEST(Record, NobodyReadsAValueOfTheWrongTypeOrSize) {
 TEST(Record, AnErrorNamesThePositionInAList) {
   EXPECT_EQ(machine_of(R"({"name":"a","owner":null,"parts":[{"name":"b"},{"name":2}]})").error().message,
             R"(parts[1]: "name" must be a string)");
+}
+
+TEST(Record, OnlyAClientAcceptsAWordOfANewerServer) {
+  EXPECT_EQ(from_json<Role>("auditor", Reading::lenient).value(), Role::unknown);
+  EXPECT_EQ(from_json<Delivery::State>("dropped", Reading::lenient).value(), Delivery::State::unknown);
+  EXPECT_FALSE(from_json<Role>("auditor", Reading::strict));
+  EXPECT_FALSE(from_json<Role>("unknown", Reading::strict));
+  EXPECT_FALSE(from_json<Delivery::State>("dropped", Reading::strict));
 }
 
 TEST(Record, DescribesItself) {

@@ -202,6 +202,23 @@ const Type& response_word() {
       [](json::object& named) { return words_schema(named, {}, {}, words_until(last)); });
 }
 
+// The type of an enum that is also in requests, where `parse` refuses other words. A client reads them as `otherwise`.
+template <auto parse, auto otherwise>
+const Type& extensible_word(json::object (*schema)(json::object& named)) {
+  using Enum = decltype(otherwise);
+  static const Type kType{
+      .kind = Type::Kind::text,
+      .write = [](const void* value) { return json::value(to_string(*static_cast<const Enum*>(value))); },
+      .read = [](const json::value& from, void* into, std::string_view, Reading reading) -> Result<> {
+        auto word = parse(from.get_string());
+        if (!word && reading == Reading::strict) return fail(std::move(word).error());
+        *static_cast<Enum*>(into) = word.value_or(otherwise);
+        return {};
+      },
+      .schema = schema};
+  return kType;
+}
+
 template <class T>
 json::value to_json(const T& value) {
   return type_of(Of<T>()).write(&value);

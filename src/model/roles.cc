@@ -23,7 +23,7 @@ std::string_view to_string(Role role) noexcept {
   for (const auto& [known, name] : kRoles) {
     if (known == role) return name;
   }
-  return "viewer";
+  return "unknown";
 }
 
 Result<Role> parse_role(std::string_view text) {
@@ -68,6 +68,8 @@ std::string_view to_string(Permission permission) noexcept {
 bool allows(Role role, Permission permission) noexcept {
   const auto drafts = permission == Permission::read_draft || permission == Permission::edit_draft;
   switch (role) {
+    case Role::unknown:
+      return false;
     case Role::admin:
       return true;
     case Role::publisher:

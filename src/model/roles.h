@@ -14,7 +14,8 @@
 
 namespace cc {
 
-enum class Role { admin, developer, publisher, operator_, viewer, emergency };
+// unknown: what a client makes of a role of a newer server. It allows nothing, and cannot be parsed.
+enum class Role { admin, developer, publisher, operator_, viewer, emergency, unknown };
 std::string_view to_string(Role role) noexcept;  // "operator" for operator_
 Result<Role> parse_role(std::string_view text);
 

@@ -62,7 +62,7 @@ Result<Language> parse_language(std::string_view text) {
 }
 
 std::string_view to_string(Delivery::State state) noexcept {
-  return name_in(kDeliveryStates, state);
+  return state == Delivery::State::unknown ? "unknown" : name_in(kDeliveryStates, state);
 }
 Result<Delivery::State> parse_delivery_state(std::string_view text) {
   return value_in(kDeliveryStates, text, "state of a delivery");

@@ -62,10 +62,10 @@ struct Subscription {
 // A message that was delivered, has failed, or is sent again.
 struct Delivery {
   // waiting: the receiver does not accept it at the moment, or a user has requested a retry.
-  enum class State { delivered, failed, waiting };
-  std::uint64_t first = 0, last = 0;  // range of its audit records
-  std::uint64_t changes = 1;          // number of changes in the message
-  std::string action{}, target{};     // action and target of the first change
+  enum class State { delivered, failed, waiting, unknown };  // unknown: only in a client, from a newer server
+  std::uint64_t first = 0, last = 0;                         // range of its audit records
+  std::uint64_t changes = 1;                                 // number of changes in the message
+  std::string action{}, target{};                            // action and target of the first change
   State state = State::delivered;
   Wall time{};
   std::uint64_t attempts = 1;

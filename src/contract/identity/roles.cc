@@ -35,7 +35,7 @@ Record scope_table(Field::Presence presence) {
 }  // namespace
 
 const Type& type_of(Of<Role>) {
-  return converted<Role, std::string, [](Role role) { return to_string(role); }, parse_role>(role_schema);
+  return extensible_word<parse_role, Role::unknown>(role_schema);
 }
 
 Record describe(Of<Grant> of) {

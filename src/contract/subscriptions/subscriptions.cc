@@ -45,8 +45,7 @@ const Type& type_of(Of<Language>) {
 }
 
 const Type& type_of(Of<Delivery::State>) {
-  return converted<Delivery::State, std::string, [](Delivery::State value) { return to_string(value); },
-                   parse_delivery_state>(
+  return extensible_word<parse_delivery_state, Delivery::State::unknown>(
       [](json::object& named) { return words_schema(named, {}, {}, words_until(Delivery::State::waiting)); });
 }
 
