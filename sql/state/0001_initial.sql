@@ -49,8 +49,7 @@ CREATE TABLE answered (
   sequence INTEGER PRIMARY KEY,
   actor TEXT NOT NULL,
   request_id TEXT NOT NULL,
-  subject INTEGER NOT NULL,         -- log.Fingerprint.resource, plus the type of the command
-  fingerprint INTEGER NOT NULL,     -- log.Fingerprint.request
+  fingerprint INTEGER NOT NULL,     -- of the request, plus the type of its command
   time INTEGER NOT NULL,
   outcome BLOB NOT NULL,            -- log.Outcome
   clock INTEGER NOT NULL DEFAULT 0  -- for its age: a clock of the log, which does not jump with a leader's clock

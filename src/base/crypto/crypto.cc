@@ -108,12 +108,28 @@ Hash128 hash128(std::string_view bytes) noexcept {
   return hash;
 }
 
-std::uint64_t hash64(std::string_view bytes) noexcept {
-  constexpr std::array<unsigned char, crypto_shorthash_KEYBYTES> kKey{};
+namespace {
+
+using SipKey = std::array<unsigned char, crypto_shorthash_KEYBYTES>;
+
+std::uint64_t siphash(const SipKey& key, std::string_view bytes) noexcept {
   std::array<char, crypto_shorthash_BYTES> hash{};
   crypto_shorthash(reinterpret_cast<unsigned char*>(hash.data()), reinterpret_cast<const unsigned char*>(bytes.data()),
-                   bytes.size(), kKey.data());
+                   bytes.size(), key.data());
   return get_little_endian<std::uint64_t>({hash.data(), hash.size()});
+}
+
+}  // namespace
+
+std::uint64_t hash64(std::string_view bytes) noexcept {
+  return siphash({}, bytes);
+}
+
+std::uint64_t keyed_hash64(std::string_view secret, std::string_view bytes) noexcept {
+  SipKey key;
+  crypto_generichash(key.data(), key.size(), reinterpret_cast<const unsigned char*>(secret.data()), secret.size(),
+                     nullptr, 0);
+  return siphash(key, bytes);
 }
 
 std::string to_hex(std::string_view bytes) {

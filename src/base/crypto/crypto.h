@@ -53,6 +53,8 @@ Hash128 hash128(std::string_view bytes) noexcept;
 // SipHash-2-4 with a fixed, public key. The same on all machines and in all versions, so it may be stored. Collisions
 // can be constructed.
 std::uint64_t hash64(std::string_view bytes) noexcept;
+// SipHash-2-4 as a message authentication code: without the secret, nobody can compute it or construct collisions.
+std::uint64_t keyed_hash64(std::string_view secret, std::string_view bytes) noexcept;
 
 std::string to_hex(std::string_view bytes);
 std::string to_base64(std::string_view bytes);

@@ -11,12 +11,9 @@
 
 namespace cc::api {
 
-service::Fingerprint fingerprint_of(const http::Request& request, std::string_view secret) {
-  // No part has a line break, except the body, which is the last.
+std::uint64_t fingerprint_of(const http::Request& request, std::string_view secret) {
+  // No part has a line break.
   std::string text = fmt::format("{} {}\n", http::to_string(request.method), request.path());
-  const std::uint64_t resource = hash64(text);
-  if (request.header("Idempotency-Key").empty()) return {.resource = resource};
-
   const auto out = std::back_inserter(text);
   const std::string_view query = std::string_view(request.target).substr(request.path().size());
   auto parameters = split(query.substr(query.empty() ? 0 : 1), '&');
@@ -26,9 +23,8 @@ service::Fingerprint fingerprint_of(const http::Request& request, std::string_vi
     fmt::format_to(out, "&{}", parameter);
   for (const char* name : {"If-Match", "If-None-Match", "X-Config-Emergency"})
     fmt::format_to(out, "\n{}", request.header(name));
-  text += '\n';
-  text += sha256(request.body);
-  return {.resource = resource, .request = hash64(hmac_sha256(secret, text)) | 1};
+  fmt::format_to(out, "\n{}", keyed_hash64(secret, request.body));
+  return keyed_hash64(secret, text);
 }
 
 }  // namespace cc::api

@@ -12,7 +12,7 @@ struct Fingerprinted {
   std::string secret = "a secret";
   bool has_key = true;
 
-  service::Fingerprint fingerprint() const {
+  std::uint64_t fingerprint() const {
     http::Request request;
     request.method = method;
     request.target = target;
@@ -26,8 +26,8 @@ struct Fingerprinted {
 TEST(Fingerprint, IsEqualForARetryAndForADryRun) {
   for (const Fingerprinted& same :
        {Fingerprinted{.target = "/v1/users/li?b=2&a=1"}, Fingerprinted{.target = "/v1/users/li?a=1&dry_run=true&b=2"},
-        Fingerprinted{.value = "Bearer second"}, Fingerprinted{.header = "Cookie"}})
-    EXPECT_EQ(same.fingerprint().request, Fingerprinted{}.fingerprint().request) << same.target << same.header;
+        Fingerprinted{.value = "Bearer second"}, Fingerprinted{.header = "Cookie"}, Fingerprinted{.has_key = false}})
+    EXPECT_EQ(same.fingerprint(), Fingerprinted{}.fingerprint()) << same.target << same.header;
 }
 
 TEST(Fingerprint, DiffersForAnotherRequest) {
@@ -36,18 +36,11 @@ TEST(Fingerprint, DiffersForAnotherRequest) {
         Fingerprinted{.target = "/v1/users/li?a=1&b=3"}, Fingerprinted{.body = "another password"},
         Fingerprinted{.header = "If-Match"}, Fingerprinted{.header = "If-None-Match"},
         Fingerprinted{.header = "X-Config-Emergency"}})
-    EXPECT_NE(other.fingerprint().request, Fingerprinted{}.fingerprint().request) << other.target << other.header;
+    EXPECT_NE(other.fingerprint(), Fingerprinted{}.fingerprint()) << other.target << other.header;
 }
 
 TEST(Fingerprint, CannotBeComputedWithoutTheSecret) {
-  EXPECT_NE(Fingerprinted{.secret = "a guess"}.fingerprint().request, Fingerprinted{}.fingerprint().request);
-}
-
-TEST(Fingerprint, HasOnlyTheResourceWithoutAKey) {
-  const service::Fingerprint without = Fingerprinted{.has_key = false}.fingerprint();
-  EXPECT_EQ(without.request, 0u);
-  EXPECT_EQ(without.resource, Fingerprinted{}.fingerprint().resource);
-  EXPECT_NE(without.resource, Fingerprinted{.target = "/v1/users/wang"}.fingerprint().resource);
+  EXPECT_NE(Fingerprinted{.secret = "a guess"}.fingerprint(), Fingerprinted{}.fingerprint());
 }
 
 }  // namespace

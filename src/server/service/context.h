@@ -55,23 +55,15 @@ class AuditWriter;
 class BackupList;
 class RecentMetrics;
 
-// Tells a retry from another request with the same idempotency key: server/api/request_fingerprint.h.
-struct Fingerprint {
-  std::uint64_t resource = 0;  // of method and path
-  // Of the whole request. 0 if the client sent no key: then it can retry with the key that an error names, and only
-  // `resource` is compared.
-  std::uint64_t request = 0;
-};
-
 // One request: caller, address, id, deadline.
 struct Call {
   identity::CallerPtr caller;
   std::string address;
   std::string request_id;  // identifies the request in logs and audit records
   Mono deadline{};
-  SessionPtr session;           // the session of `caller`; set for requests that may wait
-  std::string idempotency_key;  // a change with the same key and actor is made only once; empty: no key
-  Fingerprint fingerprint{};
+  SessionPtr session;             // the session of `caller`; set for requests that may wait
+  std::string idempotency_key;    // a change with the same key and actor is made only once; empty: no key
+  std::uint64_t fingerprint = 0;  // tells a retry from another request with that key: server/api/request_fingerprint.h
   std::string emergency{};      // the reason to publish despite missing approvals or a freeze time; empty: no emergency
   InstanceIdentity instance{};  // by which gray releases select the release for a read
   bool dry_run = false;         // changes are only checked: see server/service/propose.h

@@ -108,11 +108,11 @@ TEST_F(DryRun, IsNotRecordedAsARefusedChange) {
 
 TEST_F(DryRun, RejectsTheIdempotencyKeyOfAnotherRequest) {
   Call call = node.admin();
-  call.fingerprint.request = 1;
+  call.fingerprint = 1;
   ASSERT_TRUE(node.run(publish(node.context(), call, {.key = kChecked, .content = "a: 9\n"})));
   call.dry_run = true;
   EXPECT_TRUE(node.run(publish(node.context(), call, {.key = kChecked, .content = "a: 9\n"}))) << "the same request";
-  call.fingerprint.request = 2;
+  call.fingerprint = 2;
   for (const Attempt& attempt : attempts()) {
     const auto checked = attempt(call);
     ASSERT_FALSE(checked);

@@ -22,12 +22,8 @@ const std::string& idempotency_key_of(const log::Command& command) {
 }
 
 // Includes the type of the command, so that no command gets an outcome of another shape.
-std::uint64_t subject_of(const log::Command& command) {
-  return command.fingerprint().resource() + static_cast<std::uint64_t>(command.what_case());
-}
-
-bool is_retry(const log::Command& command, std::uint64_t subject, std::uint64_t fingerprint) {
-  return subject == subject_of(command) && (fingerprint == 0 || fingerprint == command.fingerprint().request());
+std::uint64_t stored_fingerprint(const log::Command& command) {
+  return command.fingerprint() + static_cast<std::uint64_t>(command.what_case());
 }
 
 Hash128 hash_of(std::string_view key, std::string_view actor) {
@@ -71,11 +67,10 @@ Result<std::optional<log::Outcome>> IdempotencyKeys::find(Database& database, co
   if (idempotency_key_of(command).empty()) return std::nullopt;
   const auto found = sequences_.find(hash_of(idempotency_key_of(command), command.actor()));
   if (found == sequences_.end()) return std::nullopt;
-  Rows rows =
-      database.query("SELECT subject, outcome, clock, fingerprint FROM answered WHERE sequence = ?", found->second);
+  Rows rows = database.query("SELECT fingerprint, outcome, clock FROM answered WHERE sequence = ?", found->second);
   if (!rows.next()) throw SQLite::Exception("the outcome of an earlier request is missing", SQLITE_CORRUPT);
   if (forgotten(found->second, Clock(rows.number(2)), clock_at(command), options)) return std::nullopt;
-  if (!is_retry(command, rows.number(0), rows.number(3))) {
+  if (rows.number(0) != stored_fingerprint(command)) {
     return fail(errors::IdempotencyKeyReused{.key = idempotency_key_of(command)},
                 R"({"idempotency_key":"used for another request"})");
   }
@@ -92,9 +87,8 @@ void IdempotencyKeys::remember(Database& database, const Options& options, const
   if (idempotency_key_of(command).empty()) return;
   last_clock_ = clock_at(command);
   last_time_ = wall(command.time_ms());
-  database.insert_later("answered",
-                        {++last_, command.actor(), idempotency_key_of(command), subject_of(command),
-                         command.fingerprint().request(), command.time_ms(), Blob{outcome}, last_clock_.count()});
+  database.insert_later("answered", {++last_, command.actor(), idempotency_key_of(command), stored_fingerprint(command),
+                                     command.time_ms(), Blob{outcome}, last_clock_.count()});
   sequences_[hash_of(idempotency_key_of(command), command.actor())] = last_;
   if (last_ % kForgetEvery != 0) return;
 

@@ -67,31 +67,23 @@ TEST_F(IdempotencyTest, BelongToOneActor) {
   EXPECT_EQ(release(kKey)->version, 2);
 }
 
-log::Command with_fingerprint(log::Command command, std::uint64_t resource, std::uint64_t request) {
+log::Command with_fingerprint(log::Command command, std::uint64_t fingerprint) {
   command.set_idempotency_key("used");
-  command.mutable_fingerprint()->set_resource(resource);
-  command.mutable_fingerprint()->set_request(request);
+  command.set_fingerprint(fingerprint);
   return command;
 }
 
 TEST_F(IdempotencyTest, RejectTheKeyOfAnotherRequest) {
-  const auto first = with_fingerprint(commands.publish(kKey, "a: 1\n"), 100, 1);
+  const auto first = with_fingerprint(commands.publish(kKey, "a: 1\n"), 1);
   done(first);
-  EXPECT_THAT(run(with_fingerprint(commands.publish(kKey, "a: 2\n"), 100, 2)), IsRefused(Code::invalid_argument));
+  EXPECT_THAT(run(with_fingerprint(commands.publish(kKey, "a: 2\n"), 2)), IsRefused(Code::invalid_argument));
   EXPECT_EQ(release(kKey)->content, "a: 1\n");
   EXPECT_TRUE(run(first).repeated_request());
 }
 
 TEST_F(IdempotencyTest, NeverGiveACommandTheOutcomeOfAnotherType) {
-  done(with_fingerprint(commands.publish(kKey, "a: 1\n"), 100, 1));
-  EXPECT_THAT(run(with_fingerprint(commands.remove(kKey), 100, 1)), IsRefused(Code::invalid_argument));
-}
-
-TEST_F(IdempotencyTest, CompareOnlyTheResourceIfTheNodeHasChosenTheKey) {
-  const auto publish = commands.publish(kKey, "a: 1\n");
-  done(with_fingerprint(publish, 100, 0));
-  EXPECT_TRUE(run(with_fingerprint(publish, 100, 1)).repeated_request());
-  EXPECT_THAT(run(with_fingerprint(publish, 200, 1)), IsRefused(Code::invalid_argument));
+  done(with_fingerprint(commands.publish(kKey, "a: 1\n"), 1));
+  EXPECT_THAT(run(with_fingerprint(commands.remove(kKey), 1)), IsRefused(Code::invalid_argument));
 }
 
 TEST_F(IdempotencyTest, NeedAKey) {

@@ -77,7 +77,7 @@ TEST_F(CheckCommand, KnowsTheRulesOfTheEnvironment) {
 TEST_F(CheckCommand, KnowsIdempotencyKeysOfEarlierRequests) {
   const auto with_key = [](log::Command command, const std::string& key) {
     command.set_idempotency_key(key);
-    command.mutable_fingerprint()->set_request(hash64(command.publish_configs().SerializeAsString()));
+    command.set_fingerprint(hash64(command.publish_configs().SerializeAsString()));
     return command;
   };
   done(with_key(commands.publish(kKey, "a: 2\n"), "first"));
