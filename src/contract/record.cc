@@ -79,7 +79,7 @@ Result<> read_members(const Record& table, const json::object& from, void* into,
   for (const auto& [field, value] : fields) {
     const json::value* const given = from.if_contains(field.name);
     const bool may_be_null = field.presence == Field::Presence::or_null;
-    if (given == nullptr && strict && (may_be_null || field.presence == Field::Presence::required))
+    if (given == nullptr && (may_be_null || field.presence == Field::Presence::required))
       return fail(errors::MissingMember{.name = field.name, .type = phrase_of(field.type->kind)});
     if (given == nullptr || (given->is_null() && (may_be_null || !strict))) continue;
     TRYV(read_value(*field.type, *given, value, field.name, reading));

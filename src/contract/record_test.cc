@@ -57,7 +57,8 @@ TEST(Record, TheServerRefusesUnknownHiddenAndMissingMembers) {
 }
 
 TEST(Record, AClientReadsTheResponseOfAnotherRelease) {
-  EXPECT_EQ(machine_of(R"({"name":"a","colour":1})", Reading::lenient).value().name, "a");
+  EXPECT_EQ(machine_of(R"({"name":"a","owner":null,"colour":1})", Reading::lenient).value().name, "a");
+  EXPECT_TRUE(machine_of("{}", Reading::lenient).error().is<errors::MissingMember>()) << "but not that of anything";
 }
 
 TEST(Record, NobodyReadsAValueOfTheWrongTypeOrSize) {

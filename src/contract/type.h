@@ -27,8 +27,9 @@ namespace json = boost::json;
 template <class T>
 struct Of {};
 
-// The server reads strictly: it refuses unknown and missing members. A client ignores them, since the server may be of
-// another release. Both refuse a value of the wrong type.
+// The server reads strictly: it refuses unknown members. A client ignores them, since the server may be newer. Both
+// refuse a missing member and a value of the wrong type, which would otherwise pass as empty or 0. So a member that is
+// added to a response after a release must be optional.
 enum class Reading : unsigned char { strict, lenient };
 
 // Without templates, so that all loops over values are compiled once. The pointers are to values of the one C++ type.

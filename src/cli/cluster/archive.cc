@@ -7,7 +7,6 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "client/required_member.h"
 #include "contract/cluster/projections.h"
 
 namespace cc::cli {
@@ -28,7 +27,6 @@ Result<> verify(Session& session) {
   std::optional<Progress> progress;
   for (;;) {
     TRY(const auto part, session.call(contract::kVerifyArchive, {done}));
-    TRYV(client::require_member(contract::kVerifyArchive, part.json, "all"));
     releases += part.compared.releases;
     audits += part.compared.audit_records;
     for (const std::string& difference : part.differences)

@@ -10,7 +10,6 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "client/required_member.h"
 #include "documents/keys/properties_text.h"
 
 namespace cc::cli {
@@ -42,7 +41,6 @@ Result<> get_merged(Session& session, const GetOptions& options) {
   TRY(const http::ClientResponse response,
       session.call(client::consistent(client::request_of(contract::kReadMerged, wanted), options.read_consistency)));
   TRY(const auto merged, client::response_of(contract::kReadMerged, response));
-  TRYV(client::require_member(contract::kReadMerged, merged.json, "keys"));
   FlatKeys keys;
   for (const auto& [key, value] : merged.keys)
     keys.push_back({key, value});

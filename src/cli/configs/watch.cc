@@ -21,7 +21,6 @@
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
-#include "client/required_member.h"
 #include "contract/cluster/health.h"
 #include "contract/places/environments.h"
 
@@ -87,7 +86,6 @@ class Watch {
     for (bool begins_with_all = options_.initial;;) {
       auto answer = persistently([&] { return wait_once(); });
       if (!answer) return fail(std::move(answer).error());
-      TRYV(client::require_member(contract::kWatch, answer->json, "changes"));
       bool seen = false;
       for (std::size_t i = 0; i < answer->changes.size(); ++i) {
         const contract::Change& change = answer->changes[i];

@@ -15,7 +15,6 @@
 #include "cli/terminal.h"
 #include "cli/transfer/folder_manifest.h"
 #include "cli/translated.h"
-#include "client/required_member.h"
 
 namespace cc::cli {
 namespace {
@@ -73,9 +72,7 @@ Result<ImportOutcome> send_at_once(Session& session, const ImportOptions& option
   request.wait = std::chrono::minutes(5);
   auto response = session.call(std::move(request));
   if (!response) return fail(with_all_files(std::move(response).error()));
-  TRY(ImportOutcome outcome, client::response_of(contract::kImportEnvironment, *response));
-  TRYV(client::require_member(contract::kImportEnvironment, outcome.json, "published"));
-  return outcome;
+  return client::response_of(contract::kImportEnvironment, *response);
 }
 
 // Adds the response of a later request.
