@@ -170,7 +170,13 @@ int run(int argc, char** argv, const Program& program) {
   CLI::App root(program.meaning, "config-center");
   root.fallthrough();
   root.require_subcommand(1);
-  root.set_version_flag("--version", "config-center " CC_VERSION, "Print the version");
+  const auto version = [&root] {
+    // `rollback KEY --version 7` must not print it and succeed.
+    if (!root.get_subcommands().empty())
+      throw CLI::ParseError(translated("unknown option \"{}\"", "--version"), CLI::ExitCodes::ExtrasError);
+    return std::string("config-center " CC_VERSION);
+  };
+  root.set_version_flag("--version", version, "Print the version");
   root.set_help_flag("-h,--help", "Print this help");
   root.formatter(help_format());
   add_shared_options(root, session);

@@ -148,6 +148,7 @@ def test_errors_have_status_1_and_explain_what_to_do(cli, command, key, tmp_path
 def test_version(command):
     assert re.fullmatch(r"config-center \d+\.\d+\.\d+\n", command("version").stdout)
     assert command("--version").stdout == command("version").stdout
+    assert "--version" in command("rollback", "dev/shop/default/a.yaml", "--version", "7", expect=2).stderr
 
 
 # --- health ---

@@ -37,14 +37,15 @@ contract::Record describe(contract::Of<TlsFiles> of) {
 
 contract::Record describe(contract::Of<Credential> of) {
   using contract::member;
-  return record(of, {}, member<&Credential::username>("username"), member<&Credential::token>("token"),
-                member<&Credential::expires_at>("expires_at"), contract::flat<&Credential::tls>());
+  return record(of, {}, member<&Credential::username>("username").defaulted(),
+                member<&Credential::token>("token").defaulted(),
+                member<&Credential::expires_at>("expires_at").defaulted(), contract::flat<&Credential::tls>());
 }
 
 contract::Record describe(contract::Of<CredentialsContent> of) {
   using contract::member;
-  return record(of, {}, member<&CredentialsContent::current>("current"),
-                member<&CredentialsContent::servers>("servers"));
+  return record(of, {}, member<&CredentialsContent::current>("current").defaulted(),
+                member<&CredentialsContent::servers>("servers").defaulted());
 }
 
 Path home() {

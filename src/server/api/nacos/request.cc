@@ -49,8 +49,9 @@ Credential credential_in(const http::Request& request, const http::Request& form
 
 Parameters::Parameters(http::Request& request) : request_(request) {
   if (request.body.empty()) return;
-  // Copied: the request may be deferred and parsed again, and its fingerprint includes the body.
-  form_.target = request.body;
+  // Other requests may be deferred, and are then parsed again. With a key, the body is needed for the fingerprint.
+  const bool is_last_use = request.method == http::Method::post && request.header("Idempotency-Key").empty();
+  form_.target = is_last_use ? std::move(request.body) : request.body;
   form_.target.insert(form_.target.begin(), '?');
 }
 
