@@ -61,6 +61,18 @@ def test_errors_of_the_server_are_in_chinese(chinese, key):
     assert "第 2 行" in draft.stderr and "duplicate" not in draft.stderr
 
 
+def test_violations_of_a_schema_are_in_chinese(chinese, admin, key):
+    admin.publish(key, b"a: x\n")
+    admin.publish(key, b"a: 1\nq: 1\n")
+    admin.put(f"/v1/schemas/{key}", {"required": ["q"], "properties": {"a": {"type": "integer"}}}, expect=(200, 201))
+    for dry_run in ([], ["--dry-run"]):
+        told = chinese("publish", key, "--file", "-", *dry_run, input="a: x\n", expect=1).stderr
+        assert "缺少“q”" in told and "“a”必须是整数，实际为“x”" in told
+    error = admin.post(f"/v1/releases/{key}", query={"rollback": 1}, expect=400).json()["error"]
+    assert error["message"].startswith("version 1 of ")
+    assert [context["reason"] for context in error["values"]["context"]] == ["version_of_config"]
+
+
 def test_a_repeated_refusal_has_the_same_reason_and_values(admin, key):
     admin.publish(key, b"a: 1\n")
     headers = {"Idempotency-Key": "refused", "If-Match": '"1"'}

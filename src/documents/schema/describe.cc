@@ -1,10 +1,9 @@
 #include "documents/schema/describe.h"
 
-#include <fmt/format.h>
-
+#include "base/text/text.h"
 #include "documents/schema/canonical.h"
+#include "documents/schema/errors.h"
 #include "documents/schema/subschema.h"
-#include "model/quote.h"
 
 namespace cc::schema {
 
@@ -26,49 +25,60 @@ std::uint8_t types_of(const TreeNode& node) {
   return is_integer(node, *number) ? kInteger : kNumber;
 }
 
-std::string describe(const TreeNode& node) {
-  switch (node.kind) {
+Excerpt excerpt_of(const TreeNode& node) {
+  constexpr std::size_t kLongest = 80;
+  return {.kind = node.kind,
+          .text = node.kind == TreeKind::text ? printable(node.text, kLongest, "\"\\") : node.text.substr(0, kLongest)};
+}
+
+Phrase describe_path(std::string_view path) {
+  if (path.empty()) return errors::ViolatingDocument{};
+  return errors::ViolatingPath{.path = path};
+}
+
+Phrase describe(const Excerpt& value) {
+  switch (value.kind) {
     case TreeKind::text:
-      return quote(node.text);
+      return errors::DescribedText{.text = value.text};
     case TreeKind::null:
-      return "null";
+      return describe_types(kNull);
     case TreeKind::list:
-      return "an array";
+      return describe_types(kArray);
     case TreeKind::map:
-      return "an object";
+      return describe_types(kObject);
     case TreeKind::value:
       break;
   }
-  return node.text.substr(0, 80);
+  return errors::DescribedLiteral{.text = value.text};
 }
 
-std::string describe_types(std::uint8_t types) {
-  std::vector<std::string_view> names;
-  if ((types & kNumber) != 0) {
-    names.emplace_back("a number");
-  } else if ((types & kInteger) != 0) {
-    names.emplace_back("an integer");
-  }
-  if ((types & kString) != 0) names.emplace_back("a string");
-  if ((types & kBoolean) != 0) names.emplace_back("true or false");
-  if ((types & kArray) != 0) names.emplace_back("an array");
-  if ((types & kObject) != 0) names.emplace_back("an object");
-  if ((types & kNull) != 0) names.emplace_back("null");
-  std::string out;
-  for (std::size_t i = 0; i < names.size(); ++i)
-    out.append(i == 0 ? "" : i + 1 == names.size() ? " or " : ", ").append(names[i]);
-  return out;
+Phrase describe_types(std::uint8_t types) {
+  std::vector<Phrase> names;
+  const auto add = [&](Type type, Phrase name) {
+    if ((types & type) != 0) names.push_back(std::move(name));
+  };
+  add(kNumber, errors::DescribedNumber{});
+  if (names.empty()) add(kInteger, errors::DescribedInteger{});
+  add(kString, errors::DescribedString{});
+  add(kBoolean, errors::DescribedBoolean{});
+  add(kArray, errors::DescribedArray{});
+  add(kObject, errors::DescribedObject{});
+  add(kNull, errors::DescribedLiteral{.text = "null"});
+  Phrase last = std::move(names.back());
+  names.pop_back();
+  if (names.empty()) return last;
+  return errors::DescribedTypes{.others = names, .last = last};
 }
 
-std::string describe_values(const std::vector<std::pair<std::string, std::string>>& values) {
+Phrase describe_values(const std::vector<std::pair<std::string, std::string>>& values) {
   constexpr std::size_t kMostTold = 10;
-  if (values.empty()) return "nothing: its schema allows no value";
-  if (values.size() == 1) return values.front().second;
-  std::string out = "one of ";
+  if (values.empty()) return errors::DescribedNoValue{};
+  if (values.size() == 1) return errors::DescribedLiteral{.text = values.front().second};
+  std::vector<std::string_view> told;
   for (std::size_t i = 0; i < values.size() && i < kMostTold; ++i)
-    out.append(i == 0 ? "" : ", ").append(values[i].second);
-  if (values.size() > kMostTold) out += fmt::format(" and {} more", values.size() - kMostTold);
-  return out;
+    told.emplace_back(values[i].second);
+  if (values.size() <= kMostTold) return errors::DescribedValues{.values = told};
+  return errors::DescribedManyValues{.values = told, .count = values.size() - kMostTold};
 }
 
 bool is_unknown(std::string_view text) {

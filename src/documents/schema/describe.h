@@ -7,18 +7,28 @@
 #include <utility>
 #include <vector>
 
+#include "base/error.h"
 #include "documents/keys/flat_tree.h"
 
 namespace cc::schema {
 
 std::uint8_t types_of(const TreeNode& node);  // as Subschema::types
 
+// The part of a value that a message shows.
+struct Excerpt {
+  TreeKind kind = TreeKind::value;
+  std::string text;
+};
+Excerpt excerpt_of(const TreeNode& node);
+
+// `server.port`; `the document` if `path` is empty
+Phrase describe_path(std::string_view path);
 // `"eighty"`, `8080`, `an object`
-std::string describe(const TreeNode& node);
-// `an integer or a string`
-std::string describe_types(std::uint8_t types);
+Phrase describe(const Excerpt& value);
+// `an integer or a string`. requires: types != 0
+Phrase describe_types(std::uint8_t types);
 // `"a"`, `one of "a", "b"`. `values`: see Subschema.
-std::string describe_values(const std::vector<std::pair<std::string, std::string>>& values);
+Phrase describe_values(const std::vector<std::pair<std::string, std::string>>& values);
 
 // Whether the text is a placeholder or encrypted, so that its value is unknown: `${PORT:8080}`, `{cipher}…`,
 // `SEALED(…)`.

@@ -2,21 +2,21 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <optional>
 #include <tuple>
 #include <unordered_map>
 #include <utility>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "base/text/text.h"
 #include "documents/schema/canonical.h"
 #include "documents/schema/describe.h"
+#include "documents/schema/errors.h"
 #include "documents/schema/merge_documents.h"
 #include "documents/schema/property_types.h"
 #include "documents/schema/violation_report.h"
-#include "model/quote.h"
 
 namespace cc::schema {
 namespace {
@@ -58,28 +58,31 @@ class Evaluator : ViolationReport {
   void check_document(const Subschema& schema, const TreeNode& root, bool only_values) {
     only_values_ = only_values;
     if (!check(schema, {.node = &root, .key_place = root.place}) && own_.empty())
-      tell(root.place, path() + " does not match its schema");
+      tell(root.place, wording<errors::ViolationOfSchema>());
   }
 
-  Violations take() {
-    if (steps_ > kMostSteps)
-      return {{.place = 0, .message = "takes too long to be checked: the schema is too complex for it"}};
-    if (too_deep_) return {{.place = 0, .message = "is nested too deeply for its schema"}};
-    return std::move(own_);
+  std::vector<Violation> violations() const {
+    if (steps_ > kMostSteps) return {{.place = 0, .error = errors::ViolationCheckTooLong{}}};
+    if (too_deep_) return {{.place = 0, .error = errors::ViolationTooDeep{}}};
+    std::vector<Violation> all;
+    all.reserve(own_.size());
+    for (const Finding& finding : own_)
+      all.push_back(violation_of(finding));
+    return all;
   }
 
  private:
   // Whether the value satisfies the schema. Collects no violations.
   bool satisfies(const Subschema& schema, const Instance& instance) {
-    Violations* const before = std::exchange(found_, nullptr);
+    Findings* const before = std::exchange(found_, nullptr);
     const bool done = check(schema, instance);
     found_ = before;
     return done;
   }
   // The same, but adds the violations to `violations` if violations are collected.
-  bool satisfies(const Subschema& schema, const Instance& instance, Violations& violations) {
+  bool satisfies(const Subschema& schema, const Instance& instance, Findings& violations) {
     if (!tells()) return check(schema, instance);
-    Violations* const before = std::exchange(found_, &violations);
+    Findings* const before = std::exchange(found_, &violations);
     const bool done = check(schema, instance);
     found_ = before;
     return done;
@@ -125,7 +128,7 @@ class Evaluator : ViolationReport {
   }
 
   bool check_settled(const Subschema& schema, const Instance& instance) {
-    if (schema.never) return !tells() ? false : tell(instance.key_place, path() + " is not allowed");
+    if (schema.never) return !tells() ? false : tell(instance.key_place, wording<errors::ViolationNotAllowed>());
     const TreeNode& node = *instance.node;
     if (node.kind == TreeKind::text && is_unknown(node.text)) {
       ++unknown_;
@@ -148,16 +151,16 @@ class Evaluator : ViolationReport {
       ++unknown_;
       return true;
     }
-    std::optional<Violations> best;
+    std::optional<Findings> best;
     for (const TreeNode& typed : possible_types(*instance.node)) {
       spend_text(instance.node->text);
-      Violations violations;  // needed even if no violations are collected: they decide whether to continue
-      Violations* const before = std::exchange(found_, &violations);
+      Findings violations;  // needed even if no violations are collected: they decide whether to continue
+      Findings* const before = std::exchange(found_, &violations);
       const bool good = check(schema, {.node = &typed, .key_place = instance.key_place, .is_settled = true});
       found_ = before;
       if (good) return true;
       const bool is_wrong = std::ranges::any_of(
-          violations, [&](const Violation& one) { return one.is_wrong_value && one.depth == path_.size(); });
+          violations, [&](const Finding& one) { return one.is_wrong_value && one.depth == path_.size(); });
       // "must be at least 1" is more specific than "must be an integer".
       if (!best || (!is_wrong && typed.kind != TreeKind::list)) best = std::move(violations);
       if (!is_wrong) break;
@@ -168,7 +171,7 @@ class Evaluator : ViolationReport {
 
   bool has_type(const Subschema& schema, const Instance& instance) {
     if (schema.types == 0 || (schema.types & types_of(*instance.node)) != 0) return true;
-    return tells() && tell_wrong_value(instance, "must be " + describe_types(schema.types), schema.types);
+    return tells() && tell_wrong_value(instance, must_have_type(schema.types), schema.types);
   }
 
   bool check_values(const Subschema& schema, const Instance& instance) {
@@ -182,24 +185,27 @@ class Evaluator : ViolationReport {
       ++unknown_;
       return true;
     }
-    return tells() && tell_wrong_value(instance, "must be " + describe_values(schema.values), 0);
+    const auto words = [&schema](const ErrorValue& subject) -> Error {
+      return errors::ViolationWrongValue{.subject = subject, .expected = describe_values(schema.values)};
+    };
+    return tells() && tell_wrong_value(instance, words, 0);
   }
 
   bool check_number(const Subschema& schema, const Instance& instance) {
     const auto number = number_of(*instance.node);
     if (!number) return true;
-    const auto holds = [&](const std::optional<double>& limit, bool good, std::string_view wants) {
-      if (!limit || good) return true;
-      return tells() && tell_value(instance, fmt::format("must be {} {}", wants, *limit));
-    };
-    return all([&] { return holds(schema.minimum, *number >= schema.minimum.value_or(0), "at least"); },
-               [&] { return holds(schema.above, *number > schema.above.value_or(0), "more than"); },
-               [&] { return holds(schema.maximum, *number <= schema.maximum.value_or(0), "at most"); },
-               [&] { return holds(schema.below, *number < schema.below.value_or(0), "less than"); },
-               [&] {
-                 return holds(schema.multiple_of, is_multiple(*number, schema.multiple_of.value_or(1)),
-                              "a multiple of");
-               });
+    return all(
+        [&] { return check_limit<errors::ViolationMinimum>(instance, *number, schema.minimum, std::greater_equal()); },
+        [&] { return check_limit<errors::ViolationExclusiveMinimum>(instance, *number, schema.above, std::greater()); },
+        [&] { return check_limit<errors::ViolationMaximum>(instance, *number, schema.maximum, std::less_equal()); },
+        [&] { return check_limit<errors::ViolationExclusiveMaximum>(instance, *number, schema.below, std::less()); },
+        [&] { return check_limit<errors::ViolationMultipleOf>(instance, *number, schema.multiple_of, is_multiple); });
+  }
+
+  template <class Violated>
+  bool check_limit(const Instance& instance, double number, const std::optional<double>& limit, auto holds) {
+    if (!limit || holds(number, *limit)) return true;
+    return tells() && tell_value(instance, wording<Violated>(fmt::format("{}", *limit)));
   }
 
   static bool is_multiple(double number, double of) {
@@ -210,16 +216,22 @@ class Evaluator : ViolationReport {
   }
 
   // Compares `size` with `limit`: "must have at least 3 characters, not 2"
+  template <class TooFew, class TooMany>
   bool check_size(const Instance& instance, std::uint64_t size, const Subschema::Size& least,
-                  const Subschema::Size& most, std::string_view one, std::string_view several) {
-    const auto wants = [&](std::string_view how, std::uint64_t limit) {
-      const std::string is = quotes_ ? fmt::format(", not {}", size) : "";
-      return tells() && tell(place_of(instance), fmt::format("{} must have {} {} {}{}", path(), how, limit,
-                                                             limit == 1 ? one : several, is));
+                  const Subschema::Size& most) {
+    const auto wants = [&](Wording words) {
+      return tells() && tell_value(instance, std::move(words), {.text = std::to_string(size)});
     };
-    if (least && size < *least) return wants("at least", *least);
-    if (most && size > *most) return wants("at most", *most);
+    if (least && size < *least) return wants(wording<TooFew>(*least));
+    if (most && size > *most) return wants(wording<TooMany>(*most));
     return true;
+  }
+
+  template <class Violated>
+  static Wording with_pattern(const Pattern& pattern) {
+    return [&pattern](const ErrorValue& subject) -> Error {
+      return Violated{.subject = subject, .pattern = printable(pattern.text(), 200)};
+    };
   }
 
   bool check_text(const Subschema& schema, const Instance& instance) {
@@ -229,10 +241,13 @@ class Evaluator : ViolationReport {
     const auto length = static_cast<std::uint64_t>(
         std::ranges::count_if(node.text, [](char c) { return (static_cast<unsigned char>(c) & 0xC0) != 0x80; }));
     return all(
-        [&] { return check_size(instance, length, schema.min_length, schema.max_length, "character", "characters"); },
+        [&] {
+          return check_size<errors::ViolationMinLength, errors::ViolationMaxLength>(instance, length, schema.min_length,
+                                                                                    schema.max_length);
+        },
         [&] {
           if (!schema.pattern || schema.pattern->is_in(node.text)) return true;
-          return tells() && tell_value(instance, "must match the pattern " + printable(schema.pattern->text(), 200));
+          return tells() && tell_value(instance, with_pattern<errors::ViolationPattern>(*schema.pattern));
         });
   }
 
@@ -253,8 +268,8 @@ class Evaluator : ViolationReport {
     }
     return all([&] { return good; },
                [&] {
-                 return check_size(instance, items.size(), only_values_ ? std::nullopt : schema.min_items,
-                                   schema.max_items, "item", "items");
+                 return check_size<errors::ViolationMinItems, errors::ViolationMaxItems>(
+                     instance, items.size(), only_values_ ? std::nullopt : schema.min_items, schema.max_items);
                },
                [&] { return !schema.unique_items || check_unique(instance); },
                [&] { return only_values_ || schema.contains == nullptr || check_contains(schema, instance); });
@@ -269,9 +284,8 @@ class Evaluator : ViolationReport {
       if (steps_ > kMostSteps) return true;
       const auto [first, is_new] = seen.try_emplace(std::move(value), i);
       if (is_new) continue;
-      return tells() &&
-             tell(std::max(items[i].second->place, instance.key_place),
-                  fmt::format("{0}[{1}] is the same as {0}[{2}]; the items must be unique", path(), i, first->second));
+      return tells() && tell(std::max(items[i].second->place, instance.key_place),
+                             wording<errors::ViolationUniqueItems>(i, first->second));
     }
     return true;
   }
@@ -287,11 +301,9 @@ class Evaluator : ViolationReport {
     const std::uint64_t least = schema.min_contains.value_or(1);
     if (possible >= least && count <= schema.max_contains.value_or(count)) return true;
     if (possible < least) count = possible;
-    return tells() && tell(instance.key_place,
-                           fmt::format("{} must have {} {} {} that match contains in its schema, not {}", path(),
-                                       count < least ? "at least" : "at most",
-                                       count < least ? least : schema.max_contains.value_or(0),
-                                       (count < least ? least : *schema.max_contains) == 1 ? "item" : "items", count));
+    return tells() && tell(instance.key_place, count < least ? wording<errors::ViolationMinContains>(least, count)
+                                                             : wording<errors::ViolationMaxContains>(
+                                                                   schema.max_contains.value_or(0), count));
   }
 
   bool check_map(const Subschema& schema, const Instance& instance) {
@@ -306,9 +318,9 @@ class Evaluator : ViolationReport {
     }
     return all([&] { return good; },
                [&] {
-                 return check_size(instance, instance.node->items.size(),
-                                   only_values_ ? std::nullopt : schema.min_properties, schema.max_properties, "key",
-                                   "keys");
+                 return check_size<errors::ViolationMinKeys, errors::ViolationMaxKeys>(
+                     instance, instance.node->items.size(), only_values_ ? std::nullopt : schema.min_properties,
+                     schema.max_properties);
                },
                [&] { return only_values_ || check_required(schema, instance); });
   }
@@ -330,7 +342,7 @@ class Evaluator : ViolationReport {
     }
     if (!is_known && schema.additional != nullptr) {
       if (schema.additional->never) {
-        good = tells() && tell(value.key_place, path() + " is not known" + did_you_mean(schema, name));
+        good = tells() && tell(value.key_place, unknown_key(schema, name));
       } else if (!check_rest(*schema.additional, value)) {
         good = false;
       }
@@ -338,26 +350,25 @@ class Evaluator : ViolationReport {
     if (schema.property_names != nullptr) {
       const TreeNode text{.kind = TreeKind::text, .text = std::string(name), .place = value.key_place};
       if (!satisfies(*schema.property_names, {.node = &text, .key_place = value.key_place, .is_settled = true})) {
-        const std::string why =
-            schema.property_names->pattern
-                ? "; names of keys must match the pattern " + printable(schema.property_names->pattern->text(), 200)
-                : "";
-        good = tells() && tell(value.key_place, fmt::format("{} may not have this name{}", path(), why));
+        const std::optional<Pattern>& pattern = schema.property_names->pattern;
+        good = tells() && tell(value.key_place, pattern ? with_pattern<errors::ViolationKeyPattern>(*pattern)
+                                                        : wording<errors::ViolationKeyName>());
       }
     }
     path_.pop_back();
     return good;
   }
 
-  std::string did_you_mean(const Subschema& schema, std::string_view name) {
+  Wording unknown_key(const Subschema& schema, std::string_view name) {
     std::vector<std::string_view> known;
     for (const auto& [property, unused] : schema.properties) {
       budget_.compared += (name.size() + 1) * (property.size() + 1);
-      if (budget_.compared > kMostCompared) return "";
+      if (budget_.compared > kMostCompared) return wording<errors::ViolationUnknownKey>();
       known.push_back(property);
     }
     const std::string_view near = closest_match(name, known);
-    return near.empty() ? "" : fmt::format("; did you mean \"{}\"?", printable(near, 100));
+    return near.empty() ? wording<errors::ViolationUnknownKey>()
+                        : wording<errors::ViolationMisspelledKey>(printable(near, 100));
   }
 
   // In properties files, the keys of a map can contain dots: logging.level.org.example=debug.
@@ -379,7 +390,7 @@ class Evaluator : ViolationReport {
     bool good = true;
     for (const std::string& name : schema.required) {
       if (members.has(name)) continue;
-      good = tells() && tell(instance.key_place, path(name) + " is missing");
+      good = tells() && tell(instance.key_place, wording<errors::ViolationRequired>(), name);
       if (!tells()) return false;
     }
     for (const auto& [name, needed] : schema.dependent_required) {
@@ -387,7 +398,7 @@ class Evaluator : ViolationReport {
       if (!members.has(name)) continue;
       for (const std::string& other : needed) {
         if (members.has(other)) continue;
-        good = tells() && tell(instance.key_place, fmt::format("{} is missing: {} needs it", path(other), path(name)));
+        good = tells() && tell_needed(instance, other, name);
         if (!tells()) return false;
       }
     }
@@ -395,6 +406,15 @@ class Evaluator : ViolationReport {
       if (members.has(name) && !check(*wanted, instance)) good = false;
     }
     return good;
+  }
+
+  bool tell_needed(const Instance& instance, std::string_view missing, std::string_view by) {
+    std::string dependent = path(by);
+    spend(dependent.size() / kBytesOfFinding);
+    auto words = [dependent = std::move(dependent)](const ErrorValue& subject) -> Error {
+      return errors::ViolationDependentRequired{.subject = subject, .dependent = describe_path(dependent)};
+    };
+    return tell(instance.key_place, std::move(words), missing);
   }
 
   // --- combining schemas ---
@@ -424,9 +444,9 @@ class Evaluator : ViolationReport {
   }
 
   bool check_any_of(const std::vector<const Subschema*>& all_schemas, const Instance& instance) {
-    std::vector<Violations> failures;
+    std::vector<Findings> failures;
     for (const Subschema* each : all_schemas) {
-      Violations violations;
+      Findings violations;
       if (satisfies(*each, instance, violations)) return true;
       failures.push_back(std::move(violations));
     }
@@ -440,18 +460,16 @@ class Evaluator : ViolationReport {
         std::ranges::count_if(all_schemas, [&](const Subschema* each) { return satisfies(*each, instance); });
     if (count == 1 || (count > 1 && unknown_ != unknown)) return true;
     if (count == 0) return check_any_of(all_schemas, instance);
-    return tells() &&
-           tell(instance.key_place,
-                fmt::format("{} matches {} of the alternatives under oneOf in its schema, but must match exactly one",
-                            path(), count));
+    return tells() && tell(instance.key_place, wording<errors::ViolationOneOf>(count));
   }
 
   bool check_not(const Subschema& schema, const Instance& instance) {
     if (verdict(schema, instance) != true) return true;
     if (!tells()) return false;
-    if (schema.has_values && !schema.values.empty())
-      return tell(place_of(instance), fmt::format("{} may not be {}", path(), describe_values(schema.values)));
-    return tell(place_of(instance), path() + " is excluded by not in its schema");
+    if (schema.values.empty()) return tell(place_of(instance), wording<errors::ViolationExcluded>());
+    return tell(place_of(instance), [&schema](const ErrorValue& subject) -> Error {
+      return errors::ViolationExcludedValue{.subject = subject, .excluded = describe_values(schema.values)};
+    });
   }
 
   Budget& budget_;
@@ -476,8 +494,8 @@ std::vector<Violation> evaluate(const Subschemas& schema, const DocumentTree& tr
     for (const TreePtr& each : tree.documents)
       evaluator.check_document(schema.front(), *each, true);
   }
-  std::vector<Violation> found = evaluator.take();
-  const auto order = [](const Violation& one) { return std::tie(one.place, one.message); };
+  std::vector<Violation> found = evaluator.violations();
+  const auto order = [](const Violation& one) { return std::tie(one.place, one.error.message); };
   std::ranges::sort(found, {}, order);
   const auto repeated = std::ranges::unique(found, {}, order);
   found.erase(repeated.begin(), repeated.end());

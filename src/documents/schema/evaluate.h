@@ -2,9 +2,9 @@
 #pragma once
 
 #include <cstdint>
-#include <string>
 #include <vector>
 
+#include "base/error.h"
 #include "documents/keys/document_tree.h"
 #include "documents/schema/schema.h"
 #include "documents/schema/subschema.h"
@@ -12,11 +12,8 @@
 namespace cc::schema {
 
 struct Violation {
-  std::uint64_t place = 0;      // see TreeNode
-  std::string message;          // "server.port must be an integer, not "eighty""
-  std::uint8_t types = 0;       // allowed types; 0: the type is not the problem
-  bool is_wrong_value = false;  // another type or value would be valid
-  std::size_t depth = 0;        // levels below the root of the document
+  std::uint64_t place = 0;  // see TreeNode
+  Error error;              // "server.port must be an integer, not "eighty""
 };
 
 // Several documents in one file complement each other: each value is checked, and required keys can be in any of them.

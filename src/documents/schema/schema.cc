@@ -55,10 +55,12 @@ std::vector<lint::Problem> problems_of_violations(std::vector<Violation> violati
   std::vector<lint::Problem> problems;
   const std::size_t mark = content.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0;
   for (Violation& violation : violations) {
-    problems.push_back({.severity = lint::Severity::error,
-                        .code = kSchema,
-                        .offset = offset_of(format, content, violation.place) - mark,
-                        .message = std::move(violation.message)});
+    problems.push_back(
+        {.severity = lint::Severity::error,
+         .code = kSchema,
+         .offset = offset_of(format, content, violation.place) - mark,
+         .message = std::move(violation.error.message),
+         .phrase = Phrase{.reason = violation.error.reason, .values = std::move(violation.error.values)}});
   }
   lint::find_lines(content.substr(mark), problems);
   for (lint::Problem& problem : problems) {

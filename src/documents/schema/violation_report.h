@@ -3,15 +3,16 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include <fmt/format.h>
-
 #include "base/text/text.h"
 #include "documents/schema/describe.h"
+#include "documents/schema/errors.h"
 #include "documents/schema/evaluate.h"
 
 namespace cc::schema {
@@ -23,15 +24,50 @@ struct Instance {
   bool is_settled = false;  // for properties: the type of the text has been selected
 };
 
-using Violations = std::vector<Violation>;
+// Makes the sentence of a violation about a subject. It may refer to the schema, but not to the document.
+using Wording = std::function<Error(const ErrorValue& subject)>;
+
+// `values`: the fields of the reason that follow its subject.
+template <class Declared, class... Values>
+Wording wording(Values... values) {
+  return [... values = std::move(values)](const ErrorValue& subject) -> Error { return Declared{subject, values...}; };
+}
+
+inline Wording must_have_type(std::uint8_t types) {
+  return [types](const ErrorValue& subject) -> Error {
+    return errors::ViolationWrongValue{.subject = subject, .expected = describe_types(types)};
+  };
+}
+
+// A violation without its sentence. That is made last, because most violations of alternatives are dropped.
+struct Finding {
+  std::uint64_t place = 0;
+  std::string path;
+  Wording words;
+  std::size_t depth = 0;                  // levels below the root of the document
+  std::optional<Excerpt> actual{};        // only if messages may quote values
+  std::uint8_t types = 0;                 // allowed types; 0: the type is not the problem
+  bool is_wrong_value = false;            // another type or value would be valid
+  std::vector<std::size_t> nearest_of{};  // the numbers of alternatives among which it was chosen, innermost first
+};
+using Findings = std::vector<Finding>;
+
+inline Violation violation_of(const Finding& finding) {
+  Error error = finding.words(describe_path(finding.path));
+  if (finding.actual) error = std::move(error).with_advice(errors::ViolatingValue{.value = describe(*finding.actual)});
+  for (const std::size_t count : finding.nearest_of)
+    error = std::move(error).with_advice(errors::InNearestAlternative{.count = count});
+  return {.place = finding.place, .error = std::move(error)};
+}
 
 // The base class of the evaluator. Violations are collected only while found_ is set.
 class ViolationReport {
  protected:
   static constexpr std::size_t kMostViolations = 100;
-  // Writing so many bytes of a message counts as a step. In deeply nested documents, messages have long paths, and
+  // Writing so many bytes of a finding counts as a step. In deeply nested documents, findings have long paths, and
   // those of an alternative are dropped if another one matches.
-  static constexpr std::uint64_t kBytesOfMessage = 8;
+  static constexpr std::uint64_t kBytesOfFinding = 8;
+  static constexpr std::uint64_t kStepsOfFinding = 2;  // without its texts
 
   ViolationReport(bool quotes_values, std::uint64_t& steps) : quotes_(quotes_values), steps_(steps) {}
 
@@ -44,7 +80,7 @@ class ViolationReport {
     for (const std::string& part : path_)
       add(part);
     if (!last.empty()) add(last);
-    return out.empty() ? "the document" : out;
+    return out;
   }
 
   std::uint64_t place_of(const Instance& instance) const {
@@ -57,20 +93,26 @@ class ViolationReport {
   void spend(std::uint64_t steps) { steps_ += steps; }
 
   // Adds a violation. Always returns false, the result of the failed check. requires: tells()
-  bool tell(std::uint64_t place, std::string message) {
-    spend(message.size() / kBytesOfMessage);
-    found_->push_back({.place = place, .message = std::move(message), .depth = path_.size()});
+  // `member`: the subject is this member of the current value.
+  bool tell(std::uint64_t place, Wording words, std::string_view member = {}) {
+    found_->push_back({.place = place, .path = path(member), .words = std::move(words), .depth = path_.size()});
+    spend(kStepsOfFinding + found_->back().path.size() / kBytesOfFinding);
     return false;
   }
-  // `wants`: "must be at least 1"
-  bool tell_value(const Instance& instance, std::string_view wants) {
-    const std::string is = quotes_ ? ", not " + describe(*instance.node) : "";
-    return tell(place_of(instance), fmt::format("{} {}{}", path(), wants, is));
+  // The same, with the value that was found instead.
+  bool tell_value(const Instance& instance, Wording words, Excerpt actual) {
+    tell(place_of(instance), std::move(words));
+    spend(actual.text.size() / kBytesOfFinding);
+    if (quotes_) found_->back().actual = std::move(actual);
+    return false;
+  }
+  bool tell_value(const Instance& instance, Wording words) {
+    return tell_value(instance, std::move(words), excerpt_of(*instance.node));
   }
   // Adds a violation that another type or value would solve. `types`: the allowed types; 0: the type is correct, but
   // the value is not.
-  bool tell_wrong_value(const Instance& instance, std::string_view wants, std::uint8_t types) {
-    tell_value(instance, wants);
+  bool tell_wrong_value(const Instance& instance, Wording words, std::uint8_t types) {
+    tell_value(instance, std::move(words));
     found_->back().types = types;
     found_->back().is_wrong_value = true;
     return false;
@@ -78,40 +120,40 @@ class ViolationReport {
   // Whether more violations are collected. If not, the caller can stop at the first one.
   bool tells() const { return found_ != nullptr && found_->size() < kMostViolations; }
 
-  void add(Violations violations) {
-    for (Violation& each : violations) {
+  void add(Findings violations) {
+    for (Finding& each : violations) {
       if (found_->size() < kMostViolations) found_->push_back(std::move(each));
     }
   }
 
   // If all alternatives fail, reports the violations of those that the value probably belongs to.
-  void tell_alternatives(std::vector<Violations> failures, const Instance& instance) {
-    const auto is_other_type = [&](const Violations& one) {
+  void tell_alternatives(std::vector<Findings> failures, const Instance& instance) {
+    const auto is_other_type = [&](const Findings& one) {
       return !one.empty() && one.front().types != 0 && one.front().depth == path_.size();
     };
     std::uint8_t types = 0;
-    for (const Violations& one : failures) {
+    for (const Findings& one : failures) {
       if (is_other_type(one)) types |= one.front().types;
     }
     const std::size_t alternatives = failures.size();
     std::erase_if(failures, is_other_type);
     if (failures.empty()) {
-      tell_wrong_value(instance, "must be " + describe_types(types), types);
+      tell_wrong_value(instance, must_have_type(types), types);
       return;
     }
-    Violations& nearest_one = *std::ranges::min_element(failures, {}, &Violations::size);
+    Findings& nearest_one = *std::ranges::min_element(failures, {}, &Findings::size);
     if (failures.size() > 1) {
-      for (Violation& each : nearest_one)
-        each.message += fmt::format(" (in the nearest of {} alternatives)", alternatives);
+      for (Finding& each : nearest_one)
+        each.nearest_of.push_back(alternatives);
     }
     add(std::move(nearest_one));
   }
 
   const bool quotes_;
   std::vector<std::string> path_;
-  Violations own_;
-  Violations* found_ = &own_;  // null: violations are not collected
-  std::uint64_t& steps_;       // of the budget
+  Findings own_;
+  Findings* found_ = &own_;  // null: violations are not collected
+  std::uint64_t& steps_;     // of the budget
 };
 
 }  // namespace cc::schema

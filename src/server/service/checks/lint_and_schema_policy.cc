@@ -238,7 +238,7 @@ Result<> check_in_time(const Deadline& until) {
   return fail(errors::ContentCheckTimeout{});
 }
 
-Result<> check_schemas(const ContentPolicy& policy, Format format, std::string_view content, std::string_view name,
+Result<> check_schemas(const ContentPolicy& policy, Format format, std::string_view content, const ErrorValue& name,
                        const Deadline& until) {
   const std::vector<lint::Problem> problems = schema_problems_in(policy, format, content, until);
   if (problems.empty()) return {};

@@ -41,7 +41,7 @@ std::vector<lint::Problem> problems_in(const ContentPolicy& policy, Format forma
 
 // Returns the same error as warnings_in() if the content violates a schema. For contents that were published before.
 // The message begins with `name`.
-Result<> check_schemas(const ContentPolicy& policy, Format format, std::string_view content, std::string_view name,
+Result<> check_schemas(const ContentPolicy& policy, Format format, std::string_view content, const ErrorValue& name,
                        const Deadline& until = {});
 
 // Returns the warnings. invalid_argument with the first errors; its details are {"line","column","reason"} of the

@@ -64,8 +64,8 @@ Result<log::PublishConfigs::One> reversal_of(const HistorySource& source, const 
   const Release& release = *before.value;
   one.set_format(std::string(to_string(release.format)));
   policy.secret = policy.secret || release.secret;
-  TRYV(check_schemas(policy, release.format, release.content, fmt::format("version {} of {}", change.before, key.name),
-                     source.until()));
+  TRYV(check_schemas(policy, release.format, release.content,
+                     errors::VersionOfConfig{.version = change.before, .name = key.name}, source.until()));
   put_content(keyring, key, policy.secret, release.content,
               {.md5 = release.md5, .sha256 = release.sha256, .schemas = policy.newest_schema()}, one);
   // A config that has become secret stays secret.
