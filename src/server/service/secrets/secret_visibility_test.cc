@@ -154,11 +154,11 @@ TEST_F(SecretVisibilityTest, HidesVersionsFromWhenTheConfigWasSecretInComparison
   const ComparedPlace then{.place = key, .at = node.view().find(key)->revision}, now{.place = key};
   ASSERT_TRUE(
       node.run(publish(node.context(), node.admin(), {.key = kSecretKey, .content = "a=2\n", .secret = false})));
-  const Comparison seen = node.run(compare(node.context(), as("vera"), then, now)).value();
+  const Comparison seen = node.run(compare(node.context(), as("vera"), {then, now})).value();
   ASSERT_EQ(seen.configs.size(), 1u);
-  EXPECT_EQ(seen.configs.front().difference, Difference::hidden);
+  EXPECT_EQ(seen.configs.front().difference, contract::Difference::hidden);
   EXPECT_TRUE(seen.configs.front().keys.empty());
-  const Comparison by_admin = node.run(compare(node.context(), as("ada"), then, now)).value();
+  const Comparison by_admin = node.run(compare(node.context(), as("ada"), {then, now})).value();
   ASSERT_EQ(by_admin.configs.front().keys.size(), 1u);
   EXPECT_EQ(by_admin.configs.front().keys.front().left.value_or(""), kMask);
 }
