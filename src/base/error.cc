@@ -108,20 +108,27 @@ std::optional<std::string> fill_sentence(std::string_view reason, const boost::j
   return out;
 }
 
-void make_quotable(boost::json::value& value) {
-  if (value.is_string()) value = printable(value.get_string(), kLongestQuoted, "\"\\");
-  if (value.is_array()) std::ranges::for_each(value.get_array(), make_quotable);
+// The value as it is kept in an error: valid UTF-8, and printable and short if the sentence quotes it.
+boost::json::value stored_value(boost::json::value value, bool quoted = false) {
+  if (auto* const list = value.if_array()) {
+    for (boost::json::value& item : *list)
+      item = stored_value(std::move(item), quoted);
+  } else if (const auto* const text = value.if_string()) {
+    if (quoted) return boost::json::string(printable(*text, kLongestQuoted, "\"\\"));
+    if (find_invalid_utf8(*text) != std::string_view::npos) return boost::json::string(printable(*text));
+  }
+  return value;
 }
 
 // An error without a reason gets one, so that what is added to it can be translated.
 void add_value(Error& error, std::string_view name, const ErrorValue& value) {
   if (error.reason.empty()) {
     error.reason = errors::Other::kReason;
-    error.values = {{"text", ErrorValue(error.message).json()}};
+    error.values = {{"text", stored_value(ErrorValue(error.message).json())}};
   }
   boost::json::value& list = error.values[name];
   if (!list.is_array()) list.emplace_array();
-  list.get_array().push_back(value.json());
+  list.get_array().push_back(stored_value(value.json()));
 }
 
 const boost::json::value& member_or_null(const boost::json::value& object, std::string_view name) {
@@ -199,9 +206,7 @@ Error Error::with_advice(const ErrorValue& advice) && {
   return std::move(*this);
 }
 
-ErrorValue::ErrorValue(std::string_view text)
-    : json_(find_invalid_utf8(text) == std::string_view::npos ? boost::json::string(text)
-                                                              : boost::json::string(printable(text))) {}
+ErrorValue::ErrorValue(std::string_view text) : json_(boost::json::string(text)) {}
 
 ErrorValue::ErrorValue(const Phrase& phrase)
     : json_(boost::json::object{{"reason", phrase.reason}, {"values", phrase.values}}) {}
@@ -272,8 +277,7 @@ Phrase make_phrase(std::string_view reason, std::initializer_list<const ErrorVal
   const auto fields = split(entry.fields, ' ');
   for (std::size_t index = 0; const ErrorValue* const value : values) {
     const std::string_view name = fields.at(index++);
-    boost::json::value& stored = phrase.values[name] = value->json();
-    if (entry.english.contains(fmt::format("{{{}:q}}", name))) make_quotable(stored);
+    phrase.values[name] = stored_value(value->json(), entry.english.contains(fmt::format("{{{}:q}}", name)));
   }
   return phrase;
 }
