@@ -24,7 +24,8 @@ struct NamedItem {
   std::string name, key;
 };
 contract::Record describe(contract::Of<NamedItem> of) {
-  return record(of, {}, contract::member<&NamedItem::name>("name"), contract::member<&NamedItem::key>("key"));
+  return record(of, {}, contract::member<&NamedItem::name>("name").if_set(),
+                contract::member<&NamedItem::key>("key").if_set());
 }
 template <class Request>
 using ListOfNames = contract::Operation<Request, Page<NamedItem>>;
