@@ -19,6 +19,10 @@ Result<> read_parameter(const BoundField& bound, const std::optional<std::string
   const Field& field = bound.field;
   if (!text && field.presence == Field::Presence::required) return fail(errors::MissingParameter{.name = field.name});
   if (!text) return {};
+  if (field.type == &type_for<std::string>()) {  // most are texts, and each publish has four
+    *static_cast<std::string*>(bound.value) = *text;
+    return {};
+  }
   json::value value(*text);
   if (field.type->kind == Type::Kind::whole_number) {
     TRY(value, parse_uint(*text, field.name));

@@ -10,6 +10,8 @@
 namespace cc::contract {
 namespace {
 
+constexpr std::size_t kUsualFields = 16;
+
 void add_fields_in(Field::In in, const Record& table, void* value, std::vector<BoundField>& out) {
   for (const Field& field : table.fields) {
     if (field.flattened == nullptr && field.in != in) continue;
@@ -17,6 +19,7 @@ void add_fields_in(Field::In in, const Record& table, void* value, std::vector<B
     if (field.flattened != nullptr) {
       add_fields_in(in, *field.flattened, member, out);
     } else {
+      if (out.empty()) out.reserve(kUsualFields);
       out.push_back({field, member});
     }
   }

@@ -1,10 +1,7 @@
 #include "server/api/request_fingerprint.h"
 
 #include <algorithm>
-#include <iterator>
 #include <string>
-
-#include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
@@ -13,17 +10,19 @@ namespace cc::api {
 
 std::uint64_t fingerprint_of(const http::Request& request, std::string_view secret) {
   // No part has a line break.
-  std::string text = fmt::format("{} {}\n", http::to_string(request.method), request.path());
-  const auto out = std::back_inserter(text);
-  const std::string_view query = std::string_view(request.target).substr(request.path().size());
+  const std::string_view path = request.path();
+  std::string text;
+  text.reserve(request.target.size() + 64);
+  text.append(http::to_string(request.method)).append(" ").append(path).append("\n");
+  const std::string_view query = std::string_view(request.target).substr(path.size());
   auto parameters = split(query.substr(query.empty() ? 0 : 1), '&');
   std::erase_if(parameters, [](std::string_view each) { return each.empty() || each.starts_with("dry_run="); });
   std::ranges::sort(parameters);
   for (const std::string_view parameter : parameters)
-    fmt::format_to(out, "&{}", parameter);
+    text.append("&").append(parameter);
   for (const char* name : {"If-Match", "If-None-Match", "X-Config-Emergency"})
-    fmt::format_to(out, "\n{}", request.header(name));
-  fmt::format_to(out, "\n{}", keyed_hash64(secret, request.body));
+    text.append("\n").append(request.header(name));
+  text.append("\n").append(std::to_string(keyed_hash64(secret, request.body)));
   return keyed_hash64(secret, text);
 }
 

@@ -2,8 +2,6 @@
 
 #include <stdexcept>
 
-#include <fmt/format.h>
-
 #include "server/api/native/responses.h"
 
 namespace cc::api::native {
@@ -35,9 +33,9 @@ Result<> read_query(const contract::OperationInfo& operation, const http::Reques
 const std::string& capture_of(const http::Request& request, std::string_view path, std::string_view name) {
   for (const std::string& capture : request.captures) {
     path.remove_prefix(path.find('{') + 1);
-    if (path.substr(0, path.find_first_of(".}")) == name) return capture;
+    if (path.starts_with(name) && (path[name.size()] == '}' || path[name.size()] == '.')) return capture;
   }
-  throw std::logic_error(fmt::format("the route {} has no capture {}", request.route, name));
+  throw std::logic_error("the path of an operation lacks a parameter of its request");
 }
 
 }  // namespace
