@@ -236,7 +236,7 @@ test("the audit log can be filtered by who has read secrets", async () => {
 test("all actions that the node writes to the audit log have names", async () => {
   const sources = join(import.meta.dirname, "../../src");
   const files = (await readdir(sources, { recursive: true })).filter((name) =>
-    /^(api|service|state)\/.*(?<!_test)\.cc$/.test(name),
+    /^(server\/api|server\/service|store\/state)\/.*(?<!_test)\.cc$/.test(name),
   );
   const texts = await Promise.all(files.map((name) => readFile(join(sources, name), "utf8")));
   const pattern = /"([a-z_]+\.[a-z_-]+)"|(?:action = |set_action\(|record_audit\(context, call, [^,]+, )"([a-z]+)"/g;
