@@ -88,3 +88,12 @@ def test_import_rejects_a_zip_bomb(node, admin, app):
 
 def test_export_of_an_unknown_place_returns_404(admin):
     admin.get("/v1/export/nowhere", expect=404)
+
+
+def test_a_retry_may_pack_the_same_files_again(admin, app):
+    def send(files, expect):
+        return admin.post(f"/v1/import/dev/{app}", zipped(files), headers={"Idempotency-Key": app}, expect=expect)
+
+    send({"default/a.txt": b"1", "default/b.txt": b"2"}, 200)
+    assert send({"default/b.txt": b"2", "default/a.txt": b"1"}, 200).headers["X-Config-Repeated"] == "true"
+    send({"default/a.txt": b"2", "default/b.txt": b"1"}, 422)

@@ -400,7 +400,8 @@ Task<std::optional<Error>> import_refusal(Context& context, const Call& call, Im
 
 }  // namespace
 
-Task<Result<Imported>> import_configs(Context& context, const Call& call, Import import) {
+Task<Result<Imported>> import_configs(Context& context, const Call& request, Import import) {
+  Call call = request;
   const std::string prefix = prefix_of(import.environment, import.application);
   CO_TRYV(check_name(import.environment, "environment"));
   if (!import.application.empty()) CO_TRYV(check_name(import.application, "application"));
@@ -422,6 +423,9 @@ Task<Result<Imported>> import_configs(Context& context, const Call& call, Import
   CO_TRY(std::vector<File> files,
          co_await on_worker(context, call, Work::parse, [&](const Deadline&) -> Result<std::vector<File>> {
            TRY(auto entries, unpack(context.limits, import.zip));
+           // A retry may pack the same files again, with other times and in another order.
+           for (const ZipEntry& each : entries)
+             call.fingerprint += keyed_hash64(context.jwt_secret + each.name, each.content);
            TRY(listing, extract_manifest(entries));
            imported.left_out = remove_system_files(entries, listing);
            TRYV(convert_third_party_export(entries, listing, target));

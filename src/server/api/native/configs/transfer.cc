@@ -4,6 +4,7 @@
 #include "net/http/message/chunked_response.h"
 #include "server/api/native/body_check.h"
 #include "server/api/native/routes.h"
+#include "server/api/request_fingerprint.h"
 #include "server/service/configs/export.h"
 #include "server/service/configs/import.h"
 
@@ -62,7 +63,8 @@ Task<Result<Reply<contract::Imported>>> receive_import(service::Context& context
                                                        http::Request& request) {
   CO_TRYV(check_zip(request));
   call.dry_run = wanted.dry_run;
-  wanted.what.zip = std::move(request.body);
+  wanted.what.zip = std::exchange(request.body, {});
+  call.fingerprint = fingerprint_of(request, context.jwt_secret);  // without the zip: the service adds its files
   const bool is_migration = wanted.what.migration;
   CO_TRY(const service::Imported done, co_await service::import_configs(context, call, std::move(wanted.what)));
   co_return Reply{shown_import(done, is_migration), {.repeated = done.repeated}};
