@@ -1,4 +1,4 @@
-import { loadErrors, translateError } from "../i18n";
+import { loadErrors, translateError } from "../i18n/errors";
 import type { components } from "./schema";
 
 type Body = components["schemas"]["Error"];

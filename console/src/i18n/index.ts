@@ -6,7 +6,7 @@
 import i18next from "i18next";
 import { initReactI18next, useTranslation } from "react-i18next";
 
-import { sentenceOf, type Sentences } from "./sentence";
+import { loadErrors } from "./errors";
 
 export const languages = { en: "English", zh: "中文" } as const;
 export type Language = keyof typeof languages;
@@ -35,26 +35,7 @@ void i18next.use(initReactI18next).init({
   initAsync: false,
 });
 
-let chineseErrors: Sentences = {};
-let loading: Promise<void> | undefined;
-
-// Resolves when errors can be said in the current language. Their Chinese sentences are many, so they are loaded late.
-export function loadErrors() {
-  if (i18next.language !== "zh") return Promise.resolve();
-  loading ??= import("virtual:chinese-errors").then(
-    (loaded) => {
-      chineseErrors = loaded.default;
-      void i18next.changeLanguage(i18next.language); // draws what is shown already again
-    },
-    () => undefined, // errors stay English
-  );
-  return loading;
-}
 void loadErrors();
-
-// The sentence of {reason, values} in the current language; undefined: take the node's English message.
-export const translateError = (error: unknown) =>
-  i18next.language === "zh" ? sentenceOf(chineseErrors, error) : undefined;
 
 const showLanguage = () => {
   document.documentElement.lang = i18next.language === "zh" ? "zh-CN" : "en";

@@ -1,0 +1,24 @@
+// The errors of a node in the current language. Needs no browser, like the code that makes requests.
+import i18next from "i18next";
+
+import { sentenceOf, type Sentences } from "./sentence";
+
+let chineseErrors: Sentences = {};
+let loading: Promise<void> | undefined;
+
+// Resolves when errors can be said in the current language. Their Chinese sentences are many, so they are loaded late.
+export function loadErrors() {
+  if (i18next.language !== "zh") return Promise.resolve();
+  loading ??= import("virtual:chinese-errors").then(
+    (loaded) => {
+      chineseErrors = loaded.default;
+      void i18next.changeLanguage(i18next.language); // draws what is shown already again
+    },
+    () => undefined, // errors stay English
+  );
+  return loading;
+}
+
+// The sentence of {reason, values} in the current language; undefined: take the node's English message.
+export const translateError = (error: unknown) =>
+  i18next.language === "zh" ? sentenceOf(chineseErrors, error) : undefined;
