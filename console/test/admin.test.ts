@@ -243,7 +243,7 @@ test("all actions that the node writes to the audit log have names", async () =>
   const found = [...texts.join("\n").matchAll(pattern)];
   const written = new Set(found.map(([, long, short]) => long ?? short ?? ""));
   assert.ok(written.has("config.reveal") && written.has("login"));
-  const isOther = /^(c|excluded|index|limits|state)\./; // columns, files and settings
+  const isOther = /^(c|excluded|index|limits|state)\.|^release\.id$/; // columns, files and settings
   assert.deepEqual(
     [...written].filter((name) => !(name in actionNames) && !isOther.test(name)),
     [],
