@@ -102,8 +102,8 @@ Result<> apply(ApplyContext& context, const log::InitializeCluster& what) {
   context.cursor.position.version = std::max(context.cursor.position.version, what.version());
   if (!what.keyring().empty()) put_keyring(context, what.keyring());
   for (const std::string& name : what.environments()) {
-    context.db.run("INSERT OR IGNORE INTO environment VALUES (?, '', ?, ?, 0, '', 0, '', 0, x'')", name,
-                   context.revision(), context.command.time_ms());
+    context.db.run("INSERT OR IGNORE INTO environment (name, description, revision, created) VALUES (?, '', ?, ?)",
+                   name, context.revision(), context.command.time_ms());
   }
   for (const log::PutEnvironment& one : what.details()) {
     context.db.run("UPDATE environment SET ordinal = ?, color = ?, production = ? WHERE name = ?", one.order(),
