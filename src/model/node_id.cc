@@ -18,6 +18,9 @@ bool is_letter(char c) {
 bool is_digit(char c) {
   return c >= '0' && c <= '9';
 }
+bool is_name_character(char c) {
+  return is_letter(c) || is_digit(c) || c == '-' || c == '_' || c == '.';
+}
 
 }  // namespace
 
@@ -27,9 +30,8 @@ Result<NodeId> NodeId::parse(std::string_view text, std::string_view what) {
     if (number >= 1 && number <= kLastNumber) return of(std::to_string(number));
     return fail(errors::NodeIdOutOfRange{.what = noun(what), .number = number, .last = kLastNumber});
   }
-  const bool valid =
-      !text.empty() && text.size() <= kLongestName && is_letter(text.front()) && text.back() != '.' &&
-      std::ranges::all_of(text, [](char c) { return is_letter(c) || is_digit(c) || c == '-' || c == '_' || c == '.'; });
+  const bool valid = !text.empty() && text.size() <= kLongestName && is_letter(text.front()) && text.back() != '.' &&
+                     std::ranges::all_of(text, is_name_character);
   if (valid) return of(std::string(text));
   return fail(errors::InvalidNodeId{.what = noun(what), .text = printable(text, kLongestName), .limit = kLongestName});
 }
@@ -48,6 +50,11 @@ std::uint64_t NodeId::number() const {
 std::strong_ordering operator<=>(const NodeId& a, const NodeId& b) {
   if (a.number() != 0 && b.number() != 0) return a.number() <=> b.number();
   return a.text_ <=> b.text_;
+}
+
+Result<> check_site_name(std::string_view text) {
+  if (text.size() <= kLongestName && std::ranges::all_of(text, is_name_character)) return {};
+  return fail(errors::InvalidSiteName{.text = printable(text, kLongestName), .limit = kLongestName});
 }
 
 boost::json::value to_json(const NodeId& node) {

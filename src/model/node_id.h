@@ -40,6 +40,9 @@ class NodeId {
   std::string text_;
 };
 
+// raft.site. invalid_argument unless it is empty, or at most 63 letters, digits, "-", "_" and ".".
+Result<> check_site_name(std::string_view text);
+
 // A JSON number if the ID is a number, 0 for no node; otherwise a string.
 boost::json::value to_json(const NodeId& node);
 

@@ -67,6 +67,7 @@ Record describe(Of<Member> of) {
                                        "voter; observer: replicates and serves reads, but does not vote; joining: "
                                        "becomes a voter when it has caught up")
                     .schema(R"({"enum": ["voter", "observer", "joining"]})"),
+                member<&T::site>("site", "Its raft.site; absent: the default site").if_set(),
                 member<&T::leads>("leads"),
                 member<&T::reachable>("reachable",
                                       "Whether it responded within the election timeout. The leader knows this and the "

@@ -16,6 +16,7 @@ const Type& type_of(Of<NodeId>);
 struct Member {
   NodeId node;
   std::string address, membership;
+  std::string site{};  // empty: the default site
   bool leads = false;
   // Only the leader knows these of other nodes.
   std::optional<bool> reachable{};

@@ -187,6 +187,7 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
   TRY(log, consensus::Log::open({.directory = folder.path() / "raft",
                                  .node_id = settings.raft.node_id,
                                  .address = settings.raft.address,
+                                 .site = settings.raft.site,
                                  .peers = std::move(peers),
                                  .join = settings.raft.join,
                                  .fetch_state = fetch_state,

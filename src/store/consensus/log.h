@@ -105,6 +105,7 @@ struct Options {
   Path directory;  // created when absent; used by this process only
   NodeId node_id = 1;
   std::string address = "127.0.0.1:7848";
+  std::string site{};       // name of the place where this node runs; empty: the default site
   std::vector<Peer> peers;  // members of a new group, this node included; empty: a group of one
   bool join = false;        // with an empty folder, wait until a group adds this node; do not form one
   // If the machine is empty, its state is fetched from another node, and not rebuilt from this node's snapshot, which
@@ -181,6 +182,7 @@ struct Status {
     NodeId id;
     std::string address;
     Membership membership;
+    std::string site{};  // its Options::site. It is in the log, so it is also known without a connection
     // Known to the leader only, for other nodes:
     bool reachable = false;  // heard from within the election timeout
     Index match = 0;         // last index on the disk of this member

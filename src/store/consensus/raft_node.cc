@@ -437,6 +437,7 @@ void RaftNode::fill(Status& status) const {
     const MemberId id = members_.all[i].id;
     const bool self = id == self_;
     cc_member known{};
+    server.site = self ? options_.site : members_.all[i].site;
     server.reachable = self || (leads && was_heard_recently(id));
     server.match = self ? status_.written : leads && cc_raft_member(raft_.get(), id, &known) ? known.match : 0;
   }

@@ -105,6 +105,8 @@ class RaftNode final : LogStorage::Owner, SnapshotTaker::Owner {
   Result<Index> change(const Change& change);
   // A node came back with a new data folder. It becomes a voter again when it has caught up.
   Result<> replace_folder(const NodeId& node, MemberId by);
+  // requires: `node` is a member
+  Result<Index> set_site(const NodeId& node, const std::string& site);
   // Reachable voters that have a state, the one with the longest log first.
   std::vector<NodeId> transfer_candidates() const;
   // Empty `to`: to the first of transfer_candidates(). unavailable while that node lacks the state.

@@ -56,7 +56,7 @@ struct Settings {
   } cache;
   struct {
     NodeId node_id;
-    std::string address, listen, peers, secret;
+    std::string site, address, listen, peers, secret;
     bool join;
     std::string tls_certificate_file, tls_key_file, tls_ca_file;
     std::chrono::milliseconds election_timeout, heartbeat_interval;

@@ -187,6 +187,11 @@ std::vector<Setting> make_table() {
       plain("cache.tls.key_file", "", "PEM private key", AT(cache.tls_key_file)),
 
       plain("raft.node_id", "1", "name of this node in its cluster, such as node-a, or a number", AT(raft.node_id)),
+      checked(plain("raft.site", "",
+                    "name of the site in which this node runs, such as frankfurt; empty: the default site, usually "
+                    "that of the voters",
+                    AT(raft.site)),
+              check_site_name),
       checked(plain("raft.address", "127.0.0.1:7848",
                     "host:port at which the other nodes reach this node; default: its address in raft.peers",
                     AT(raft.address)),

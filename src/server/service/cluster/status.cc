@@ -16,6 +16,7 @@ contract::Member member_status(const consensus::Status& log, const consensus::St
   contract::Member member{.node = server.id,
                           .address = server.address,
                           .membership = std::string(consensus::to_string(server.membership)),
+                          .site = server.site,
                           .leads = server.id == log.leader_id};
   const bool itself = server.id == log.node_id;
   if (itself || log.role == consensus::Role::leader) {

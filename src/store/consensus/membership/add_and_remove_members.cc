@@ -31,6 +31,12 @@ Result<> RaftNode::replace_folder(const NodeId& node, MemberId by) {
   return {};
 }
 
+Result<Index> RaftNode::set_site(const NodeId& node, const std::string& site) {
+  Members next = members_;
+  std::ranges::find(next.all, node, &Member::node)->site = site;
+  return propose_members(next);
+}
+
 // raft-rs changes one member at a time: the removal first, then correct_voters() makes the other change.
 Result<Index> RaftNode::propose_members(const Members& next) {
   if (role() != Role::leader || change_pending()) {

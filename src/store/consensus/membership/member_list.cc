@@ -126,6 +126,11 @@ std::string Members::encode() const {
     out += '\0';
     out += letter_of(member.membership);
   }
+  // The sites come last, where versions without sites do not look.
+  if (std::ranges::any_of(all, [](const Member& member) { return !member.site.empty(); })) {
+    for (const Member& member : all)
+      out += member.site + '\0';
+  }
   out.resize((out.size() + 7) / 8 * 8);
   return out;
 }
@@ -155,6 +160,10 @@ Result<Members> Members::decode(std::string_view bytes) {
     bytes.remove_prefix(end + 2);
     if (member.id == 0 || member.node.empty() || members.find(member.id) != nullptr) return damaged();
     members.all.push_back(std::move(member));
+  }
+  for (Member& member : members.all) {
+    member.site = bytes.substr(0, bytes.find('\0'));
+    bytes.remove_prefix(std::min(bytes.size(), member.site.size() + 1));
   }
   return members;
 }

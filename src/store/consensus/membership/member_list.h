@@ -20,6 +20,7 @@ struct Member {
   std::string address;
   Membership membership = Membership::voter;
   NodeId node;
+  std::string site{};  // as the node has last reported it to a leader
   friend bool operator==(const Member&, const Member&) = default;
 };
 

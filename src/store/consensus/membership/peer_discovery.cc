@@ -59,6 +59,12 @@ void PeerDiscovery::correct_members(RaftNode& raft) {
       log.info("a node returned with a new data folder; it votes when it has caught up", {{"node", node.text()}});
       return;
     }
+    if (const std::string& site = self ? options_.site : info->site; leads && site != member.site) {
+      const NodeId node = member.node;
+      if (!raft.set_site(node, site)) continue;  // it has just been elected
+      log.info("recorded the site of a node", {{"node", node.text()}, {"site", site}});
+      return;
+    }
     if (!leads || (!self && raft.is_reachable(member.node))) continue;
     const std::string& address = self ? options_.address : info->address;
     if (address == member.address) continue;
@@ -171,6 +177,7 @@ NodeInfo PeerDiscovery::info(const RaftNode* raft) {
                .member = self_,
                .restored = duplicate_restores_.number_of(self_),
                .address = options_.address,
+               .site = options_.site,
                .group = machine_.group(),
                .versions = machine_.versions(),
                .settings_id = options_.settings_id};

@@ -33,7 +33,7 @@ class PeerDiscovery {
   // Forms a group with the other initial members, or alone when no other node connects, or waits until an existing
   // group adds this node. requires: raft.empty()
   Result<> form_or_join(RaftNode& raft);
-  // On the leader: updates the log for a node with a new address or a new data folder. Node ids are permanent.
+  // On the leader: updates the log for a node with a new address, site or data folder. Node ids are permanent.
   void correct_members(RaftNode& raft);
   // Rejects a data folder that was replaced and comes back: the group has continued without what it had acknowledged.
   void refuse_replaced(Network& network, const RaftNode& raft);

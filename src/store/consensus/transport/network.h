@@ -38,6 +38,7 @@ struct NodeInfo {
   // Distinguishes folders that were restored from the same backup, and so have the same member id; 0: not restored.
   std::uint64_t restored = 0;
   std::string address;  // address for the other nodes
+  std::string site{};   // Options::site
   std::string group;    // StateMachine::group()
   bool formed = false;  // it has the log of an existing group
   // Before a group is formed: its initial members, and the ids of their data folders as far as known to this node.
