@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include <zlib.h>
-#include <zstd.h>
 
+#include "base/compression.h"
 #include "base/system/memory_size.h"
 #include "base/text/text.h"
 #include "net/http/message/header_fields.h"
@@ -18,7 +18,6 @@ constexpr std::size_t kLargest = 1u << 20;          // compressing more would bl
 constexpr std::size_t kMostRemembered = 16u << 20;  // bytes
 constexpr std::size_t kMostEntries = 10'000;
 constexpr int kGzipLevel = 1;
-constexpr int kZstdLevel = 1;
 
 // "0.5" → 500; 1000 when there is no weight.
 short weight_of(std::string_view parameters) {
@@ -64,14 +63,6 @@ std::string gzip(std::string_view bytes) {
   return result == Z_STREAM_END ? out : std::string{};
 }
 
-std::string zstd(std::string_view bytes) {
-  std::string out(ZSTD_compressBound(bytes.size()), '\0');
-  const std::size_t size = ZSTD_compress(out.data(), out.size(), bytes.data(), bytes.size(), kZstdLevel);
-  if (ZSTD_isError(size) != 0) return {};
-  out.resize(size);
-  return out;
-}
-
 bool may_be_compressed(const Response& response) {
   const std::size_t size = response.bytes().size();
   return size >= kSmallest && size <= kLargest && !response.stream() && compresses(response.header("Content-Type")) &&
@@ -113,7 +104,7 @@ std::string encode(std::string_view bytes, Coding coding) {
     case Coding::gzip:
       return gzip(bytes);
     case Coding::zstd:
-      return zstd(bytes);
+      return zstd_compress(bytes);
     case Coding::identity:
       return std::string(bytes);
   }

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 #include <zlib.h>
-#include <zstd.h>
 
+#include "base/compression.h"
 #include "net/http/server_test_base.h"
 
 namespace cc::http {
@@ -26,12 +26,6 @@ std::string gunzip(const std::string& bytes, std::size_t size) {
   stream.avail_out = static_cast<uInt>(out.size());
   EXPECT_EQ(inflate(&stream, Z_FINISH), Z_STREAM_END);
   inflateEnd(&stream);
-  return out;
-}
-
-std::string unzstd(const std::string& bytes, std::size_t size) {
-  std::string out(size, '\0');
-  EXPECT_EQ(ZSTD_decompress(out.data(), out.size(), bytes.data(), bytes.size()), size);
   return out;
 }
 
@@ -90,7 +84,7 @@ TEST(Compress, CompressesTextAndSetsTheHeader) {
     EXPECT_EQ(response.header("Vary"), "Accept-Encoding");
     EXPECT_EQ(response.header("ETag"), "\"7\"");
     const std::string bytes(response.bytes());
-    EXPECT_EQ(coding == Coding::gzip ? gunzip(bytes, text.size()) : unzstd(bytes, text.size()), text);
+    EXPECT_EQ(coding == Coding::gzip ? gunzip(bytes, text.size()) : zstd_decompress(bytes, text.size()), text);
   }
 }
 
@@ -154,7 +148,7 @@ TEST(Compress, DetectsNewContentAtAReusedAddress) {
     const auto keep = std::make_shared<int>(0);
     Response response = Response(200).header("Content-Type", "text/plain").shared_body(keep, memory);
     encodings.apply(response, Coding::zstd);
-    EXPECT_EQ(unzstd(std::string(response.bytes()), memory.size()), memory);
+    EXPECT_EQ(zstd_decompress(std::string(response.bytes()), memory.size()), memory);
   }
 }
 

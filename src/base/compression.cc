@@ -1,0 +1,68 @@
+#include "base/compression.h"
+
+#include <algorithm>
+#include <bit>
+#include <memory>
+#include <new>
+
+#include <zstd.h>
+
+namespace cc {
+namespace {
+
+constexpr int kZstdQuickLevel = 1;
+constexpr std::size_t kLongPrefix = 16u << 10;  // the table of the quick level forgets the start of a longer one
+constexpr int kSmallestWindowLog = 10;
+constexpr int kLargestWindowLog = 27;  // what every decoder accepts
+constexpr std::size_t kLargestKeptContext = 256u << 10;
+
+using ZstdCompressor = std::unique_ptr<ZSTD_CCtx, decltype([](ZSTD_CCtx* context) { ZSTD_freeCCtx(context); })>;
+using ZstdDecompressor = std::unique_ptr<ZSTD_DCtx, decltype([](ZSTD_DCtx* context) { ZSTD_freeDCtx(context); })>;
+
+}  // namespace
+
+std::string zstd_compress(std::string_view bytes, std::string_view prefix) {
+  // To make a context takes longer than to compress a small content.
+  thread_local ZstdCompressor context;
+  if (!context) context.reset(ZSTD_createCCtx());
+  if (!context) throw std::bad_alloc();
+  ZSTD_CCtx_reset(context.get(), ZSTD_reset_session_and_parameters);
+  ZSTD_CCtx_setParameter(context.get(), ZSTD_c_compressionLevel, kZstdQuickLevel);
+  if (prefix.size() > kLongPrefix) {
+    const int both = static_cast<int>(std::bit_width(prefix.size() + bytes.size()));
+    ZSTD_CCtx_setParameter(context.get(), ZSTD_c_windowLog, std::clamp(both, kSmallestWindowLog, kLargestWindowLog));
+    ZSTD_CCtx_setParameter(context.get(), ZSTD_c_enableLongDistanceMatching, 1);
+  }
+  if (!prefix.empty()) ZSTD_CCtx_refPrefix(context.get(), prefix.data(), prefix.size());
+
+  std::string frame;
+  std::size_t size = 0;
+  frame.resize_and_overwrite(ZSTD_compressBound(bytes.size()), [&](char* to, std::size_t room) {
+    size = ZSTD_compress2(context.get(), to, room, bytes.data(), bytes.size());
+    return ZSTD_isError(size) != 0 ? 0 : size;
+  });
+  if (ZSTD_sizeof_CCtx(context.get()) > kLargestKeptContext) context.reset();
+  if (ZSTD_isError(size) != 0) throw std::bad_alloc();  // there is room for any result, so nothing else can fail
+  frame.shrink_to_fit();
+  return frame;
+}
+
+std::optional<std::string> zstd_decompress(std::string_view frame, std::size_t most_bytes, std::string_view prefix) {
+  const unsigned long long size = ZSTD_getFrameContentSize(frame.data(), frame.size());
+  if (size == ZSTD_CONTENTSIZE_UNKNOWN || size == ZSTD_CONTENTSIZE_ERROR || size > most_bytes) return std::nullopt;
+  if (ZSTD_findFrameCompressedSize(frame.data(), frame.size()) != frame.size()) return std::nullopt;
+
+  thread_local ZstdDecompressor context;
+  if (!context) context.reset(ZSTD_createDCtx());
+  if (!context) throw std::bad_alloc();
+  ZSTD_DCtx_reset(context.get(), ZSTD_reset_session_and_parameters);
+  if (!prefix.empty() && ZSTD_isError(ZSTD_DCtx_refPrefix(context.get(), prefix.data(), prefix.size())) != 0)
+    throw std::bad_alloc();
+
+  std::string bytes(size, '\0');
+  if (ZSTD_decompressDCtx(context.get(), bytes.data(), bytes.size(), frame.data(), frame.size()) != size)
+    return std::nullopt;
+  return bytes;
+}
+
+}  // namespace cc
