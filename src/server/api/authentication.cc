@@ -74,7 +74,7 @@ Result<service::Call> known_call(service::Context& context, const http::Request&
   }
   call.caller = *(*session)->caller(context.directory, now);
   call.session = *std::move(session);
-  if (!reads) call.fingerprint = fingerprint_of(request, context.jwt_secret);
+  if (!reads) set_fingerprints(call, context, request);
   call.instance = instance_of(request, *call.caller);
   return call;
 }

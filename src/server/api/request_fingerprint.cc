@@ -26,4 +26,10 @@ std::uint64_t fingerprint_of(const http::Request& request, std::string_view secr
   return keyed_hash64(secret, text);
 }
 
+void set_fingerprints(service::Call& call, const service::ServiceSettings& settings, const http::Request& request) {
+  call.fingerprint = fingerprint_of(request, settings.jwt_secret);
+  if (!settings.previous_jwt_secret.empty())
+    call.previous_fingerprint = fingerprint_of(request, settings.previous_jwt_secret);
+}
+
 }  // namespace cc::api

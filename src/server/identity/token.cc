@@ -80,6 +80,12 @@ std::string signature_of(std::string_view signed_part, std::string_view secret) 
   return to_base64url(hmac_sha256(secret, signed_part));
 }
 
+// "kid" tells which secret has signed a token, when the signature is not shown.
+std::string header_for(std::string_view secret) {
+  const std::string key_id = signature_of("key id", secret).substr(0, 8);
+  return to_base64url(fmt::format(R"({{"alg":"HS256","typ":"JWT","kid":"{}"}})", key_id));
+}
+
 std::string proof(std::string_view signature, std::string_view challenge) {
   return to_base64url(hmac_sha256(signature, fmt::format("proof of the secret\n{}", challenge)));
 }
@@ -87,14 +93,13 @@ std::string proof(std::string_view signature, std::string_view challenge) {
 }  // namespace
 
 std::string issue_token(const Claims& claims, std::string_view secret) {
-  static const std::string header = to_base64url(R"({"alg":"HS256","typ":"JWT"})");
   const json::object body{{"sub", claims.user},
                           {"jti", claims.token_id},
                           {"epoch", claims.epoch},
                           {"iat", numeric_date(claims.issued)},
                           {"exp", numeric_date(claims.expires)},
                           {"renewable_until", numeric_date(claims.renewable_until)}};
-  std::string token = header + "." + to_base64url(json::serialize(body));
+  std::string token = header_for(secret) + "." + to_base64url(json::serialize(body));
   const std::string signature = signature_of(token, secret);
   return token + "." + signature;
 }
@@ -125,6 +130,10 @@ Result<Claims> verify_token(std::string_view token, std::string_view secret, Wal
 
 std::string_view claims_of(std::string_view token) {
   return token.substr(0, token.rfind('.'));
+}
+
+bool names_secret(std::string_view claims, std::string_view secret) {
+  return !secret.empty() && claims.starts_with(header_for(secret) + ".");
 }
 
 Result<std::string> prove_secret(std::string_view claims, std::string_view secret, std::string_view challenge) {

@@ -32,6 +32,8 @@ Result<Claims> verify_token(std::string_view token, std::string_view secret, Wal
 Result<std::string> prove_secret(std::string_view claims, std::string_view secret, std::string_view challenge);
 std::string expected_proof(std::string_view token, std::string_view challenge);
 std::string_view claims_of(std::string_view token);
+// Whether the claims say that their token was signed with this secret. They may lie.
+bool names_secret(std::string_view claims, std::string_view secret);
 
 struct NewAccessKey {
   std::string id, text, secret_hash;

@@ -55,6 +55,7 @@ Result<Credential> UserDirectory::read(std::string_view authorization, Wall now)
     shown.remove_prefix(1);
   if (shown.starts_with("ck_")) return Credential{.token = {}, .key_hash = hash_access_key(shown)};
   auto claims = verify_token(shown, policy_.jwt_secret, now);
+  if (!claims) claims = verify_token(shown, policy_.previous_jwt_secret, now);
   if (!claims) return not_authenticated();
   return Credential{.token = *std::move(claims), .key_hash = {}};
 }

@@ -38,6 +38,7 @@ struct Credential {
 // Settings of a node for authentication and access.
 struct Policy {
   std::string jwt_secret;                     // signs tokens
+  std::string previous_jwt_secret{};          // its tokens are also accepted; empty: none
   std::vector<std::string> key_secrets = {};  // decrypt access keys; the first is the current one
   bool anonymous_may_read = false;
   std::vector<std::string> allowed_hosts{};  // host names for anonymous reads, see is_allowed_host()

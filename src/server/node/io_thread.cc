@@ -32,6 +32,7 @@ namespace cc::node {
 
 identity::Policy policy_of(const Settings& settings) {
   return {.jwt_secret = settings.security.jwt_secret,
+          .previous_jwt_secret = settings.security.previous_jwt_secret,
           .key_secrets = encryption_keys(settings),
           .anonymous_may_read = settings.security.anonymous_read,
           .allowed_hosts = settings.security.anonymous_read ? allowed_hosts_of(settings) : std::vector<std::string>(),
@@ -54,6 +55,7 @@ IoThread::IoThread(const Shared& shared)
       context_{{.limits = {.content = shared.settings.server.max_content,
                            .transfer = 8 * std::min<std::uint64_t>(shared.settings.server.max_body, 1ull << 60)},
                 .jwt_secret = shared.settings.security.jwt_secret,
+                .previous_jwt_secret = shared.settings.security.previous_jwt_secret,
                 .encryption_key = shared.settings.security.encryption_key,
                 .timeout = shared.settings.server.timeout,
                 .jwt_expiration = shared.settings.security.jwt_expiration,

@@ -193,6 +193,7 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
                                  .fetch_state = fetch_state,
                                  .listen = settings.raft.listen,
                                  .secret = settings.raft.secret,
+                                 .previous_secret = settings.raft.previous_secret,
                                  .settings_id = to_hex(sealing::id_of(settings.security.encryption_key)),
                                  .tls_certificate_file = settings.raft.tls_certificate_file,
                                  .tls_key_file = settings.raft.tls_key_file,

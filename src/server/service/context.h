@@ -64,6 +64,7 @@ struct Call {
   SessionPtr session;             // the session of `caller`; set for requests that may wait
   std::string idempotency_key;    // a change with the same key and actor is made only once; empty: no key
   std::uint64_t fingerprint = 0;  // tells a retry from another request with that key: server/api/request_fingerprint.h
+  std::uint64_t previous_fingerprint = 0;  // the same with ServiceSettings::previous_jwt_secret; 0 without one
   std::string emergency{};      // the reason to publish despite missing approvals or a freeze time; empty: no emergency
   InstanceIdentity instance{};  // by which gray releases select the release for a read
   bool dry_run = false;         // changes are only checked: see server/service/propose.h
@@ -73,6 +74,7 @@ struct Call {
 struct ServiceSettings {
   Limits limits{};
   std::string jwt_secret;
+  std::string previous_jwt_secret{};          // what it has signed is also accepted; empty: none
   std::string encryption_key{};               // the setting security.encryption_key, which decrypts the keyring
   std::chrono::milliseconds timeout{30'000};  // for one request, except long polls
   std::chrono::milliseconds jwt_expiration{std::chrono::hours(24)};

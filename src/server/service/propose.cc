@@ -74,6 +74,7 @@ Task<Result<log::Outcome>> propose(Context& context, const Call& call, log::Comm
   const std::string key = call.idempotency_key.empty() && !call.dry_run ? random_id() : call.idempotency_key;
   command.set_idempotency_key(key);
   command.set_fingerprint(call.fingerprint);
+  command.set_previous_fingerprint(call.previous_fingerprint);
   command.set_actor(call.caller->name);
   command.set_address(call.address);
   command.set_time_ms(context.clock.wall().time_since_epoch().count());

@@ -114,6 +114,7 @@ struct Options {
   std::string listen;  // host:port to listen on for the other nodes; empty: `address`
   // Shared by all nodes of the group: they authenticate each other with it. Required when there are peers.
   std::string secret;
+  std::string previous_secret{};                         // also accepted from nodes that connect; empty: none
   std::string settings_id{};                             // equal on nodes whose cluster-wide settings are equal
   Path tls_certificate_file, tls_key_file, tls_ca_file;  // between nodes; all three or none
   std::chrono::milliseconds election_timeout{1000};

@@ -80,6 +80,7 @@ void LogThread::run() {
   if (opened && !options.secret.empty()) {
     auto network = listen_on_tcp({.listen = options.listen.empty() ? options.address : options.listen,
                                   .secret = options.secret,
+                                  .previous_secret = options.previous_secret,
                                   .tls_certificate_file = options.tls_certificate_file,
                                   .tls_key_file = options.tls_key_file,
                                   .tls_ca_file = options.tls_ca_file,

@@ -11,16 +11,18 @@ namespace {
 
 constexpr std::string_view kFileSuffix = "_file";
 
-constexpr std::array<std::string_view, 11> kSecretSettings = {"backup.storage.credentials",
+constexpr std::array<std::string_view, 13> kSecretSettings = {"backup.storage.credentials",
                                                               "cache.password",
                                                               "cache.sentinel_password",
                                                               "database.password",
                                                               "monitoring.alert_webhooks",
                                                               "notifications.mail.password",
+                                                              "raft.previous_secret",
                                                               "raft.secret",
                                                               "security.encryption_key",
                                                               "security.jwt_secret",
                                                               "security.previous_encryption_key",
+                                                              "security.previous_jwt_secret",
                                                               "sso.client_secret"};
 
 bool names_a_file(std::string_view name, std::string_view value) {

@@ -125,8 +125,10 @@ Task<Result<http::Response>> come_back(const SignOn& at, service::Context& conte
                                        http::Request& request) {
   const std::string given = request.query("state").value_or("");
   const std::string name = cookie_of(given);
-  const auto state =
-      read_login_state(find_cookie(request.header("Cookie"), name), context.jwt_secret, context.clock.wall());
+  const auto cookie = find_cookie(request.header("Cookie"), name);
+  auto state = read_login_state(cookie, context.jwt_secret, context.clock.wall());
+  if (!state && !context.previous_jwt_secret.empty())
+    state = read_login_state(cookie, context.previous_jwt_secret, context.clock.wall());
   if (!state || state->state != given) co_return back_with("expired");
   if (const auto error = request.query("error")) {
     const std::string why = request.query("error_description").value_or("");

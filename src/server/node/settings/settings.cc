@@ -306,15 +306,21 @@ Result<> check_secrets(const Settings& settings) {
   if (has_other_nodes(settings)) needed_by_group = Phrase(errors::SecretNeededByCluster{});
   TRYV(check_secret(settings, "security.jwt_secret", needed));
   TRYV(check_secret(settings, "security.encryption_key", needed));
+  TRYV(check_secret(settings, "security.previous_jwt_secret", std::nullopt));
+  TRYV(check_secret(settings, "raft.previous_secret", std::nullopt));
   return check_secret(settings, "raft.secret", needed_by_group);
 }
 
 Result<> complete_secrets(Settings& settings) {
-  for (const auto& [secret, name] : {std::pair(&settings.security.jwt_secret, "jwt_secret"),
-                                     std::pair(&settings.security.encryption_key, "encryption_key")}) {
+  auto& security = settings.security;
+  for (const auto& [secret, previous, name] :
+       {std::tuple(&security.jwt_secret, &security.previous_jwt_secret, "jwt_secret"),
+        std::tuple(&security.encryption_key, &security.previous_encryption_key, "encryption_key")}) {
     if (!secret->empty() || settings.production()) continue;
     if (!settings.raft.secret.empty()) {
       *secret = secret_of_group(settings.raft.secret, name);
+      if (previous->empty() && !settings.raft.previous_secret.empty())
+        *previous = secret_of_group(settings.raft.previous_secret, name);
       continue;
     }
     TRY(*secret, kept_secret(settings.data_dir / "secrets", name));

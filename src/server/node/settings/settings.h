@@ -56,7 +56,7 @@ struct Settings {
   } cache;
   struct {
     NodeId node_id;
-    std::string site, address, listen, peers, secret;
+    std::string site, address, listen, peers, secret, previous_secret;
     bool join;
     std::string tls_certificate_file, tls_key_file, tls_ca_file;
     std::chrono::milliseconds election_timeout, heartbeat_interval;
@@ -68,7 +68,7 @@ struct Settings {
     std::chrono::milliseconds audit;
   } history;
   struct {
-    std::string jwt_secret, encryption_key, previous_encryption_key;
+    std::string jwt_secret, previous_jwt_secret, encryption_key, previous_encryption_key;
     std::chrono::milliseconds jwt_expiration;
     bool anonymous_read;
     std::string anonymous_hosts;

@@ -66,7 +66,9 @@ Task<Result<contract::Token>> log_in(Context& context, const Call& call, std::st
                                      std::string device_token) {
   const std::string target = context.directory->find_user(user) != nullptr ? user : "(no such user)";
   const std::string hash = hash_of(context, user);
-  const auto device = identity::device_of(device_token, user, context.jwt_secret);
+  auto device = identity::device_of(device_token, user, context.jwt_secret);
+  const bool keeps_device_token = device.has_value();
+  if (!device) device = identity::device_of(device_token, user, context.previous_jwt_secret);
   if (device) context.lockout.mark_known(user, *device);
   // Names longer than the limit are cut, because no user can have such a name.
   auto right = co_await verify(context, call, user.substr(0, context.limits.name + 1), device.value_or(call.address),
@@ -78,7 +80,8 @@ Task<Result<contract::Token>> log_in(Context& context, const Call& call, std::st
     co_return fail(std::move(right).error());
   }
   contract::Token login = begin_login(context, call, user, kTokenLifetimesOfALogin * context.jwt_expiration);
-  login.device_token = device ? std::move(device_token) : identity::make_device_token(user, context.jwt_secret);
+  login.device_token =
+      keeps_device_token ? std::move(device_token) : identity::make_device_token(user, context.jwt_secret);
   co_return login;
 }
 

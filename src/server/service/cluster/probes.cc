@@ -39,7 +39,9 @@ void RecentProbes::wake_all() {
 }
 
 Result<> authorise_probe(const Context& context, std::string_view id, std::string_view signature) {
-  if (equal_in_constant_time(signature, identity::probe_signature(context.jwt_secret, id))) return {};
+  for (const std::string* secret : {&context.jwt_secret, &context.previous_jwt_secret}) {
+    if (!secret->empty() && equal_in_constant_time(signature, identity::probe_signature(*secret, id))) return {};
+  }
   return fail(errors::ProbeNotSigned{});
 }
 

@@ -424,8 +424,11 @@ Task<Result<Imported>> import_configs(Context& context, const Call& request, Imp
          co_await on_worker(context, call, Work::parse, [&](const Deadline&) -> Result<std::vector<File>> {
            TRY(auto entries, unpack(context.limits, import.zip));
            // A retry may pack the same files again, with other times and in another order.
-           for (const ZipEntry& each : entries)
+           for (const ZipEntry& each : entries) {
              call.fingerprint += keyed_hash64(context.jwt_secret + each.name, each.content);
+             if (!context.previous_jwt_secret.empty())
+               call.previous_fingerprint += keyed_hash64(context.previous_jwt_secret + each.name, each.content);
+           }
            TRY(listing, extract_manifest(entries));
            imported.left_out = remove_system_files(entries, listing);
            TRYV(convert_third_party_export(entries, listing, target));

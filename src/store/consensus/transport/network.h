@@ -104,6 +104,7 @@ class Network {
 struct NetworkOptions {
   std::string listen;                                    // host:port
   std::string secret;                                    // at least 32 random characters
+  std::string previous_secret{};                         // also accepted from nodes that connect; empty: none
   Path tls_certificate_file, tls_key_file, tls_ca_file;  // all three or none
   Path files;  // the folder that is offered; only plain files whose names are 1 to 20 digits
   // A node that does not acknowledge data for this time is disconnected. Also the limit for connecting.

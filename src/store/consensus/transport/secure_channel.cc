@@ -52,7 +52,8 @@ Task<Channel> SecureChannel::dial(std::unique_ptr<NodeSocket> node_socket, std::
 
 // --- acceptor ---
 
-Task<Channel> SecureChannel::accept(std::unique_ptr<NodeSocket> node_socket, std::string secret) {
+Task<Channel> SecureChannel::accept(std::unique_ptr<NodeSocket> node_socket, std::string secret,
+                                    std::string previous_secret) {
   CO_TRY(const bool tls, co_await node_socket->is_tls());
   if (!tls) co_return fail(errors::PeerIsNoNode{});
   if (auto shaken = co_await node_socket->handshake(Side::acceptor); !shaken) {
@@ -63,7 +64,11 @@ Task<Channel> SecureChannel::accept(std::unique_ptr<NodeSocket> node_socket, std
   }
   std::string proof;
   CO_TRYV(co_await node_socket->read(proof, kProof));
-  if (!equal_in_constant_time(proof, node_socket->proof_of_secret(secret, Side::dialer))) co_return fail(unproven());
+  const auto proves = [&](const std::string& one) {
+    return !one.empty() && equal_in_constant_time(proof, node_socket->proof_of_secret(one, Side::dialer));
+  };
+  if (proves(previous_secret)) secret = std::move(previous_secret);  // the dialer expects a proof of its own secret
+  if (!proves(secret)) co_return fail(unproven());
   proof = node_socket->proof_of_secret(secret, Side::acceptor);
   std::unique_ptr<SecureChannel> channel(new SecureChannel(std::move(node_socket), std::move(proof)));
   CO_TRYV(co_await channel->take_hello());

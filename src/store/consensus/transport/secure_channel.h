@@ -20,10 +20,10 @@ class SecureChannel {
   //   unavailable, timeout  there was no answer, or not that of a node
   static Task<Result<std::unique_ptr<SecureChannel>>> dial(std::unique_ptr<NodeSocket> node_socket, std::string secret,
                                                            Purpose purpose, Hello self);
-  // Stores no data of the other side until it is authenticated. permission_denied: it has another secret, or is not a
+  // Stores no data of the other side until it is authenticated. permission_denied: it has neither secret, or is not a
   // node. invalid_argument: it uses another version of the protocol. After success the caller must call answer().
   static Task<Result<std::unique_ptr<SecureChannel>>> accept(std::unique_ptr<NodeSocket> node_socket,
-                                                             std::string secret);
+                                                             std::string secret, std::string previous_secret);
   // Sends this node's hello; after a refusal the channel cannot be used.
   Task<Result<>> answer(const Hello& self);
 

@@ -47,7 +47,8 @@ std::string text_of(const asio::ip::address& address) {
 }
 
 Result<TlsContextPtr> tls_of(const NetworkOptions& options) {
-  return load_tls(options.tls_certificate_file, options.tls_key_file, options.tls_ca_file, options.secret);
+  return load_tls(options.tls_certificate_file, options.tls_key_file, options.tls_ca_file, options.secret,
+                  options.previous_secret);
 }
 
 // Wall(): never.
@@ -237,7 +238,7 @@ Task<> TcpNetwork::serve(Socket socket, std::string address) {
   std::optional<UnauthenticatedConnections::Place> place(std::in_place, unauthenticated_, *node_socket, address);
   node_socket->set_tcp_timeout(options_.timeout);
   node_socket->limit(mono_now() + kAuthenticationTimeout);
-  auto channel = co_await SecureChannel::accept(std::move(node_socket), options_.secret);
+  auto channel = co_await SecureChannel::accept(std::move(node_socket), options_.secret, options_.previous_secret);
   place.reset();
   if (stopping_) co_return;
   if (!channel) {

@@ -1,6 +1,8 @@
 #include "store/consensus/transport/tls.h"
 
+#include <algorithm>
 #include <array>
+#include <vector>
 
 #include <openssl/ssl.h>
 
@@ -12,7 +14,7 @@ namespace {
 
 using boost::system::error_code;
 
-constexpr std::string_view kIdentity = "config-center";  // name of the only key
+constexpr std::string_view kIdentity = "config-center";
 // The names for ALPN. Their number is the version of the protocol: nodes with different numbers cannot connect.
 constexpr std::string_view kMessages = "cc-messages/1", kFile = "cc-file/1";
 // Both use the hash function of the key.
@@ -28,24 +30,33 @@ const unsigned char* data_of(std::string_view text) {
 }
 
 // --- the key derived from the secret ---
-// The index of the key in a context, which frees it.
-int key_index() {
+
+struct SharedKey {
+  std::string identity, bytes;
+};
+using SharedKeys = std::vector<SharedKey>;  // a dialer offers the first
+
+// The index of the keys in a context, which frees them.
+int keys_index() {
   static const int index =
-      SSL_CTX_get_ex_new_index(0, nullptr, nullptr, nullptr, [](void*, void* key, CRYPTO_EX_DATA*, int, long, void*) {
-        if (key == nullptr) return;
-        auto* const text = static_cast<std::string*>(key);
-        OPENSSL_cleanse(text->data(), text->size());
-        delete text;
+      SSL_CTX_get_ex_new_index(0, nullptr, nullptr, nullptr, [](void*, void* data, CRYPTO_EX_DATA*, int, long, void*) {
+        const std::unique_ptr<SharedKeys> keys(static_cast<SharedKeys*>(data));
+        if (!keys) return;
+        for (SharedKey& key : *keys)
+          OPENSSL_cleanse(key.bytes.data(), key.bytes.size());
       });
   return index;
 }
 
-SSL_SESSION* session_of_key(SSL* tls) {
-  const auto* const key = static_cast<const std::string*>(SSL_CTX_get_ex_data(SSL_get_SSL_CTX(tls), key_index()));
+const SharedKeys& keys_of(const SSL* tls) {
+  return *static_cast<const SharedKeys*>(SSL_CTX_get_ex_data(SSL_get_SSL_CTX(tls), keys_index()));
+}
+
+SSL_SESSION* session_of_key(SSL* tls, const SharedKey& key) {
   const SSL_CIPHER* const cipher = SSL_CIPHER_find(tls, kAes128GcmSha256.data());
   SSL_SESSION* const session = SSL_SESSION_new();
-  if (key != nullptr && cipher != nullptr && session != nullptr &&
-      SSL_SESSION_set1_master_key(session, data_of(*key), key->size()) == 1 &&
+  if (cipher != nullptr && session != nullptr &&
+      SSL_SESSION_set1_master_key(session, data_of(key.bytes), key.bytes.size()) == 1 &&
       // Sets the context of this side: otherwise OpenSSL assumes that the session belongs to another program.
       SSL_SESSION_set1_id_context(session, data_of(kIdentity), kIdentity.size()) == 1 &&
       SSL_SESSION_set_cipher(session, cipher) == 1 && SSL_SESSION_set_protocol_version(session, TLS1_3_VERSION) == 1) {
@@ -56,21 +67,33 @@ SSL_SESSION* session_of_key(SSL* tls) {
 }
 
 int offer_key(SSL* tls, const EVP_MD* hash, const unsigned char** identity, std::size_t* size, SSL_SESSION** session) {
-  *session = hash == nullptr || EVP_MD_is_a(hash, "SHA256") == 1 ? session_of_key(tls) : nullptr;
-  *identity = data_of(kIdentity);
-  *size = kIdentity.size();
+  const SharedKey& key = keys_of(tls).front();
+  *session = hash == nullptr || EVP_MD_is_a(hash, "SHA256") == 1 ? session_of_key(tls, key) : nullptr;
+  *identity = data_of(key.identity);
+  *size = key.identity.size();
   return 1;
 }
 
 int find_key(SSL* tls, const unsigned char* identity, std::size_t size, SSL_SESSION** session) {
-  const bool known = std::string_view(reinterpret_cast<const char*>(identity), size) == kIdentity;
-  *session = known ? session_of_key(tls) : nullptr;
+  const SharedKeys& keys = keys_of(tls);
+  const std::string_view asked(reinterpret_cast<const char*>(identity), size);
+  const auto key = std::ranges::find(keys, asked, &SharedKey::identity);
+  *session = key != keys.end() ? session_of_key(tls, *key) : nullptr;
   return 1;
 }
 
-void use_secret(TlsContext& context, std::string_view secret) {
+SharedKey key_of_secret(std::string_view secret) {
+  return {.identity = to_hex(hmac_sha256(secret, "config-center: name of the key")).substr(0, 16),
+          .bytes = hmac_sha256(secret, "config-center: TLS between nodes")};
+}
+
+// A dialer with two secrets names the one that it uses. kIdentity means the acceptor's own secret.
+void use_secrets(TlsContext& context, std::string_view secret, std::string_view previous_secret) {
+  const SharedKey named = key_of_secret(secret), unnamed{.identity = std::string(kIdentity), .bytes = named.bytes};
   SSL_CTX* const native = context.native_handle();
-  SSL_CTX_set_ex_data(native, key_index(), new std::string(hmac_sha256(secret, "config-center: TLS between nodes")));
+  SSL_CTX_set_ex_data(native, keys_index(),
+                      previous_secret.empty() ? new SharedKeys{unnamed, named}
+                                              : new SharedKeys{named, unnamed, key_of_secret(previous_secret)});
   SSL_CTX_set_psk_use_session_callback(native, offer_key);
   SSL_CTX_set_psk_find_session_callback(native, find_key);
   // With a key, certificates are not accepted.
@@ -104,7 +127,7 @@ int choose_purpose(SSL*, const unsigned char** out, unsigned char* size, const u
 }  // namespace
 
 Result<TlsContextPtr> load_tls(const Path& certificate_file, const Path& key_file, const Path& ca_file,
-                               std::string_view secret) {
+                               std::string_view secret, std::string_view previous_secret) {
   auto context = std::make_shared<TlsContext>(TlsContext::tls);
   SSL_CTX* const native = context->native_handle();
   SSL_CTX_set_min_proto_version(native, TLS1_3_VERSION);
@@ -113,7 +136,7 @@ Result<TlsContextPtr> load_tls(const Path& certificate_file, const Path& key_fil
   SSL_CTX_set_session_cache_mode(native, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_alpn_select_cb(native, choose_purpose, nullptr);
   if (certificate_file.empty() && key_file.empty() && ca_file.empty()) {
-    use_secret(*context, secret);
+    use_secrets(*context, secret, previous_secret);
     return context;
   }
   if (certificate_file.empty() || key_file.empty() || ca_file.empty()) {

@@ -26,6 +26,11 @@ std::uint64_t stored_fingerprint(const log::Command& command) {
   return command.fingerprint() + static_cast<std::uint64_t>(command.what_case());
 }
 
+bool is_same_request(const log::Command& command, std::uint64_t stored) {
+  const std::uint64_t fingerprint = stored - static_cast<std::uint64_t>(command.what_case());
+  return fingerprint == command.fingerprint() || (fingerprint != 0 && fingerprint == command.previous_fingerprint());
+}
+
 Hash128 hash_of(std::string_view key, std::string_view actor) {
   std::string both;
   both.reserve(key.size() + 1 + actor.size());
@@ -70,7 +75,7 @@ Result<std::optional<log::Outcome>> IdempotencyKeys::find(Database& database, co
   Rows rows = database.query("SELECT fingerprint, outcome, clock FROM answered WHERE sequence = ?", found->second);
   if (!rows.next()) throw SQLite::Exception("the outcome of an earlier request is missing", SQLITE_CORRUPT);
   if (forgotten(found->second, Clock(rows.number(2)), clock_at(command), options)) return std::nullopt;
-  if (rows.number(0) != stored_fingerprint(command)) {
+  if (!is_same_request(command, rows.number(0))) {
     return fail(errors::IdempotencyKeyReused{.key = idempotency_key_of(command)},
                 R"({"idempotency_key":"used for another request"})");
   }

@@ -64,7 +64,7 @@ Task<Result<Reply<contract::Imported>>> receive_import(service::Context& context
   CO_TRYV(check_zip(request));
   call.dry_run = wanted.dry_run;
   wanted.what.zip = std::exchange(request.body, {});
-  call.fingerprint = fingerprint_of(request, context.jwt_secret);  // without the zip: the service adds its files
+  set_fingerprints(call, context, request);  // without the zip: the service adds its files
   const bool is_migration = wanted.what.migration;
   CO_TRY(const service::Imported done, co_await service::import_configs(context, call, std::move(wanted.what)));
   co_return Reply{shown_import(done, is_migration), {.repeated = done.repeated}};

@@ -20,8 +20,10 @@ Task<Result<Reply<contract::Token>>> log_in(Context& context, const Call& call, 
 // A client that is logged in at another node calls this before it sends its token here. A man in the middle cannot
 // reuse the response as its own: the proof includes the connection.
 Result<contract::Proof> prove(Context& context, const Call&, const contract::Challenge& asked, http::Request& request) {
-  TRY(std::string proof,
-      identity::prove_secret(asked.claims, context.jwt_secret, asked.challenge + "\n" + request.channel()));
+  const std::string& secret = identity::names_secret(asked.claims, context.previous_jwt_secret)
+                                  ? context.previous_jwt_secret
+                                  : context.jwt_secret;
+  TRY(std::string proof, identity::prove_secret(asked.claims, secret, asked.challenge + "\n" + request.channel()));
   return contract::Proof{std::move(proof)};
 }
 
