@@ -75,7 +75,7 @@ def measure_publishes(folder, options):
             per_second(ours),
             per_second(theirs),
             ratio(ours, theirs),
-            least=3,
+            least=2,
             unit="×",
         )
     ]

@@ -1,5 +1,6 @@
 """Shared by the benchmarks: the targets, the other servers, the loads."""
 
+import contextlib
 import io
 import json
 import os
@@ -19,6 +20,7 @@ os.environ["CONFIG_CENTER_BINARY"] = str(BUILD / "config-center")
 sys.dont_write_bytecode = True
 sys.path[:0] = [str(ROOT / "tests/integration"), str(ROOT / "tests/cluster")]
 
+import node as nodes  # noqa: E402
 from command import Command  # noqa: E402
 from node import free_port, wait_until  # noqa: E402
 
@@ -34,22 +36,30 @@ class Bar:
     def __init__(self, what, ours, theirs, figure, least=None, most=None, unit=""):
         self.what, self.ours, self.theirs, self.figure = what, ours, theirs, figure
         self.least, self.most, self.unit = least, most, unit
+        self.before = None  # the same figure of another build
 
     @property
     def met(self):
         return self.figure >= self.least if self.least is not None else self.figure <= self.most
 
+    def _with_unit(self, figure):
+        text = (
+            f"{figure:,.0f}" if figure >= 100 or isinstance(figure, int) else f"{figure:.{2 if figure >= 0.1 else 4}f}"
+        )
+        return f"{text} {self.unit}".strip()
+
     def cells(self):
+        """{title: text}"""
         bar = f"≥ {self.least:g}" if self.least is not None else f"≤ {self.most:g}"
-        figure = f"{self.figure:.2f}" if self.figure < 100 else f"{self.figure:,.0f}"
-        return [
-            self.what,
-            self.ours,
-            self.theirs,
-            f"{figure} {self.unit}".strip(),
-            f"{bar} {self.unit}".strip(),
-            "met" if self.met else "MISSED",
-        ]
+        return {
+            "what": self.what,
+            "here": self.ours,
+            "there": self.theirs,
+            "before": "" if self.before is None else self._with_unit(self.before),
+            "figure": self._with_unit(self.figure),
+            "bar": f"{bar} {self.unit}".strip(),
+            "": "met" if self.met else "MISSED",
+        }
 
 
 def say(text):
@@ -63,6 +73,40 @@ def per_second(rates):
 def ratio(ours, theirs):
     """The median of the ratios of consecutive pairs."""
     return statistics.median(a / b for a, b in zip(ours, theirs))
+
+
+def processor_seconds(*pids):
+    """The CPU time of all threads of these processes so far. Other load hardly changes it."""
+    total = 0
+    for pid in pids:
+        for task in pathlib.Path(f"/proc/{pid}/task").glob("*/schedstat"):
+            with contextlib.suppress(OSError):  # the thread has ended
+                total += int(task.read_text().split()[0])
+    return total / 1e9
+
+
+@contextlib.contextmanager
+def program(path):
+    """Nodes run this program until the end of the block."""
+    usual, nodes.BINARY = nodes.BINARY, str(path)
+    try:
+        yield
+    finally:
+        nodes.BINARY = usual
+
+
+def also_for_other_build(measure):
+    """A measurement that also fills the column "before", if there is a build to compare with."""
+
+    def both(folder, options):
+        bars = measure(folder, options)
+        if options.against:
+            with program(options.against):
+                for bar, before in zip(bars, measure(folder / "before", options), strict=True):
+                    bar.before = before.figure
+        return bars
+
+    return both
 
 
 # --- the other servers ---
@@ -108,15 +152,17 @@ class Processes:
 
 
 def nginx(folder, workers, certificate=None):
-    """Answers CONTENT at `url`; with a (certificate, key) also by TLS 1.3, at `tls`."""
+    """Answers CONTENT at `url`, and the folder `files` at `url`/files/. With a (certificate, key) also by TLS 1.3, at
+    `tls`. `workers()` has the process ids of its workers."""
     port, tls_port = free_port(), free_port()
     tls = ""
     if certificate:
         tls = "listen 127.0.0.1:{} ssl reuseport; ssl_protocols TLSv1.3; ssl_certificate {}; ssl_certificate_key {};".format(
             tls_port, *certificate
         )
-    folder.mkdir(parents=True)
+    (folder / "files").mkdir(parents=True)
     (folder / "nginx.conf").write_text(f"""
+{"user root;" if os.geteuid() == 0 else ""}
 worker_processes {workers};
 daemon off;
 pid {folder}/pid;
@@ -131,6 +177,7 @@ http {{
   server {{
     listen 127.0.0.1:{port} reuseport;
     {tls}
+    location /files/ {{ root {folder}; open_file_cache max=100; }}
     location / {{ default_type text/plain; return 200 "{CONTENT.decode().rstrip()}\\n"; }}
   }}
 }}
@@ -140,6 +187,9 @@ http {{
         [Process([NGINX, "-p", str(folder), "-c", str(folder / "nginx.conf")], folder, url).wait_ready()]
     )
     processes.url, processes.tls = url, f"https://127.0.0.1:{tls_port}/"
+    pid = processes.processes[0].process.pid
+    processes.files = folder / "files"
+    processes.workers = lambda: pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
     return processes
 
 
@@ -187,17 +237,23 @@ def subprocess_of_etcd(folder, name, port, peer, cluster):
 # --- loads ---
 
 
-def wrk(url, seconds, token=None):
-    """Responses per second over 64 keep-alive connections. Any status but 200 is an error."""
-    header = ["-H", f"Authorization: Bearer {token}"] if token else []
+def wrk_report(url, seconds, headers, threads=2, connections=CLIENTS):
+    """What wrk prints after a load over keep-alive connections. Any status but 200 is an error."""
+    fields = [word for name, value in headers.items() for word in ("-H", f"{name}: {value}")]
     text = subprocess.run(
-        ["wrk", "-t", "2", "-c", str(CLIENTS), "-d", f"{seconds}s", *header, url],
+        ["wrk", "-t", str(threads), "-c", str(connections), "-d", f"{seconds}s", *fields, url],
         capture_output=True,
         text=True,
         check=True,
     ).stdout
     assert "Non-2xx" not in text and "Socket errors" not in text, text
-    return float(re.search(r"Requests/sec:\s+([\d.]+)", text)[1])
+    return text
+
+
+def wrk(url, seconds, token=None):
+    """Responses per second."""
+    report = wrk_report(url, seconds, {"Authorization": f"Bearer {token}"} if token else {})
+    return float(re.search(r"Requests/sec:\s+([\d.]+)", report)[1])
 
 
 def etcd_load(target, operation, seconds):

@@ -9,9 +9,9 @@ from statistics import mean
 from backups import published
 from client import log_in
 from command import Command
-from harness import BUILD, CLIENTS, SIZE, Bar, say
+from harness import BUILD, CLIENTS, SIZE, Bar, say, program
 from node import Node
-from versions import program
+
 
 BYTES = 4_000_000_000
 QUICK = {

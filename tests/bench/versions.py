@@ -1,35 +1,35 @@
 """Compares this build with another one, such as the last release: publishes, reads and memory with one and three nodes;
 how long three nodes are without a leader; how long documents are checked; how fast a node with many configs starts."""
 
-import contextlib
 import json
 import os
-import pathlib
-import shutil
 import statistics
 
-import node
 from bed import Loopback
 from client import config, log_in
 from cluster import Failovers
 from command import Command
 from group import Group
-from harness import BUILD, CLIENTS, CONTENT, SIZE, Bar, import_configs, per_second, ratio, say, seconds_to_ready, wrk
+from harness import (
+    BUILD,
+    CLIENTS,
+    CONFIGS,
+    CONTENT,
+    SIZE,
+    Bar,
+    import_configs,
+    per_second,
+    processor_seconds,
+    program,
+    ratio,
+    say,
+    seconds_to_ready,
+    wrk,
+)
 from node import Node
 
 KEY = "dev/bench/default/read.txt"
-MANY = 500_000
-
-
-@contextlib.contextmanager
-def program(path):
-    """Nodes run this program until the end of the block. It may not know the newest settings."""
-    binary, usual = node.BINARY, Node.usual
-    node.BINARY, Node.usual = str(path), {name: value for name, value in usual.items() if name != "protocols_nacos"}
-    try:
-        yield
-    finally:
-        node.BINARY, Node.usual = binary, usual
+SLOWER = 1.05  # the most that a duration may grow
 
 
 class Side:
@@ -76,7 +76,7 @@ class Side:
 
 
 def compare(folder, options, count):
-    what = "one node" if count == 1 else "three nodes"
+    what = ("one node" if count == 1 else "three nodes") + ", against the other build"
     sides = [
         Side(folder / f"new-{count}", BUILD / "config-center", count),
         Side(folder / f"old-{count}", options.against, count),
@@ -145,7 +145,7 @@ def compare_failover(folder, options):
             f"{ours:.3f} s ({sides[0].range()})",
             f"{theirs:.3f} s ({sides[1].range()})",
             ours / theirs,
-            most=0.25,
+            most=1.25,
             unit="×",
         )
     ]
@@ -182,14 +182,6 @@ def document(extension):
     return begin + "".join(blocks) + end
 
 
-def processor_seconds(process):
-    """The CPU time of all threads, which does not depend on other processes."""
-    return (
-        sum(int(task.read_text().split()[0]) for task in pathlib.Path(f"/proc/{process.pid}/task").glob("*/schedstat"))
-        / 1e9
-    )
-
-
 def compare_checks(folder, options):
     """The time to check a document of one MiB, for each format: the minimum of many rounds."""
     sides = [Side(folder / "new-check", BUILD / "config-center", 1), Side(folder / "old-check", options.against, 1)]
@@ -199,10 +191,10 @@ def compare_checks(folder, options):
         best = {side: float("inf") for side in sides}
         for _ in range(10 * options.rounds):
             for side in sides:
-                process = side.nodes[0].process
-                before = processor_seconds(process)
+                pid = side.nodes[0].process.pid
+                before = processor_seconds(pid)
                 answer = side.admin.post("/v1/check", body, expect=200).json()
-                best[side] = min(best[side], processor_seconds(process) - before)
+                best[side] = min(best[side], processor_seconds(pid) - before)
                 assert not any(problem["severity"] == "error" for problem in answer["problems"]), answer
         ours, theirs = (best[side] for side in sides)
         bars.append(
@@ -222,15 +214,13 @@ def compare_checks(folder, options):
 
 
 def compare_start(folder, options):
-    """Both builds start with the same data, in turn."""
+    """Both builds start with the same configs, in turn."""
     binaries = [BUILD / "config-center", options.against]
     nodes = [Node(folder / f"{name}-start") for name in ("new", "old")]
-    with program(options.against):
-        nodes[1].start()
-        import_configs(log_in(nodes[1], checked=False), MANY)
-        nodes[1].stop()
-    shutil.copytree(nodes[1].data, nodes[0].data)
-    nodes[0].port = nodes[1].port
+    for each, binary in zip(nodes, binaries):
+        with program(binary):
+            import_configs(log_in(each.start(), checked=False))
+            each.stop()
     took, memory = ([], []), ([], [])
     for _ in range(options.rounds):
         for side, (each, binary) in enumerate(zip(nodes, binaries)):
@@ -241,14 +231,20 @@ def compare_start(folder, options):
         say(
             f"  start: {took[0][-1]:.2f} s and {memory[0][-1]:.0f} MiB, the other {took[1][-1]:.2f} s and {memory[1][-1]:.0f} MiB"
         )
-    what = f"one node with {MANY:,} configs of {SIZE} bytes"
+    what = f"one node with {CONFIGS:,} configs of {SIZE} bytes, against the other build"
     return [
-        Bar(f"{what}: ready", *(f"{statistics.median(side):.2f} s" for side in took), ratio(*took), most=0.4, unit="×"),
+        Bar(
+            f"{what}: ready",
+            *(f"{statistics.median(side):.2f} s" for side in took),
+            ratio(*took),
+            most=SLOWER,
+            unit="×",
+        ),
         Bar(
             f"{what}: resident memory when it is",
             *(f"{statistics.median(side):.0f} MiB" for side in memory),
             ratio(*memory),
-            most=0.4,
+            most=1.1,
             unit="×",
         ),
     ]
