@@ -57,12 +57,15 @@ Result<> check_host(const service::Context& context, const http::Request& reques
   return {};
 }
 
-// Authenticates the caller, without the limit on the number of requests.
+bool is_read(const http::Request& request) {
+  return request.method == http::Method::get || request.method == http::Method::head;
+}
+
+// Authenticates the caller, without the limit on the number of requests, and without the fingerprint.
 Result<service::Call> known_call(service::Context& context, const http::Request& request,
                                  std::string_view authorization) {
   service::Call call = call_without_caller(context, request);
-  const bool reads = request.method == http::Method::get || request.method == http::Method::head;
-  if (!reads) {
+  if (!is_read(request)) {
     TRY(call.idempotency_key, idempotency_key_of(request));
     TRY(call.emergency, emergency_of(request));
   }
@@ -74,7 +77,6 @@ Result<service::Call> known_call(service::Context& context, const http::Request&
   }
   call.caller = *(*session)->caller(context.directory, now);
   call.session = *std::move(session);
-  if (!reads) set_fingerprints(call, context, request);
   call.instance = instance_of(request, *call.caller);
   return call;
 }
@@ -112,12 +114,14 @@ service::Call call_without_caller(const service::Context& context, const http::R
           .session = nullptr};
 }
 
-Result<service::Call> call_of(service::Context& context, const http::Request& request, std::string_view authorization) {
+Result<service::Call> call_of(service::Context& context, const http::Request& request, std::string_view authorization,
+                              Fingerprint fingerprint) {
   auto call = known_call(context, request, authorization);
-  if (call && request.is_deferred()) return call;  // it was counted before it was deferred
+  if (call && request.is_deferred()) return call;  // a read, which was counted before it was deferred
   const auto admitted = call ? call->session->admit(context.clock)
                              : context.sessions.admit_unauthenticated(request.remote_address, context.clock.now());
   if (!admitted) return fail(admitted.error());
+  if (call && !is_read(request) && fingerprint == Fingerprint::of_request) set_fingerprints(*call, context, request);
   return call;
 }
 
@@ -139,6 +143,8 @@ Task<Result<service::Call>> await_read_consistency(service::Context& context, se
   CO_TRYV(co_await service::await_consistency(context, call.session, call.deadline, wanted));
   CO_TRY(service::Call now, known_call(context, request, authorization));
   now.deadline = call.deadline;
+  now.fingerprint = call.fingerprint;
+  now.previous_fingerprint = call.previous_fingerprint;
   co_return std::move(now);
 }
 

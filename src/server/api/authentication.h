@@ -25,9 +25,14 @@ void record_refusal(service::Context& context, const http::Request& request, con
 Result<service::SessionPtr> open_session(service::Context& context, const http::Request& request,
                                          std::string_view authorization, Wall now);
 
+// Who sets Call::fingerprint of a change: a handler does it itself if the bytes of the body do not identify the
+// request.
+enum class Fingerprint : unsigned char { of_request, by_handler };
+
 // The caller and the deadline of a request. Writes an audit record if the authentication fails; returns exhausted when
 // the caller sends too many requests. Call it once for each request.
-Result<service::Call> call_of(service::Context& context, const http::Request& request, std::string_view authorization);
+Result<service::Call> call_of(service::Context& context, const http::Request& request, std::string_view authorization,
+                              Fingerprint fingerprint = Fingerprint::of_request);
 // A call without a caller.
 service::Call call_without_caller(const service::Context& context, const http::Request& request);
 

@@ -1,7 +1,6 @@
 #include "server/identity/lockout.h"
 
 #include <algorithm>
-#include <iterator>
 
 #include <fmt/format.h>
 
@@ -24,15 +23,6 @@ std::string of_account_there(std::string_view user, std::string_view address) {
 }
 std::string of_network(std::string_view address) {
   return sha256_hex(fmt::format("network {}", network_of(address)));
-}
-
-template <class Reason>
-std::unexpected<Error> come_back(std::chrono::seconds after) {
-  return fail(Reason{.seconds = after.count()}, fmt::format(R"({{"retry_after_seconds":{}}})", after.count()));
-}
-
-std::unexpected<Error> too_many_at_once() {
-  return come_back<errors::TooManyConcurrentLogins>(std::chrono::seconds(1));
 }
 
 }  // namespace
@@ -74,10 +64,6 @@ void Lockout::observe(Observer observer) {
 
 Result<> Lockout::check(std::string_view user, std::string_view address) {
   const std::lock_guard lock(mutex_);
-  return check_locked(user, address);
-}
-
-Result<> Lockout::check_locked(std::string_view user, std::string_view address) {
   const std::string there = of_account_there(user, address);
   TRYV(check_one(there));
   if (logins_.find(there) != nullptr) return {};
@@ -89,68 +75,8 @@ Result<> Lockout::check_one(const std::string& who) {
   if (entry == nullptr) return {};
   const auto left = entry->locked_until - clock_.now();
   if (left <= Mono::duration::zero()) return {};
-  return come_back<errors::TooManyFailedLogins>(std::chrono::ceil<std::chrono::seconds>(left));
-}
-
-Result<Lockout::Slot> Lockout::acquire_slot(std::string_view user, std::string_view address) {
-  const std::lock_guard lock(mutex_);
-  TRYV(check_locked(user, address));
-  Attempt one{.account_there = of_account_there(user, address), .network = {}, .wide_network = {}};
-  if (logins_.find(one.account_there) != nullptr) {
-    if (count_attempts([&](const Attempt& each) { return each.account_there == one.account_there; }) >=
-        options_.known_slots)
-      return too_many_at_once();
-    attempts_.push_back(std::move(one));
-    return Slot(*this, std::prev(attempts_.end()));
-  }
-  one = {.account_there = {}, .network = of_network(address), .wide_network = wide_network_of(address)};
-  if (count_attempts([&](const Attempt& each) { return each.network == one.network; }) >= options_.slots_per_network)
-    return too_many_at_once();
-  attempts_.push_back(std::move(one));
-  if (count_attempts([](const Attempt& each) { return each.account_there.empty(); }) > options_.unknown_slots) {
-    Attempt& worst = *most_suspicious_attempt();
-    if (&worst == &attempts_.back()) {
-      attempts_.pop_back();
-      return too_many_at_once();
-    }
-    worst.displaced = true;
-  }
-  return Slot(*this, std::prev(attempts_.end()));
-}
-
-std::size_t Lockout::count_attempts(const std::function<bool(const Attempt&)>& which) const {
-  return static_cast<std::size_t>(
-      std::ranges::count_if(attempts_, [&](const Attempt& each) { return !each.displaced && which(each); }));
-}
-
-// Among equal attempts this is the newest: a later one never displaces an earlier one of the same kind. There is
-// always one, the attempt that was just added.
-Lockout::Attempt* Lockout::most_suspicious_attempt() {
-  Attempt* worst = nullptr;
-  std::size_t most = 0;
-  for (Attempt& one : attempts_) {
-    if (one.begun || one.displaced || !one.account_there.empty()) continue;
-    const Entry* const wrong = counts_.find(one.network);
-    const std::size_t failures = wrong == nullptr || is_over(*wrong) ? 0 : wrong->failures;
-    const std::size_t guessing =
-        failures + count_attempts([&](const Attempt& each) { return each.wide_network == one.wide_network; });
-    if (guessing < most) continue;
-    worst = &one;
-    most = guessing;
-  }
-  return worst;
-}
-
-Result<> Lockout::begin(Attempt& one) {
-  const std::lock_guard lock(mutex_);
-  if (one.displaced) return too_many_at_once();
-  one.begun = true;
-  return {};
-}
-
-void Lockout::release_slot(std::list<Attempt>::iterator one) {
-  const std::lock_guard lock(mutex_);
-  attempts_.erase(one);
+  const auto seconds = std::chrono::ceil<std::chrono::seconds>(left).count();
+  return fail(errors::TooManyFailedLogins{.seconds = seconds}, fmt::format(R"({{"retry_after_seconds":{}}})", seconds));
 }
 
 void Lockout::failed(std::string_view user, std::string_view address) {
@@ -184,6 +110,19 @@ void Lockout::remember_login(const std::string& there, std::string_view address)
   logins_.keep(options_.remember_at_most);
   networks_.at(of_network(address));
   networks_.keep(options_.remember_at_most);
+}
+
+bool Lockout::is_known(std::string_view user, std::string_view address) {
+  const std::string there = of_account_there(user, address);
+  const std::lock_guard lock(mutex_);
+  return logins_.find(there) != nullptr;
+}
+
+unsigned Lockout::failures_in_network(std::string_view address) {
+  const std::string network = of_network(address);
+  const std::lock_guard lock(mutex_);
+  const Entry* entry = counts_.find(network);
+  return entry == nullptr || is_over(*entry) ? 0 : entry->failures;
 }
 
 bool Lockout::is_known_network(std::string_view address) {

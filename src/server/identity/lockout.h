@@ -7,11 +7,6 @@
 //   * for the network with all accounts: after many failures, each further one causes a short wait for all new accounts
 //   there.
 //
-// The number of concurrent logins is limited. Accounts have separate places in networks where they have logged in
-// before. All others share some places. When these are taken, a new attempt displaces the most suspicious waiting one:
-// many recent failures in its network, or many attempts from neighbouring networks. So the right password works during
-// an attack from many addresses.
-//
 // Kept in the memory of each node, with limited size. Nodes exchange it through an Observer. Thread-safe.
 #pragma once
 
@@ -39,8 +34,6 @@ class Lockout {
     unsigned many_failures = 50;  // failures of an account in all networks, and of a network with all accounts
     milliseconds lock{std::chrono::minutes(10)};  // the longest wait
     std::size_t remember_at_most = 10'000;        // counters, and the same number of known logins
-    // Concurrent attempts: for an account in a known network, for a network, and for all networks.
-    unsigned known_slots = 16, slots_per_network = 8, unknown_slots = 16;
   };
   explicit Lockout(const Clock& clock) : Lockout(clock, Options{}) {}
   Lockout(const Clock& clock, Options options) : clock_(clock), options_(options) {}
@@ -55,43 +48,16 @@ class Lockout {
   };
   void observe(Observer observer);  // call it once, before any other function
 
- private:
-  // A running login attempt.
-  struct Attempt {
-    std::string account_there;          // "" if the account has not logged in there before
-    std::string network, wide_network;  // set if the account has not logged in there before
-    bool begun = false, displaced = false;
-  };
-
- public:
-  // A place for one concurrent attempt; the destructor releases it. The Lockout must outlive it.
-  class Slot {
-   public:
-    Slot(Slot&& other) noexcept : lockout_(std::exchange(other.lockout_, nullptr)), attempt_(other.attempt_) {}
-    Slot& operator=(Slot&&) = delete;
-    ~Slot() {
-      if (lockout_ != nullptr) lockout_->release_slot(attempt_);
-    }
-    // Call it before the password is verified. Afterwards the attempt cannot be displaced. exhausted, as for
-    // acquire_slot(), if it already was.
-    Result<> begin() { return lockout_->begin(*attempt_); }
-
-   private:
-    friend class Lockout;
-    Slot(Lockout& lockout, std::list<Attempt>::iterator at) : lockout_(&lockout), attempt_(at) {}
-    Lockout* lockout_;
-    std::list<Attempt>::iterator attempt_;
-  };
-
-  // exhausted, with details {"retry_after_seconds": N}, while the user must wait in this network; for acquire_slot()
-  // also if there are too many concurrent attempts.
+  // exhausted, with details {"retry_after_seconds": N}, while the user must wait in this network.
   Result<> check(std::string_view user, std::string_view address);
-  Result<Slot> acquire_slot(std::string_view user, std::string_view address);
 
   void failed(std::string_view user, std::string_view address);
   void succeeded(std::string_view user, std::string_view address);
   // Records that the user has logged in there before, perhaps on another node.
   void mark_known(std::string_view user, std::string_view address);
+  bool is_known(std::string_view user, std::string_view address);
+  // Recent failures of all accounts.
+  unsigned failures_in_network(std::string_view address);
   // Whether any user has logged in from this network before, on any node.
   bool is_known_network(std::string_view address);
   // Resets all failures of the user.
@@ -131,24 +97,18 @@ class Lockout {
     std::unordered_map<std::string, std::list<Entry>::iterator> by_who_;
   };
 
-  Result<> check_locked(std::string_view user, std::string_view address);
   Result<> check_one(const std::string& who);
   void remember_login(const std::string& there, std::string_view address);
   void count(const std::string& who, Kind kind, unsigned free);
   void make_wait(Entry& entry);
   milliseconds keep_for(Kind kind) const { return kind == Kind::network ? options_.lock : 2 * options_.lock; }
   bool is_over(const Entry& entry) const { return clock_.now() - entry.since >= keep_for(entry.kind); }
-  Result<> begin(Attempt& one);
-  void release_slot(std::list<Attempt>::iterator one);
-  std::size_t count_attempts(const std::function<bool(const Attempt&)>& which) const;
-  Attempt* most_suspicious_attempt();
 
   const Clock& clock_;
   Options options_;
   Observer observer_;
   std::mutex mutex_;
   Entries counts_, logins_, networks_;  // guarded by mutex_; for logins and networks only the names matter
-  std::list<Attempt> attempts_;         // guarded by mutex_; the newest last
 };
 
 }  // namespace cc::identity

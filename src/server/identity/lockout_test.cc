@@ -11,13 +11,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Lockout::Options kOptions{.failures = 3,
-                                    .many_failures = 20,
-                                    .lock = 64min,
-                                    .remember_at_most = 100,
-                                    .known_slots = 4,
-                                    .slots_per_network = 2,
-                                    .unknown_slots = 5};
+constexpr Lockout::Options kOptions{.failures = 3, .many_failures = 20, .lock = 64min, .remember_at_most = 100};
 
 class LockoutTest : public testing::Test {
  protected:
@@ -168,81 +162,6 @@ TEST_F(LockoutTest, LimitsItsMemory) {
   EXPECT_FALSE(locked("ann", "192.0.2.1")) << "forgotten: the crowd came between";
   fail_times(3, "bob", "192.0.2.2");
   EXPECT_TRUE(locked("bob", "192.0.2.2"));
-}
-
-TEST_F(LockoutTest, ReservesPlacesForOthersDuringGuesses) {
-  lockout.mark_known("ann", "192.0.2.1");
-  std::vector<Lockout::Slot> taken;
-  const auto take = [&](const std::string& user, const std::string& address) {
-    auto place = lockout.acquire_slot(user, address);
-    if (place) taken.push_back(*std::move(place));
-    return place.has_value();
-  };
-  EXPECT_TRUE(take("admin", "192.0.2.1"));
-  EXPECT_TRUE(take("root", "192.0.2.1"));
-  EXPECT_FALSE(take("test", "192.0.2.1")) << "an address has few";
-  EXPECT_TRUE(take("admin", "192.0.2.2"));
-  EXPECT_TRUE(take("admin", "192.0.2.3"));
-  EXPECT_TRUE(take("admin", "192.0.2.4"));
-  EXPECT_FALSE(take("admin", "192.0.2.5")) << "all of them together have a share";
-  for (int i = 0; i < 4; ++i)
-    EXPECT_TRUE(take("ann", "192.0.2.1"));
-  EXPECT_FALSE(take("ann", "192.0.2.1"));
-  taken.clear();
-  EXPECT_TRUE(take("admin", "192.0.2.5"));
-  fail_times(3, "admin", "192.0.2.6");
-  const auto refused = lockout.acquire_slot("admin", "192.0.2.6");
-  ASSERT_FALSE(refused) << "who has to wait has none";
-  EXPECT_EQ(refused.error().details, seconds(60));
-}
-
-// An attacker may rent addresses of all kinds, and use each slot as soon as it is free.
-TEST_F(LockoutTest, AcceptsACorrectPasswordDuringGuessesFromManyAddresses) {
-  const auto guesser = [](int number) {
-    return number % 2 == 0 ? "2001:db8:" + std::to_string(number) + "::1" : other(number);
-  };
-  int next = 0;
-  std::vector<Lockout::Slot> waiting;
-  const auto fill = [&] {
-    for (int i = 0; i < 50; ++i) {
-      if (auto place = lockout.acquire_slot("admin", guesser(next++))) waiting.push_back(*std::move(place));
-    }
-  };
-  for (int round = 0; round < 20; ++round) {
-    fill();
-    auto admin = lockout.acquire_slot("admin", "198.51.100.7");
-    ASSERT_TRUE(admin) << admin.error().message;
-    fill();
-    EXPECT_TRUE(admin->begin()) << "nor is the place taken away";
-    waiting.clear();
-  }
-}
-
-TEST_F(LockoutTest, PrefersClientsWithoutFailures) {
-  std::vector<Lockout::Slot> waiting;
-  for (int i = 0; i < 5; ++i) {  // unrelated networks
-    const std::string address = std::to_string(20 + i) + ".0.0.1";
-    lockout.failed("admin", address);
-    waiting.push_back(lockout.acquire_slot("admin", address).value());
-  }
-  auto admin = lockout.acquire_slot("admin", "198.51.100.7");
-  ASSERT_TRUE(admin);
-  EXPECT_TRUE(admin->begin());
-  const auto displaced = waiting.back().begin();
-  ASSERT_FALSE(displaced);
-  EXPECT_EQ(displaced.error().details, seconds(1));
-  EXPECT_TRUE(waiting.front().begin());
-}
-
-TEST_F(LockoutTest, KeepsThePlaceOfARunningAttempt) {
-  std::vector<Lockout::Slot> working;
-  for (int i = 0; i < 5; ++i) {
-    working.push_back(lockout.acquire_slot("admin", other(i)).value());
-    EXPECT_TRUE(working.back().begin());
-  }
-  EXPECT_FALSE(lockout.acquire_slot("admin", "198.51.100.7")) << "they are done in a moment";
-  working.pop_back();
-  EXPECT_TRUE(lockout.acquire_slot("admin", "198.51.100.7"));
 }
 
 class SharedLockout : public LockoutTest {

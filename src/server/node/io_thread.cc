@@ -65,6 +65,8 @@ IoThread::IoThread(const Shared& shared)
                 .queries = shared.queries,
                 .workers = shared.workers,
                 .lockout = shared.lockout,
+                .passwords = shared.passwords,
+                .logins = shared.logins,
                 .audit = shared.audit,
                 .archive = shared.archive,
                 .edge = shared.edge,

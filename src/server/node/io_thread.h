@@ -42,6 +42,8 @@ struct Shared {
   const state::Queries& queries;
   service::Workers& workers;
   identity::Lockout& lockout;
+  identity::PasswordChecker& passwords;
+  service::LoginQueue& logins;
   service::AuditWriter& audit;
   archive::Archive* archive;  // null without an archive
   http::ResourceUsage& usage;

@@ -21,6 +21,7 @@
 #include "base/text/text.h"
 #include "net/http/transport/plain_http.h"
 #include "server/archive/archive.h"
+#include "server/identity/password_checker.h"
 #include "server/node/backup/backup_list.h"
 #include "server/node/backup/postgres_history_backup.h"
 #include "server/node/backup/restore.h"
@@ -44,6 +45,7 @@
 #include "server/node/shared_limits.h"
 #include "server/node/state_machine.h"
 #include "server/node/waiting_for_cluster.h"
+#include "server/service/access/login_queue.h"
 #include "server/service/cluster/audit_writer.h"
 #include "store/state/command_version.h"
 #include "store/state/sqlite/damage_watch.h"
@@ -161,6 +163,9 @@ struct Node::Impl {
   std::optional<StoredBackupList> backup_list;
   std::unique_ptr<api::sso::SingleSignOn> sso;  // null without single sign-on
   service::Workers workers;
+  identity::PasswordChecker passwords{lockout, clock};
+  service::LoginQueue login_queue{lockout, workers.of(service::Work::password).get_executor(),
+                                  service::Workers::kPasswords};
   http::ResourceUsage usage, metrics_usage;
   http::Router metrics_router;
   std::optional<Shared> shared;
@@ -260,6 +265,8 @@ Result<> Node::Impl::listen() {
                         .queries = *queries,
                         .workers = workers,
                         .lockout = lockout,
+                        .passwords = passwords,
+                        .logins = login_queue,
                         .audit = *audit,
                         .archive = archive.get(),
                         .usage = usage,

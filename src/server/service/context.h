@@ -42,6 +42,9 @@ class Outcome;
 namespace cc::archive {
 class Archive;
 }
+namespace cc::identity {
+class PasswordChecker;
+}
 namespace cc::redis {
 class EdgeCopy;
 }  // namespace cc::redis
@@ -53,6 +56,7 @@ namespace cc::service {
 
 class AuditWriter;
 class BackupList;
+class LoginQueue;
 class RecentMetrics;
 
 // One request: caller, address, id, deadline.
@@ -89,6 +93,8 @@ struct SharedParts {
   const state::Queries& queries;
   Workers& workers;
   identity::Lockout& lockout;
+  identity::PasswordChecker& passwords;
+  LoginQueue& logins;
   AuditWriter& audit;
   archive::Archive* archive = nullptr;                    // null: this node has no archive
   const redis::EdgeCopy* edge = nullptr;                  // null: this node has no Redis

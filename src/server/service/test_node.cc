@@ -110,12 +110,18 @@ TestNode::TestNode() {
   queries_ = std::make_unique<state::Queries>(directory_.path() / "state.db", Workers::kQueries + Workers::kScans,
                                               [this](auto patience) { return log_->flush(patience); });
   audit_ = std::make_unique<AuditWriter>(*log_, clock_, std::chrono::milliseconds(1));
-  context_.emplace(Context{
-      {.jwt_secret = kSecret},
-      {.clock = clock_, .log = *log_, .queries = *queries_, .workers = workers_, .lockout = lockout_, .audit = *audit_},
-      io_,
-      view_,
-      make_user_directory({}, test_policy())});
+  context_.emplace(Context{{.jwt_secret = kSecret},
+                           {.clock = clock_,
+                            .log = *log_,
+                            .queries = *queries_,
+                            .workers = workers_,
+                            .lockout = lockout_,
+                            .passwords = passwords_,
+                            .logins = logins_,
+                            .audit = *audit_},
+                           io_,
+                           view_,
+                           make_user_directory({}, test_policy())});
   context_->cluster_id = kCluster;
   auto group = std::make_unique<TestGroup>(*log_);
   group_ = group.get();

@@ -16,6 +16,8 @@
 #include <gtest/gtest.h>
 
 #include "base/system/file.h"
+#include "server/identity/password_checker.h"
+#include "server/service/access/login_queue.h"
 #include "server/service/cluster/audit_writer.h"
 #include "server/service/context.h"
 #include "store/proto/command.pb.h"
@@ -182,6 +184,8 @@ class TestNode {
   Workers workers_;
   view::View view_;
   identity::Lockout lockout_{clock_};
+  identity::PasswordChecker passwords_{lockout_, clock_};
+  LoginQueue logins_{lockout_, workers_.of(Work::password).get_executor(), Workers::kPasswords};
   std::unique_ptr<state::State> state_;
   std::unique_ptr<TestMachine> machine_;
   std::unique_ptr<consensus::Log> log_;

@@ -36,6 +36,7 @@ class Workers {
  public:
   // Threads that run SQL queries: each needs a connection.
   static constexpr std::size_t kQueries = 4, kScans = 2, kArchiveQueries = 4;
+  static constexpr std::size_t kPasswords = 2;
 
   boost::asio::thread_pool& of(Work kind) { return threads_[static_cast<std::size_t>(kind)]; }
   // Like offload(), on the share of `caller`. Its further tasks wait outside the pool, so callers take turns.
@@ -53,7 +54,8 @@ class Workers {
     std::size_t in_pool = 0;
     std::list<Job> waiting;
   };
-  static constexpr std::array<std::size_t, kKindsOfWork> kThreads{kQueries, kScans, 2, 2, kArchiveQueries, 2, 2};
+  static constexpr std::array<std::size_t, kKindsOfWork> kThreads{kQueries,        kScans, 2, kPasswords,
+                                                                  kArchiveQueries, 2,      2};
 
   void admit(const Owner& owner, Job job);
   void start(const Owner& owner, Job job);

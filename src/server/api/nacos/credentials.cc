@@ -10,6 +10,7 @@
 
 #include "base/crypto/crypto.h"
 #include "server/service/access/login.h"
+#include "server/service/errors.h"
 
 namespace cc::api::nacos {
 namespace {
@@ -47,12 +48,14 @@ LoginCache::LoginCache(service::Context& context) : context_(context), digest_ke
 
 Task<Result<std::string>> LoginCache::log_in(service::Call call, Credential credential) {
   const std::string& user = credential.user;
-  const std::string digest =
-      hmac_sha256(digest_key_, fmt::format("{} {} {}{}", call.address, user.size(), user, credential.password));
-  for (auto at = running_.find(digest); at != running_.end(); at = running_.find(digest))
+  const std::string client = hmac_sha256(digest_key_, fmt::format("{} {}", call.address, user));
+  std::string password_digest = hmac_sha256(digest_key_, client + credential.password);
+  for (auto at = running_.find(client); at != running_.end(); at = running_.find(client))
     co_await at->second.async_wait(asio::as_tuple(asio::deferred));
+  if (context_.clock.now() >= call.deadline) co_return fail(errors::ExpiredBeforeStart{});
   // A locked client must not learn from the cache whether its guess is right.
-  if (const Login* known = find_valid(digest, call.address); known && context_.lockout.check(user, call.address))
+  const Login* known = context_.lockout.check(user, call.address) ? find_valid(client, call.address) : nullptr;
+  if (known != nullptr && equal_in_constant_time(known->password_digest, password_digest))
     co_return known->authorization;
 
   // Also ends if this client disconnects: a waiting one then logs in.
@@ -65,19 +68,32 @@ Task<Result<std::string>> LoginCache::log_in(service::Call call, Credential cred
     LoginCache& all;
     decltype(running_)::iterator at;
   };
-  CO_TRYV(context_.sessions.admit_unauthenticated(call.address, context_.clock.now()));
-  const Running running(*this, digest);
-  CO_TRY(const contract::Token login, co_await service::log_in(context_, call, user, std::move(credential.password)));
+  const Running running(*this, client);
+  // Without a quick answer, the client knows that its guess is wrong. So the guess must count, even if the client
+  // disconnects or the queue refuses it.
+  struct UncountedGuess {
+    ~UncountedGuess() {
+      if (lockout != nullptr) lockout->failed(user, address);
+    }
+    identity::Lockout* lockout;
+    std::string_view user, address;
+  };
+  UncountedGuess guess{
+      .lockout = known != nullptr ? &context_.lockout : nullptr, .user = user, .address = call.address};
+  auto checked = co_await service::log_in(context_, call, user, std::move(credential.password));
+  if (checked || checked.error().code == Code::unauthenticated) guess.lockout = nullptr;
+  CO_TRY(const contract::Token login, std::move(checked));
   // A long poll that begins with the token must not outlast it.
   const Wall now = context_.clock.wall();
   std::string authorization = as_bearer(login.token);
-  remember(digest,
-           {.authorization = authorization, .reused_until = now + std::min(kLoginIsReused, (login.expires - now) / 2)});
+  remember(client, {.password_digest = std::move(password_digest),
+                    .authorization = authorization,
+                    .reused_until = now + std::min(kLoginIsReused, (login.expires - now) / 2)});
   co_return authorization;
 }
 
-const LoginCache::Login* LoginCache::find_valid(const std::string& digest, std::string_view address) {
-  const auto at = logins_.find(digest);
+const LoginCache::Login* LoginCache::find_valid(const std::string& client, std::string_view address) {
+  const auto at = logins_.find(client);
   if (at == logins_.end()) return nullptr;
   const Wall now = context_.clock.wall();
   const Login& login = at->second;
@@ -87,10 +103,10 @@ const LoginCache::Login* LoginCache::find_valid(const std::string& digest, std::
   return nullptr;
 }
 
-void LoginCache::remember(const std::string& digest, Login login) {
+void LoginCache::remember(const std::string& client, Login login) {
   if (logins_.size() >= kMostReusedLogins)
     logins_.erase(std::ranges::min_element(logins_, {}, [](const auto& each) { return each.second.reused_until; }));
-  logins_.insert_or_assign(digest, std::move(login));
+  logins_.insert_or_assign(client, std::move(login));
 }
 
 }  // namespace cc::api::nacos

@@ -34,29 +34,29 @@ Credential choose_credential(const SentCredentials& sent);
 
 bool is_access_key(std::string_view password);
 
-// Logs in for clients that send their password with each request, and reuses the token for some minutes: a password
-// hash is too slow for each request. The token ends like any other, for example with a change of the password. Belongs
-// to one I/O thread.
+// Logs in for clients that send their password with each request, and reuses the token for some minutes, so that a
+// request needs no worker thread and no audit record. The token ends like any other, for example with a change of the
+// password. Belongs to one I/O thread.
 class LoginCache {
  public:
   // `context` must outlive it.
   explicit LoginCache(service::Context& context);
 
-  // "Bearer …", or the errors of service::log_in(). Concurrent requests with the same password share one login. `call`
-  // has no caller. requires: credential.needs_login()
+  // "Bearer …", or the errors of service::log_in(). Requests of one user and address take turns, and share a login.
+  // `call` has no caller. requires: credential.needs_login()
   Task<Result<std::string>> log_in(service::Call call, Credential credential);
 
  private:
   struct Login {
-    std::string authorization;
+    std::string password_digest, authorization;
     Wall reused_until{};
   };
-  const Login* find_valid(const std::string& digest, std::string_view address);
-  void remember(const std::string& digest, Login login);
+  const Login* find_valid(const std::string& client, std::string_view address);
+  void remember(const std::string& client, Login login);
 
   service::Context& context_;
   const std::string digest_key_;
-  // Both by the digest of address, user and password.
+  // Both by the digest of address and user.
   std::map<std::string, Login> logins_;
   std::map<std::string, asio::steady_timer> running_;  // the timer is destroyed when the login ends
 };

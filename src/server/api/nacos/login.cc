@@ -36,12 +36,19 @@ http::Response token_answer(const service::Context& context, std::string_view to
   return response;
 }
 
-// An access key is returned as the token.
+// An access key is returned as the token. Like a login with a password, this does not count for the rate limits.
 Result<http::Response> show_key(service::Context& context, const http::Request& request, const std::string& key,
                                 const std::string& user) {
-  TRY(const service::Call call, call_of(context, request, "Bearer " + key));
-  Wall expires = context.clock.wall() + kKeyIsShownAgain;
-  if (call.caller->expires != Wall{}) expires = std::min(expires, call.caller->expires);
+  const Wall now = context.clock.wall();
+  const auto session = open_session(context, request, "Bearer " + key, now);
+  if (!session) {
+    record_refusal(context, request, session.error());
+    TRYV(context.sessions.admit_unauthenticated(request.remote_address, context.clock.now()));
+    return fail(session.error());
+  }
+  TRY(const auto caller, (*session)->caller(context.directory, now));
+  Wall expires = now + kKeyIsShownAgain;
+  if (caller->expires != Wall{}) expires = std::min(expires, caller->expires);
   return token_answer(context, key, user, expires);
 }
 

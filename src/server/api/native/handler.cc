@@ -96,16 +96,16 @@ Result<> is_made_by(const http::Request& request, std::string_view caller) {
 
 }  // namespace
 
-Result<service::Call> call_of(service::Context& context, const http::Request& request) {
+Result<service::Call> call_of(service::Context& context, const http::Request& request, Fingerprint fingerprint) {
   TRY(const Authorization authorization, authorization_of(context, request));
-  TRY(service::Call call, api::call_of(context, request, authorization.view()));
+  TRY(service::Call call, api::call_of(context, request, authorization.view(), fingerprint));
   TRYV(is_made_by(request, call.caller->name));
   return call;
 }
 
-http::Handler authenticated(service::Context& context, Action act) {
-  return [&context, act = std::move(act)](http::Request& request) {
-    auto call = call_of(context, request);
+http::Handler authenticated(service::Context& context, Action act, Fingerprint fingerprint) {
+  return [&context, act = std::move(act), fingerprint](http::Request& request) {
+    auto call = call_of(context, request, fingerprint);
     if (!call) return refuse(std::move(call).error(), request);
     const bool reads = request.method == http::Method::get || request.method == http::Method::head;
     if (reads) return answer_read(context, act, *std::move(call), request);

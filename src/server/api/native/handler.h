@@ -26,7 +26,8 @@ namespace json = boost::json;
 
 // api::call_of() with the Authorization header or the console's cookie. For handlers that keep their own frames small;
 // the others use authenticated().
-Result<service::Call> call_of(service::Context& context, const http::Request& request);
+Result<service::Call> call_of(service::Context& context, const http::Request& request,
+                              Fingerprint fingerprint = Fingerprint::of_request);
 
 // A call without a credential and without permissions.
 service::Call anonymous_call(const service::Context& context, const http::Request& request);
@@ -35,7 +36,7 @@ using Action = std::function<Task<Result<http::Response>>(service::Context&, ser
 
 // A handler that authenticates (a failure is returned and audited), runs `act`, and converts its Error to a response.
 // For a read, it applies ?consistency= and ?min_revision= before `act`, and the response shows whether it may be stale.
-http::Handler authenticated(service::Context& context, Action act);
+http::Handler authenticated(service::Context& context, Action act, Fingerprint fingerprint = Fingerprint::of_request);
 
 // The same without authentication: the call's caller is anonymous.
 http::Handler without_authentication(service::Context& context, Action act);

@@ -70,9 +70,12 @@ http::Response write_response(const contract::OperationInfo& operation, const se
   return response;
 }
 
-void Routes::add(const contract::OperationInfo& operation, http::Cost cost, Action act) {
-  const auto with_caller = operation.login == contract::Login::ignored ? without_authentication : authenticated;
-  serve_by_hand(operation, with_caller(context_, std::move(act)), cost);
+void Routes::add(const contract::OperationInfo& operation, const RouteOptions& options, Action act) {
+  serve_by_hand(operation,
+                operation.login == contract::Login::ignored
+                    ? without_authentication(context_, std::move(act))
+                    : authenticated(context_, std::move(act), options.fingerprint),
+                options.cost);
 }
 
 void Routes::serve_by_hand(const contract::OperationInfo& operation, http::Handler handler, http::Cost cost) {

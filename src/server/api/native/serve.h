@@ -46,6 +46,7 @@ http::Response write_response(const contract::OperationInfo& operation, const se
 struct RouteOptions {
   JsonLimits limits{};
   http::Cost cost = http::Cost::unbounded;
+  Fingerprint fingerprint = Fingerprint::of_request;
 };
 
 // The routes of one I/O thread. They are also what openapi.json describes, so no operation is served without being
@@ -59,7 +60,7 @@ class Routes {
   // that, or a finished http::Response.
   template <class Request, class Response, class Handle>
   void serve(const contract::Operation<Request, Response>& operation, Handle handle, RouteOptions options = {}) {
-    add(operation, options.cost, [&operation, handle, options](auto& context, service::Call call, auto& http) {
+    add(operation, options, [&operation, handle, options](auto& context, service::Call call, auto& http) {
       return run(operation, handle, options.limits, context, std::move(call), http);
     });
   }
@@ -74,7 +75,7 @@ class Routes {
   const std::vector<const contract::OperationInfo*>& operations() const { return operations_; }
 
  private:
-  void add(const contract::OperationInfo& operation, http::Cost cost, Action act);
+  void add(const contract::OperationInfo& operation, const RouteOptions& options, Action act);
 
   template <class Request, class Response, class Handle>
   static Task<Result<http::Response>> run(const contract::Operation<Request, Response>& operation, Handle handle,

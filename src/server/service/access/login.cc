@@ -1,12 +1,19 @@
 #include "server/service/access/login.h"
 
 #include <algorithm>
+#include <new>
+#include <stop_token>
+
+#include <boost/asio/associated_executor.hpp>
+#include <boost/asio/async_result.hpp>
 
 #include "base/crypto/crypto.h"
 #include "server/identity/device_token.h"
 #include "server/identity/password.h"
+#include "server/identity/password_checker.h"
 #include "server/identity/token.h"
 #include "server/service/access/errors.h"
+#include "server/service/access/login_queue.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
 #include "server/service/cluster/audit_writer.h"
@@ -20,23 +27,52 @@ namespace {
 // A login with a password ends after this many times the lifetime of a token, so that a stolen token ends, too.
 constexpr int kTokenLifetimesOfALogin = 7;
 
-// Verifies a password on a worker thread. The lockout is checked twice: before queuing, so that a locked caller does
-// not use a place in the queue, and again directly before the work, so that the number of concurrent attempts is
-// limited to the number of workers. `from`: the address or device for which wrong passwords are counted.
+// Estimated memory of a request that waits for its login, without the password.
+constexpr std::size_t kBytesOfALogin = 4u << 10;
+
+// Waits until the queue has run or refused `login`.
+Task<Result<>> await_turn(LoginQueue& queue, LoginQueue::Login login) {
+  Result<> outcome;
+  // The handler `resume` owns the frame of this coroutine, so the references stay valid.
+  co_await asio::async_initiate<const asio::use_awaitable_t<>, void()>(
+      [&](auto resume) {
+        login.done = [&outcome, resume = std::move(resume)](Result<> result) mutable {
+          outcome = std::move(result);
+          const auto home = asio::get_associated_executor(resume);
+          asio::post(home, [resume = std::move(resume)]() mutable { std::move(resume)(); });
+        };
+        queue.add(std::move(login));
+      },
+      asio::use_awaitable);
+  co_return outcome;
+}
+
+// Checks a password when it is the caller's turn. `from`: the address or device for which wrong passwords are counted.
 Task<Result<bool>> verify(Context& context, const Call& call, std::string user, std::string from, std::string hash,
                           std::string password) {
-  CO_TRY(auto place, context.lockout.acquire_slot(user, from));
-  co_return co_await on_worker(context, call, Work::password, [&](const Deadline&) -> Result<bool> {
-    TRYV(place.begin());
-    TRYV(context.lockout.check(user, from));
-    const bool right = identity::verify_password(hash, password);
-    if (right) {
-      context.lockout.succeeded(user, from);
-    } else {
-      context.lockout.failed(user, from);
+  using Outcome = identity::PasswordChecker::Outcome;
+  CO_TRYV(context.lockout.check(user, from));  // a locked caller gets no place in the queue
+  std::stop_source stop;
+  auto cancelled = (co_await asio::this_coro::cancellation_state).slot();
+  if (cancelled.is_connected()) cancelled.assign([stop](auto) mutable { stop.request_stop(); });
+  Result<Outcome> outcome = Outcome::wrong;
+  const auto check = [&] {
+    try {
+      outcome = context.passwords.check(user, from, hash, password);
+    } catch (const std::bad_alloc&) {
+      outcome = fail(out_of_memory());
     }
-    return right;
-  });
+    return outcome && *outcome != Outcome::remembered;
+  };
+  LoginQueue::Login login{.address = call.address,
+                          .is_known = context.lockout.is_known(user, from),
+                          .bytes = kBytesOfALogin + 2 * password.size(),  // the request has it, too
+                          .deadline = Deadline(context.clock, call.deadline, stop.get_token()),
+                          .check = check,
+                          .done = {}};
+  CO_TRYV(co_await await_turn(context.logins, std::move(login)));
+  if (!outcome) co_return fail(std::move(outcome).error());
+  co_return *outcome != Outcome::wrong;
 }
 
 // "" if the user cannot log in.

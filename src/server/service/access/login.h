@@ -15,7 +15,7 @@
 namespace cc::service {
 
 // Returns unauthenticated with the same message and after the same time for a wrong password, an unknown user and a
-// disabled user. Returns exhausted while the user or the address is locked, or if there are too many concurrent logins.
+// disabled user. Waits in the LoginQueue, and returns its errors; exhausted while the user or the address is locked.
 // Writes an audit record. It does not contain the name of an unknown user, because users sometimes enter their password
 // there.
 //

@@ -164,15 +164,27 @@ TEST_F(LoginTest, LimitsConcurrentAttempts) {
   EXPECT_LE(looked_at, 6) << "one more for each further worker";
 }
 
-TEST_F(LoginTest, RejectsAttemptsBeyondTheCapacityOfTheWorkers) {
-  unsigned& working = node.context().working[static_cast<std::size_t>(Work::password)];
-  working = 1000;
-  const auto refused = log_in("ann", "password of ann");
-  ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.error().code, Code::exhausted);
-  working = 0;
-  EXPECT_TRUE(log_in("ann", "password of ann"));
-  EXPECT_EQ(working, 0u);
+TEST_F(LoginTest, ServesManyLoginsAtOnce) {
+  const Call call = node.nobody();
+  std::vector<decltype(node.start(service::log_in(node.context(), call, "", "")))> logins;
+  logins.reserve(500);
+  for (int i = 0; i < 500; ++i)
+    logins.push_back(node.start(service::log_in(node.context(), call, "ann", "password of ann")));
+  for (const auto& login : logins)
+    ASSERT_TRUE(login->value());
+  EXPECT_EQ(node.context().audit.counts().logins.at("done"), 500u);
+}
+
+TEST_F(LoginTest, DoesNotAcceptARememberedPasswordAfterAChangeOfTheUser) {
+  ASSERT_TRUE(log_in("ann", "password of ann"));
+  ASSERT_TRUE(node.run(put_user(node.context(), node.admin(), {.name = "ann", .disabled = true})));
+  EXPECT_FALSE(log_in("ann", "password of ann"));
+  ASSERT_TRUE(node.run(put_user(node.context(), node.admin(), {.name = "ann", .disabled = false})));
+  ASSERT_TRUE(node.run(set_password(node.context(), node.admin(), "ann", "a new password", {})));
+  EXPECT_FALSE(log_in("ann", "password of ann"));
+  ASSERT_TRUE(log_in("ann", "a new password"));
+  ASSERT_TRUE(node.run(delete_user(node.context(), node.admin(), "ann")));
+  EXPECT_FALSE(log_in("ann", "a new password"));
 }
 
 TEST_F(LoginTest, RejectsAUserWhoIsDisabledDuringTheCheck) {

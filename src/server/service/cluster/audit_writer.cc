@@ -24,7 +24,8 @@ const Logger kLog{"service"};
 constexpr std::chrono::seconds kPatience{5};       // timeout for one response of the log
 constexpr std::chrono::seconds kFlushPatience{6};  // timeout of flush(); longer than kPatience
 constexpr std::chrono::milliseconds kRetry{500};
-constexpr std::size_t kMostRefusalsOfActor = 100;  // with their own target, in one batch
+constexpr std::size_t kMostRefusalsOfActor = 100;                                // with their own target, in one batch
+constexpr std::size_t kMostSingleLogins = 100, kMostLoginsWithAddress = 10'000;  // of one user, in one batch
 constexpr std::size_t kLongestText = 1024;
 static_assert(kLongestText > Limits{}.key(), "a record must have space for a whole key");
 
@@ -90,6 +91,7 @@ void AuditWriter::record(AuditRecord record) {
     if (record.action == "login") ++counts_.logins[record.outcome];
     if (record.outcome == to_string(Code::permission_denied)) ++counts_.denials;
     const bool refused = record.outcome != "done";  // records of successful operations are never dropped
+    if (!refused && record.action == "login" && combine_login(record)) return;
     if (refused) {
       // One caller must not fill the batch.
       if (!is_strangers(record) && batch_.of_actor[record.actor] >= kMostRefusalsOfActor &&
@@ -120,6 +122,22 @@ void AuditWriter::record(AuditRecord record) {
     if (batch_.records.size() > 1) return;  // the first record has already woken the thread
   }
   changed_.notify_all();
+}
+
+// True if an earlier record now counts the login. Otherwise the caller must append it. requires: the lock
+bool AuditWriter::combine_login(AuditRecord& login) {
+  std::size_t& records = batch_.logins_of_actor[login.actor];
+  if (records >= kMostLoginsWithAddress) login.address.clear();
+  if (records >= kMostSingleLogins) {
+    const auto [at, is_new] =
+        batch_.logins.try_emplace(fmt::format("{}\n{}", login.actor, login.address), batch_.records.size());
+    if (!is_new) {
+      ++batch_.records[at->second].count;
+      return true;
+    }
+  }
+  ++records;
+  return false;
 }
 
 AuditWriter::Counts AuditWriter::counts() const {

@@ -5,6 +5,9 @@
 // clients get 1/20 of that in addition, and one record for each address that sends wrong credentials. When the log does
 // not accept a batch, it is proposed again with the same request id.
 //
+// Successful logins are never dropped. After 100 of one user in a batch, those from one address are one record with a
+// count; after 10,000 records, all further ones are.
+//
 // Records may contain untrusted text. It is escaped and shortened here.
 #pragma once
 
@@ -47,11 +50,14 @@ class AuditWriter {
     std::vector<AuditRecord> records;
     std::unordered_map<std::string, std::size_t> refusals;  // index in `records`, by refusal_of()
     std::unordered_map<std::string, std::size_t> of_actor;  // number of refusals in `records`, by known caller
-    std::size_t of_anonymous = 0;                           // number of records of unauthenticated clients
+    std::unordered_map<std::string, std::size_t> logins;    // index in `records` of combined ones, by user and address
+    std::unordered_map<std::string, std::size_t> logins_of_actor;  // number of logins in `records`
+    std::size_t of_anonymous = 0;                                  // number of records of unauthenticated clients
     std::uint64_t dropped = 0, dropped_of_anonymous = 0;
     std::uint64_t size() const { return records.size() + dropped + dropped_of_anonymous; }
   };
 
+  bool combine_login(AuditRecord& login);
   void run();
   Result<> propose(const std::string& command);
   std::string encode(const std::string& request_id, const Batch& batch) const;

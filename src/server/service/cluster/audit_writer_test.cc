@@ -44,6 +44,21 @@ TEST(AuditWriter, RecordsCanBeQueried) {
   EXPECT_EQ(records[0].revision, 0u);
 }
 
+TEST(AuditWriter, CombinesAStormOfLoginsByAddress) {
+  TestNode node;
+  AuditWriter trail(node.context().log, node.clock(), std::chrono::hours(1));
+  for (int i = 0; i < 1100; ++i)
+    trail.record(
+        {.actor = "vera", .address = i % 2 == 0 ? "10.0.0.1" : "10.0.0.2", .action = "login", .outcome = "done"});
+  flush(node, trail);
+  const auto records = node.audited({.action = "login"});
+  ASSERT_GE(records.size(), 3u);
+  EXPECT_EQ(records[0].count, 500u);
+  EXPECT_EQ(records[1].count, 500u);
+  EXPECT_NE(records[0].address, records[1].address);
+  EXPECT_EQ(records[2].count, 1u);
+}
+
 TEST(AuditWriter, MakesInvalidTextPrintable) {
   TestNode node;
   node.context().audit.record({.time = node.clock().wall(),

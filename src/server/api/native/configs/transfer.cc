@@ -78,8 +78,10 @@ void add_transfer_routes(Routes& routes) {
     return send_export(context, call, {.environment = std::move(which.name), .application = {}}, request);
   });
   routes.serve(contract::kExportApplication, send_export);
-  routes.serve(contract::kImportEnvironment, receive_import<contract::EnvironmentImport>);
-  routes.serve(contract::kImportApplication, receive_import<contract::ApplicationImport>);
+  routes.serve(contract::kImportEnvironment, receive_import<contract::EnvironmentImport>,
+               {.fingerprint = Fingerprint::by_handler});
+  routes.serve(contract::kImportApplication, receive_import<contract::ApplicationImport>,
+               {.fingerprint = Fingerprint::by_handler});
 }
 
 }  // namespace cc::api::native

@@ -1,0 +1,88 @@
+// The order in which passwords are checked. Logins wait here for a worker thread.
+//
+// Each network has a line, and a second one for users who have logged in there before. A line uses one thread at a
+// time. Its turn ends with the first hash, so remembered passwords pass quickly. The next turn goes to the least
+// suspicious line, and among equal ones to the line that has waited longest. A line is suspicious for recent failures
+// in its network; a line of new users also for other lines from neighbouring networks. So the right password works
+// during an attack from many addresses.
+//
+// When the memory is used up, the largest line loses its newest login. Thread-safe.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <mutex>
+#include <string>
+#include <utility>
+
+#include <boost/asio/any_io_executor.hpp>
+
+#include "base/async/deadline.h"
+#include "base/result.h"
+#include "server/identity/lockout.h"
+
+namespace cc::service {
+
+class LoginQueue {
+ public:
+  struct Login {
+    std::string address;
+    bool is_known = false;  // see Lockout::is_known()
+    std::size_t bytes = 0;  // of memory, while it waits; not 0
+    Deadline deadline{};
+    // Runs on a worker thread, and must not throw. Returns whether it has computed a hash.
+    std::move_only_function<bool()> check;
+    // Called once, on any thread: after `check`, or instead of it with exhausted (no memory) or timeout.
+    std::move_only_function<void(Result<>)> done;
+  };
+
+  // Uses up to `threads` threads of `workers`, which must be joined before this is destroyed.
+  LoginQueue(identity::Lockout& lockout, boost::asio::any_io_executor workers, std::size_t threads,
+             std::size_t most_bytes = std::size_t{128} << 20)
+      : lockout_(lockout), workers_(std::move(workers)), threads_(threads), most_bytes_(most_bytes) {}
+
+  void add(Login login);
+
+ private:
+  using Rank = std::pair<std::size_t, std::uint64_t>;  // suspicion, and since when the line is ready
+  struct Line {
+    std::string name, address;
+    std::string wide_network;  // "" for known users
+    std::deque<std::uint64_t> logins{};
+    std::size_t bytes = 0;
+    Rank rank{};
+    bool has_turn = false;
+  };
+  struct Waiting {
+    Login login;
+    Line* line;
+  };
+
+  void run_turn();
+  void expire();
+
+  // These require the lock.
+  Line& line_of(const Login& login);
+  void make_ready(Line& line);
+  void resize(Line& line, std::size_t bytes);
+  Login take(std::uint64_t number);
+  void remove(Line& line);
+
+  identity::Lockout& lockout_;
+  const boost::asio::any_io_executor workers_;
+  const std::size_t threads_, most_bytes_;
+
+  std::mutex mutex_;                          // guards all that follows
+  std::uint64_t sequence_ = 0;                // numbers logins and turns
+  std::map<std::uint64_t, Waiting> waiting_;  // the oldest first
+  std::map<std::string, Line> lines_;         // those with logins or a running turn
+  std::map<std::string, std::size_t> lines_in_wide_network_;
+  std::map<Rank, Line*> ready_;                             // lines that wait for a turn
+  std::map<std::pair<std::size_t, Rank>, Line*> by_bytes_;  // lines with logins
+  std::size_t bytes_ = 0, turns_ = 0;                       // turns that are posted or run
+};
+
+}  // namespace cc::service
