@@ -127,9 +127,18 @@ CREATE TABLE release (
   warnings TEXT NOT NULL DEFAULT '',          -- JSON: the warnings when it was published
   change_request INTEGER NOT NULL DEFAULT 0,  -- change_request.number; 0: none
   emergency TEXT NOT NULL DEFAULT '',         -- the reason of an emergency change
-  content BLOB NOT NULL                       -- the last, so that lists do not read through it
+  content BLOB NOT NULL                       -- empty if `compressed_content` has it; last, so that lists skip it
 ) STRICT;
 CREATE INDEX release_of_config ON release (config, version);
+
+-- The larger contents of releases that are not secret: src/store/state/apply/compressed_contents.h. Only the ids are
+-- equal on all nodes.
+CREATE TABLE compressed_content (
+  id INTEGER PRIMARY KEY,       -- release.id
+  base INTEGER NOT NULL,        -- the next release of the config, whose content is the prefix of the frame; 0: none
+  dependents INTEGER NOT NULL,  -- at most so many older contents are read through this one
+  frame BLOB NOT NULL           -- zstd
+) STRICT;
 
 -- The release that the last import from another product has made, or has found equal. The next such import compares with
 -- it, to tell changes that were made here from changes in the source.

@@ -153,7 +153,8 @@ class State {
   // `parts`, each on its own thread: in order of key within a part, and all keys of a part are before those of the
   // next. `release` is the same object each time; `each` may move its members. requires: nothing is committed at the
   // same time
-  using EachRelease = std::function<Result<>(std::size_t part, Release& release)>;
+  // `frame`: the content as zstd_compress() makes it, if the state has it so; else empty.
+  using EachRelease = std::function<Result<>(std::size_t part, Release& release, std::string_view frame)>;
   Result<> load_releases(std::size_t parts, const EachRelease& each) const;
 
   // SHA-256 over the replicated content of all tables (README.md): equal on all nodes at the same applied index.

@@ -228,7 +228,7 @@ Result<> apply(ApplyContext& context, const log::RollBackConfig& what) {
         select_releases<" FROM release WHERE release.config = ? AND release.version = ? AND release.deleted = 0">(
             context.db, before->number, what.to_version());
     if (rows.next()) {
-      const ReleasePtr old = read_release(rows, key);
+      const ReleasePtr old = read_release(context.db, rows, key);
       release.format = old->format;
       release.secret = old->secret;
       release.content = old->content;

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "store/state/apply/apply_context.h"
+#include "store/state/apply/release_rows.h"
 #include "store/state/cluster_clock.h"
 
 namespace cc::state {
@@ -13,11 +14,7 @@ Result<> apply(ApplyContext& context, const log::ForgetHistory& what) {
   const std::uint64_t releases_until = context.cursor.archived.forgettable_release();
   const std::uint64_t audits_until = std::min(context.cursor.archived.forgettable_audit(), what.audit_until());
   for (const std::uint64_t id : what.releases()) {
-    if (id > releases_until) continue;
-    context.db.run(
-        "DELETE FROM release WHERE id = ?1 AND id NOT IN (SELECT release FROM config WHERE number = "
-        "(SELECT config FROM release WHERE id = ?1))",
-        id);
+    if (id <= releases_until) delete_old_release(context.db, id);
   }
   // The newest rows are kept, because numbering continues from them.
   context.cursor.changes_audited.first += static_cast<std::uint64_t>(

@@ -15,6 +15,7 @@ namespace cc::state {
 // The newest release of a config, or its tombstone, without content.
 struct LatestRelease {
   std::uint64_t number = 0;  // config.number
+  std::uint64_t id = 0;      // release.id
   Version version = 0;
   Revision revision = 0, created = 0;
   bool deleted = false, secret = false;

@@ -1,6 +1,7 @@
 #include "store/state/apply/release_rows.h"
 
 #include <algorithm>
+#include <vector>
 
 #include <fmt/compile.h>
 #include <fmt/format.h>
@@ -30,17 +31,30 @@ std::string describe_release(const auto& release, std::string_view format, std::
   return fmt::to_string(text);
 }
 
+// As far as the archive has them.
+void delete_versions_until(ApplyContext& context, std::uint64_t config, Version last) {
+  std::vector<std::uint64_t> ids;
+  for (Rows rows =
+           context.db.query("SELECT id FROM release WHERE config = ? AND version <= ? AND id <= ? ORDER BY version",
+                            config, last, context.cursor.archived.forgettable_release());
+       rows.next();)
+    ids.push_back(rows.number(0));
+  for (const std::uint64_t id : ids)
+    delete_old_release(context.db, id);
+}
+
 }  // namespace
 
 std::optional<LatestRelease> find_latest_release(ApplyContext& context, const std::string& key) {
   if (const LatestRelease* known = context.cursor.configs.find(key)) return *known;
   Rows rows = context.db.query(
       "SELECT c.number, c.version, c.deleted, r.revision, r.format, r.md5, r.sha256, r.size, r.secret, c.created, "
-      "c.flags FROM config c "
+      "c.flags, c.release FROM config c "
       "JOIN release r ON r.id = c.release WHERE c.key = ?",
       key);
   if (!rows.next()) return std::nullopt;
   LatestRelease current{.number = rows.number(0),
+                        .id = rows.number(11),
                         .version = rows.number(1),
                         .revision = rows.number(3),
                         .created = rows.number(9),
@@ -55,13 +69,14 @@ std::optional<LatestRelease> find_latest_release(ApplyContext& context, const st
   return current;
 }
 
-std::shared_ptr<Release> read_release(const Rows& rows, std::string_view key) {
+std::shared_ptr<Release> read_release(Database& db, const Rows& rows, std::string_view key) {
   auto release = std::make_shared<Release>();
-  read_release(rows, key, *release);
+  CompressedContents contents(db);
+  read_release(contents, rows, key, *release);
   return release;
 }
 
-void read_release(const Rows& rows, std::string_view key, Release& release) {
+void read_release(CompressedContents& contents, const Rows& rows, std::string_view key, Release& release) {
   const KeyParts parts = parts_of(key);
   release.key.environment = parts.environment;
   release.key.application = parts.application;
@@ -70,6 +85,9 @@ void read_release(const Rows& rows, std::string_view key, Release& release) {
   release.key_text = key;
   kReleaseTable.read(rows, release);
   release.content = rows.view(kReleaseTable.kColumns);
+  if (is_stored_compressed(release.size, release.secret)) {
+    if (const std::string* const content = contents.read(rows.number(kReleaseIdColumn))) release.content = *content;
+  }
   release.etag = fmt::format(FMT_COMPILE("\"{}\""), release.revision);
   // SQLite detects only damage to its own structure.
   if (!release.deleted && sha256_hex(release.content) != release.sha256) {
@@ -77,6 +95,26 @@ void read_release(const Rows& rows, std::string_view key, Release& release) {
         fmt::format("the content of {} version {} is not what was published", release.key_text, release.version),
         SQLITE_CORRUPT);
   }
+}
+
+void read_all_releases(Database& db, const std::function<bool(const Release&)>& each) {
+  CompressedContents contents(db);
+  Release release;
+  Rows rows = select_releases<
+      ", c.key FROM release CROSS JOIN config c ON c.number = release.config "
+      "ORDER BY release.config DESC, release.version DESC, release.id DESC">(db);
+  while (rows.next()) {
+    read_release(contents, rows, rows.view(kReleaseColumns), release);
+    if (!each(release)) return;
+  }
+}
+
+void delete_old_release(Database& db, std::uint64_t id) {
+  if (!db.query("SELECT 1 FROM release r JOIN config c ON c.number = r.config WHERE r.id = ? AND c.release <> r.id", id)
+           .next())
+    return;
+  delete_compressed_content(db, id);
+  db.run("DELETE FROM release WHERE id = ?", id);
 }
 
 Release release_of(const log::Key& key) {
@@ -105,9 +143,15 @@ void add_release(ApplyContext& context, const std::optional<LatestRelease>& befo
   }
 
   const std::string format(to_string(release.format));
+  const bool compressed = is_stored_compressed(release.size, release.secret);
   kReleaseTable.with_values(release, [&](const auto&... values) {
-    context.db.insert_later("release", {id, config, values..., Blob{release.content}});
+    context.db.insert_later("release", {id, config, values..., compressed ? Blob{} : Blob{release.content}});
   });
+  if (compressed) {
+    const bool follows_compressed = before && is_stored_compressed(before->size, before->secret);
+    add_compressed_content(context.db, id, release.content,
+                           follows_compressed ? std::optional(before->id) : std::nullopt);
+  }
   if (before) {
     context.db.update_later(
         "config", "UPDATE config SET version = ?, deleted = ?, release = ?, created = ?, flags = ? WHERE key = ?",
@@ -118,12 +162,11 @@ void add_release(ApplyContext& context, const std::optional<LatestRelease>& befo
   }
 
   // Versions that a restore has skipped do not count.
-  if (release.version > context.cursor.floors.version + context.options.keep_versions) {
-    context.db.run("DELETE FROM release WHERE config = ? AND version <= ? AND id <= ?", config,
-                   release.version - context.options.keep_versions, context.cursor.archived.forgettable_release());
-  }
+  if (release.version > context.cursor.floors.version + context.options.keep_versions)
+    delete_versions_until(context, config, release.version - context.options.keep_versions);
 
   context.cursor.configs.put(release.key_text, {.number = config,
+                                                .id = id,
                                                 .version = release.version,
                                                 .revision = release.revision,
                                                 .created = release.created,

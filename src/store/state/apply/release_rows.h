@@ -1,6 +1,7 @@
 // Reads and writes rows of the tables config and release.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -8,6 +9,7 @@
 
 #include "model/types.h"
 #include "store/state/apply/apply_context.h"
+#include "store/state/apply/compressed_contents.h"
 #include "store/state/apply/latest_releases.h"
 #include "store/state/history_columns.h"
 #include "store/state/sqlite/columns.h"
@@ -21,12 +23,19 @@ std::optional<LatestRelease> find_latest_release(ApplyContext& context, const st
 // the numbers from kReleaseColumns on.
 template <SqlPart Rest>
 [[nodiscard]] Rows select_releases(Database& db, const auto&... values) {
-  return select_columns<kReleaseTable, ", release.content", Rest>(db, values...);
+  return select_columns<kReleaseTable, ", release.content, release.id", Rest>(db, values...);
 }
-constexpr int kReleaseColumns = kReleaseTable.kColumns + 1;
-std::shared_ptr<Release> read_release(const Rows& rows, std::string_view key);
+constexpr int kReleaseColumns = kReleaseTable.kColumns + 2;
+constexpr int kReleaseIdColumn = kReleaseColumns - 1;
+// The only way to the content of a release. Throws SQLITE_CORRUPT if it differs from its checksum.
+std::shared_ptr<Release> read_release(Database& db, const Rows& rows, std::string_view key);
 // The same, into an existing object, whose memory is reused.
-void read_release(const Rows& rows, std::string_view key, Release& release);
+void read_release(CompressedContents& contents, const Rows& rows, std::string_view key, Release& release);
+// Reads all releases of all configs, those of a config from the newest, until `each` returns false.
+void read_all_releases(Database& db, const std::function<bool(const Release&)>& each);
+
+// Deletes a release with its content, unless it is the newest of its config.
+void delete_old_release(Database& db, std::uint64_t id);
 
 // A release with only its key.
 Release release_of(const log::Key& key);

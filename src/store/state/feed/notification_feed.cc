@@ -90,7 +90,7 @@ Result<NotificationFeed::ConfigChange> NotificationFeed::config_change(const std
         "c.release WHERE c.key = ? AND release.revision <= ? ORDER BY release.version DESC, release.id DESC LIMIT 2">(
         db, key, revision);
     while (rows.next()) {
-      ReleasePtr release = read_release(rows, key);
+      ReleasePtr release = read_release(db, rows, key);
       change.secret = change.secret || release->secret || rows.flag(kReleaseColumns);
       if (release->revision == revision) {
         change.after = std::move(release);

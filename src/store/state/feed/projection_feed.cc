@@ -21,14 +21,14 @@ FeedPosition newest_of(Database& db) {
 
 void read_releases(Database& db, FeedBatch& batch, std::uint64_t after, const FeedLimits& limits) {
   Rows rows = select_releases<
-      ", c.key, release.id FROM release JOIN config c ON c.number = release.config WHERE release.id > ? ORDER BY "
+      ", c.key FROM release JOIN config c ON c.number = release.config WHERE release.id > ? ORDER BY "
       "release.id">(db, after);
   std::uint64_t bytes = 0;
   while (rows.next()) {
-    ReleasePtr release = read_release(rows, rows.text(kReleaseColumns));
+    ReleasePtr release = read_release(db, rows, rows.text(kReleaseColumns));
     bytes += release->content.size();
     if (batch.releases.size() == limits.releases || (!batch.releases.empty() && bytes > limits.bytes)) return;
-    batch.until.release = rows.number(kReleaseColumns + 1);
+    batch.until.release = rows.number(kReleaseIdColumn);
     batch.releases.push_back({.id = batch.until.release, .release = std::move(release)});
   }
   batch.until.release = std::max(after, batch.newest.release);
@@ -113,10 +113,9 @@ Result<FeedPosition> ChangeFeed::published(const std::function<Result<>(FeedRele
   return guarded(impl_->connections.file(), [&]() -> Result<FeedPosition> {
     const auto db = impl_->connections.take(until);
     Rows rows = select_releases<
-        ", c.key, release.id FROM config c JOIN release ON release.id = c.release WHERE c.deleted = 0 ORDER BY c.key">(
-        *db);
+        ", c.key FROM config c JOIN release ON release.id = c.release WHERE c.deleted = 0 ORDER BY c.key">(*db);
     while (rows.next())
-      TRYV(each({.id = rows.number(kReleaseColumns + 1), .release = read_release(rows, rows.text(kReleaseColumns))}));
+      TRYV(each({.id = rows.number(kReleaseIdColumn), .release = read_release(*db, rows, rows.text(kReleaseColumns))}));
     return newest_of(*db);
   });
 }

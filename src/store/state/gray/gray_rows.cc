@@ -197,7 +197,7 @@ void tell_of_gray_releases(ApplyContext& context, const std::string& key, bool h
       select_releases<", c.created, c.flags FROM config c JOIN release ON release.id = c.release WHERE c.key = ?">(
           context.db, key);
   if (!rows.next()) return;
-  const auto release = read_release(rows, key);
+  const auto release = read_release(context.db, rows, key);
   release->created = rows.number(kReleaseColumns);
   release->flags = rows.number(kReleaseColumns + 1);
   GrayHistory history = find_history(context.db, key).value_or(GrayHistory(release->revision));

@@ -120,11 +120,12 @@ Result<Page<FoundConfig>> Queries::configs(const ConfigFilter& filter, const Pag
       if (!row.next()) return true;
       FoundConfig config{read_info(row, std::string(key))};
       if (config.secret && filter.without_secrets) return true;
-      if (reads_content && config.secret && filter.open) {
-        const auto content = filter.open(key, row.view(kInfoColumns));
+      const ReleasePtr stored = reads_content ? read_release(db, row, key) : nullptr;
+      if (stored && config.secret && filter.open) {
+        const auto content = filter.open(key, stored->content);
         if (content ? !search.find(key, config.format, *content, config.matches) : !search.find_by_name(key))
           return true;
-      } else if (reads_content && !search.find(key, config.format, row.view(kInfoColumns), config.matches)) {
+      } else if (stored && !search.find(key, config.format, stored->content, config.matches)) {
         return true;
       }
       if (config.secret) {
@@ -166,7 +167,7 @@ Result<ReleasePtr> Queries::release(const ConfigKey& key, Version version) const
         select_releases<" FROM release WHERE release.config = ? AND release.version = ? AND release.deleted = 0">(
             db, config, version);
     if (!rows.next()) return fail(errors::VersionNotFound{.key = key.to_string(), .version = version});
-    return read_release(rows, key.to_string());
+    return read_release(db, rows, key.to_string());
   });
 }
 

@@ -8,6 +8,7 @@
 
 #include "base/crypto/crypto.h"
 #include "store/proto/command.pb.h"
+#include "store/state/apply/compressed_contents.h"
 #include "store/state/refusal.h"
 
 namespace cc::state {
@@ -35,6 +36,7 @@ std::string replicated_rows_of(Database& database, const std::string& table) {
   for (Rows rows = database.query("SELECT name, pk FROM pragma_table_info(?) ORDER BY pk, cid", table); rows.next();) {
     const std::string name = rows.text(0);
     if (name == "message" || (table == "answered" && name == "outcome")) continue;
+    if (table == "compressed_content" && name != "id") continue;
     columns.push_back(fmt::format("[{}]", name));
     if (rows.flag(1)) key.push_back(columns.back());
   }
@@ -64,6 +66,17 @@ void add_outcomes(Digest& digest, Database& database) {
   }
 }
 
+// The contents themselves: their compressed bytes depend on the version of zstd.
+void add_compressed_contents(Digest& digest, Database& database) {
+  CompressedContents contents(database);
+  Rows rows = database.query(
+      "SELECT id FROM release CROSS JOIN compressed_content USING (id) ORDER BY config DESC, version DESC");
+  while (rows.next()) {
+    const std::string* const content = contents.read(rows.number(0));
+    digest.add(content != nullptr ? std::string_view(*content) : "");
+  }
+}
+
 }  // namespace
 
 std::string checksum_of(Database& database) {
@@ -74,6 +87,7 @@ std::string checksum_of(Database& database) {
        tables.next();)
     add_table(digest, database, tables.text(0));
   add_outcomes(digest, database);
+  add_compressed_contents(digest, database);
   return digest.hex();
 }
 

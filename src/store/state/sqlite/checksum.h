@@ -8,7 +8,9 @@
 namespace cc::state {
 
 // SHA-256, hex, over all rows of all tables in order of their keys. Columns named `message` and the messages of stored
-// outcomes are left out: they are not replicated (store/state/README.md). requires: a transaction is open
+// outcomes are left out: they are not replicated (store/state/README.md). Compressed contents count as
+// what they contain.
+// requires: a transaction is open
 std::string checksum_of(Database& database);
 
 }  // namespace cc::state

@@ -66,12 +66,12 @@ TEST_F(Damaged, RejectsATruncatedFile) {
 }
 
 TEST_F(Damaged, DoesNotServeAlteredContentInAnIntactPage) {
-  const std::string content = "pool: " + std::string(1000, '7') + "\n";
+  const std::string content = "pool: " + std::string(500, '7') + "\n";
   done(commands.publish(kKey, content));
   state.reset();
   execute("UPDATE release SET content = CAST(replace(CAST(content AS TEXT), ': 7', ': 8') AS BLOB)");
   reopen();
-  const auto loaded = state->load_releases(1, [](std::size_t, const Release&) { return Result<>(); });
+  const auto loaded = state->load_releases(1, [](std::size_t, const Release&, std::string_view) { return Result<>(); });
   ASSERT_FALSE(loaded);
   EXPECT_EQ(loaded.error().code, Code::corruption);
   EXPECT_THAT(loaded.error().message, HasSubstr(kKey));

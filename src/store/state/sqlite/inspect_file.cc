@@ -64,9 +64,7 @@ Result<bool> drop_unused_keyring(const Path& file) {
     Database database(file, Database::Access::write);
     const std::string magic = to_hex(kSealedMagic);
     const std::size_t size = kSealedMagic.size();
-    const bool used =
-        database.query("SELECT 1 FROM release WHERE lower(hex(substr(content, 1, ?1))) = ?2 LIMIT 1", size, magic)
-            .next() ||
+    bool used =
         database.query("SELECT 1 FROM draft WHERE lower(hex(substr(content, 1, ?1))) = ?2 LIMIT 1", size, magic)
             .next() ||
         database.query("SELECT 1 FROM change_content LIMIT 1").next() ||
@@ -75,8 +73,11 @@ Result<bool> drop_unused_keyring(const Path& file) {
         database.query("SELECT 1 FROM subscription LIMIT 1").next() ||  // its address is always encrypted
         database.query("SELECT 1 FROM gray_release WHERE steps GLOB '*\"sealed_guard\":\"[^\"]*' LIMIT 1").next() ||
         // Single encrypted values: store/sealing/sealed_values_in_text.h.
-        database.query("SELECT 1 FROM release WHERE instr(content, CAST('SEALED(' AS BLOB)) > 0 LIMIT 1").next() ||
         database.query("SELECT 1 FROM gray_release WHERE instr(content, CAST('SEALED(' AS BLOB)) > 0 LIMIT 1").next();
+    read_all_releases(database, [&](const Release& release) {
+      used = used || is_sealed(release.content) || release.content.contains("SEALED(");
+      return !used;
+    });
     if (used) return false;
     database.run("UPDATE keyring SET wrapped = x''");
     return true;
@@ -91,7 +92,7 @@ Result<std::vector<ReleasePtr>> configs_in(const Path& file, const std::string& 
     for (Rows rows = select_releases<", c.key FROM config c JOIN release ON release.id = c.release WHERE c.deleted = 0 "
                                      "AND substr(c.key, 1, length(?1)) = ?1 ORDER BY c.key">(database, prefix);
          rows.next();) {
-      found.push_back(read_release(rows, rows.view(kReleaseColumns)));
+      found.push_back(read_release(database, rows, rows.view(kReleaseColumns)));
     }
     return found;
   });
@@ -106,12 +107,11 @@ Result<StateSummary> verify_state(const Path& file, const std::stop_token& stop)
     if (Rows rows = database.query("PRAGMA integrity_check(1)"); !rows.next() || rows.view(0) != "ok")
       return fail(errors::StateCheckFailed{.finding = rows.text(0)});
     std::uint64_t read = 0;
-    for (Rows rows = select_releases<", c.key FROM release JOIN config c ON c.number = release.config">(database);
-         rows.next();) {
-      read_release(rows, rows.view(kReleaseColumns));  // verifies the checksum of the content
+    read_all_releases(database, [&](const Release&) {  // verifies the checksums of the contents
       ++read;
       throttle_background_work();
-    }
+      return true;
+    });
     const StateSummary contents = count(database);
     if (read != contents.releases) {
       return fail(errors::ReleasesWithoutConfig{.count = contents.releases - read, .all = contents.releases});

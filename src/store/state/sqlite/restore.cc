@@ -92,7 +92,7 @@ Release newest_of(ApplyContext& context, const std::string& key, std::uint64_t c
       " FROM release WHERE release.config = ? AND release.deleted = 0 ORDER BY release.version DESC LIMIT 1">(
       context.db, config);
   if (!rows.next()) throw SQLite::Exception("there is no release of " + key, SQLITE_CORRUPT);
-  return *read_release(rows, key);
+  return *read_release(context.db, rows, key);
 }
 
 // Publishes the config of the state again for clients that have seen it as `seen`. A config that does not exist in the

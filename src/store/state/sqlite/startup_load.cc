@@ -92,15 +92,17 @@ Result<> load_part(const Path& file, const Part& part, std::size_t number, const
     const auto database = open_reader(file);
     const bool any_gray = database->query("SELECT 1 FROM gray_history LIMIT 1").next();
     Release release;
+    CompressedContents contents(*database);
     Rows rows = select_releases<
         ", c.key, c.created, c.flags FROM config c JOIN release ON release.id = c.release WHERE c.key >= ? ORDER BY "
         "c.key LIMIT ?">(*database, part.first, part.count);
     while (rows.next()) {
-      read_release(rows, rows.view(kReleaseColumns), release);
+      read_release(contents, rows, rows.view(kReleaseColumns), release);
       release.created = rows.number(kReleaseColumns + 1);
       release.flags = rows.number(kReleaseColumns + 2);
       release.gray = any_gray ? load_gray_releases(*database, release) : nullptr;
-      TRYV(each(number, release));
+      const bool compressed = is_stored_compressed(release.size, release.secret);
+      TRYV(each(number, release, compressed ? frame_of_content(*database, rows.number(kReleaseIdColumn)) : ""));
     }
     return {};
   });

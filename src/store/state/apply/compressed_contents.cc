@@ -1,0 +1,111 @@
+#include "store/state/apply/compressed_contents.h"
+
+#include <ranges>
+#include <vector>
+
+#include "base/compression.h"
+
+namespace cc::state {
+namespace {
+
+// The other records of a release take about as much, so compressing less would only cost time.
+constexpr std::uint64_t kSmallestCompressed = 1000;
+// Above any content. Limits what a damaged frame can allocate.
+constexpr std::size_t kLargestDecompressed = 256u << 20;
+
+struct ContentRow {
+  std::uint64_t id = 0, base = 0, dependents = 0;
+  std::string frame;
+};
+
+std::optional<ContentRow> find_content_row(Database& db, std::uint64_t id) {
+  Rows rows = db.query("SELECT base, dependents, frame FROM compressed_content WHERE id = ?", id);
+  if (!rows.next()) return std::nullopt;
+  return ContentRow{.id = id, .base = rows.number(0), .dependents = rows.number(1), .frame = rows.text(2)};
+}
+
+void insert_content_row(Database& db, const ContentRow& row) {
+  db.run("INSERT INTO compressed_content VALUES (?, ?, ?, ?)", row.id, row.base, row.dependents, Blob{row.frame});
+}
+
+void delete_content_row(Database& db, std::uint64_t id) {
+  db.run("DELETE FROM compressed_content WHERE id = ?", id);
+}
+
+// Not an UPDATE: only after a deletion does SQLite merge pages that have become nearly empty.
+void replace_content_row(Database& db, const ContentRow& row) {
+  delete_content_row(db, row.id);
+  insert_content_row(db, row);
+}
+
+// Returns the number of contents that depend on `base` afterwards. A damaged row stays as it is: it must not prevent
+// the publish that replaces it.
+std::uint64_t turn_into_difference(Database& db, std::uint64_t id, std::uint64_t base, std::string_view of_base) {
+  const auto row = find_content_row(db, id);
+  if (!row || row->dependents >= kMostDifferences) return 0;
+  const auto content = zstd_decompress(row->frame, kLargestDecompressed);
+  if (!content) return 0;
+  std::string difference = zstd_compress(*content, of_base);
+  if (difference.size() > row->frame.size() / 4 * 3) return 0;
+  replace_content_row(db, {.id = id, .base = base, .dependents = row->dependents, .frame = std::move(difference)});
+  return row->dependents + 1;
+}
+
+// The content that is a difference from that of `id`.
+std::optional<ContentRow> find_dependent(Database& db, std::uint64_t id) {
+  Rows rows = db.query(
+      "SELECT older.id FROM release this JOIN release older ON older.config = this.config AND older.version < "
+      "this.version WHERE this.id = ? ORDER BY older.version DESC, older.id DESC LIMIT 1",
+      id);
+  auto row = rows.next() ? find_content_row(db, rows.number(0)) : std::nullopt;
+  return row && row->base == id ? row : std::nullopt;
+}
+
+}  // namespace
+
+bool is_stored_compressed(std::uint64_t size, bool secret) {
+  return size >= kSmallestCompressed && !secret;
+}
+
+void add_compressed_content(Database& db, std::uint64_t id, std::string_view content,
+                            std::optional<std::uint64_t> previous) {
+  const std::uint64_t dependents = previous ? turn_into_difference(db, *previous, id, content) : 0;
+  insert_content_row(db, {.id = id, .dependents = dependents, .frame = zstd_compress(content)});
+}
+
+void delete_compressed_content(Database& db, std::uint64_t id) {
+  // Retention deletes the oldest first, on which nothing depends. But a command may name any release.
+  if (const auto dependent = find_dependent(db, id)) {
+    CompressedContents contents(db);
+    if (const std::string* const content = contents.read(dependent->id)) {
+      replace_content_row(db,
+                          {.id = dependent->id, .dependents = dependent->dependents, .frame = zstd_compress(*content)});
+    }
+  }
+  delete_content_row(db, id);
+}
+
+std::string frame_of_content(Database& db, std::uint64_t id) {
+  auto row = find_content_row(db, id);
+  return row && row->base == 0 ? std::move(row->frame) : std::string();
+}
+
+const std::string* CompressedContents::read(std::uint64_t id) {
+  std::vector<std::string> frames;
+  std::uint64_t next = id;
+  while (next != 0 && !(last_ && next == last_id_)) {
+    auto row = find_content_row(db_, next);
+    if (!row || frames.size() > kMostDifferences) return nullptr;
+    frames.push_back(std::move(row->frame));
+    next = row->base;
+  }
+  if (next == 0) last_.emplace();
+  last_id_ = id;
+  for (const std::string& frame : frames | std::views::reverse) {
+    last_ = zstd_decompress(frame, kLargestDecompressed, *last_);
+    if (!last_) return nullptr;
+  }
+  return &*last_;
+}
+
+}  // namespace cc::state
