@@ -31,9 +31,9 @@ class SnapshotOfState final : public consensus::StateMachine::Snapshot {
 // For a large state. More threads would wait for each other's allocations and for the disk.
 constexpr unsigned kMostThreadsToLoad = 4;
 
-Result<view::PackedPtr> pack_in_clear(const sealing::Keyring* keyring, Release& release) {
+Result<view::PackedPtr> pack_in_clear(const sealing::Keyring* keyring, Release& release, std::string_view frame) {
   if (!release.gray && !is_sealed(release.content) && !sealing::has_sealed_values(release.content))
-    return view::PackedRelease::pack(std::move(release));
+    return view::PackedRelease::pack(std::move(release), frame);
   TRY(const ReleasePtr in_clear, sealing::open_release(keyring, std::make_shared<const Release>(std::move(release))));
   return view::PackedRelease::pack(in_clear);
 }
@@ -87,8 +87,8 @@ Result<StateMachine::Releases> StateMachine::read_releases(const sealing::Keyrin
     Releases releases;
   };
   std::vector<Part> parts(std::clamp(std::thread::hardware_concurrency(), 1u, kMostThreadsToLoad));
-  TRYV(state_.load_releases(parts.size(), [&](std::size_t part, Release& release) -> Result<> {
-    TRY(parts[part].releases.emplace_back(), pack_in_clear(keyring.get(), release));
+  TRYV(state_.load_releases(parts.size(), [&](std::size_t part, Release& release, std::string_view frame) -> Result<> {
+    TRY(parts[part].releases.emplace_back(), pack_in_clear(keyring.get(), release, frame));
     return {};
   }));
   Releases all = std::move(parts.front().releases);

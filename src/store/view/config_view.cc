@@ -35,6 +35,7 @@ constexpr std::size_t kKeptOfUnpacked = 4;
 
 // With a limit, at most so many releases are checked in one call: about a millisecond.
 constexpr std::size_t kMostLookedAt = 4096;
+constexpr std::size_t kMostUnpacked = 4u << 20;  // bytes, for the same reason
 
 }  // namespace
 
@@ -334,12 +335,14 @@ View::Changes View::changes(std::span<const Interest> interests, std::size_t lim
   const auto repeats = std::ranges::unique(found);
   found.erase(repeats.begin(), repeats.end());
   Revision last = 0;
+  std::size_t unpacked = 0;
   for (const auto& [revision, release] : found) {
-    if (limit != 0 && changes.releases.size() >= limit && last != revision) {
+    if (limit != 0 && (changes.releases.size() >= limit || unpacked >= kMostUnpacked) && last != revision) {
       changes.revision = last;
       break;
     }
     last = revision;
+    unpacked += release->unpacked_size();
     changes.releases.push_back(find(release->key(), who));
   }
   return changes;

@@ -97,8 +97,8 @@ class View {
   using Filter = std::function<bool(const PackedRelease&)>;
   // Releases and tombstones that match `interests`, as `who` gets them, are newer than the revision of the interest,
   // and pass the filter, if any. With a `limit` the result ends with the revision that reaches it, or when too many
-  // releases were checked for one call on this thread: call again for changes newer than `revision`. The cost is
-  // proportional to the result, or to the releases that match the interests, whichever is smaller. 0: no limit.
+  // releases were checked or unpacked for one call on this thread: call again for changes newer than `revision`. The
+  // cost is proportional to the result, or to the releases that match the interests, whichever is smaller. 0: no limit.
   Changes changes(std::span<const Interest> interests, std::size_t limit = 0, const Filter& filter = {},
                   const InstanceIdentity& who = kSeesMain) const;
   // Whether changes() has to check only a few releases: few match the interests, or few are newer than them.

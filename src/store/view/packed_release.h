@@ -4,6 +4,9 @@
 
 #include <atomic>
 #include <cstdint>
+#include <memory>
+#include <mutex>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <variant>
@@ -14,18 +17,21 @@
 #include "model/event.h"
 #include "model/gray.h"
 #include "model/types.h"
+#include "store/view/shared_content.h"
 
 namespace cc::view {
 
 class PackedRelease;
 using PackedPtr = boost::intrusive_ptr<const PackedRelease>;
 
-// Immutable. Large releases, and those with encrypted values or gray releases, are stored as a Release.
+// Immutable. Larger contents are outside the block, and shared with equal ones (shared_content.h). Large secrets,
+// releases with encrypted values or gray releases, and the first with a large content are stored as a Release.
 class PackedRelease {
  public:
-  static PackedPtr pack(const ReleasePtr& release);
+  // `frame`: the result of zstd_compress() for the content, if the caller has it.
+  static PackedPtr pack(const ReleasePtr& release, std::string_view frame = {});
   // The same. `release` keeps the memory of its texts for reuse.
-  static PackedPtr pack(Release&& release);
+  static PackedPtr pack(Release&& release, std::string_view frame = {});
 
   std::string_view key() const { return {text(), key_size_}; }
   Revision revision() const { return revision_; }
@@ -40,8 +46,9 @@ class PackedRelease {
   // The revision of the latest change of the release or of its gray releases.
   Revision changed() const { return is_gray_ ? gray()->changed() : revision_; }
 
+  // Callers on all threads share one copy of a larger content, as long as any of them holds it.
   ReleasePtr unpack() const;
-  // The approximate memory for that, without the shared content of a large release.
+  // The approximate memory for that, in addition to this object.
   std::size_t unpacked_size() const;
 
   PackedRelease(const PackedRelease&) = delete;
@@ -55,13 +62,22 @@ class PackedRelease {
     std::uint16_t content_size, author_size, comment_size;
     std::uint8_t rolled_back_from_size, format;
   };
-  using Rest = std::variant<ReleasePtr, Small>;
+  struct Larger {
+    Small small;  // without a content
+    SharedContent content;
+    std::mutex mutex{};
+    std::weak_ptr<const Release> unpacked{};  // guarded by mutex
+  };
+  using Rest = std::variant<ReleasePtr, Small, std::unique_ptr<Larger>>;
 
   PackedRelease(const Release& release, Rest rest);
   ~PackedRelease() = default;
   static PackedPtr make(const Release& release, Rest rest, std::span<const std::string_view> texts);
-  static bool is_small(const Release& release);
-  static PackedPtr pack_small(const Release& release);
+  static PackedPtr pack_whole(const ReleasePtr& release);
+  static PackedPtr pack_texts(const Release& release, std::optional<SharedContent> shared = {});
+  const Small* small() const;  // null if it is stored as a Release
+  Larger* larger() const;
+  void unpack_texts(Release& release) const;
 
   // The key is stored after the object, followed by the other texts of a small release.
   const char* text() const { return reinterpret_cast<const char*>(this + 1); }

@@ -44,7 +44,59 @@ void expect_equal(const Release& a, const Release& b) {
   EXPECT_EQ(a.shows_values, b.shows_values);
 }
 
-TEST(PackedRelease, RoundTripsAnySize) {
+ReleasePtr not_secret(std::string content, Revision revision = 77) {
+  Release release = published(std::move(content));
+  release.secret = false;
+  release.revision = revision;
+  release.etag = '"' + std::to_string(revision) + '"';
+  return std::make_shared<const Release>(std::move(release));
+}
+
+TEST(PackedRelease, RoundTripsEqualContentsOfAnySize) {
+  for (const std::size_t size : {0, 999, 1000, 16'384, 16'385, 100'000}) {
+    SCOPED_TRACE(size);
+    const ReleasePtr first = not_secret(std::string(size, 'x')), second = not_secret(std::string(size, 'x'), 78);
+    PackedPtr packed_first = PackedRelease::pack(first);
+    const PackedPtr packed_second = PackedRelease::pack(second);
+    expect_equal(*packed_first->unpack(), *first);
+    packed_first.reset();
+    EXPECT_EQ(packed_second->content_size(), size);
+    EXPECT_EQ(packed_second->format(), Format::yaml);
+    expect_equal(*packed_second->unpack(), *second);
+  }
+}
+
+TEST(PackedRelease, KeepsEqualContentsOnceAndOnlyWhileTheyAreUsed) {
+  ReleasePtr first = not_secret(std::string(100'000, 'y')), second = not_secret(first->content, 78);
+  const std::weak_ptr<const Release> first_copy = first, second_copy = second;
+  PackedPtr packed_first = PackedRelease::pack(std::exchange(first, nullptr));
+  PackedPtr packed_second = PackedRelease::pack(std::exchange(second, nullptr));
+  EXPECT_TRUE(second_copy.expired());
+  packed_first.reset();
+  EXPECT_FALSE(first_copy.expired());
+  packed_second.reset();
+  EXPECT_TRUE(first_copy.expired());
+}
+
+TEST(PackedRelease, DoesNotShareContentsWhoseChecksumsOnlyAreEqual) {
+  for (const std::size_t size : {2000, 100'000}) {
+    const ReleasePtr first = not_secret(std::string(size, 'a'));
+    Release other = *first;
+    other.content.back() = 'b';
+    const PackedPtr packed_first = PackedRelease::pack(first);
+    EXPECT_EQ(PackedRelease::pack(Release(other))->unpack()->content, other.content);
+  }
+}
+
+TEST(PackedRelease, HasOneUnpackedCopyWhileItIsUsed) {
+  const PackedPtr packed = PackedRelease::pack(not_secret(std::string(5000, 'x')));
+  ReleasePtr copy = packed->unpack();
+  EXPECT_EQ(packed->unpack(), copy);
+  const std::weak_ptr<const Release> unused = std::exchange(copy, nullptr);
+  EXPECT_TRUE(unused.expired());
+}
+
+TEST(PackedRelease, RoundTripsASecretOfAnySize) {
   for (const std::size_t size : {0, 1, 256, 512, 513, 4096, 4097, 100'000}) {
     SCOPED_TRACE(size);
     const Release release = published(std::string(size, 'x'));
