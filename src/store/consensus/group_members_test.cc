@@ -38,6 +38,22 @@ TEST_F(GroupTest, AddsAndRemovesMembers) {
   EXPECT_EQ(log(1).status().servers.size(), 2u);
 }
 
+TEST_F(GroupTest, SingleNodeKeepsFewEntriesInMemoryAndCanStillBeJoined) {
+  found(1);
+  start(1);
+  for (const char letter : {'a', 'b', 'c'})
+    ASSERT_TRUE(ask(log(1), std::string(1u << 20, letter)).get());
+  EXPECT_TRUE(eventually([&] { return log(1).status().first > 3; }));
+  EXPECT_EQ(log(1).status().snapshots_taken, 0u);
+
+  const std::string address = free_address();
+  prepare(2, address).join = true;
+  start(2);
+  ASSERT_TRUE(change(1, {.kind = Change::Kind::add, .node = 2, .address = address}));
+  EXPECT_TRUE(eventually([&] { return membership(1, 2) == Membership::voter; }));
+  expect_agreement();
+}
+
 TEST_F(GroupTest, FollowerRemovesTheLeader) {
   found(3);
   start_all();

@@ -121,7 +121,7 @@ struct Options {
   std::chrono::milliseconds heartbeat_interval{100};
   // A snapshot is taken after so many bytes of commands since the last one. The limit grows with the size of the last
   // snapshot, up to four times, and by one eighth for each member with a smaller id, so that the nodes do not take
-  // theirs at the same time. Until then the entries are in memory.
+  // theirs at the same time. Until then the entries are in memory, unless this is the only node.
   std::uint64_t snapshot_after_bytes = 64u << 20;
   unsigned snapshot_after_entries = 0;  // or after so many entries; 0: no such limit
   // A larger state is copied only when another node needs the copy. Otherwise the log is truncated up to what the

@@ -224,6 +224,7 @@ void RaftNode::flush() {
     process_ready();
   }
   write();
+  forget_entries_if_alone();
   take_snapshot_if_due(false);
 }
 
@@ -343,6 +344,7 @@ void RaftNode::apply(const cc_entry& entry) {
 void RaftNode::applied(Index index, Term term, std::size_t bytes) {
   applied_ = {.index = index, .term = term};
   changes_.erase(changes_.begin(), changes_.upper_bound(index));
+  bytes_held_ += bytes;
   taker_.entry_applied(bytes);
 }
 

@@ -195,6 +195,7 @@ class RaftNode final : LogStorage::Owner, SnapshotTaker::Owner {
   bool writes_snapshot() const { return taker_.busy() || storage_.putting(); }
   void take_snapshot_if_due(bool requested);
   void compact(const SnapshotReference& reference, Index until);
+  void forget_entries_if_alone();
   void hand_over_fetched();
   void put_fetched(const cc_snapshot& snapshot);
   Result<> installed(const SnapshotPoint& point, const SnapshotReference& reference);
@@ -230,6 +231,7 @@ class RaftNode final : LogStorage::Owner, SnapshotTaker::Owner {
   std::optional<EarlyElection> early_election_;  // while no leader is known
   std::vector<cc_read> reads_;
 
+  std::uint64_t bytes_held_ = 0;  // of the entries that were applied since cc_raft_forget_applied()
   SnapshotTaker taker_;
   SnapshotReceiver receiver_;
   std::map<MemberId, Mono> offered_;  // when a snapshot was offered, by member

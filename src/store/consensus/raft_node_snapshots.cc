@@ -13,6 +13,8 @@ namespace {
 
 // A disconnected node gets the missing entries, not a copy of a large state, if it returns within this time.
 constexpr auto kKeepEntriesForMembers = std::chrono::minutes(5);
+// Up to here a node that joins a new cluster gets its entries, and needs no snapshot.
+constexpr std::uint64_t kMostBytesHeldAlone = 2u << 20;
 
 }  // namespace
 
@@ -69,6 +71,15 @@ void RaftNode::compact(const SnapshotReference& reference, Index until) {
   const cc_snapshot snapshot{
       .index = point.index, .term = point.term, .members = view_of(members), .data = view_of(offer)};
   require(cc_raft_compact(raft_.get(), &snapshot, until));
+}
+
+// A single node sends its log to no other node, so applied entries stay on disk only. A node that joins gets a
+// snapshot.
+void RaftNode::forget_entries_if_alone() {
+  if (bytes_held_ < kMostBytesHeldAlone || members_.all.size() != 1 || !runs() || writes_snapshot()) return;
+  bytes_held_ = 0;
+  require(cc_raft_forget_applied(raft_.get()));
+  process_ready();
 }
 
 // --- snapshots from the leader ---

@@ -143,6 +143,8 @@ bool cc_raft_snapshot_sent(cc_raft* raft, uint64_t member, bool arrived);
 // This node has taken a snapshot: removes entries up to `until` from memory. The snapshot is offered to the members in
 // its list; for other members cc_status.snapshot_wanted requests a newer one.
 bool cc_raft_compact(cc_raft* raft, const cc_snapshot* snapshot, uint64_t until);
+// Removes the entries that are applied and on disk from memory. A member that needs them gets a newer snapshot.
+bool cc_raft_forget_applied(cc_raft* raft);
 
 // For the leader. Both return the index of the first entry; 0: not accepted.
 uint64_t cc_raft_propose(cc_raft* raft, const cc_bytes* commands, size_t n);

@@ -165,6 +165,15 @@ pub unsafe extern "C" fn cc_raft_compact(engine: &mut Engine, snapshot: &CSnapsh
 }
 
 #[no_mangle]
+pub extern "C" fn cc_raft_forget_applied(engine: &mut Engine) -> bool {
+    run(engine, |engine| {
+        let log = &engine.node.raft.raft_log;
+        let until = log.applied.min(log.persisted);
+        engine.node.mut_store().forget(until);
+    })
+}
+
+#[no_mangle]
 pub unsafe extern "C" fn cc_raft_propose(engine: &mut Engine, commands: *const CBytes, n: usize) -> u64 {
     let to_entry = |data: &CBytes| Entry { data: Bytes::copy_from_slice(data.as_slice()), ..Default::default() };
     let entries = slice(commands, n).iter().map(to_entry).collect();

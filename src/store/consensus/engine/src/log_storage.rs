@@ -43,14 +43,18 @@ impl LogStorage {
 
     /// Takes a snapshot of this node, and removes entries up to `until`.
     pub fn compact(&mut self, snapshot: Snapshot, until: u64) {
-        let until = until.min(snapshot.get_metadata().index);
+        self.forget(until.min(snapshot.get_metadata().index));
+        self.snapshot = snapshot;
+        self.snapshot_wanted.set(false);
+    }
+
+    /// Removes entries up to `until`.
+    pub fn forget(&mut self, until: u64) {
         while self.first <= until {
             let Some(entry) = self.entries.pop_front() else { break };
             self.truncated_term = entry.term;
             self.first += 1;
         }
-        self.snapshot = snapshot;
-        self.snapshot_wanted.set(false);
     }
 }
 
