@@ -1,6 +1,6 @@
-"""Changes security.encryption_key on one node after the other while the cluster is used, and raft.secret on all at once."""
+"""Changes security.encryption_key on one node after the other while the cluster is used."""
 
-from client import Client, config
+from client import Client, config, log_in
 from group import SECRETS
 from nemesis import wait_for_changes
 from node import wait_until
@@ -66,20 +66,20 @@ def test_changes_the_encryption_key_under_load(make_group, seed):
 
 
 def test_changes_the_secret_from_which_the_others_are_derived(make_group):
-    """In development, raft.secret is enough. All nodes are stopped while it is changed."""
+    """In development, raft.secret is enough."""
     group = make_group(security_encryption_key=None, security_jwt_secret=None)
     admin = Client(group[1], group.token)
     admin.publish(PASSWORD, b"correct-horse-1", secret="true")
     access_key = admin.post("/v1/keys", {"application": "shop"}, expect=201).json()["key"]
-    group.stop()
     for node in group:
-        node.settings.update(raft_secret=NEW, security_previous_encryption_key=SECRETS["raft_secret"])
-    group.token = None
-    group.start()
-    admin.get("/v1/whoami", expect=401)
+        restart(node, raft_previous_secret=NEW)
+    for node in group:
+        restart(node, raft_secret=NEW, raft_previous_secret=SECRETS["raft_secret"])
+    group.client(1).get("/v1/whoami", expect=200)
+    group.token = log_in(group[1]).token
     group.wait_caught_up()
     rotate(group, 1)
     for node in group:
-        restart(node, security_previous_encryption_key=None)
+        restart(node, raft_previous_secret=None)
     for number in group.nodes:
         assert Client(group[number], access_key).get(config(PASSWORD), expect=200).body == b"correct-horse-1"

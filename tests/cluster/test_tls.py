@@ -10,9 +10,11 @@ from node import wait_until
 from publishing import publish
 
 
-def certified(authority, number):
+def certified(authority, number, unit=None):
     """Settings of a node with a certificate of this authority, which it also requires from others."""
-    certificate, key = authority.issue(f"node{number}")
+    certificate, key = authority.issue(
+        f"node{number}" + (f"/OU={unit}" if unit else ""), f"node{number}", names=f"DNS:{number}"
+    )
     return {
         "raft_tls_certificate_file": certificate,
         "raft_tls_key_file": key,
@@ -55,7 +57,7 @@ def test_nodes_with_certificates_form_a_cluster(group, authority):
 
 
 def test_sighup_reloads_the_certificate(group, authority):
-    authority.issue("renewed", into="node1")
+    authority.issue("renewed", into="node1", names="DNS:1")
     group[1].signal(signal.SIGHUP)
     wait_until(
         lambda: certificate_at(group.raft_addresses[1], authority) == "renewed",
@@ -64,6 +66,12 @@ def test_sighup_reloads_the_certificate(group, authority):
     group[2].restart()
     publish(group, 2, "connected again")
     group.wait_one()
+
+
+def test_node_with_a_certificate_of_another_name_says_what_to_do(make_group, authority):
+    group = make_group(start=False)
+    group[1].settings.update(certified(authority, 2))
+    assert "is exactly the raft.node_id: 1" in group[1].refusal()
 
 
 @pytest.mark.parametrize(

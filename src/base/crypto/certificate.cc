@@ -34,7 +34,24 @@ Result<> check_valid_at(const X509* certificate, Wall now) {
   return {};
 }
 
+std::vector<std::string> subject_entries(const X509* certificate, int kind) {
+  std::vector<std::string> all;
+  const X509_NAME* const subject = X509_get_subject_name(certificate);
+  for (int at = X509_NAME_get_index_by_NID(subject, kind, -1); at >= 0;
+       at = X509_NAME_get_index_by_NID(subject, kind, at)) {
+    unsigned char* text = nullptr;
+    const int size = ASN1_STRING_to_UTF8(&text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, at)));
+    if (size >= 0) all.emplace_back(reinterpret_cast<const char*>(text), static_cast<std::size_t>(size));
+    OPENSSL_free(text);
+  }
+  return all;
+}
+
 }  // namespace
+
+bool CertificateInfo::has_name(std::string_view name) const {
+  return name == common_name || std::ranges::find(names, name) != names.end();
+}
 
 bool CertificateInfo::is_for(std::string_view host) const {
   return std::ranges::any_of(names, [&](std::string_view name) {
@@ -47,7 +64,10 @@ bool CertificateInfo::is_for(std::string_view host) const {
 CertificateInfo certificate_info(const x509_st* certificate) {
   CertificateInfo facts{.from = wall_of(X509_get0_notBefore(certificate)),
                         .until = wall_of(X509_get0_notAfter(certificate)),
-                        .names = {}};
+                        .names = {},
+                        .units = subject_entries(certificate, NID_organizationalUnitName)};
+  if (const auto common = subject_entries(certificate, NID_commonName); !common.empty())
+    facts.common_name = common.back();
   const std::unique_ptr<GENERAL_NAMES, void (*)(GENERAL_NAMES*)> names(
       static_cast<GENERAL_NAMES*>(X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr)),
       GENERAL_NAMES_free);

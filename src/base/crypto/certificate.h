@@ -16,9 +16,12 @@ namespace cc {
 
 struct CertificateInfo {
   std::optional<Wall> from, until;
-  std::vector<std::string> names;  // host names and addresses: "*.example.com", "10.0.0.5"
+  std::vector<std::string> names;    // host names and addresses: "*.example.com", "10.0.0.5"
+  std::string common_name{};         // CN of the subject
+  std::vector<std::string> units{};  // OU of the subject
 
-  bool is_for(std::string_view host) const;  // checks it as a client that connects to `host`
+  bool is_for(std::string_view host) const;    // checks it as a client that connects to `host`
+  bool has_name(std::string_view name) const;  // exactly, as its common name or in `names`; wildcards do not count
 };
 CertificateInfo certificate_info(const x509_st* certificate);
 

@@ -19,6 +19,7 @@
 #include "store/sealing/keyring.h"
 #include "store/state/apply/full_disk_commands.h"
 #include "store/state/apply/leader_time.h"
+#include "store/state/apply/observer_commands.h"
 #include "store/state/state.h"
 #include "store/view/packed_release.h"
 
@@ -73,6 +74,9 @@ class StateMachine final : public consensus::StateMachine {
   bool essential(std::string_view command) const override { return state::is_essential(command); }
   std::optional<std::string> with_leader_time(std::string_view command, Wall now) const override {
     return state::with_leader_time(command, now);
+  }
+  Result<std::string> from_observer(std::string_view command, Wall now) const override {
+    return state::from_observer(command, now);
   }
   Result<> deliver(std::move_only_function<void()> then) override;
   Result<> commit() override;

@@ -13,7 +13,9 @@ constexpr int kSearchTimeouts = 5;
 
 }  // namespace
 
-void CatchUp::check(const RaftNode& raft, Mono now) {
+void CatchUp::check(const RaftNode& raft, bool reaches_voter, Mono now) {
+  observes_ = raft.observes();
+  reaches_voter_ = reaches_voter;
   const bool silent = raft.stale();
   // While this thread applies much, or gets no processor, it reads no messages. That does not show that there is no
   // leader.
@@ -52,6 +54,9 @@ void CatchUp::ask(Mono now) {
 
 bool CatchUp::keeps_clients_away(Mono now) const {
   if (done()) return false;
+  // The observers of a site lose and find the voters together, so their clients have no better node.
+  if (observes_ && had_clients_) return false;
+  if (observes_ && !reaches_voter_ && !found_) return searched_ < timeout_;
   if (found_) return !had_clients_ || now - *found_ >= timeout_;
   return !had_clients_ && searched_ < kSearchTimeouts * timeout_;
 }

@@ -20,8 +20,8 @@ class CatchUp {
       : requests_(requests), timeout_(election_timeout) {}
 
   // In each iteration of the loop while the group is open. When the node finds a leader, also after an interruption of
-  // an election timeout, it asks what is committed.
-  void check(const RaftNode& raft, Mono now);
+  // an election timeout, it asks what is committed. `reaches_voter`: it is an observer, and connected to a voter.
+  void check(const RaftNode& raft, bool reaches_voter, Mono now);
   void closed(Mono now);  // the group is closed: there is no leader
 
   // False without a leader, too, unless the group is closed.
@@ -45,6 +45,7 @@ class CatchUp {
   Mono::duration searched_{};    // for how long the node has looked for a leader
   std::optional<Mono> found_;    // when the current contact began
   bool had_clients_ = false;
+  bool observes_ = false, reaches_voter_ = false;  // at the last check
 };
 
 }  // namespace cc::consensus

@@ -52,8 +52,9 @@ Wall GroupClock::wall() const {
   return Wall(mono + milliseconds(std::max(std::min(offset, latest), earliest)));
 }
 
-void GroupClock::set_members(const NodeId& self, const std::vector<NodeId>& members) {
+void GroupClock::set_members(const NodeId& self, const std::vector<NodeId>& members, std::vector<NodeId> voters) {
   const std::lock_guard lock(mutex_);
+  voters_ = std::move(voters);
   self_ = self;
   const auto before = std::exchange(others_, {});
   for (const NodeId& node : members) {
@@ -66,11 +67,13 @@ void GroupClock::set_members(const NodeId& self, const std::vector<NodeId>& memb
 
 void GroupClock::update_limits() {
   std::vector<Offset> known;
+  std::size_t members = 1;
   for (const auto& [node, offset] : others_) {
+    if (!voters_.empty() && std::ranges::find(voters_, node) == voters_.end()) continue;
+    ++members;
     if (offset) known.push_back(*offset);
   }
   std::ranges::sort(known);
-  const std::size_t members = others_.size() + 1;
   const std::size_t majority = members / 2 + 1;
   const bool is_known = known.size() >= majority;
   earliest_ = is_known ? (known[known.size() - majority] - kTolerance).count() : -kNoLimit;

@@ -37,8 +37,8 @@ class GroupClock final : public Clock {
   // The uncorrected clock, for times of files on this machine.
   const Clock& own() const { return own_; }
 
-  // `self` may be in `members`. Clocks of other nodes are ignored.
-  void set_members(const NodeId& self, const std::vector<NodeId>& members);
+  // `self` may be in `members`. Clocks of other nodes are ignored. Only `voters` correct the time; empty: all members.
+  void set_members(const NodeId& self, const std::vector<NodeId>& members, std::vector<NodeId> voters = {});
   // The members whose clocks differ from those of the others by kTolerance or more.
   std::vector<ClockDifference> differences() const;
 
@@ -59,6 +59,7 @@ class GroupClock final : public Clock {
   std::atomic<std::int64_t> earliest_ = -kNoLimit, latest_ = kNoLimit;  // of the offset, in milliseconds
   mutable std::mutex mutex_;
   NodeId self_;                                     // guarded by mutex_
+  std::vector<NodeId> voters_;                      // guarded by mutex_
   std::map<NodeId, std::optional<Offset>> others_;  // guarded by mutex_; nullopt: not known yet
 };
 

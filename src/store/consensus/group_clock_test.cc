@@ -52,6 +52,15 @@ class GroupClockTest : public testing::Test {
   std::map<int, Machine> nodes;
 };
 
+TEST_F(GroupClockTest, ObserversDoNotCorrectTheTime) {
+  form(7);
+  nodes.at(1).clock.set_members(1, {1, 2, 3, 4, 5, 6, 7}, {1, 2, 3});
+  for (int observer = 4; observer <= 7; ++observer)
+    nodes.at(observer).own.shift = 1h;
+  compare();
+  EXPECT_EQ(ahead(1), 0ms);
+}
+
 TEST_F(GroupClockTest, CorrectsAClockThatAllOthersContradict) {
   form(3);
   nodes.at(2).own.shift = -2h;

@@ -70,6 +70,12 @@ class StateMachine {
   // that of the leader, whichever node has received the request. Log thread only.
   virtual std::optional<std::string> with_leader_time(std::string_view /*command*/, Wall /*now*/) const { return {}; }
 
+  // Called on the leader for commands of observers, if the nodes have certificates. Returns the command to be
+  // proposed, or why an observer may not propose it. Log thread only.
+  virtual Result<std::string> from_observer(std::string_view command, Wall /*now*/) const {
+    return std::string(command);
+  }
+
   // Ends a batch: makes everything that was applied since the last one visible, then runs `then` exactly once, on any
   // thread. The commands are durable in the log; the machine's own file need not have them yet. After an error `then`
   // has not run and never will, and roll_back() follows.
@@ -199,7 +205,8 @@ struct Status {
   // found the leader. Always false on the only voter.
   bool stale = true;
   // Clients should use other nodes. After its start, the node looks for the leader, for a few election timeouts, and
-  // fetches what it has missed. The same after an interruption, if it takes longer than an election timeout.
+  // fetches what it has missed. The same after an interruption, if it takes longer than an election timeout. An
+  // observer that reaches no voter waits one election timeout, and it keeps the clients that it has.
   bool catching_up = false;
   // The leader has reported that this node is no longer a member: its data is not updated any more.
   bool removed = false;

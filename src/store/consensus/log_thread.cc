@@ -10,6 +10,7 @@
 #include "store/consensus/errors.h"
 #include "store/consensus/logger.h"
 #include "store/consensus/membership/bootstrap.h"
+#include "store/consensus/membership/errors.h"
 
 namespace cc::consensus {
 namespace {
@@ -189,6 +190,7 @@ void LogThread::tick() {
   discovery_.refuse_removed(*network_, *raft_);
   discovery_.connect(*network_, *raft_);
   compare_states(now);
+  report_voters(now);
 }
 
 // --- opening and closing ---
@@ -297,6 +299,7 @@ void LogThread::handle_message(NodeId from, std::string bytes) {
     log.warn("dropped an unknown message", {{"node", from.text()}, {"reason", received.error()}});
     return;
   }
+  if (!admit(from, *received)) return;
   const Mono now = std::chrono::steady_clock::now();
   if (const auto* message = std::get_if<RaftMessage>(&received->what)) {
     const MemberId member = member_of(from);
@@ -322,6 +325,10 @@ void LogThread::handle_message(NodeId from, std::string bytes) {
 }
 
 void LogThread::handle_hello(const NodeInfo& info) {
+  if (claims_id_of_another(info)) {
+    if (network_) network_->refuse(info.node, errors::MemberIdOfAnotherNode{.node = info.node.text()});
+    return;
+  }
   if (auto fine = discovery_.hello_received(info); !fine) {
     if (network_) network_->refuse(info.node, std::move(fine).error());
     return;
@@ -338,6 +345,11 @@ void LogThread::form_or_join() {
 }
 
 void LogThread::refused_by(const Peer& by, const Error& why) {
+  if (!is_trusted(by.id)) {  // it must not make this node stop
+    log.error("this node and another one refuse each other",
+              {{"node", by.id.text()}, {"address", by.address}, {"reason", why}});
+    return;
+  }
   const RaftNode* const raft = phase_ == Phase::open && !broken_ ? raft_.get() : nullptr;
   if (discovery_.refused(by, why, raft)) observer.refused(why);
 }
@@ -472,9 +484,9 @@ void LogThread::compare_states(Mono now) {
 void LogThread::publish() {
   const Mono now = std::chrono::steady_clock::now();
   if (phase_ == Phase::open) {
-    catch_up_.check(*raft_, now);
+    catch_up_.check(*raft_, raft_->observes() && discovery_.reaches_voter(raft_->members()), now);
     if (options.clock != nullptr && raft_->members_index() != published_members_)
-      options.clock->set_members(options.node_id, nodes_of(raft_->members()));
+      options.clock->set_members(options.node_id, nodes_of(raft_->members()), voters_of(raft_->members(), 0).nodes);
   } else {
     catch_up_.closed(now);
   }

@@ -86,16 +86,14 @@ class LogThread final : public RaftNode::Owner, public Network::Receiver {
   }
   void written(std::chrono::nanoseconds took) override { observer.written(took); }
   void send(MemberId to, const cc_message& message) override {
-    const NodeId node = discovery_.node_of(to);
+    const NodeId node = node_of(to);
     if (network_ && !node.empty()) network_->send(node, encode(message));
   }
-  MemberId member_of(const NodeId& node) const override {
-    const NodeInfo* const info = discovery_.info_of(node);
-    return info == nullptr ? 0 : info->member;
-  }
-  NodeId node_of(MemberId member) const override { return discovery_.node_of(member); }
+  MemberId member_of(const NodeId& node) const override;
+  NodeId node_of(MemberId member) const override;
+  bool may_vote(const NodeId& node) const override;
   std::optional<Index> first_entry_without_state(MemberId member) const override {
-    const NodeInfo* const info = discovery_.info_of(discovery_.node_of(member));
+    const NodeInfo* const info = discovery_.info_of(node_of(member));
     return info != nullptr && info->lacks_state ? std::optional(info->first_entry) : std::nullopt;
   }
   void fetch(const Peer& from, const SnapshotReference& reference, const Path& into) override;
@@ -150,6 +148,17 @@ class LogThread final : public RaftNode::Owner, public Network::Receiver {
   void refused_by(const Peer& by, const Error& why);
   void form_or_join();
 
+  // What other nodes may do: log_thread_trust.cc.
+  bool has_certificates() const { return !options.tls_certificate_file.empty(); }
+  bool claims_id_of_another(const NodeInfo& info) const;
+  bool is_trusted(const NodeId& node) const;  // it may act as a voter. Without certificates all nodes may
+  // Whether the message is to be handled. Removes from it what its sender may not say.
+  bool admit(const NodeId& from, Received& received);
+  // `bytes` gets the command to which the request refers afterwards.
+  Result<> limit_request(Request& request, std::shared_ptr<const std::string>& bytes) const;
+  void warn_of_untrusted(const NodeId& from);
+  void report_voters(Mono now);
+
   std::thread thread_;
   std::promise<Result<>> opened_;
   bool opened_once_ = false;
@@ -185,8 +194,13 @@ class LogThread final : public RaftNode::Owner, public Network::Receiver {
   bool clock_differs_ = false;  // that of this node
   HashReport reported_;         // to the other members
   Mono reported_at_{};
+  Index voters_reported_ = 0;  // the index of the last VoterList that was sent
+  Mono voters_reported_at_{};
+  unsigned dropped_ = 0;  // messages of untrusted nodes since dropping_since_
+  Mono dropping_since_{};
 
   PeerDiscovery discovery_{options, machine, folder.member()};
+  PeerTrust trust_{options, folder.member()};
   CatchUp catch_up_{leader_requests, options.election_timeout};
 };
 

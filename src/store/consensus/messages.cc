@@ -12,7 +12,7 @@
 namespace cc::consensus {
 namespace {
 
-enum class What : std::uint8_t { message = 1, snapshot, request, reply, hashes };
+enum class What : std::uint8_t { message = 1, snapshot, request, reply, hashes, voters };
 
 Result<Request> decode_request(BinaryReader in) {
   Request request;
@@ -69,6 +69,16 @@ Result<HashReport> decode_hash_report(BinaryReader in) {
   return report;
 }
 
+Result<VoterList> decode_voter_list(BinaryReader in) {
+  VoterList list{.index = in.get<Index>(), .nodes = {}};
+  for (auto count = in.get<std::uint16_t>(); count > 0; --count) {
+    TRY(NodeId node, NodeId::parse(in.get_bytes(), "a node"));
+    list.nodes.push_back(std::move(node));
+  }
+  if (!in.at_end()) return not_understood();
+  return list;
+}
+
 }  // namespace
 
 std::unexpected<Error> not_understood() {
@@ -120,6 +130,16 @@ std::string encode(const HashReport& report) {
   return out.take();
 }
 
+std::string encode(const VoterList& list) {
+  BinaryWriter out;
+  out.put(static_cast<std::uint8_t>(What::voters));
+  out.put(list.index);
+  out.put(static_cast<std::uint16_t>(list.nodes.size()));
+  for (const NodeId& node : list.nodes)
+    out.put(std::string_view(node.text()));
+  return out.take();
+}
+
 Result<Received> decode(std::string bytes) {
   Received out{.bytes = std::make_shared<const std::string>(std::move(bytes)), .what = RaftMessage{}};
   const std::string_view all = *out.bytes;
@@ -135,6 +155,10 @@ Result<Received> decode(std::string bytes) {
     }
     case What::hashes: {
       TRY(out.what, decode_hash_report(BinaryReader(all.substr(1))));
+      return out;
+    }
+    case What::voters: {
+      TRY(out.what, decode_voter_list(BinaryReader(all.substr(1))));
       return out;
     }
     case What::reply: {

@@ -12,6 +12,7 @@
 #include "base/result.h"
 #include "store/consensus/engine/cc_raft.h"
 #include "store/consensus/log.h"
+#include "store/consensus/membership/peer_trust.h"
 #include "store/consensus/state_comparison.h"
 
 namespace cc::consensus {
@@ -35,6 +36,7 @@ std::string encode(const cc_message& message);
 std::string encode(const Request& request);
 std::string encode(const Reply& reply);
 std::string encode(const HashReport& report);
+std::string encode(const VoterList& list);
 
 struct RaftMessage {
   bool snapshot = false;  // the message offers a snapshot
@@ -43,7 +45,7 @@ struct RaftMessage {
 
 struct Received {
   std::shared_ptr<const std::string> bytes;  // `what` refers to these bytes
-  std::variant<RaftMessage, Request, Reply, HashReport> what;
+  std::variant<RaftMessage, Request, Reply, HashReport, VoterList> what;
 };
 // corruption for an unknown message. The content of a Raft message is checked by raft-rs.
 Result<Received> decode(std::string bytes);

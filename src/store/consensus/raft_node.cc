@@ -188,6 +188,10 @@ void RaftNode::receive(MemberId from, std::string_view message) {
     log.info("this node joins the cluster", {{"by", owner_.node_of(from).text()}, {"term", term()}});
 }
 
+bool RaftNode::allows_from_observer(std::string_view message) const {
+  return runs() && cc_raft_allows_from_observer(raft_.get(), view_of(message));
+}
+
 void RaftNode::hello_received(MemberId member) {
   if (!runs()) return;
   require(cc_raft_unreachable(raft_.get(), member));

@@ -59,6 +59,7 @@ class RaftNode final : LogStorage::Owner, SnapshotTaker::Owner {
     // From the last NodeInfo of that node; 0 or empty when there was none.
     virtual MemberId member_of(const NodeId& node) const = 0;
     virtual NodeId node_of(MemberId member) const = 0;
+    virtual bool may_vote(const NodeId& /*node*/) const { return true; }  // false: NodeInfo::observer_only
     // If the member has reported that it lacks the state: the first entry of its log.
     virtual std::optional<Index> first_entry_without_state(MemberId member) const = 0;
     // Fetches the snapshot's file from a node; answers by RaftNode::fetched().
@@ -83,6 +84,7 @@ class RaftNode final : LogStorage::Owner, SnapshotTaker::Owner {
   void tick();  // every tick_interval()
   static std::chrono::milliseconds tick_interval(const Options& options);
   void receive(MemberId from, std::string_view message);
+  bool allows_from_observer(std::string_view message) const;  // see cc_raft_allows_from_observer()
   void receive_snapshot(MemberId from, std::string message);
   void hello_received(MemberId member);  // a new connection: messages sent before may be lost
   // The process of this member has probably ended. If it was the leader, the voters elect another one without waiting
@@ -126,6 +128,10 @@ class RaftNode final : LogStorage::Owner, SnapshotTaker::Owner {
   // --- status ---
   Role role() const;
   bool only_voter() const { return members_.voters() == 1 && members_.votes(self_); }
+  bool observes() const {
+    const Member* const self = members_.find(self_);
+    return self != nullptr && self->membership == Membership::observer;
+  }
   // There is no log yet: this node waits for a leader to add it, or forms a group.
   bool empty() const { return status_.last == 0; }
   bool formed() const { return status_.last > 1; }

@@ -17,6 +17,7 @@
 #include "server/node/settings/errors.h"
 #include "server/node/settings/peers.h"
 #include "server/node/settings/settings.h"
+#include "store/consensus/transport/errors.h"
 
 namespace cc::node {
 namespace {
@@ -70,6 +71,14 @@ Result<> check_tls(std::string_view section, const std::string& certificate, con
   return {};
 }
 
+Result<> check_name_in_certificate(const Settings& settings) {
+  const auto& raft = settings.raft;
+  if (raft.tls_certificate_file.empty()) return {};
+  TRY(const auto loaded, http::TlsContext::load(raft.tls_certificate_file, raft.tls_key_file));
+  if (loaded->facts().has_name(raft.node_id.text())) return {};
+  return fail(errors::RaftCertificateLacksNodeId{.file = raft.tls_certificate_file, .node = raft.node_id.text()});
+}
+
 // If raft.address and raft.peers have different addresses for this node, one of them is wrong.
 Result<> check_own_address(const Settings& settings) {
   const auto& raft = settings.raft;
@@ -101,6 +110,7 @@ Result<> check_settings(const Settings& settings) {
   const auto& raft = settings.raft;
   TRYV(check_tls("server.tls", server.tls_certificate_file, server.tls_key_file, server.tls_client_ca_file));
   TRYV(check_tls("raft.tls", raft.tls_certificate_file, raft.tls_key_file, raft.tls_ca_file));
+  TRYV(check_name_in_certificate(settings));
   if (settings.backup.enabled) {
     const SystemClock clock;
     if (auto opened = open_storage(settings, clock); !opened)

@@ -136,6 +136,9 @@ bool cc_raft_forget_leader(cc_raft* raft, uint64_t leader);
 bool cc_raft_request_snapshot(cc_raft* raft);
 // `from`: the member at the other end of the connection. Messages from or to another id are dropped.
 bool cc_raft_step(cc_raft* raft, uint64_t from, cc_bytes message);
+// Whether a member without a vote has a reason to send this message now: a response in the current term about entries
+// of this log, or a request to read. Such a message changes neither term, leader, log nor commit index.
+bool cc_raft_allows_from_observer(const cc_raft* raft, cc_bytes message);
 bool cc_raft_written(cc_raft* raft, uint64_t number);
 bool cc_raft_unreachable(cc_raft* raft, uint64_t member);  // messages sent to this member may be lost
 // Required for each CC_MESSAGE_SNAPSHOT: until then the member gets nothing else.

@@ -13,6 +13,8 @@
 namespace cc::consensus {
 
 Result<Index> RaftNode::change(const Change& change) {
+  if ((change.kind == Change::Kind::add || change.kind == Change::Kind::promote) && !owner_.may_vote(change.node))
+    return fail(errors::CertificateOfObserverCannotVote{.node = change.node.text()});
   MemberId id = owner_.member_of(change.node);
   if (id == 0) id = placeholder(hash64(fmt::format("{} {}", last(), change.node)));
   TRY(const Members next, members_.changed(change, id));

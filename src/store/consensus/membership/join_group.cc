@@ -48,6 +48,7 @@ void RaftNode::correct_voters() {
     const bool caught_up = was_heard_recently(member.id) && !known.snapshot && known.match <= status_.last &&
                            known.match + kCaughtUp >= status_.last;
     if (member.membership != Membership::joining || member.id == self_ || !caught_up || !status_.reads) continue;
+    if (!owner_.may_vote(member.node)) continue;
     Members next = members_;
     std::ranges::find(next.all, member.id, &Member::id)->membership = Membership::voter;
     if (propose_members(next)) return;

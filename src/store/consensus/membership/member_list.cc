@@ -106,6 +106,7 @@ Result<Members> Members::with_new_folder(const NodeId& node, MemberId id) const 
   Members next = *this;
   const auto found = std::ranges::find(next.all, node, &Member::node);
   if (found == next.all.end()) return fail(errors::NodeNotInCluster{.node = node.text()});
+  if (id == 0 || find(id) != nullptr) return fail(errors::MemberIdOfAnotherNode{.node = node.text()});
   found->id = id;
   if (found->membership == Membership::voter) found->membership = Membership::joining;
   if (next.voters() == 0) return fail(errors::OnlyVoterLostData{.node = node.text()});

@@ -39,7 +39,7 @@ struct Members {
   // invalid_argument, not_found, already_exists.
   Result<Members> changed(const Change& change, MemberId id) const;
   // The list after a node came back with a new data folder: it becomes a voter again when it has caught up.
-  // invalid_argument if no voter would be left.
+  // invalid_argument if no voter would be left, or if the id is 0 or in use.
   Result<Members> with_new_folder(const NodeId& node, MemberId id) const;
 
   // A multiple of eight bytes, so that it can be an entry of the log.

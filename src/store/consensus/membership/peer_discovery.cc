@@ -150,6 +150,12 @@ NodeId PeerDiscovery::node_of(MemberId member) const {
   return {};
 }
 
+bool PeerDiscovery::reaches_voter(const Members& members) const {
+  return std::ranges::any_of(members.all, [this](const Member& member) {
+    return member.membership == Membership::voter && met_.contains(member.node) && !lost_.contains(member.node);
+  });
+}
+
 std::uint64_t PeerDiscovery::version_known_by_all(const Members& members, std::uint64_t own) const {
   std::uint64_t lowest = own;
   for (const Member& member : members.all) {

@@ -47,6 +47,7 @@ class PeerDiscovery {
   // The last report of that node; null when there was none.
   const NodeInfo* info_of(const NodeId& node) const;
   NodeId node_of(MemberId member) const;
+  bool reaches_voter(const Members& members) const;  // whether another voter is connected
   // Status::version_known_by_all. `own`: the newest version that this node knows.
   std::uint64_t version_known_by_all(const Members& members, std::uint64_t own) const;
   std::vector<NodeId> other_settings(const Members& members) const;  // Status::other_settings

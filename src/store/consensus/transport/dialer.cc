@@ -39,6 +39,7 @@ Task<Result<tcp::endpoint>> Dialer::look_up(DialTarget& whom) {
   CO_TRY(const HostAndPort at, parse_host_and_port(whom.peer.address));
   error_code error;
   if (const auto address = asio::ip::make_address(at.host, error); !error) co_return tcp::endpoint(address, at.port);
+  if (const auto address = std::exchange(whom.instead, std::nullopt)) co_return tcp::endpoint(*address, at.port);
   if (whom.next < whom.endpoints.size()) co_return whom.endpoints[whom.next++];
   whom.looking_up = std::make_shared<tcp::resolver>(io_);
   asio::steady_timer limit(io_, timeout_);

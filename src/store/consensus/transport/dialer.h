@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -22,6 +23,7 @@ struct DialTarget {
   std::vector<asio::ip::tcp::endpoint> endpoints;  // the resolved addresses of its host name
   std::size_t next = 0;  // the next endpoint to try; after the last one the name is resolved again
   std::shared_ptr<asio::ip::tcp::resolver> looking_up;
+  std::optional<asio::ip::address> instead;  // the next attempt uses this address instead of the host name
   NodeSocket* node_socket = nullptr;
 };
 

@@ -115,6 +115,7 @@ Result<Hello> decode_hello(std::string_view text) try {
   TRY(info.node, NodeId::parse(value.at("node").as_string(), "the other node's id"));
   info.member = value.at("member").to_number<MemberId>();
   info.address = json::value_to<std::string>(value.at("address"));
+  if (info.address.contains('\0')) return not_understood(errors::PeerHello{});  // ends it in the list of members
   info.group = json::value_to<std::string>(value.at("group"));
   info.formed = value.at("formed").as_bool();
   info.founders = json::value_to<std::string>(value.at("founders"));

@@ -7,15 +7,15 @@
 // Protection over TCP (tls.h):
 //   authentication  Before anything else is read, both sides prove that they know the secret: the key of the TLS 1.3
 //                   handshake is derived from it, and each side sends an HMAC of keying material that TLS exports for
-//                   this connection, which is the proof when certificates decide the handshake. A node that knows the
-//                   secret is trusted to be the node that it claims to be.
+//                   this connection, which is the proof when certificates decide the handshake. Without certificates,
+//                   a node that knows the secret is trusted to be the node that it claims to be.
 //   encryption      TLS 1.3 with new keys for each connection. Learning the secret later does not help to decrypt it.
 //                   Altered, missing, repeated or reordered data ends the connection. The amount and the time of the
 //                   traffic are visible.
 //   flooding        An unauthenticated connection can use one of 64 places, for two seconds.
 //   guessing        Both a listener and a client can try secrets (RFC 8446, 2.2): 32 random characters are enough.
 //   certificates    Optional: each side must also show a certificate that the CA has signed: a second key, different
-//                   for each node, which can expire. Names in certificates are not checked.
+//                   for each node, which can expire. It must name the node that its side claims to be.
 #pragma once
 
 #include <functional>
@@ -45,9 +45,10 @@ struct NodeInfo {
   std::string founders;
   std::vector<MemberId> founder_ids;
   StateMachine::Versions versions;
-  std::string settings_id;   // Options::settings_id
-  bool lacks_state = false;  // RaftNode::lacks_state()
-  Index first_entry = 0;     // of its log, while it lacks the state; otherwise 0
+  std::string settings_id;     // Options::settings_id
+  bool lacks_state = false;    // RaftNode::lacks_state()
+  Index first_entry = 0;       // of its log, while it lacks the state; otherwise 0
+  bool observer_only = false;  // its certificate has OU=observer. Set by the receiver, not sent
 };
 
 class Network {

@@ -105,6 +105,13 @@ void NodeSocket::close() {
   socket_.close(ignored);
 }
 
+std::optional<asio::ip::address> NodeSocket::peer_address() const {
+  error_code error;
+  const asio::ip::address address = socket_.remote_endpoint(error).address();
+  if (error) return std::nullopt;
+  return address;
+}
+
 void NodeSocket::set_tcp_timeout(std::chrono::milliseconds after) {
   error_code ignored;
   socket_.set_option(asio::ip::tcp::no_delay(true), ignored);
@@ -171,6 +178,12 @@ Task<Result<>> NodeSocket::handshake(Side side, Purpose purpose) {
 
 std::string NodeSocket::proof_of_secret(std::string_view secret, Side side) {
   return consensus::proof_of_secret(tls_.native_handle(), secret, side);
+}
+
+std::optional<CertificateInfo> NodeSocket::peer_certificate() {
+  if (!has_certificate(*context_)) return std::nullopt;
+  const X509* const certificate = SSL_get0_peer_certificate(tls_.native_handle());
+  return certificate == nullptr ? CertificateInfo{} : certificate_info(certificate);
 }
 
 Task<Result<std::size_t>> NodeSocket::read_some(char* to, std::size_t size) {

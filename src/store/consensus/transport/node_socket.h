@@ -14,6 +14,7 @@
 
 #include "base/async/task.h"
 #include "base/clock.h"
+#include "base/crypto/certificate.h"
 #include "base/system/file.h"
 #include "store/consensus/transport/tls.h"
 
@@ -54,6 +55,7 @@ class NodeSocket {
   // After handshake() has succeeded:
   Purpose purpose() const { return purpose_; }
   std::string proof_of_secret(std::string_view secret, Side side);
+  std::optional<CertificateInfo> peer_certificate();  // nothing if the nodes use no certificates
   Task<Result<std::size_t>> read_some(char* to, std::size_t size);
   Task<Result<>> read(std::string& to, std::size_t size);  // exactly `size` bytes, appended
   Task<Result<>> write(std::string_view bytes);
@@ -62,6 +64,7 @@ class NodeSocket {
   void finish(std::chrono::milliseconds timeout);
   Task<> linger(std::chrono::milliseconds timeout);  // calls finish(), and reads until the end
   void close();
+  std::optional<asio::ip::address> peer_address() const;
   bool is_open() const { return socket_.is_open(); }
 
   // Closes the connection if the other side does not acknowledge data for this time.

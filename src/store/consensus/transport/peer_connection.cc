@@ -47,6 +47,7 @@ Result<> PeerConnection::take(Record record) {
       TRY(Hello other, decode_hello(record.content));
       if (other.info.node != node() || other.instance != this->other().instance)
         return fail(errors::PeerIdentityChanged{});
+      other.info.observer_only = this->other().info.observer_only;
       channel_->other() = std::move(other);
       if (auto fine = owner_.hello_changed(*this); !fine) refuse(fine.error());
       return {};
@@ -58,6 +59,7 @@ Result<> PeerConnection::take(Record record) {
       return fail(why);
     }
     case RecordType::ping:
+      if (to_say_.size() >= kOneWrite) return {};  // the other node does not read
       say(RecordType::pong, clock_ == nullptr ? std::string() : clock_->pong(record.content));
       return {};
     case RecordType::pong:

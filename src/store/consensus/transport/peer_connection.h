@@ -47,6 +47,7 @@ class PeerConnection {
 
   const Hello& other() { return channel_->other(); }
   NodeId node() { return other().info.node; }
+  std::optional<asio::ip::address> peer_address() { return channel_->node_socket().peer_address(); }
   Mono heard() const { return channel_->heard(); }
   bool ended() const { return ended_; }
   bool was_refused() const { return was_refused_; }  // by either side

@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "base/crypto/crypto.h"
+#include "base/system/host_port.h"
 #include "store/consensus/logger.h"
 #include "store/consensus/transport/errors.h"
 
@@ -274,13 +275,30 @@ Task<> PeerConnections::accepted(std::unique_ptr<SecureChannel> channel, std::st
 
 // --- outgoing connections ---
 
+// A node that comes back with another address connects to this one long before DNS has that address. True: the next
+// attempt goes to the address from which the node has connected.
+bool PeerConnections::aim_at_source(Outgoing& out) {
+  const auto in = incoming_.find(out.node());
+  const auto host = parse_host_and_port(out.dialed.peer.address);
+  if (in == incoming_.end() || !host) return false;
+  boost::system::error_code is_name;
+  static_cast<void>(asio::ip::make_address(host->host, is_name));
+  if (is_name) out.dialed.instead = in->second->peer_address();
+  return out.dialed.instead.has_value();
+}
+
 Task<> PeerConnections::keep_connected(std::shared_ptr<Outgoing> out) {
+  bool name_failed = false;
   while (!out->over && !stopping_) {
     out->began = mono_now();
     out->at_once = false;
     Hello said = hello_to(out->node());
+    const bool at_source = std::exchange(name_failed, false) && aim_at_source(*out);
     auto channel = co_await dialer_.dial(out->dialed, Purpose::messages, said);
     if (out->over || stopping_) break;
+    const bool reached = channel && (*channel)->other().info.node == out->node();
+    if (at_source && !reached) continue;  // the source may be a proxy
+    name_failed = !reached;
     bool refused = false;
     if (channel) {
       out->denied = 0;

@@ -58,6 +58,7 @@ class PeerConnections final : public PeerConnection::Owner {
   void redial_now(const NodeId& node);
   Task<> keep_connected(std::shared_ptr<Outgoing> out);
   Task<bool> run_connection(std::shared_ptr<Outgoing> out, std::unique_ptr<SecureChannel> channel, Hello said);
+  bool aim_at_source(Outgoing& out);
   bool report(Outgoing& out, const Error& why);
   void report_if_ended(Outgoing& out, Mono now);
   Task<bool> is_node_id_taken(NodeId node, std::string instance);

@@ -1,5 +1,6 @@
 #include "store/consensus/transport/secure_channel.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/crypto/crypto.h"
@@ -16,6 +17,7 @@ constexpr std::size_t kBuffer = 16u << 10;  // one read returns at most one TLS 
 constexpr std::chrono::milliseconds kShortCloseTimeout{500};
 
 constexpr std::size_t kProof = 32;
+constexpr std::string_view kUnitOfObservers = "observer";
 
 Error secret_mismatch() {
   return errors::PeerRejectsSecret{};
@@ -87,6 +89,11 @@ Task<Result<>> SecureChannel::take_hello() {
   CO_TRY(const Record first, co_await next());
   if (first.type != RecordType::hello) co_return fail(errors::PeerSentNoHello{});
   CO_TRY(other_, decode_hello(first.content));
+  if (const auto certificate = node_socket_->peer_certificate()) {
+    const std::string& node = other_.info.node.text();
+    if (!certificate->has_name(node)) co_return fail(errors::PeerCertificateOfOtherNode{.node = node});
+    other_.info.observer_only = std::ranges::count(certificate->units, kUnitOfObservers) > 0;
+  }
   co_return Result<>{};
 }
 

@@ -46,9 +46,12 @@ std::string text_of(const asio::ip::address& address) {
   return address.to_string();
 }
 
-Result<TlsContextPtr> tls_of(const NetworkOptions& options) {
-  return load_tls(options.tls_certificate_file, options.tls_key_file, options.tls_ca_file, options.secret,
-                  options.previous_secret);
+Result<TlsContextPtr> tls_of(const NetworkOptions& options, const NodeId& self) {
+  TRY(auto tls, load_tls(options.tls_certificate_file, options.tls_key_file, options.tls_ca_file, options.secret,
+                         options.previous_secret));
+  if (const auto own = certificate_info(tls->native_handle()); own && !own->has_name(self.text()))
+    return fail(errors::RaftCertificateLacksNodeId{.file = options.tls_certificate_file.string(), .node = self.text()});
+  return tls;
 }
 
 // Wall(): never.
@@ -61,6 +64,7 @@ class TcpNetwork final : public Network {
  public:
   TcpNetwork(NetworkOptions options, TlsContextPtr tls, NodeInfo self, Receiver& receiver)
       : options_(std::move(options)),
+        node_(self.node),
         tls_(std::move(tls)),
         expires_(expiry(tls_)),
         dialer_(io_, node_sockets_, tls_, options_.secret, options_.timeout),
@@ -87,7 +91,7 @@ class TcpNetwork final : public Network {
     });
   }
   Result<> reload_tls() override {
-    TRY(auto tls, tls_of(options_));
+    TRY(auto tls, tls_of(options_, node_));
     if (has_certificate(*tls)) {
       auto fine = check_renewed(certificate_expires(), tls->native_handle(), SystemClock().wall());
       if (!fine) return fail(std::move(fine).error().with_context(options_.tls_certificate_file.string()));
@@ -116,6 +120,7 @@ class TcpNetwork final : public Network {
   }
 
   const NetworkOptions options_;
+  const NodeId node_;
   TlsContextPtr tls_;
   std::atomic<Wall> expires_;  // expiry of the certificate in tls_
   asio::io_context io_{1};
@@ -298,7 +303,7 @@ Result<std::unique_ptr<Network>> listen_on_tcp(NetworkOptions options, NodeInfo 
   if (options.secret.empty()) {
     return fail(errors::RaftSecretNeeded{});
   }
-  TRY(auto tls, tls_of(options));
+  TRY(auto tls, tls_of(options, self.node));
   auto network = std::make_unique<TcpNetwork>(std::move(options), std::move(tls), std::move(self), receiver);
   TRYV(network->listen());
   network->start();

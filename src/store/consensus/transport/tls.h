@@ -1,4 +1,5 @@
-// TLS 1.3 between nodes. With certificates, both sides show one that the CA has signed; names are not checked. Without
+// TLS 1.3 between nodes. With certificates, both sides show one that the CA has signed; SecureChannel checks its
+// name. Without
 // certificates, both use a key that is derived from the group's secret: an external PSK with an ephemeral key exchange
 // (RFC 8446, 4.2.11).
 #pragma once

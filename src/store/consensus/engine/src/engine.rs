@@ -195,6 +195,22 @@ impl Engine {
         }
     }
 
+    /// raft-rs takes a higher term, a leader and proposals from any sender, and panics on some malformed messages.
+    pub fn allows_from_observer(&self, message: &Message) -> bool {
+        let raft = &self.node.raft;
+        let highest = message.index.max(message.reject_hint).max(message.request_snapshot);
+        match message.msg_type {
+            MessageType::MsgAppendResponse | MessageType::MsgHeartbeatResponse => {
+                message.term == raft.term && highest <= raft.raft_log.last_index()
+            }
+            MessageType::MsgReadIndex => {
+                let has_context = message.entries.len() == 1 && message.entries[0].data.len() == 8;
+                message.term == 0 && has_context && highest == 0
+            }
+            _ => false,
+        }
+    }
+
     pub fn written(&mut self, number: u64) {
         self.node.on_persist_ready(number);
         if self.snapshot_being_written != 0 && self.snapshot_being_written <= number {

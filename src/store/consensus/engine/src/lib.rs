@@ -139,6 +139,11 @@ pub unsafe extern "C" fn cc_raft_step(engine: &mut Engine, from: u64, message: C
 }
 
 #[no_mangle]
+pub unsafe extern "C" fn cc_raft_allows_from_observer(engine: &Engine, message: CBytes) -> bool {
+    Message::parse_from_bytes(message.as_slice()).is_ok_and(|message| engine.allows_from_observer(&message))
+}
+
+#[no_mangle]
 pub extern "C" fn cc_raft_written(engine: &mut Engine, number: u64) -> bool {
     run(engine, |engine| engine.written(number))
 }

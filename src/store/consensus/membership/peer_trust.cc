@@ -1,0 +1,32 @@
+#include "store/consensus/membership/peer_trust.h"
+
+#include <algorithm>
+
+namespace cc::consensus {
+
+VoterList voters_of(const Members& members, Index index) {
+  VoterList list{.index = index, .nodes = {}};
+  for (const Member& member : members.all) {
+    if (member.membership != Membership::observer) list.nodes.push_back(member.node);
+  }
+  return list;
+}
+
+bool PeerTrust::is_known_voter(const NodeId& node, const Members& members) const {
+  if (members.find(self_) == nullptr)
+    return options_.peers.size() <= 1 || std::ranges::count(options_.peers, node, &Peer::id) > 0;
+  // A joining member may be a voter already: a node can learn late that an entry was committed.
+  const Member* const member = members.find_node(node);
+  return member != nullptr && member->membership != Membership::observer;
+}
+
+bool PeerTrust::is_voter(const NodeId& node, const Members& members, Index index) const {
+  if (is_known_voter(node, members)) return true;
+  if (members.find(self_) == nullptr) index = 0;
+  return std::ranges::any_of(reported_, [&](const auto& report) {
+    const auto& [by, list] = report;
+    return list.index > index && std::ranges::count(list.nodes, node) > 0 && is_known_voter(by, members);
+  });
+}
+
+}  // namespace cc::consensus

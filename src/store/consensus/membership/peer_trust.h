@@ -1,0 +1,39 @@
+// Which nodes may act as voters: campaign, lead, and speak for the cluster (decision 0047). It is only of use if the
+// names of nodes are proven by certificates.
+#pragma once
+
+#include <map>
+#include <vector>
+
+#include "store/consensus/log.h"
+#include "store/consensus/membership/member_list.h"
+
+namespace cc::consensus {
+
+// The members that vote or are about to, as of one entry of the log.
+struct VoterList {
+  Index index = 0;
+  std::vector<NodeId> nodes;
+};
+VoterList voters_of(const Members& members, Index index);
+
+class PeerTrust {
+ public:
+  // `options` must stay valid. `self`: the id of this node's folder.
+  PeerTrust(const Options& options, MemberId self) : options_(options), self_(self) {}
+
+  void received(const NodeId& from, VoterList list) { reported_[from] = std::move(list); }
+
+  // `members`, `index`: the list that this node has applied. It may be old, so a newer list of one of its voters also
+  // counts. Until the list has this node, raft.peers takes its place; without that setting all nodes are trusted.
+  bool is_voter(const NodeId& node, const Members& members, Index index) const;
+
+ private:
+  bool is_known_voter(const NodeId& node, const Members& members) const;
+
+  const Options& options_;
+  const MemberId self_;
+  std::map<NodeId, VoterList> reported_;
+};
+
+}  // namespace cc::consensus

@@ -1,0 +1,44 @@
+#include "store/consensus/membership/peer_trust.h"
+
+#include <gtest/gtest.h>
+
+namespace cc::consensus {
+namespace {
+
+struct PeerTrustTest : testing::Test {
+  Options options;
+  PeerTrust trust{options, 10};
+  const Members members{{{.id = 10, .node = 1},
+                         {.id = 20, .node = 2},
+                         {.id = 30, .membership = Membership::joining, .node = 3},
+                         {.id = 40, .membership = Membership::observer, .node = 4}}};
+};
+
+TEST_F(PeerTrustTest, TrustsVotersAndJoiningMembersOnly) {
+  options.peers = {{.id = 1}, {.id = 4}, {.id = 5}};
+  EXPECT_TRUE(trust.is_voter(2, members, 7));
+  EXPECT_TRUE(trust.is_voter(3, members, 7));
+  EXPECT_FALSE(trust.is_voter(4, members, 7));
+  EXPECT_FALSE(trust.is_voter(5, members, 7)) << "a removed node";
+}
+
+TEST_F(PeerTrustTest, TakesANewerListOfAVoter) {
+  trust.received(4, {.index = 8, .nodes = {4}});
+  trust.received(2, {.index = 6, .nodes = {4}});
+  EXPECT_FALSE(trust.is_voter(4, members, 7));
+  trust.received(2, {.index = 8, .nodes = {4}});
+  EXPECT_TRUE(trust.is_voter(4, members, 7));
+  EXPECT_FALSE(trust.is_voter(4, members, 9));
+}
+
+TEST_F(PeerTrustTest, NewNodeTrustsItsPeersAndTheVotersThatTheyName) {
+  EXPECT_TRUE(trust.is_voter(4, {}, 0)) << "without raft.peers";
+  options.peers = {{.id = 1}, {.id = 2}};
+  trust.received(2, {.index = 8, .nodes = {2, 3}});
+  EXPECT_TRUE(trust.is_voter(2, {}, 0));
+  EXPECT_TRUE(trust.is_voter(3, {}, 0));
+  EXPECT_FALSE(trust.is_voter(4, {}, 0));
+}
+
+}  // namespace
+}  // namespace cc::consensus

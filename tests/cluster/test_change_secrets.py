@@ -1,0 +1,67 @@
+"""Changes raft.secret and security.jwt_secret node by node, by the steps of docs/security.md."""
+
+import base64
+import hashlib
+import hmac
+
+from client import Client, config, log_in
+from group import SECRETS
+from nemesis import judge, wait_for_changes
+from test_encryption_key import restart
+from workload import Workload
+
+OLD = SECRETS["raft_secret"], SECRETS["security_jwt_secret"]
+NEW = "the next secret of the nodes of one group", "signs the next tokens of one group, in tests"
+RETRIED = config("dev/shop/default/retried")
+
+
+def settings(used, accepted=(None, None)):
+    names = "raft_secret", "security_jwt_secret", "raft_previous_secret", "security_previous_jwt_secret"
+    return dict(zip(names, used + accepted))
+
+
+def proves_that_it_knows(node, token):
+    claims, _, signature = token.rpartition(".")
+    proof = Client(node).post("/v1/login/proof", {"claims": claims, "challenge": "x"}, expect=200).json()["proof"]
+    expected = hmac.digest(signature.encode(), b"proof of the secret\nx\n", hashlib.sha256)
+    return proof == base64.urlsafe_b64encode(expected).decode().rstrip("=")
+
+
+def check_that_nodes_agree(group, one, other):
+    """Each takes the tokens of the other, and recognises a retry of its requests."""
+    for first, second in ((one, other), (other, one)):
+        token = log_in(group[first]).token
+        assert proves_that_it_knows(group[second], token)
+        key = {"Idempotency-Key": token[-20:]}
+        answers = [
+            Client(group[number], token).put(RETRIED, token.encode(), headers=key, expect=(200, 201))
+            for number in (first, second)
+        ]
+        assert answers[0].json() == answers[1].json()
+        assert Client(group[second], token).put(RETRIED, b"another", headers=key).status in (409, 422)
+
+
+def test_changes_both_secrets_under_load(make_group, seed):
+    group = make_group(server_drain="500ms")
+    old_token = group.token
+
+    def step(**changed):
+        workload = Workload(group, seed).start()
+        try:
+            for number in (1, 2, 3):
+                restart(group[number], **changed)
+                wait_for_changes(workload)
+                if number == 1:
+                    check_that_nodes_agree(group, 1, 3)
+        finally:
+            workload.stopping.set()
+        workload.stop()
+        return workload
+
+    judge(group, step(**settings(OLD, accepted=NEW)))
+    step(**settings(NEW, accepted=OLD))
+    group.token = log_in(group[1]).token
+    step(**settings(NEW))
+    group.wait_one()
+    for node in group:
+        Client(node, old_token).get("/v1/whoami", expect=401)
