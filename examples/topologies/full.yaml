@@ -90,6 +90,26 @@ components:
 
   exporters: {node_port: 9100, postgres_port: 9187, redis_port: 9121}
 
+# Observers far from the voters, on hosts of their own: docs/sites.md.
+# sites:
+#   singapore:
+#     observers: [far]
+#     settings: {log.level: info}       # of these observers
+#     load_balancer:                    # as in components
+#       hosts: [far]
+#       tls_port: 443
+#       port: 80
+#       stats_port: 8404
+#       apollo_port: 8080
+#       spring_port: 8888
+#       virtual_address: 10.1.0.10/24
+#       interface: eth0
+#       router_id: 51
+#     tls:                              # as in security
+#       names: [config.sg.example.org]
+#       certificate_file: sg.example.org.pem
+#       key_file: sg.example.org.key
+
 # Your own PostgreSQL or Redis (also Valkey), instead of components.database or components.cache.
 # external:
 #   database:
@@ -174,6 +194,7 @@ monitoring:
 
 security:
   secrets_dir: secrets      # beside this file: what is generated once, mode 0600
+  # node_certificates: false   # each node proves its name to the others; default: true if there are sites
   # tls:                    # everything speaks TLS, with certificates of an authority of its own, secrets/tls/ca.pem
   #   names: [config.example.org]       # by which clients call the installation
   #   plain_http: refuse    # serve: TLS ends at a proxy before the load balancers, or clients are still changed over

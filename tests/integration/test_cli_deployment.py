@@ -110,7 +110,7 @@ def test_containers_keep_manually_added_values(command, tmp_path):
 
 def test_topology_is_created_and_checked(command, tmp_path):
     file = tmp_path / "topology.yaml"
-    for template in ("single", "three", "full"):
+    for template in ("single", "three", "full", "sites"):
         assert "config-center topology check" in command("topology", "init", "--template", template, "-t", file).stdout
         told = command.json("topology", "check", "-t", file)
         assert [each for each in told["components"] if each["component"] == "app"]

@@ -13,7 +13,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 FOLDER = ROOT / "monitoring/rules"
 DATA = pathlib.Path(__file__).parent / "data"
 # Labels that Prometheus and the target files add to each series.
-TARGET = {"job", "instance", "host"}
+TARGET = {"job", "instance", "host", "site"}
 # Alerts that a busy machine may cause.
 SLOW = {"ConfigCenterLogWriteSlow", "ConfigCenterCommitSlow", "ConfigCenterSlowRequests", "ConfigCenterWatchersLate"}
 

@@ -138,13 +138,17 @@ Result<KeyPair> make_certificate_authority(std::string_view name, Wall now, std:
 }
 
 Result<KeyPair> issue_certificate(const KeyPair& authority, const std::vector<std::string>& names, Wall now,
-                                  std::chrono::days valid) {
+                                  std::chrono::days valid, std::string_view unit) {
   const CertificatePointer issuer = certificate_in(authority.certificate);
   const KeyPointer signer = key_in(authority.key), own(EVP_EC_gen("P-256"));
   if (!issuer || !signer || !own || names.empty()) return openssl_failed("read the CA");
   const CertificatePointer certificate = begin_certificate(names.front(), own.get(), now, valid);
   X509* const made = certificate.get();
   X509_set_issuer_name(made, X509_get_subject_name(issuer.get()));
+  if (!unit.empty() && X509_NAME_add_entry_by_NID(X509_get_subject_name(made), NID_organizationalUnitName,
+                                                  MBSTRING_UTF8, reinterpret_cast<const unsigned char*>(unit.data()),
+                                                  static_cast<int>(unit.size()), -1, 0) != 1)
+    return openssl_failed("make a certificate");
   if (!extend(made, issuer.get(), NID_basic_constraints, "critical,CA:FALSE") ||
       !extend(made, issuer.get(), NID_key_usage, "critical,digitalSignature") ||
       !extend(made, issuer.get(), NID_ext_key_usage, "serverAuth,clientAuth") ||

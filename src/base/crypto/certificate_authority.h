@@ -28,8 +28,9 @@ Result<KeyPair> make_certificate_authority(std::string_view name, Wall now, std:
                                            std::string_view key = "");
 
 // Signs a certificate for a host, as server and as client. `names`: host names and IP addresses, at least one.
+// `unit`: the OU of its subject; empty: none.
 Result<KeyPair> issue_certificate(const KeyPair& authority, const std::vector<std::string>& names, Wall now,
-                                  std::chrono::days valid);
+                                  std::chrono::days valid, std::string_view unit = "");
 
 // Reads the first certificate in the text. invalid_argument if there is none.
 Result<CertificateInfo> read_certificate(std::string_view pem);

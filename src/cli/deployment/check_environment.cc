@@ -20,6 +20,7 @@
 #include "operations/deploy/hosts/verify.h"
 #include "operations/deploy/steps/install_grafana.h"
 #include "operations/deploy/steps/shell_script.h"
+#include "operations/deploy/topology/sites.h"
 
 namespace cc::cli {
 namespace {
@@ -85,6 +86,7 @@ Result<> must_suit_the_systems(Session& session, const deploy::Topology& topolog
   std::mutex mutex;
   std::map<std::string, deploy::Facts> found;
   deploy::in_parallel(topology.hosts, kAtOnce, [&](const deploy::Host& host) {
+    if (deploy::is_left_out(topology, host.name)) return;
     const SystemClock clock;
     auto facts =
         deploy::ask_system(*deploy::connect(topology, host), topology, host, {clock, clock.now() + kRepairTimeout});

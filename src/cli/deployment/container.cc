@@ -24,7 +24,10 @@ Result<deploy::Topology> topology_of(const std::string& file) {
     alone.app.hosts = {"local"};
     return alone;
   }
-  return read_topology_file(file);
+  TRY(deploy::Topology topology, read_topology_file(file));
+  if (topology.sites.empty()) return topology;
+  return wrong_usage(translated(
+      "{}: a compose file is for one machine, and cannot have sites: remove them, or use config-center deploy", file));
 }
 
 struct Written {

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
+#include <utility>
 
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
@@ -11,10 +12,13 @@
 #include "cli/commands.h"
 #include "cli/deployment/deployment_output.h"
 #include "cli/deployment/installation.h"
+#include "cli/deployment/secret_rotation.h"
 #include "cli/deployment/topology_file.h"
+#include "cli/option_checks.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "operations/deploy/files/load_balancer.h"
+#include "operations/deploy/topology/sites.h"
 
 namespace cc::cli {
 namespace {
@@ -28,6 +32,8 @@ constexpr std::size_t kEndOfOutput = 2000;
 struct DeployOptions {
   std::string file = "topology.yaml";
   Deployment deployment;
+  std::vector<std::string> skipped_sites;
+  Rotation rotation;
   bool no_undo = false, no_verify = false, no_check = false, no_backup = false, build = false;
 };
 
@@ -56,7 +62,7 @@ Result<std::string> build_package() {
 }
 
 Result<> plan(Session& session, const DeployOptions& options) {
-  TRY(const Installation installation, open_installation(options.file));
+  TRY(const Installation installation, open_reachable_installation(session, options.file, options.skipped_sites));
   TRY(const deploy::Release release, release_of(installation, options.deployment.package));
   TRYV(must_suit_the_systems(session, installation.topology, release));
   const deploy::Stages stages =
@@ -87,31 +93,53 @@ Result<> plan(Session& session, const DeployOptions& options) {
   });
 }
 
-// Prints the address for clients and the CA certificate.
+std::string url_for_clients(const deploy::Topology& site) {
+  const auto& balancer = site.load_balancer;
+  if (!balancer) return deploy::node_url(site, site.host(site.app.hosts.front()));
+  return deploy::balancer_url(
+      site, balancer->virtual_address.empty() ? site.host(balancer->hosts.front()).address : balancer->virtual_ip());
+}
+
+// Prints the address for the clients of each site, and the CA certificate.
 Result<> tell_clients(const Session& session, const Installation& installation) {
   const deploy::Topology& topology = installation.topology;
   if (session.output != Output::table || !topology.security.tls.enabled) return {};
-  std::string url = deploy::node_url(topology, topology.host(topology.app.hosts.front()));
-  if (const auto& balancer = topology.load_balancer) {
-    const std::string& shared = balancer->virtual_address;
-    url = deploy::balancer_url(
-        topology, shared.empty() ? topology.host(balancer->hosts.front()).address : shared.substr(0, shared.find('/')));
-  }
-  return write_output(translated("options for clients: --server {} --ca-file {}\n", url,
-                                 (installation.folder / topology.security.secrets_dir / "tls/ca.pem").string()));
+  const std::string ca_file = (installation.folder / topology.security.secrets_dir / "tls/ca.pem").string();
+  std::string text = translated("options for clients: --server {} --ca-file {}\n", url_for_clients(topology), ca_file);
+  for (const deploy::Site& site : topology.sites)
+    text += translated("  in the site {}: --server {}\n", site.name,
+                       url_for_clients(deploy::site_topology(topology, site)));
+  return write_output(text);
 }
 
 Result<> deploy(Session& session, DeployOptions options) {
-  TRY(const Installation installation, open_installation(options.file));
-  if (options.build) {
-    TRY(options.deployment.package, build_package());
+  const auto open = [&] { return open_reachable_installation(session, options.file, options.skipped_sites); };
+  if (!options.rotation.secrets.empty()) {
+    TRY(const Installation installation, open());
+    TRYV(begin_rotation(installation, options.rotation));
   }
   options.deployment.undo = !options.no_undo;
-  options.deployment.verify = !options.no_verify;
+  options.deployment.verify = false;
   options.deployment.check = !options.no_check;
   options.deployment.backup = !options.no_backup;
-  TRYV(deploy_installation(session, installation, options.deployment));
-  return tell_clients(session, installation);
+  while (true) {  // once for each phase of a rotation
+    TRY(const Installation installation, open());
+    if (std::exchange(options.build, false)) {
+      TRY(options.deployment.package, build_package());
+    }
+    TRYV(deploy_installation(session, installation, options.deployment));
+    TRY(const bool again, advance_rotation(session, installation, options.rotation));
+    if (again) continue;
+    if (!options.no_verify) TRYV(verify_installation(session, installation));
+    return tell_clients(session, installation);
+  }
+}
+
+void add_skip_site(CLI::App& command, DeployOptions& options) {
+  command.add_option("--skip-site", options.skipped_sites, "Leave out these sites, like those that cannot be reached")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->type_name("NAME");
 }
 
 CLI::Option* add_package(CLI::App& command, DeployOptions& options) {
@@ -129,6 +157,7 @@ void add_plan(CLI::App& root, Session& session) {
   CLI::App* command = add_command(root, "plan", "Show what a deployment would change on each host; changes nothing");
   add_topology_option(*command, options->file);
   add_package(*command, *options);
+  add_skip_site(*command, *options);
   command->footer(
       examples({"config-center plan --package config-center_1.0.0_amd64.deb", "config-center plan -o json"}));
   on_run(*command, session, [&session, options] { return plan(session, *options); });
@@ -148,9 +177,19 @@ void add_deploy(CLI::App& root, Session& session) {
   command->add_flag("--no-verify", options->no_verify, "Do not verify the installation after the start");
   command->add_flag("--overwrite", options->deployment.overwrite,
                     "Also replace files that were changed manually; copies are kept");
-  command->footer(
-      examples({"config-center deploy --package config-center_1.0.0_amd64.deb", "config-center deploy -t prod.yaml",
-                "config-center deploy --build", "config-center deploy -o json"}));
+  add_skip_site(*command, *options);
+  command
+      ->add_option("--rotate", options->rotation.secrets,
+                   "Replace raft.secret, security.jwt_secret or both, node by node and without downtime")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->check(one_of({"raft", "jwt"}))
+      ->type_name("SECRETS");
+  command->add_flag("--end-sessions", options->rotation.end_sessions,
+                    "Remove the previous security.jwt_secret at once, which ends the logins from before its change");
+  command->footer(examples({"config-center deploy --package config-center_1.0.0_amd64.deb",
+                            "config-center deploy -t prod.yaml", "config-center deploy --build",
+                            "config-center deploy --rotate raft,jwt", "config-center deploy -o json"}));
   on_run(*command, session, [&session, options] { return deploy(session, *options); });
 }
 

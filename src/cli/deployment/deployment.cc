@@ -102,7 +102,8 @@ Result<> roll_back_deployment(Session& session, const DeploymentOptions& options
     TRY(target, now.records.last_good(newest.state));
   }
   TRY(std::string text, read_file(now.records.topology_of(target.number)));
-  TRY(const Installation then, with_text(now, now.records.topology_of(target.number).string(), std::move(text)));
+  TRY(Installation then, with_text(now, now.records.topology_of(target.number).string(), std::move(text)));
+  TRYV(leave_out_sites(session, then));
   Deployment deployment{
       .name = fmt::format("rollback to {}", target.number), .release = target.release, .undo = !options.no_undo};
   std::string data = translated("the data stay unchanged");
@@ -144,7 +145,7 @@ Result<> back_up(Session& session, const DeploymentOptions& options) {
 }
 
 Result<> restore_deployment(Session& session, const DeploymentOptions& options) {
-  TRY(const Installation installation, open_installation(options.file));
+  TRY(const Installation installation, open_reachable_installation(session, options.file));
   TRY(const deploy::Record last, installation.records.last_good());
   const deploy::Hosts hosts = installation.hosts();
   Deployment deployment{.name = "restore", .release = last.release, .undo = !options.no_undo};

@@ -21,10 +21,12 @@ struct FailoverOptions {
 };
 
 deploy::DesiredState next_state(const Installation& installation, const deploy::Release& release) {
+  const auto records = installation.records.all();  // if they cannot be read, carry_out() fails before any step
   return {.topology = installation.topology,
           .secrets = installation.secrets,
           .release = release,
-          .run = {.number = installation.records.next_number()}};
+          .run = {.number = installation.records.next_number()},
+          .last_restore = records ? deploy::last_restore(*records) : 0};
 }
 
 Result<> move_database(Session& session, const FailoverOptions& options, const Installation& before) {
@@ -45,7 +47,7 @@ Result<> move_database(Session& session, const FailoverOptions& options, const I
                  copied.run, deploy::database_move(copied, before.topology)));
   // From here on, the new primary has the archive, and `deploy` completes the move.
   TRYV(write_output_file(options.file, text));
-  TRY(const Installation moved, open_installation(options.file));
+  TRY(const Installation moved, open_reachable_installation(session, options.file));
   const deploy::DesiredState used = next_state(moved, release);
   const auto done =
       carry_out(session, moved, {.name = "failover database", .release = release.name, .text = text, .undo = false},
@@ -69,7 +71,8 @@ Result<> failover_database(Session& session, const FailoverOptions& options) {
     TRY(to, deploy::most_advanced_replica(before.hosts(), *before.topology.database));
   }
   TRY(const std::string text, deploy::with_primary(before.text, before.topology, to));
-  TRY(const Installation after, with_text(before, options.file, text));
+  TRY(Installation after, with_text(before, options.file, text));
+  TRYV(leave_out_sites(session, after));
   TRYV(session.confirm(
       options.lost
           ? translated("make {} the primary of the database and drop {}: changes that it did not replicate are lost",

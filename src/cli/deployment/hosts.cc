@@ -13,6 +13,7 @@
 #include "operations/deploy/files/node_service.h"
 #include "operations/deploy/steps/removal.h"
 #include "operations/deploy/steps/shell_script.h"
+#include "operations/deploy/topology/sites.h"
 
 namespace cc::cli {
 namespace {
@@ -114,7 +115,7 @@ std::string diagnosis(const Installation& installation, const deploy::Host& host
   std::string script = deploy::host_script(
       "diagnose", "diagnose_host",
       {{"program_folder", std::string(deploy::kServiceFolder)}, {"files", files}, {"units", units}});
-  if (deploy::is_among(host.name, app.hosts))
+  if (deploy::is_among(host.name, deploy::all_nodes(installation.topology)))
     script +=
         deploy::host_script("diagnose", "diagnose_node",
                             {{"port", std::to_string(app.port)}, {"metrics_port", std::to_string(app.metrics_port)}});

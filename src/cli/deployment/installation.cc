@@ -2,6 +2,7 @@
 
 #include <cstdlib>
 #include <map>
+#include <mutex>
 #include <ranges>
 
 #include <boost/json.hpp>
@@ -15,7 +16,9 @@
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "operations/deploy/hosts/external_servers.h"
+#include "operations/deploy/hosts/in_parallel.h"
 #include "operations/deploy/steps/failover.h"
+#include "operations/deploy/topology/sites.h"
 
 namespace cc::cli {
 namespace {
@@ -23,7 +26,7 @@ namespace {
 using namespace std::chrono_literals;
 using State = deploy::Outcome::State;
 
-constexpr auto kPackageTimeout = 1min;
+constexpr auto kPackageTimeout = 1min, kReachTimeout = 1min;
 
 std::string operator_name() {
   const char* user = std::getenv("USER");
@@ -106,12 +109,13 @@ deploy::Hosts Installation::hosts() const {
 Result<Installation> open_installation(const std::string& file) {
   TRY(deploy::Topology topology, read_topology_file(file));
   TRY(std::string text, read_file(file));
-  TRY(deploy::Secrets secrets, keep_secrets_of(Path(file).parent_path(), topology));
   const Path folder = Path(file).parent_path() / "deployments" / topology.name;
   const Path numbers_file = folder / "nodes.json";
   const deploy::Records records(folder);
   TRY(deploy::NodeIds numbers, deploy::NodeIds::read(numbers_file));
+  TRYV(numbers.check_memberships(topology));
   numbers.apply(topology.app, topology);
+  TRY(deploy::Secrets secrets, keep_secrets_of(Path(file).parent_path(), topology));
   return Installation{.topology = std::move(topology),
                       .text = std::move(text),
                       .folder = Path(file).parent_path(),
@@ -125,9 +129,10 @@ Result<Installation> open_installation(const std::string& file) {
 Result<Installation> with_text(const Installation& installation, const std::string& file, std::string text) {
   Installation other = installation;
   TRY(other.topology, deploy::read_topology(text, file));
-  TRY(other.secrets, keep_secrets_of(installation.folder, other.topology));  // the new topology may have other hosts
   TRY(other.numbers, deploy::NodeIds::read(installation.numbers_file));
+  TRYV(other.numbers.check_memberships(other.topology));
   other.numbers.apply(other.topology.app, other.topology);
+  TRY(other.secrets, keep_secrets_of(installation.folder, other.topology));  // the new topology may have other hosts
   other.text = std::move(text);
   return other;
 }
@@ -140,6 +145,48 @@ Result<deploy::Release> release_of(const Installation& installation, const std::
   const auto last = installation.records.last_good();
   if (last && !last->release.empty()) return deployed_release(installation, last->release);
   return wrong_usage(translated("this is the first deployment: give the package from script/package with --package"));
+}
+
+Result<> leave_out_sites(Session& session, Installation& installation, const std::vector<std::string>& skipped) {
+  deploy::Topology& topology = installation.topology;
+  TRYV(must_be_sites(topology, skipped));
+  std::vector<deploy::Host> asked = topology.hosts;
+  std::erase_if(asked, [&](const deploy::Host& host) {
+    const deploy::Site* site = deploy::site_of(topology, host.name);
+    return site == nullptr || deploy::is_among(site->name, skipped);
+  });
+  std::mutex mutex;
+  std::map<std::string, Error> unreachable;  // by site
+  deploy::in_parallel(asked, asked.size(), [&](const deploy::Host& host) {
+    const auto ran =
+        deploy::connect(topology, host)->run(":", {installation.clock, installation.clock.now() + kReachTimeout});
+    const std::lock_guard lock(mutex);
+    if (!ran) unreachable.emplace(deploy::site_of(topology, host.name)->name, ran.error());
+  });
+  for (deploy::Site& site : topology.sites) {
+    const auto trouble = unreachable.find(site.name);
+    site.left_out = trouble != unreachable.end() || deploy::is_among(site.name, skipped);
+    if (!site.left_out) continue;
+    if (trouble != unreachable.end()) session.add_notice(translated_error(trouble->second));
+    session.add_notice(translated(
+        "the site {} was left out; to bring it up to date, run config-center deploy when it is available", site.name));
+  }
+  return {};
+}
+
+Result<Installation> open_reachable_installation(Session& session, const std::string& file,
+                                                 const std::vector<std::string>& skipped) {
+  TRY(Installation installation, open_installation(file));
+  TRYV(leave_out_sites(session, installation, skipped));
+  return installation;
+}
+
+Result<> must_be_sites(const deploy::Topology& topology, const std::vector<std::string>& names) {
+  for (const std::string& name : names) {
+    if (std::ranges::find(topology.sites, name, &deploy::Site::name) == topology.sites.end())
+      return wrong_usage(translated("the topology has no site \"{}\"", name));
+  }
+  return {};
 }
 
 Result<> must_be_hosts(const deploy::Topology& topology, const std::vector<std::string>& names) {
@@ -208,7 +255,8 @@ Result<> carry_out(Session& session, const Installation& installation, const Ope
   TRYV(installation.records.keep_topology(run.number, operation.text));
   TRYV(installation.records.keep(record));
   const auto carried = deploy::carry_out(
-      installation.hosts(), stages, operation.undo, [] { return DeferredSignals::noted() != 0; },
+      installation.hosts(), deploy::without_left_out_sites(installation.topology, stages), operation.undo,
+      [] { return DeferredSignals::noted() != 0; },
       [&](const deploy::Outcome& each) {
         // If the output is closed, the running steps are still finished.
         if (!tell(session, each)) return;
@@ -244,7 +292,8 @@ deploy::Stages stages_of(const Installation& installation, const deploy::Release
                             .backup = deployment.backup && (other_release || deployment.data),
                             .needed_backups = records ? deploy::needed_backups(*records) : std::vector<std::uint64_t>(),
                             .data = deployment.data,
-                            .work = work});
+                            .work = work,
+                            .last_restore = records ? deploy::last_restore(*records) : 0});
 }
 
 // With another primary, the nodes could use an empty database, and lack the history that only the archive has.
@@ -276,8 +325,9 @@ Result<> deploy_installation(Session& session, const Installation& installation,
     TRYV(must_suit_the_systems(session, installation.topology, release));
   } else if (deployment.check) {
     // Only before the first deployment, because the measurements would slow down a running installation.
-    TRYV(print_findings(session, check_all(installation.topology, installation.secrets.local_files, release, false),
-                        false));
+    auto findings = check_all(installation.topology, installation.secrets.local_files, release, false);
+    std::erase_if(findings, [&](const auto& each) { return deploy::is_left_out(installation.topology, each.host); });
+    TRYV(print_findings(session, findings, false));
   }
   const deploy::Run run{.number = installation.records.next_number()};
   TRY(const TempDirectory work, TempDirectory::make());
@@ -319,7 +369,7 @@ Result<> print_findings(Session& session, const std::vector<deploy::CheckResult>
 Result<std::vector<deploy::Outcome>> plan_of(const Installation& installation, const deploy::Stages& stages) {
   const std::size_t count = installation.topology.hosts.size();
   const Waiting waiting(translated_plural(count, "looking at {} host", "looking at {} hosts", count));
-  return deploy::plan(installation.hosts(), stages);
+  return deploy::plan(installation.hosts(), deploy::without_left_out_sites(installation.topology, stages));
 }
 
 Result<> verify_installation(Session& session, const Installation& installation,
@@ -328,6 +378,8 @@ Result<> verify_installation(Session& session, const Installation& installation,
   for (deploy::Probe& probe : deploy::external_probes(installation.topology, installation.secrets.local_files))
     probes.push_back(std::move(probe));
   probes.insert(probes.end(), more.begin(), more.end());
+  std::erase_if(probes,
+                [&](const deploy::Probe& probe) { return deploy::is_left_out(installation.topology, probe.host); });
   std::vector<deploy::CheckResult> findings;
   {
     Progress progress(translated("verifying"), probes.size());

@@ -39,6 +39,16 @@ Result<Installation> open_installation(const std::string& file);
 // The same installation with another topology, which need not be in a file.
 Result<Installation> with_text(const Installation& installation, const std::string& file, std::string text);
 
+// Sets Site::left_out for the sites in `skipped` and for those with a host that cannot be reached, and adds a notice
+// for each. carry_out(), plan_of() and verify_installation() then ignore their hosts. A site is left out as a whole: it
+// would stop serving while its last observer restarts.
+Result<> leave_out_sites(Session& session, Installation& installation, const std::vector<std::string>& skipped = {});
+// open_installation() and leave_out_sites(), for a command that changes all hosts.
+Result<Installation> open_reachable_installation(Session& session, const std::string& file,
+                                                 const std::vector<std::string>& skipped = {});
+
+// Returns a usage error with the first unknown site.
+Result<> must_be_sites(const deploy::Topology& topology, const std::vector<std::string>& names);
 // Returns a usage error with the first unknown host.
 Result<> must_be_hosts(const deploy::Topology& topology, const std::vector<std::string>& names);
 

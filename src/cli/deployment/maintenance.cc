@@ -107,7 +107,7 @@ std::string text_of(const std::vector<deploy::Outcome>& outcomes) {
 }
 
 Result<> installation_maintenance(Session& session, const MaintenanceOptions& options) {
-  TRY(const Installation installation, open_installation(options.file));
+  TRY(const Installation installation, open_reachable_installation(session, options.file));
   TRY(const deploy::Record last, installation.records.last_good());
   if (session.output == Output::table && options.has("databases") &&
       deploy::has_external_database(installation.topology))
@@ -151,7 +151,7 @@ Result<> run_maintenance(Session& session, const MaintenanceOptions& options) {
 }
 
 Result<> maintenance_status(Session& session, const MaintenanceOptions& options) {
-  TRY(const Installation installation, open_installation(options.file));
+  TRY(const Installation installation, open_reachable_installation(session, options.file));
   TRYV(installation.records.last_good());
   TRY(const auto records, installation.records.all());
   const deploy::Run run{.number = installation.records.next_number()};

@@ -25,6 +25,7 @@ Result<> scale(Session& session, const ScaleOptions& options, bool out) {
   if (!text) return wrong_usage(std::move(text).error());
   auto after = with_text(before, options.file, *text);
   if (!after) return wrong_usage(std::move(after).error());
+  TRYV(leave_out_sites(session, *after));
   if (!out) {
     TRYV(session.confirm(translated("remove {} from {}; their data are kept", list_text(options.hosts), list)));
   }

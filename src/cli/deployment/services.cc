@@ -1,3 +1,5 @@
+#include <map>
+
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -20,7 +22,7 @@ using namespace std::chrono_literals;
 
 struct ServicesOptions {
   std::string file = "topology.yaml";
-  std::vector<std::string> components, hosts;
+  std::vector<std::string> components, hosts, sites;
   std::uint64_t lines = 50;
 };
 
@@ -28,11 +30,13 @@ struct ServicesOptions {
 Result<std::vector<deploy::Service>> chosen(const Installation& installation, const ServicesOptions& options) {
   const auto all = deploy::services_of(installation.topology, installation.secrets);
   TRYV(must_be_hosts(installation.topology, options.hosts));
+  TRYV(must_be_sites(installation.topology, options.sites));
   for (const std::string& component : options.components)
     TRYV(must_not_be_external(installation.topology, component));
   std::vector<deploy::Service> services;
   for (const deploy::Service& each : all) {
     if ((options.components.empty() || deploy::is_among(each.component, options.components)) &&
+        (options.sites.empty() || deploy::is_among(each.site, options.sites)) &&
         (options.hosts.empty() || deploy::is_among(each.host, options.hosts)))
       services.push_back(each);
   }
@@ -49,7 +53,8 @@ Result<> services_status(Session& session, const ServicesOptions& options) {
   std::vector<deploy::Probe> probes;
   probes.reserve(services.size());
   for (const deploy::Service& each : services) {
-    probes.push_back({.host = each.host, .name = each.unit, .script = deploy::status_script(each)});
+    probes.push_back(
+        {.host = each.host, .name = each.unit, .script = deploy::status_script(installation.topology, each)});
   }
   std::vector<deploy::CheckResult> findings;
   {
@@ -58,11 +63,13 @@ Result<> services_status(Session& session, const ServicesOptions& options) {
     findings = deploy::verify(installation.hosts(), probes);
   }
   boost::json::array items;
-  Table table(columns({"COMPONENT", "HOST", "SERVICE", "STATE", ""}));
+  std::map<std::string, Table> tables;  // by site
   std::size_t bad = 0;
   for (std::size_t i = 0; i < services.size(); ++i) {
     const bool good = findings[i].verdict == deploy::Verdict::pass;
     if (!good) ++bad;
+    Table& table =
+        tables.try_emplace(services[i].site, columns({"COMPONENT", "HOST", "SERVICE", "STATE", ""})).first->second;
     table.add({services[i].component, services[i].host, services[i].unit,
                good ? translated("ready") : translated("not ready"),
                translated_message(findings[i].message, findings[i].error)});
@@ -71,8 +78,14 @@ Result<> services_status(Session& session, const ServicesOptions& options) {
                      {"service", services[i].unit},
                      {"ready", good},
                      {"message", findings[i].message}});
+    if (!services[i].site.empty()) items.back().as_object()["site"] = services[i].site;
   }
-  TRYV(session.print({{"name", installation.topology.name}, {"services", items}}, [&] { return table.to_text(); }));
+  TRYV(session.print({{"name", installation.topology.name}, {"services", items}}, [&] {
+    std::string text;
+    for (const auto& [site, table] : tables)
+      text += (text.empty() ? "" : "\n") + (site.empty() ? "" : translated("site {}:\n", site)) + table.to_text();
+    return text;
+  }));
   if (bad == 0) return {};
   return fail(Code::unavailable, translated_plural(bad, "{} service not ready", "{} services not ready", bad));
 }
@@ -132,6 +145,10 @@ CLI::App* add(CLI::App& root, const std::string& name, const std::string& what, 
       ->allow_extra_args(false)
       ->type_name("NAME");
   command->add_option("--host", options.hosts, "Only on these hosts")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->type_name("NAME");
+  command->add_option("--site", options.sites, "Only in these sites")
       ->delimiter(',')
       ->allow_extra_args(false)
       ->type_name("NAME");

@@ -1,5 +1,8 @@
 #include "operations/deploy/topology/topology.h"
 
+#include <algorithm>
+#include <iterator>
+
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 
@@ -18,6 +21,7 @@
 #include "operations/deploy/files/rendered_files.h"
 #include "operations/deploy/files/secrets.h"
 #include "operations/deploy/topology/ports.h"
+#include "operations/deploy/topology/sites.h"
 #include "operations/deploy/topology/topology_templates.h"
 
 namespace cc::cli {
@@ -36,15 +40,16 @@ struct Line {
 
 std::vector<Line> lines_of(const deploy::Topology& topology) {
   std::vector<Line> lines;
+  const std::string site = topology.app.site.empty() ? "" : "sites." + topology.app.site + ".";
   if (const auto& balancer = topology.load_balancer) {
     std::vector<deploy::Port> ports{balancer->port, balancer->stats_port};
     if (topology.security.tls.enabled) ports.insert(ports.begin(), balancer->tls_port);
     for (const deploy::BalancedPort& each : deploy::balanced_ports(topology))
       ports.push_back(each.port);
-    lines.push_back({"load_balancer", balancer->hosts, std::move(ports)});
+    lines.push_back({site + "load_balancer", balancer->hosts, std::move(ports)});
   }
   const deploy::NodeService& app = topology.app;
-  lines.push_back({"app", app.hosts, {app.port, app.raft_port, app.metrics_port}});
+  lines.push_back({site.empty() ? "app" : site + "observers", app.hosts, {app.port, app.raft_port, app.metrics_port}});
   for (const deploy::ProtocolPort& each : deploy::protocol_ports(app))
     lines.back().ports.push_back(each.port);
   if (const auto& database = topology.database) lines.push_back({"database", hosts_of(*database), {database->port}});
@@ -53,10 +58,11 @@ std::vector<Line> lines_of(const deploy::Topology& topology) {
     if (!cache->sentinels.empty()) lines.push_back({"sentinel", cache->sentinels, {cache->sentinel_port}});
   }
   auto given = deploy::given_settings(app, app.hosts.front());
-  if (deploy::has_external_database(topology)) lines.push_back({"external.database", {given["database.host"]}, {}});
+  if (deploy::has_external_database(topology))
+    lines.push_back({site + "external.database", {given["database.host"]}, {}});
   if (deploy::has_external_cache(topology)) {
     const bool sentinels = !given["cache.sentinels"].empty();
-    lines.push_back({"external.cache", {given[sentinels ? "cache.sentinels" : "cache.host"]}, {}});
+    lines.push_back({site + "external.cache", {given[sentinels ? "cache.sentinels" : "cache.host"]}, {}});
   }
   if (const auto& prometheus = topology.prometheus)
     lines.push_back({"prometheus", {prometheus->host}, {prometheus->port}});
@@ -82,7 +88,10 @@ Result<> init(Session& session, const TopologyOptions& options) {
 
 Result<> check_topology(Session& session, const TopologyOptions& options) {
   TRY(const deploy::Topology topology, read_topology_file(options.file));
-  const std::vector<Line> lines = lines_of(topology);
+  const std::vector<deploy::Topology> sites = deploy::topologies_by_site(topology);
+  std::vector<Line> lines;
+  for (const deploy::Topology& site : sites)
+    std::ranges::move(lines_of(site), std::back_inserter(lines));
   boost::json::array components;
   for (const Line& line : lines) {
     components.push_back({{"component", line.component},
@@ -91,9 +100,14 @@ Result<> check_topology(Session& session, const TopologyOptions& options) {
   }
   boost::json::array notes;
   // Not an error: a topology is also checked where its secrets are not available, such as in CI.
-  if (const auto files = deploy::read_local_files(topology.app, Path(options.file).parent_path()); !files)
+  if (const auto files = local_files_of(Path(options.file).parent_path(), topology); !files)
     notes.push_back(boost::json::string(translated_error(files.error())));
-  if (topology.load_balancer && !deploy::uses_proxy_protocol(topology)) {
+  for (const deploy::Site& site : topology.sites) {
+    if (site.observers.size() > 1) continue;
+    notes.push_back(boost::json::string(
+        translated("the site {} serves nothing while its only observer restarts: add a second one", site.name)));
+  }
+  if (std::ranges::any_of(sites, [](const auto& site) { return site.load_balancer && !uses_proxy_protocol(site); })) {
     notes.push_back(boost::json::string(
         translated("the nodes will see all clients with the address of a load balancer: give the load balancers by IP "
                    "address, or add their addresses to server.trusted_proxies in components.app.settings")));
@@ -135,7 +149,7 @@ void add_topology(CLI::App& root, Session& session) {
 
   CLI::App* command = add_with_file(*group, "init", "Create a topology from an example", *options);
   command->add_option("--template", options->from, "Which one")
-      ->check(one_of({"single", "three", "full"}))
+      ->check(one_of({"single", "three", "full", "sites"}))
       ->capture_default_str()
       ->type_name("NAME");
   command->footer(examples({"config-center topology init", "config-center topology init --template three",

@@ -9,6 +9,7 @@
 #include "base/text/text.h"
 #include "cli/session.h"
 #include "cli/translated.h"
+#include "operations/deploy/topology/sites.h"
 #include "server/node/settings/settings.h"
 
 namespace cc::cli {
@@ -62,6 +63,10 @@ Result<deploy::Topology> read_topology_file(const std::string& file) {
   TRYV(check_settings(file, topology->app.settings));
   for (const auto& [host, settings] : topology->app.host_settings)
     TRYV(check_settings(file, settings));
+  for (const deploy::Site& site : topology->sites) {
+    TRYV(check_settings(file, site.settings));
+    TRYV(check_settings(file, {{"raft.site", site.name}}));
+  }
   return topology;
 }
 
@@ -70,9 +75,13 @@ Path secrets_folder(const std::string& file, const deploy::Topology& topology) {
 }
 
 Result<deploy::LocalFiles> local_files_of(const Path& folder, const deploy::Topology& topology) {
-  auto files = deploy::read_local_files(topology.app, folder);
-  if (!files) return wrong_usage(std::move(files).error());
-  return files;
+  deploy::LocalFiles all;
+  for (const deploy::Topology& site : deploy::topologies_by_site(topology)) {
+    auto files = deploy::read_local_files(site.app, folder);
+    if (!files) return wrong_usage(std::move(files).error());
+    all.merge(*files);
+  }
+  return all;
 }
 
 Result<> must_not_be_external(const deploy::Topology& topology, std::string_view component) {

@@ -434,3 +434,73 @@ tests:
       - {series: 'config_center_tls_certificate_expiry_timestamp_seconds{job="config-center", instance="10.0.0.21:8849", host="app1", use="clients"}', values: '5184000x122'}
     alert_rule_test:
       - {eval_time: 2h, alertname: ConfigCenterCertificateExpiring, exp_alerts: []}
+  - name: 'ConfigCenterSiteCutOff fires: observers without a leader, which is no loss of the majority'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_raft_has_leader{job="config-center", instance="app1:8849", host="app1"}', values: '1x12'}
+      - {series: 'up{job="config-center", instance="far1:8849", host="far1", site="far"}', values: '1x12'}
+      - {series: 'config_center_raft_has_leader{job="config-center", instance="far1:8849", host="far1", site="far"}', values: '0x12'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: ConfigCenterSiteCutOff
+        exp_alerts:
+          - exp_labels: {job: 'config-center', site: 'far', severity: 'critical'}
+            exp_annotations:
+              summary: 'The site far is cut off'
+              description: 'None of its observers is known to reach the leader. If they run, they serve the configs that they have, and refuse changes. Check the link, then: config-center status'
+              runbook_url: '/docs/runbooks.html#configcentersitecutoff'
+      - {eval_time: 10m, alertname: ConfigCenterNoLeader, exp_alerts: []}
+  - name: 'ConfigCenterSiteCutOff fires: Prometheus does not reach the site'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_raft_has_leader{job="config-center", instance="app1:8849", host="app1"}', values: '1x12'}
+      - {series: 'up{job="config-center", instance="far1:8849", host="far1", site="far"}', values: '0x12'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: ConfigCenterSiteCutOff
+        exp_alerts:
+          - exp_labels: {job: 'config-center', site: 'far', severity: 'critical'}
+            exp_annotations:
+              summary: 'The site far is cut off'
+              description: 'None of its observers is known to reach the leader. If they run, they serve the configs that they have, and refuse changes. Check the link, then: config-center status'
+              runbook_url: '/docs/runbooks.html#configcentersitecutoff'
+  - name: 'ConfigCenterSiteCutOff is silent: one observer has a leader'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_raft_has_leader{job="config-center", instance="app1:8849", host="app1"}', values: '1x12'}
+      - {series: 'up{job="config-center", instance="far1:8849", host="far1", site="far"}', values: '1x12'}
+      - {series: 'config_center_raft_has_leader{job="config-center", instance="far1:8849", host="far1", site="far"}', values: '1x12'}
+      - {series: 'up{job="config-center", instance="far2:8849", host="far2", site="far"}', values: '0x12'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: ConfigCenterSiteCutOff, exp_alerts: []}
+  - name: 'ConfigCenterSiteCutOff is silent: the voters have no leader either'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_raft_has_leader{job="config-center", instance="app1:8849", host="app1"}', values: '0x12'}
+      - {series: 'up{job="config-center", instance="far1:8849", host="far1", site="far"}', values: '1x12'}
+      - {series: 'config_center_raft_has_leader{job="config-center", instance="far1:8849", host="far1", site="far"}', values: '0x12'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: ConfigCenterSiteCutOff, exp_alerts: []}
+  - name: 'ConfigCenterSiteBehind fires: an observer that applies less than is committed'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_raft_commit_index{job="config-center", instance="app1:8849", host="app1"}', values: '100+50x12'}
+      - {series: 'config_center_raft_has_leader{job="config-center", instance="far1:8849", host="far1", site="far"}', values: '1x12'}
+      - {series: 'config_center_raft_applied_index{job="config-center", instance="far1:8849", host="far1", site="far"}', values: '100+5x12'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: ConfigCenterSiteBehind
+        exp_alerts:
+          - exp_labels: {job: 'config-center', site: 'far', severity: 'warning'}
+            exp_annotations:
+              summary: 'The site far is more than two minutes behind'
+              description: 'An observer reaches the leader, but its clients get changes late. The link or its disk is too slow, or it is receiving a snapshot.'
+              runbook_url: '/docs/runbooks.html#configcentersitebehind'
+  - name: 'ConfigCenterSiteBehind is silent: an observer that is asked before the voter'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_raft_commit_index{job="config-center", instance="app1:8849", host="app1"}', values: '100+50x12'}
+      - {series: 'config_center_raft_has_leader{job="config-center", instance="far1:8849", host="far1", site="far"}', values: '1x12'}
+      - {series: 'config_center_raft_applied_index{job="config-center", instance="far1:8849", host="far1", site="far"}', values: '60+50x12'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: ConfigCenterSiteBehind, exp_alerts: []}

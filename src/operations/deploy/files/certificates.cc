@@ -6,6 +6,8 @@
 
 #include "base/text/text.h"
 #include "operations/deploy/files/errors.h"
+#include "operations/deploy/topology/node_ids.h"
+#include "operations/deploy/topology/sites.h"
 #include "operations/deploy/topology/topology.h"
 
 namespace cc::deploy {
@@ -55,7 +57,7 @@ Result<KeyPair> keep_authority(const Path& folder, const std::string& installati
 }
 
 Result<KeyPair> keep_certificate(const Path& folder, const KeyPair& authority, const std::string& file,
-                                 const std::vector<std::string>& names, Wall now) {
+                                 const std::vector<std::string>& names, Wall now, std::string_view unit = "") {
   TRYV(make_directories(folder, 0700));
   TRY(KeyPair pair, read_pair(folder, file));
   const auto facts = read_certificate(pair.certificate);
@@ -65,7 +67,7 @@ Result<KeyPair> keep_certificate(const Path& folder, const KeyPair& authority, c
   if (authority.key.empty()) {
     return fail(errors::AuthorityKeyMissing{.name = names.front()});
   }
-  TRY(pair, issue_certificate(authority, names, now, kValid));
+  TRY(pair, issue_certificate(authority, names, now, kValid, unit));
   TRYV(write_pair(folder, file, pair));
   return pair;
 }
@@ -96,19 +98,35 @@ Result<KeyPair> read_own_certificate(const Tls& tls, const Path& own_files) {
   return own;
 }
 
+// Each names only the raft.node_id of its node. That of an observer says so, and other nodes then never let it vote.
+Result<> keep_raft_certificates(const Path& folder, const Topology& topology, Wall now, Certificates& all) {
+  TRY(const KeyPair authority, keep_authority(folder, topology.name + " Raft", now));
+  all.raft_authority = authority.certificate;
+  for (const std::string& host : all_nodes(topology)) {
+    const std::string node = std::to_string(node_number(topology, host));
+    const bool votes = is_among(host, topology.app.hosts);
+    TRY(all.raft[host], keep_certificate(folder / (votes ? "voters" : "observers"), authority, node, {node}, now,
+                                         votes ? "" : "observer"));
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<Certificates> keep_certificates(const Path& folder, const Topology& topology, const Path& own_files, Wall now) {
   Certificates all;
-  const Tls& tls = topology.security.tls;
-  if (!tls.enabled) return all;
+  if (topology.security.node_certificates) TRYV(keep_raft_certificates(folder / "raft", topology, now, all));
+  if (!topology.security.tls.enabled) return all;
   TRY(const KeyPair authority, keep_authority(folder, topology.name, now));
   all.authority = authority.certificate;
   for (const Host& host : topology.hosts) {
-    TRY(all.hosts[host.name], keep_certificate(folder / "hosts", authority, host.name, names_of(topology, host), now));
+    TRY(all.hosts[host.name], keep_certificate(folder / "hosts", authority, host.name,
+                                               names_of(topology_for(topology, host.name), host), now));
   }
-  if (!tls.certificate_file.empty()) {
-    TRY(all.clients, read_own_certificate(tls, own_files));
+  for (const Topology& site : topologies_by_site(topology)) {
+    const Tls& tls = site.security.tls;
+    if (tls.certificate_file.empty()) continue;
+    TRY(all.clients[tls.certificate_file], read_own_certificate(tls, own_files));
   }
   return all;
 }

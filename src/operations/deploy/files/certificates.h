@@ -3,7 +3,6 @@
 #pragma once
 
 #include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,14 +16,18 @@ namespace cc::deploy {
 struct Topology;
 
 struct Certificates {
-  std::string authority;                 // PEM; trusted by all hosts
-  std::map<std::string, KeyPair> hosts;  // by host name
-  std::optional<KeyPair> clients;        // the operator's own certificate: security.tls.certificate_file
+  std::string authority;                   // PEM; trusted by all hosts
+  std::map<std::string, KeyPair> hosts;    // by host name
+  std::map<std::string, KeyPair> clients;  // the operator's own certificates, by their certificate_file
+  // For Security::node_certificates. The authority is another one, so that no certificate of a host names a node.
+  std::string raft_authority = {};
+  std::map<std::string, KeyPair> raft = {};  // by host name
 };
 
 // Reads or creates the certificates in `folder` (0700): ca.pem and ca.key, and hosts/NAME.pem and .key for each host,
-// with mode 0600. An authority of the operator is used and never renewed. Returns an error if a certificate must be
-// signed and ca.key is missing. `own_files`: the base folder for relative paths in security.tls.
+// with mode 0600; likewise those of the nodes in raft/. An authority of the operator is used and never renewed. Returns
+// an error if a certificate must be signed and ca.key is missing. `own_files`: the base folder for relative paths in
+// security.tls.
 Result<Certificates> keep_certificates(const Path& folder, const Topology& topology, const Path& own_files, Wall now);
 
 // One certificate for these names, for installations on one machine. It is replaced when the names change.

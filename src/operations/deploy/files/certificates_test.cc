@@ -78,7 +78,7 @@ TEST_F(InstallationCertificates, CanBeIssuedByAnAuthorityOfTheOperator) {
 }
 
 TEST_F(InstallationCertificates, KeepKeysOutOfErrors) {
-  ASSERT_TRUE(keep().clients == std::nullopt);
+  ASSERT_TRUE(keep().clients.empty());
   const Path tls = folder.path() / "tls";
   const std::string key = read_file(tls / "ca.key").value();
   ASSERT_TRUE(std::filesystem::remove(tls / "ca.pem"));

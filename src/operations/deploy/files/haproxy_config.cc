@@ -45,9 +45,18 @@ frontend plain_http
       fmt::arg("bind", balancing.http_bind), fmt::arg("port", port));
 }
 
-std::string server_line(const BalancedNode& node, Port port, std::string_view more) {
-  return fmt::format("    server {} {}{}{}\n", node.name, host_and_port(node.address, port),
+constexpr std::string_view kRunningBackend = "running";
+
+std::string server_line(const BalancedNode& node, Port port, std::string_view more, std::string_view suffix = "") {
+  return fmt::format("    server {}{} {}{}{}\n", node.name, suffix, host_and_port(node.address, port),
                      node.certificate_name.empty() ? "" : " verifyhost " + node.certificate_name, more);
+}
+
+// For Balancing::falls_back. The alert rules know these servers by the end of their names.
+std::string fallback_line(const Balancing& balancing, const BalancedNode& node, Port port, std::string_view more) {
+  if (!balancing.falls_back) return "";
+  return server_line(node, port, fmt::format("{} backup no-check track {}/{}", more, kRunningBackend, node.name),
+                     ":fallback");
 }
 
 // The arguments that all servers of a backend have, each after a blank.
@@ -64,11 +73,28 @@ std::string tracking_servers(const Balancing& balancing, const ProtocolBalancing
   std::string lines = arguments.empty() ? "" : fmt::format("    default-server{}\n", arguments);
   for (std::size_t i = 0; i < balancing.nodes.size(); ++i) {
     const BalancedNode& node = balancing.nodes[i];
-    const bool alpn = protocol.is_grpc && !node.certificate_name.empty();
-    lines += server_line(node, protocol.node_ports[i],
-                         fmt::format("{} track {}/{}", alpn ? " alpn h2" : "", kBalancerBackend, node.name));
+    const std::string_view alpn = protocol.is_grpc && !node.certificate_name.empty() ? " alpn h2" : "";
+    lines +=
+        server_line(node, protocol.node_ports[i], fmt::format("{} track {}/{}", alpn, kBalancerBackend, node.name));
+    lines += fallback_line(balancing, node, protocol.node_ports[i], alpn);
   }
-  return lines;
+  return balancing.falls_back ? lines + "    option allbackups\n" : lines;
+}
+
+std::string running_section(const Balancing& balancing) {
+  std::string servers;
+  for (const BalancedNode& node : balancing.nodes)
+    servers += server_line(node, node.port, "");
+  return fmt::format(
+      R"(
+# Only checks which nodes run. While none is ready, these get the requests as NAME:fallback, and serve what they have.
+backend {}
+    option httpchk
+    http-check send meth GET uri /livez ver HTTP/1.1 hdr Host config-center
+    http-check expect status 200
+    default-server check inter 1s fastinter 500ms downinter 500ms fall 2 rise 1{}
+{})",
+      kRunningBackend, server_arguments(balancing, false), servers);
 }
 
 std::string grpc_section(const Balancing& balancing, const ProtocolBalancing& protocol) {
@@ -124,7 +150,11 @@ std::string balancing_text(const Balancing& balancing) {
   if (!balancing.http_bind.empty() && !plain_is_refused) binds += fmt::format("    {}\n", balancing.http_bind);
   std::string servers, routes, other_sections;
   for (const BalancedNode& node : balancing.nodes)
-    servers += server_line(node, node.port, "");
+    servers += server_line(node, node.port, "") + fallback_line(balancing, node, node.port, "");
+  if (balancing.falls_back) {
+    servers += "    option allbackups\n";
+    other_sections = running_section(balancing);
+  }
   for (const ProtocolBalancing& protocol : balancing.protocols) {
     if (protocol.is_grpc) {
       other_sections += grpc_section(balancing, protocol);

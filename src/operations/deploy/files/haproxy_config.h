@@ -37,6 +37,9 @@ struct Balancing {
   // Whether clients connect directly, without another proxy before it. Then client addresses in request headers are
   // removed, and nodes can trust the header of this proxy even if they only know its address range.
   bool is_first = false;
+  // Whether nodes that run but are not ready get the requests while no node is ready. The observers of a site lose the
+  // leader together, and catch up together; meanwhile they serve what they have.
+  bool falls_back = false;
 };
 
 // The section "defaults", and those for clients and nodes. The caller adds "global" and the

@@ -50,7 +50,8 @@ Balancing balancing_of(const Topology& topology, const Host& host) {
       .serves_http = tls.serves_plain_http(),
       .https_port = balancer.tls_port,
       .server_defaults = tls.enabled ? fmt::format("ssl verify required ca-file {}", kInstalledCaFile) : "",
-      .is_trusted = uses_proxy_protocol(topology)};
+      .is_trusted = uses_proxy_protocol(topology),
+      .falls_back = !topology.app.site.empty()};
   // A certificate contains the name of its host besides the address.
   for (const std::string& name : topology.app.hosts) {
     balancing.nodes.push_back({.name = name,
@@ -260,8 +261,9 @@ RenderedFiles load_balancer_files(const Topology& topology, const Secrets& secre
     const auto own = secrets.certificates.hosts.find(host.name);
     files.push_back(
         joined_certificate_file(own == secrets.certificates.hosts.end() ? KeyPair{} : own->second, kOwnCertificate));
-    if (secrets.certificates.clients)
-      files.push_back(joined_certificate_file(*secrets.certificates.clients, kClientsCertificate));
+    const auto for_clients = secrets.certificates.clients.find(topology.security.tls.certificate_file);
+    if (for_clients != secrets.certificates.clients.end())
+      files.push_back(joined_certificate_file(for_clients->second, kClientsCertificate));
   }
   files.push_back({.path = "/etc/haproxy/haproxy.cfg",
                    .content = haproxy_cfg(topology, secrets, host),

@@ -110,7 +110,7 @@ TEST(LoadBalancer, ServesTheCertificateOfTheOperatorForItsName) {
   Topology topology = whole_topology();
   topology.security.tls.certificate_file = "example.pem";
   Secrets secrets = test_secrets();
-  secrets.certificates.clients = KeyPair{.certificate = "(example.org)\n", .key = "(keyOfTests)\n"};
+  secrets.certificates.clients["example.pem"] = KeyPair{.certificate = "(example.org)\n", .key = "(keyOfTests)\n"};
   const RenderedFiles files = load_balancer_files(topology, secrets, topology.host("lb1"));
   EXPECT_EQ(file_at(files, "/etc/haproxy/config-center/clients.pem").content, "(example.org)\n(keyOfTests)\n");
   EXPECT_THAT(file_at(files, kHaproxy).content, HasSubstr("host.pem crt /etc/haproxy/config-center/clients.pem"));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <map>
 #include <set>
 
@@ -19,14 +20,16 @@
 #include "operations/deploy/files/rendered_files.h"
 #include "operations/deploy/files/tls_files.h"
 #include "operations/deploy/steps/shell_script.h"
+#include "operations/deploy/topology/node_ids.h"
 
 namespace cc::deploy {
 namespace {
 
 constexpr std::string_view kSecretsFolder = "/etc/config-center/secrets/";
-// Read by the leader when the cluster is created, so every node has it.
+// Read by the leader when the cluster is created, so every voter has it.
 constexpr std::string_view kAdministratorFile = "/etc/config-center/secrets/administrator.env";
 constexpr std::string_view kNodeCertificate = "/etc/config-center/tls/host";
+constexpr std::string_view kRaftCertificate = "/etc/config-center/tls/raft";
 constexpr std::string_view kDefaultDataFolder = "/var/lib/config-center";
 
 // Lists, written with one value per line.
@@ -47,17 +50,14 @@ std::set<std::string> secrets_in(const Topology& topology) {
   add(topology.app.settings);
   for (const auto& [host, settings] : topology.app.host_settings)
     add(settings);
+  for (const Site& site : topology.sites)
+    add(site.settings);
   for (const auto& [name, value] : topology.container.environment)
     if (is_secret_variable(name) && !value.empty()) secrets.insert(value);
   return secrets;
 }
 
 // --- settings of a node ---
-
-std::uint64_t node_id(const NodeService& app, const Host& host) {
-  if (const auto given = app.numbers.find(host.name); given != app.numbers.end()) return given->second;
-  return static_cast<std::uint64_t>(std::ranges::find(app.hosts, host.name) - app.hosts.begin()) + 1;
-}
 
 // The value of raft.peers: the initial members, including removed ones.
 std::string peers_of(const Topology& topology) {
@@ -141,6 +141,13 @@ NodeSettings derived_settings(const Topology& topology, const Secrets& secrets, 
       {"security.jwt_secret", secrets.jwt},
       {"security.encryption_key", secrets.encryption},
   };
+  if (!secrets.raft_also.empty()) settings["raft.previous_secret"] = secrets.raft_also;
+  if (!secrets.jwt_also.empty()) settings["security.previous_jwt_secret"] = secrets.jwt_also;
+  if (topology.security.node_certificates) {
+    settings["raft.tls.certificate_file"] = fmt::format("{}.pem", kRaftCertificate);
+    settings["raft.tls.key_file"] = fmt::format("{}.key", kRaftCertificate);
+    settings["raft.tls.ca_file"] = fmt::format("{}-ca.pem", kRaftCertificate);
+  }
   add_tls(settings, topology);
   if (topology.database) add_database(settings, topology, secrets);
   if (topology.cache) add_cache(settings, topology, secrets);
@@ -166,7 +173,7 @@ NodeSettings settings_of(const Topology& topology, const Secrets& secrets, const
   add_proxies(settings, topology);
   add_anonymous_hosts(settings, topology);
   // Node IDs are computed only from the topology, because all nodes must use the same ones.
-  settings["raft.node_id"] = std::to_string(node_id(app, host));
+  settings["raft.node_id"] = std::to_string(node_number(topology, host.name));
   settings["raft.address"] = host_and_port(host.address, app.raft_port);
   if (is_among(host.name, app.joined)) {
     settings["raft.join"] = "true";
@@ -373,7 +380,7 @@ std::string members_of(const Topology& topology) {
   std::string all;
   for (const std::string& name : topology.app.hosts) {
     const Host& host = topology.host(name);
-    all += fmt::format("{}{}@{}", all.empty() ? "" : ",", node_id(topology.app, host),
+    all += fmt::format("{}{}@{}", all.empty() ? "" : ",", node_number(topology, name),
                        host_and_port(host.address, topology.app.raft_port));
   }
   return all;
@@ -383,6 +390,11 @@ RenderedFiles app_files(const Topology& topology, const Secrets& secrets, const 
   if (!is_among(host.name, topology.app.hosts)) return {};
   RenderedFiles files;
   if (topology.security.tls.enabled) files = certificate_files(secrets, host, kNodeCertificate, kServiceUser);
+  if (const auto own = secrets.certificates.raft.find(host.name); own != secrets.certificates.raft.end()) {
+    std::ranges::move(certificate_files(own->second, kRaftCertificate, kServiceUser), std::back_inserter(files));
+    files.push_back(
+        {.path = fmt::format("{}-ca.pem", kRaftCertificate), .content = secrets.certificates.raft_authority});
+  }
   NodeSettings named = settings_of(topology, secrets, host);
   for (NodeFile& file : extract_files(named, secrets.local_files, kSecretsFolder)) {
     files.push_back({.path = fmt::format("{}{}", kSecretsFolder, file.name),
@@ -391,11 +403,13 @@ RenderedFiles app_files(const Topology& topology, const Secrets& secrets, const 
                      .owner = std::string(kServiceUser),
                      .secret = true});
   }
-  files.push_back({.path = std::string(kAdministratorFile),
-                   .content = fmt::format("CONFIG_CENTER_ADMIN_PASSWORD={}\n", secrets.admin),
-                   .mode = 0600,
-                   .owner = std::string(kServiceUser),
-                   .secret = true});
+  if (topology.app.site.empty()) {
+    files.push_back({.path = std::string(kAdministratorFile),
+                     .content = fmt::format("CONFIG_CENTER_ADMIN_PASSWORD={}\n", secrets.admin),
+                     .mode = 0600,
+                     .owner = std::string(kServiceUser),
+                     .secret = true});
+  }
   // After the secret files, because the validator reads them.
   files.push_back({.path = std::string(kServiceSettings),
                    .content = settings_text(named),

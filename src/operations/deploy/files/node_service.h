@@ -16,7 +16,7 @@ inline constexpr std::string_view kServiceFolder = "/opt/config-center";
 inline constexpr std::string_view kCurrentRelease = "/opt/config-center/current";  // a link to a folder in releases/
 inline constexpr std::string_view kBinary = "/opt/config-center/current/bin/config-center";
 
-// All current nodes, including those that joined later, in the format of raft.peers:
+// All current voters, including those that joined later, in the format of raft.peers:
 // "1@10.0.0.21:7848,2@10.0.0.22:7848".
 std::string members_of(const Topology& topology);
 

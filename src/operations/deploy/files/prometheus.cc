@@ -15,6 +15,7 @@
 #include "operations/deploy/files/load_balancer.h"
 #include "operations/deploy/files/monitoring.h"
 #include "operations/deploy/files/monitoring_tls.h"
+#include "operations/deploy/topology/sites.h"
 #include "server/backup/cron.h"
 
 namespace cc::deploy {
@@ -24,17 +25,21 @@ namespace {
 struct Job {
   std::string_view name;
   std::vector<std::string> hosts;
-  Port port;
+  Port port;  // 0: the stats_port of the load balancer on each host
   std::string path{kUsualMetricsPath};
   Port asked_by = 0;   // port of the Redis exporter that queries these targets; 0: they export metrics themselves
   bool login = false;  // whether the target requires the password
 };
 
 std::vector<Job> jobs_of(const Topology& topology) {
-  std::vector<Job> jobs{{"config-center", topology.app.hosts, topology.app.metrics_port, metrics_path(topology.app)}};
+  std::vector<Job> jobs{{"config-center", all_nodes(topology), topology.app.metrics_port, metrics_path(topology.app)}};
   // HAProxy exports its own metrics.
-  if (const auto& balancer = topology.load_balancer)
-    jobs.push_back({"haproxy", balancer->hosts, balancer->stats_port, std::string(kBalancerMetricsPath)});
+  Job balancers{"haproxy", {}, 0, std::string(kBalancerMetricsPath)};
+  for (const Topology& site : topologies_by_site(topology)) {
+    if (const auto& balancer = site.load_balancer)
+      balancers.hosts.insert(balancers.hosts.end(), balancer->hosts.begin(), balancer->hosts.end());
+  }
+  if (!balancers.hosts.empty()) jobs.push_back(std::move(balancers));
   if (const auto& exporters = topology.exporters) {
     std::vector<std::string> all(topology.hosts.size());
     std::ranges::transform(topology.hosts, all.begin(), &Host::name);
@@ -58,22 +63,25 @@ std::string targets_path(const Job& job) {
   return fmt::format("{}{}.json", kTargetsFolder, job.name);
 }
 
-// Each target has the name of its host as a label.
+// Each target has the name of its host as a label, and outside the main site also that of its site.
 std::string targets_file(const Topology& topology, const Job& job) {
   std::string groups;
   for (const std::string& name : job.hosts) {
-    const std::string address = host_and_port(topology.host(name).address, job.port);
-    std::string target = address, asked;
+    const Site* site = site_of(topology, name);
+    const auto& balancer = site != nullptr ? site->load_balancer : topology.load_balancer;
+    const std::string address =
+        host_and_port(topology.host(name).address, job.port != 0 ? job.port : balancer->stats_port);
+    std::string target = address, labels = site != nullptr ? fmt::format(R"(, "site": "{}")", site->name) : "";
     if (job.asked_by != 0) {
       const auto exporters = hosts_of(*topology.cache);
       const std::string& exporter = is_among(name, exporters) ? name : exporters.front();
       target = host_and_port(topology.host(exporter).address, job.asked_by);
-      asked = fmt::format(R"(, "instance": "{0}", "__param_target": "{1}://{0}")", address,
-                          speaks_tls(topology, *topology.cache) ? "rediss" : "redis");
+      labels += fmt::format(R"(, "instance": "{0}", "__param_target": "{1}://{0}")", address,
+                            speaks_tls(topology, *topology.cache) ? "rediss" : "redis");
     }
     groups += fmt::format(R"({}
   {{"targets": ["{}"], "labels": {{"host": "{}"{}}}}})",
-                          groups.empty() ? "" : ",", target, name, asked);
+                          groups.empty() ? "" : ",", target, name, labels);
   }
   return fmt::format("[{}\n]\n", groups);
 }

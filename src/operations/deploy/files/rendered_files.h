@@ -32,7 +32,7 @@ RenderedFiles database_files(const Topology& topology, const Secrets& secrets, c
 RenderedFiles cache_files(const Topology& topology, const Secrets& secrets, const Host& host);       // Redis, Sentinel
 RenderedFiles monitoring_files(const Topology& topology, const Secrets& secrets, const Host& host);  // Prometheus, …
 
-// All files of the host.
+// All files of the host. The functions above need the topology_for() the host instead.
 RenderedFiles files_of(const Topology& topology, const Secrets& secrets, const Host& host);
 
 }  // namespace cc::deploy

@@ -6,6 +6,7 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "operations/deploy/files/errors.h"
+#include "operations/deploy/files/secret_rotation.h"
 
 namespace cc::deploy {
 namespace {
@@ -55,7 +56,13 @@ Result<> check(const Path& file, std::string_view secret, std::size_t size) {
 std::vector<std::string> all_of(const Secrets& secrets) {
   std::vector<std::string> all(kAll.size());
   std::ranges::transform(kAll, all.begin(), [&](const Kept& each) { return secrets.*each.value; });
+  for (const std::string& also : {secrets.raft_also, secrets.jwt_also})
+    if (!also.empty()) all.push_back(also);
   return all;
+}
+
+std::string new_secret() {
+  return made(kOrdinary);
 }
 
 Result<Secrets> keep_secrets(const Path& folder) {
@@ -74,6 +81,8 @@ Result<Secrets> keep_secrets(const Path& folder) {
       return fail(std::move(kept).error());
     }
   }
+  TRY(secrets.raft_also, SecretRotation(folder, "raft").also_accepted());
+  TRY(secrets.jwt_also, SecretRotation(folder, "jwt").also_accepted());
   return secrets;
 }
 

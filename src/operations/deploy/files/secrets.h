@@ -21,13 +21,18 @@ struct Secrets {
   std::string vrrp;                   // eight characters, the maximum of VRRP
   std::string statistics;             // HAProxy's statistics page
   std::string grafana_admin;
-  std::string admin;               // initial password of the administrator
-  std::string monitoring;          // Prometheus and Alertmanager
+  std::string admin;       // initial password of the administrator
+  std::string monitoring;  // Prometheus and Alertmanager
+  // What the nodes accept besides `raft` and `jwt` during a rotation (secret_rotation.h); otherwise empty.
+  std::string raft_also = {}, jwt_also = {};
   Certificates certificates = {};  // from keep_certificates(), which needs the topology
   LocalFiles local_files = {};     // the operator's own, from read_local_files()
 };
 
 std::vector<std::string> all_of(const Secrets& secrets);
+
+// A random value for any of them but `vrrp`.
+std::string new_secret();
 
 // Reads the secrets, one file for each in the folder (mode 0600 in 0700), and generates missing ones. The operator may
 // write a file: invalid_argument if it contains other characters, or too few.

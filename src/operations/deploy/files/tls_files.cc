@@ -7,7 +7,10 @@ namespace cc::deploy {
 RenderedFiles certificate_files(const Secrets& secrets, const Host& host, std::string_view path,
                                 std::string_view owner) {
   const auto found = secrets.certificates.hosts.find(host.name);
-  const KeyPair pair = found == secrets.certificates.hosts.end() ? KeyPair{} : found->second;
+  return certificate_files(found == secrets.certificates.hosts.end() ? KeyPair{} : found->second, path, owner);
+}
+
+RenderedFiles certificate_files(const KeyPair& pair, std::string_view path, std::string_view owner) {
   return {
       {.path = fmt::format("{}.key", path),
        .content = pair.key,

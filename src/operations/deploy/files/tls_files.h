@@ -12,6 +12,7 @@ namespace cc::deploy {
 // PATH.pem and PATH.key.
 RenderedFiles certificate_files(const Secrets& secrets, const Host& host, std::string_view path,
                                 std::string_view owner);
+RenderedFiles certificate_files(const KeyPair& pair, std::string_view path, std::string_view owner);
 
 // In one file, as HAProxy requires.
 RenderedFile joined_certificate_file(const KeyPair& pair, std::string_view path);

@@ -11,6 +11,7 @@
 #include "base/text/text.h"
 #include "operations/deploy/files/node_service.h"
 #include "operations/deploy/steps/shell_script.h"
+#include "operations/deploy/topology/sites.h"
 
 namespace cc::deploy {
 namespace {
@@ -129,16 +130,17 @@ CheckResult login_from_here(const Hosts& hosts, const Host& host, const External
 
 std::vector<CheckResult> check_external(const Hosts& hosts, const Host& host, const LocalFiles& local,
                                         const Path& own_program) {
-  if (!is_among(host.name, hosts.topology.app.hosts)) return {};
+  const Topology own = topology_for(hosts.topology, host.name);
+  if (!is_among(host.name, own.app.hosts)) return {};
   const auto connection = hosts.connect(host);
   const auto check = [&](std::string name, const std::string& script) {
     return result_of_script(host, std::move(name),
                             connection->run(as_root(script), {hosts.clock, hosts.clock.now() + kExternalTimeout}));
   };
   std::vector<CheckResult> results;
-  for (const auto& [setting, file] : files_on_host(given_settings(hosts.topology.app, host.name)))
+  for (const auto& [setting, file] : files_on_host(given_settings(own.app, host.name)))
     results.push_back(check("file " + file, host_script("external", "check_node_file", {{"file", file}})));
-  for (const ExternalServer& server : external_servers_of(hosts.topology, host.name)) {
+  for (const ExternalServer& server : external_servers_of(own, host.name)) {
     results.push_back(check(fmt::format("connection to {}", server.name), connection_script(server)));
     if (results.back().verdict == Verdict::fail) continue;
     CheckResult login = check(login_name(server), login_script(server, local, kBinary));
@@ -150,7 +152,8 @@ std::vector<CheckResult> check_external(const Hosts& hosts, const Host& host, co
 
 Stage external_stage(const Topology& topology, const LocalFiles& local, const std::string& program) {
   Stage stage{.name = "external"};
-  for (const std::string& host : topology.app.hosts) {
+  for (const std::string& host : all_nodes(topology)) {
+    const Topology own = topology_for(topology, host);
     const auto add = [&](std::string name, std::string_view check, std::string_view action,
                          const ShellVariables& variables) {
       stage.steps.push_back({.host = host,
@@ -159,13 +162,13 @@ Stage external_stage(const Topology& topology, const LocalFiles& local, const st
                              .action = host_script("external", action, variables),
                              .undo = ""});
     };
-    for (const auto& [setting, file] : files_on_host(given_settings(topology.app, host))) {
+    for (const auto& [setting, file] : files_on_host(given_settings(own.app, host))) {
       add("file " + file, "node_file_is_current", "use_node_file",
           {{"file", file},
            {"note", fmt::format("{}/external/{}", kKept, setting)},
            {"started", fmt::format("{}/started/{}", kKept, kServiceUnit)}});
     }
-    for (const ExternalServer& server : external_servers_of(topology, host)) {
+    for (const ExternalServer& server : external_servers_of(own, host)) {
       const std::string files = login_files(server, local);
       add(login_name(server), "login_is_tested", "test_login",
           {{"program", program},
@@ -179,8 +182,8 @@ Stage external_stage(const Topology& topology, const LocalFiles& local, const st
 
 std::vector<Probe> external_probes(const Topology& topology, const LocalFiles& local) {
   std::vector<Probe> probes;
-  for (const std::string& host : topology.app.hosts) {
-    for (const ExternalServer& server : external_servers_of(topology, host))
+  for (const std::string& host : all_nodes(topology)) {
+    for (const ExternalServer& server : external_servers_of(topology_for(topology, host), host))
       probes.push_back({.host = host, .name = login_name(server), .script = login_script(server, local, kBinary)});
   }
   return probes;

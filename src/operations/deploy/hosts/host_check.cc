@@ -8,6 +8,7 @@
 #include "operations/deploy/files/cache.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/topology/ports.h"
+#include "operations/deploy/topology/sites.h"
 
 namespace cc::deploy {
 namespace {
@@ -183,7 +184,6 @@ class HostCheck {
   }
 
   void network() {
-    const double most = topology_.requirements.hardware.network.latency;
     for (const Host& other : topology_.hosts) {
       if (other.name == host_.name) continue;
       if (facts_.unresolved.contains(other.address)) {
@@ -191,6 +191,8 @@ class HostCheck {
              fmt::format("cannot resolve {}: add it to the DNS server or to /etc/hosts", other.address));
         continue;
       }
+      const bool is_near = site_of(topology_, other.name) == site_of(topology_, host_.name);
+      const double most = is_near ? topology_.requirements.hardware.network.latency : 0;
       const std::string check = fmt::format("network to {}", other.name);
       const auto found = facts_.latency.find(other.address);
       if (found == facts_.latency.end()) {

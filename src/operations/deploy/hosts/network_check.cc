@@ -15,6 +15,7 @@
 #include "operations/deploy/hosts/in_parallel.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/topology/ports.h"
+#include "operations/deploy/topology/sites.h"
 
 namespace cc::deploy {
 namespace {
@@ -39,15 +40,16 @@ std::string bandwidth_script(const Host& to, Port port) {
   return host_script("network", "measure_bandwidth", {{"address", to.address}, {"port", std::to_string(port)}});
 }
 
-// The hosts that connect to a port.
-std::vector<std::string> hosts_that_need(const Topology& topology, const TakenPort& port) {
+// The hosts that connect to a port of `host`.
+std::vector<std::string> hosts_that_need(const Topology& topology, const Host& host, const TakenPort& port) {
+  const Topology own = topology_for(topology, host.name);
   const std::string& place = port.place;
   const std::vector<std::string> none;
-  const std::vector<std::string>& nodes = topology.app.hosts;
+  const std::vector<std::string>& nodes = own.app.hosts;
   const std::vector<std::string> databases = topology.database ? hosts_of(*topology.database) : none;
   const std::vector<std::string> caches = topology.cache ? hosts_of(*topology.cache) : none;
   const std::vector<std::string>& sentinels = topology.cache ? topology.cache->sentinels : none;
-  const std::vector<std::string>& balancers = topology.load_balancer ? topology.load_balancer->hosts : none;
+  const std::vector<std::string>& balancers = own.load_balancer ? own.load_balancer->hosts : none;
   const auto together = [](std::initializer_list<std::vector<std::string>> lists) {
     std::vector<std::string> all;
     for (const auto& list : lists)
@@ -58,7 +60,7 @@ std::vector<std::string> hosts_that_need(const Topology& topology, const TakenPo
   };
   // `verify` uses all ports for clients from the host of a node.
   if (port.for_clients) return place.starts_with("components.app.") ? together({balancers, nodes}) : nodes;
-  if (place == "components.app.raft_port") return nodes;
+  if (place == "components.app.raft_port") return all_nodes(topology);
   if (place == "components.database.port") return together({nodes, databases});
   if (place == "components.cache.port") return together({nodes, caches, sentinels});
   if (place == "components.cache.sentinel_port") return together({nodes, sentinels});
@@ -167,7 +169,7 @@ std::vector<RequiredConnection> required_connections(const Topology& topology) {
   std::vector<RequiredConnection> ways;
   for (const Host& host : topology.hosts) {
     for (const TakenPort& each : ports_of(topology, host.name)) {
-      for (const std::string& from : hosts_that_need(topology, each)) {
+      for (const std::string& from : hosts_that_need(topology, host, each)) {
         if (from != host.name) ways.push_back({.from = from, .to = host.name, .port = each.port, .whose = each.whose});
       }
     }
@@ -208,7 +210,7 @@ std::vector<CheckResult> check_network(const Topology& topology, const Host& hos
     } else if (!reached.empty()) {
       tell(ports, Verdict::pass, fmt::format("reached: {}", reached));
     }
-    if (required == 0) continue;
+    if (required == 0 || site_of(topology, host.name) != site_of(topology, other.name)) continue;
     const auto found = network.megabits.find({host.name, other.name});
     if (found == network.megabits.end()) {
       not_measured += fmt::format("{}{}", not_measured.empty() ? "" : ", ", other.name);

@@ -10,6 +10,7 @@
 #include "operations/deploy/files/database.h"
 #include "operations/deploy/steps/install.h"
 #include "operations/deploy/topology/debian_releases.h"
+#include "operations/deploy/topology/sites.h"
 #include "operations/deploy/topology/version_range.h"
 
 namespace cc::deploy {
@@ -42,7 +43,7 @@ class SystemCheck {
       return std::move(findings_);
     }
     tell("system", Verdict::pass, fmt::format("Debian {} is supported", facts_.version));
-    if (is_among(host_.name, topology_.app.hosts) && !release.architecture.empty()) program(release);
+    if (is_among(host_.name, all_nodes(topology_)) && !release.architecture.empty()) program(release);
     if (topology_.packages.empty()) sources();
     if (topology_.database && is_among(host_.name, hosts_of(*topology_.database))) database();
     if (topology_.cache && is_among(host_.name, hosts_of(*topology_.cache))) cache();

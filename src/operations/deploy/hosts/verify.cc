@@ -22,6 +22,7 @@
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/steps/systemd_services.h"
 #include "operations/deploy/topology/ports.h"
+#include "operations/deploy/topology/sites.h"
 
 namespace cc::deploy {
 namespace {
@@ -101,12 +102,16 @@ Probe targets(const Topology& topology, const Secrets& secrets) {
   const Prometheus& prometheus = *topology.prometheus;
   const std::string address(local_address(topology.host(prometheus.host)));
   const std::string login = fmt::format("{}:{}", kMonitoringUser, secrets.monitoring);
+  std::vector<std::string> left_out;
+  for (const Site& site : topology.sites)
+    if (site.left_out) left_out.push_back(site.name);
   return {.host = prometheus.host,
           .name = "Prometheus reaches its targets",
           .script = host_script("verify", "verify_targets",
                                 {{"address", address},
                                  {"port", std::to_string(prometheus.port)},
                                  {"endpoint", host_and_port(address, prometheus.port)},
+                                 {"left_out", fmt::to_string(fmt::join(left_out, "|"))},
                                  {"login", topology.security.tls.enabled ? login : ""}})};
 }
 
@@ -166,11 +171,12 @@ std::vector<Probe> health_gates(const Topology& topology, const Secrets& secrets
   if (topology.database && !topology.database->replicas.empty()) probes.push_back(replication(topology));
   if (topology.cache && !topology.cache->replicas.empty()) probes.push_back(cache_replication(topology, secrets));
   if (topology.cache && !topology.cache->sentinels.empty()) probes.push_back(quorum(topology, secrets));
-  for (const std::string& host : topology.app.hosts)
-    probes.push_back(leader(topology, host));
-  if (const auto& balancer = topology.load_balancer) {
-    for (const std::string& host : balancer->hosts)
-      probes.push_back(balanced(topology, host));
+  for (const Topology& site : topologies_by_site(topology)) {
+    for (const std::string& host : site.app.hosts)
+      probes.push_back(leader(site, host));
+    if (!site.load_balancer) continue;
+    for (const std::string& host : site.load_balancer->hosts)
+      probes.push_back(balanced(site, host));
   }
   return probes;
 }
@@ -181,14 +187,16 @@ std::vector<Probe> probes_of(const Topology& topology, const Secrets& secrets) {
     probes.push_back(of_service(service));
   for (Probe& gate : health_gates(topology, secrets))
     probes.push_back(std::move(gate));
-  if (const auto& balancer = topology.load_balancer; balancer && !balancer->virtual_address.empty()) {
-    probes.push_back(virtual_address(topology));
-    for (const std::string& host : balancer->hosts)
-      probes.push_back(holds_virtual_address(topology, host));
+  for (const Topology& site : topologies_by_site(topology)) {
+    if (const auto& balancer = site.load_balancer; balancer && !balancer->virtual_address.empty()) {
+      probes.push_back(virtual_address(site));
+      for (const std::string& host : balancer->hosts)
+        probes.push_back(holds_virtual_address(site, host));
+    }
+    if (site.prometheus) probes.push_back(targets(site, secrets));
+    probes.push_back(entry_points(site));
+    if (!protocol_ports(site.app).empty()) probes.push_back(ports_of_protocols(site));
   }
-  if (topology.prometheus) probes.push_back(targets(topology, secrets));
-  probes.push_back(entry_points(topology));
-  if (!protocol_ports(topology.app).empty()) probes.push_back(ports_of_protocols(topology));
   return probes;
 }
 

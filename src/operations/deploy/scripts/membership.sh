@@ -27,10 +27,13 @@ check_added() {
   is_member || pending 'will be added to the cluster'
 }
 
+# $observer: yes or no.
 add_node() {
-  : "${node?}" "${raft_address?}"
+  : "${node?}" "${raft_address?}" "${observer?}"
+  local options=(--wait 0s)
+  [[ "$observer" == no ]] || options+=(--observer)
   log_in_as_administrator
-  ask_local_node cluster add "$node@$raft_address" --wait 0s >/dev/null
+  ask_local_node cluster add "$node@$raft_address" "${options[@]}" >/dev/null
 }
 
 check_removed() {

@@ -1,5 +1,6 @@
 #!/bin/bash
 # The readiness checks of the services. Each succeeds when its service is ready.
+source common.sh
 source http.sh
 source redis.sh
 
@@ -11,6 +12,13 @@ unit_is_active() {
 node_is_ready() {
   : "${binary?}" "${port?}"
   unit_is_active && "$binary" health --ready --server "http://127.0.0.1:$port" >/dev/null 2>&1
+}
+
+# Comes before the status of an observer.
+tell_if_cut_off() {
+  node_is_ready || return 0
+  "$binary" health --ready --for-writes --server "http://127.0.0.1:$port" >/dev/null 2>&1 ||
+    pending 'cut off from the leader: serves the configs that it has, and refuses changes'
 }
 
 database_is_ready() {

@@ -91,6 +91,14 @@ start_or_restart() {
   printf '%s\n%s\n' "$wanted" "$ready" >"$started"
 }
 
+# After a start with the files that were there: with another fingerprint than before, the next deployment restarts it.
+doubt_new_fingerprint() {
+  : "${unit?}" "${kept?}" "${run?}"
+  local started=$kept/started/$unit before=$run/was-active/$unit
+  [[ -e "$before" ]] || before+=.inactive
+  [[ "$(head -n 1 "$before")" == "$(head -n 1 "$started")" ]] || sed -i '1s/.*/unknown/' "$started"
+}
+
 # Neither file in was-active exists if the step has failed before it changed the service, for example on a full disk.
 stop_if_it_was_inactive() {
   : "${unit?}" "${kept?}" "${run?}"

@@ -90,11 +90,13 @@ holds_virtual_address() {
   has_address
 }
 
-# $login: USER:PASSWORD; empty without TLS.
+# One target on each line. $login: USER:PASSWORD; empty without TLS. $left_out: sites to ignore, separated by |.
 targets_of_prometheus() {
-  : "${address?}" "${port?}" "${endpoint?}" "${login?}"
-  local path='/api/v1/targets?state=active'
-  if [[ -n "$login" ]]; then https_get "$endpoint" "$path" "$login"; else http_get "$address" "$port" "$path"; fi
+  : "${address?}" "${port?}" "${endpoint?}" "${login?}" "${left_out?}"
+  local path='/api/v1/targets?state=active' all
+  all=$(if [[ -n "$login" ]]; then https_get "$endpoint" "$path" "$login"; else http_get "$address" "$port" "$path"; fi) ||
+    return
+  grep -vE "\"site\":\"($left_out)\"" <<<"${all//'{"discoveredLabels"'/$'\n'}"
 }
 
 targets_are_up() {

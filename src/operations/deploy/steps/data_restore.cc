@@ -203,7 +203,7 @@ RestoreStages stages_to_restore(const Topology& topology, const KeptBackup& back
                                    .timeout = kStateTimeout}}});
   Stage put{.name = "upload the backup to all nodes"}, stop{.name = "stop"},
       compare{.name = "find the changes that will be lost"};
-  Stage restore{.name = "restore the data"};
+  Stage restore{.name = std::string(kRestoreStage)};
   for (const std::string& host : topology.app.hosts) {
     put.steps.push_back({.host = host,
                          .name = "backup " + backup.name,
@@ -250,6 +250,25 @@ RestoreStages stages_to_restore(const Topology& topology, const KeptBackup& back
   if (!backup.from_other_installation) out.before.push_back(std::move(compare));
   out.after.push_back(std::move(restore));
   return out;
+}
+
+Stage observers_after_restore(const Topology& topology, const Site& site, std::uint64_t restore, const Run& run) {
+  Stage stage{.name = "data of " + site.name};
+  const ShellVariables variables{{"kept", std::string(kKept)},
+                                 {"run", run.kept()},
+                                 {"restore", std::to_string(restore)},
+                                 {"unit", std::string(kServiceUnit)},
+                                 {"data", topology.app.data_dir}};
+  for (const std::string& host : site.observers) {
+    stage.steps.push_back({.host = host,
+                           .name = "restored data",
+                           .check = host_script("observer_data", "check_observer_data", variables),
+                           .action = host_script("observer_data", "set_observer_data_aside", variables),
+                           .undo = host_script("observer_data", "put_observer_data_back", variables),
+                           .again = host_script("observer_data", "start_with_data_put_back", variables),
+                           .timeout = kStateTimeout});
+  }
+  return stage;
 }
 
 }  // namespace cc::deploy

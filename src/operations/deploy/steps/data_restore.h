@@ -54,4 +54,11 @@ struct RestoreStages {
 RestoreStages stages_to_restore(const Topology& topology, const KeptBackup& backup, const Release& target,
                                 const Run& run, const Path& work);
 
+// The name of the stage in which the voters get the data of a backup.
+inline constexpr std::string_view kRestoreStage = "restore the data";
+
+// Stops the observers of the site that have data from before the run `restore`, and sets that data aside. So a site
+// that a restore has left out follows with the next deployment.
+Stage observers_after_restore(const Topology& topology, const Site& site, std::uint64_t restore, const Run& run);
+
 }  // namespace cc::deploy

@@ -11,6 +11,7 @@
 #include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/steps/step.h"
+#include "operations/deploy/topology/sites.h"
 
 namespace cc::deploy {
 namespace {
@@ -39,8 +40,9 @@ Result<std::string> run(Connection& connection, const std::string& script, const
 }  // namespace
 
 const Host& host_of_lock(const Topology& topology, std::string_view lost) {
-  const Host& first = topology.hosts.front();
-  return first.name == lost && topology.hosts.size() > 1 ? topology.hosts[1] : first;
+  for (const Host& host : topology.hosts)
+    if (host.name != lost && site_of(topology, host.name) == nullptr) return host;
+  return topology.hosts.front();
 }
 
 ErrorValue holder_phrase(std::string_view holder) {

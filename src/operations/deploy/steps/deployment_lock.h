@@ -1,4 +1,4 @@
-// The lock of an installation, which allows one operation at a time. It is a folder on the first host of the topology,
+// The lock of an installation, which allows one operation at a time. It is a folder on the first host of the main site,
 // and contains the holder, the time and the operation.
 #pragma once
 

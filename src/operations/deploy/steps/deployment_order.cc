@@ -15,6 +15,7 @@
 #include "operations/deploy/steps/install.h"
 #include "operations/deploy/steps/membership.h"
 #include "operations/deploy/steps/shell_script.h"
+#include "operations/deploy/topology/sites.h"
 
 namespace cc::deploy {
 namespace {
@@ -104,6 +105,7 @@ Step running_step_of(const DesiredState& desired, const Service& service) {
 
 // Services with the same stage name are started together.
 std::string stage_name(const Topology& topology, const Service& service) {
+  if (!service.site.empty() && service.component != "exporters") return service.component + " of " + service.site;
   return is_replica(topology, service) ? service.component + " replicas" : service.component;
 }
 
@@ -123,11 +125,51 @@ Stages staged(const Topology& topology, const std::vector<Service>& services, co
   return stages;
 }
 
+// A new installation has no clients to interrupt, and its nodes start together. Later, nodes are restarted one after
+// the other, each when the previous one is ready, without downtime.
+Stages start_then_restart(const Topology& topology, Stage nodes) {
+  Stage rolling{.name = nodes.name + ", one after the other",
+                .one_host_after_the_other = true,
+                .comes_last = leader_check_script(topology.app)};
+  for (Step& step : nodes.steps) {
+    rolling.steps.push_back(only_if_active(step, kServiceUnit));
+    step = only_if_inactive(std::move(step), kServiceUnit);
+  }
+  return {std::move(nodes), std::move(rolling)};
+}
+
+// What the observers of a site need before they start.
+Stages membership_stages(const DesiredState& desired, const Site& site) {
+  Stages stages;
+  if (site.left_out) return stages;
+  if (const std::uint64_t restore = desired.data ? desired.run.number : desired.last_restore; restore != 0)
+    stages.push_back(observers_after_restore(desired.topology, site, restore, desired.run));
+  stages.push_back(joining_stage(desired.topology, site));
+  return stages;
+}
+
+// Without a deployment the files on the host stay as they are, also if the topology or a secret has changed. So the
+// node must not count as running with the new ones.
+Step with_files_unchanged(const DesiredState& desired, const Service& service) {
+  Step step = running_step_of(desired, service);
+  if (service.component == "app") {
+    step.action += host_script("services", "doubt_new_fingerprint",
+                               {{"unit", service.unit}, {"kept", std::string(kKept)}, {"run", desired.run.kept()}});
+  }
+  return step;
+}
+
 }  // namespace
+
+Stages without_left_out_sites(const Topology& topology, Stages stages) {
+  for (Stage& stage : stages)
+    std::erase_if(stage.steps, [&](const Step& step) { return is_left_out(topology, step.host); });
+  return stages;
+}
 
 Stages stages_to_start(const DesiredState& desired, const std::vector<Service>& services) {
   return staged(desired.topology, services, [&](const Service& service) {
-    return only_if_inactive(running_step_of(desired, service), service.unit);
+    return only_if_inactive(with_files_unchanged(desired, service), service.unit);
   });
 }
 
@@ -142,7 +184,7 @@ Stages stages_to_stop(const std::vector<Service>& services) {
 
 Stages stages_to_restart(const DesiredState& desired, const std::vector<Service>& services) {
   Stages stages = staged(desired.topology, services, [&](const Service& service) {
-    Step step = running_step_of(desired, service);
+    Step step = with_files_unchanged(desired, service);
     const ShellVariables variables{{"marker", fmt::format("{}/restarted-{}", desired.run.kept(), service.unit)},
                                    {"message", "will be restarted"}};
     step.check = host_script("common", "check_marker", variables);
@@ -201,20 +243,16 @@ Stages stages_of(const DesiredState& desired) {
     } else if (nodes) {
       stages.push_back(joining_stage(topology));
     }
+    const Site* site = site_of(topology, stage.steps.front().host);
+    const bool observers = site != nullptr && stage.name == "app of " + site->name;
+    if (observers) append(stages, membership_stages(desired, *site));
+    if (nodes || observers) {
+      append(stages, start_then_restart(topology, std::move(stage)));
+      continue;
+    }
     stages.push_back(std::move(stage));
     if (primary)
       stages.push_back({.name = std::string(kDatabaseRolesStage), .steps = {roles_step(topology, desired.secrets)}});
-    if (!nodes) continue;
-    // A new installation has no clients to interrupt, and its nodes start together. Later, nodes are restarted one
-    // after the other, each when the previous one is ready, without downtime.
-    Stage rolling{.name = "app, one after the other",
-                  .one_host_after_the_other = true,
-                  .comes_last = leader_check_script(topology.app)};
-    for (Step& step : stages.back().steps) {
-      rolling.steps.push_back(only_if_active(step, kServiceUnit));
-      step = only_if_inactive(std::move(step), kServiceUnit);
-    }
-    stages.push_back(std::move(rolling));
   }
   stages.push_back(leaving_stage(topology));
   stages.push_back(removed_services_stage(desired, true));

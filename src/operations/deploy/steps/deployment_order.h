@@ -26,14 +26,19 @@ struct DesiredState {
   // that must exist until the end.
   std::optional<KeptBackup> data = {};
   Path work = {};
+  std::uint64_t last_restore = 0;  // of the earlier runs: see deployment_record.h
 };
 
 // Names of stages: that which stops services that no longer belong to their hosts, and that after which the primary of
 // PostgreSQL can be used.
 inline constexpr std::string_view kRemovedServicesStage = "no longer", kDatabaseRolesStage = "database roles";
 
-// Installs packages and files, and starts the services in the order of their dependencies.
+// Installs packages and files, and starts the services in the order of their dependencies: the main site first,
+// then one site after the other.
 Stages stages_of(const DesiredState& desired);
+
+// Without the steps on hosts of sites that are left out.
+Stages without_left_out_sites(const Topology& topology, Stages stages);
 
 // Start the inactive services; stop all in reverse order; restart them, one host after the other; or reload those that
 // can. These stages have no undo.

@@ -10,6 +10,7 @@
 
 #include "base/text/text.h"
 #include "operations/deploy/files/node_service.h"
+#include "operations/deploy/steps/data_restore.h"
 #include "operations/deploy/steps/errors.h"
 
 namespace cc::deploy {
@@ -137,6 +138,15 @@ std::vector<std::uint64_t> needed_backups(const std::vector<Record>& records) {
       runs.insert(run);
   }
   return {runs.begin(), runs.end()};
+}
+
+std::uint64_t last_restore(const std::vector<Record>& records) {
+  for (const Record& record : std::views::reverse(records)) {
+    const auto newest_first = std::views::reverse(record.outcomes);
+    const auto last = std::ranges::find(newest_first, kRestoreStage, &Outcome::stage);
+    if (last != newest_first.end() && last->state == Outcome::State::done) return record.number;
+  }
+  return 0;
 }
 
 Path Records::folder_of(std::uint64_t number) const {

@@ -38,6 +38,9 @@ std::vector<std::uint64_t> backups_for_rollback(const std::vector<Record>& recor
 // The runs with the backups for a rollback to the current release and to the three releases before it.
 std::vector<std::uint64_t> needed_backups(const std::vector<Record>& records);
 
+// The last run that has given the voters the data of a backup, and was not undone. 0 if there is none.
+std::uint64_t last_restore(const std::vector<Record>& records);
+
 class Records {
  public:
   // `folder`: "deployments/<installation>" beside the topology.

@@ -9,6 +9,7 @@
 #include "operations/deploy/steps/install_grafana.h"
 #include "operations/deploy/steps/package_files.h"
 #include "operations/deploy/steps/shell_script.h"
+#include "operations/deploy/topology/sites.h"
 
 namespace cc::deploy {
 namespace {
@@ -37,6 +38,7 @@ Step user_step(const Topology& topology, const Host& host) {
 }  // namespace
 
 std::vector<std::string> packages_of(const Topology& topology, const Host& host) {
+  if (const Site* site = site_of(topology, host.name)) return packages_of(site_topology(topology, *site), host);
   std::vector<std::string> packages;
   const auto add_if = [&](bool has, std::string_view package) {
     if (has) packages.emplace_back(package);
@@ -69,7 +71,7 @@ Stage install_stage(const Topology& topology) {
   for (const Host& host : topology.hosts) {
     if (!topology.packages.empty()) stage.steps.push_back(package_files_step(topology, host));
     if (!packages_of(topology, host).empty()) stage.steps.push_back(packages_step(topology, host));
-    if (is_among(host.name, topology.app.hosts)) stage.steps.push_back(user_step(topology, host));
+    if (is_among(host.name, all_nodes(topology))) stage.steps.push_back(user_step(topology, host));
   }
   if (topology.grafana) stage.steps.push_back(grafana_step(topology));
   return stage;

@@ -5,6 +5,7 @@
 #include "operations/deploy/files/node_service.h"
 #include "operations/deploy/steps/maintenance.h"
 #include "operations/deploy/steps/shell_script.h"
+#include "operations/deploy/topology/sites.h"
 
 namespace cc::deploy {
 namespace {
@@ -40,7 +41,7 @@ Probe same_state(const Topology& topology) {
 Stage databases_stage(const Topology& topology, const Run& run) {
   Stage stage{.name = "databases"};
   const ShellVariables variables = node_variables() + ShellVariables{{"marker", run.kept() + "/kept-up"}};
-  for (const std::string& host : topology.app.hosts) {
+  for (const std::string& host : all_nodes(topology)) {
     stage.steps.push_back({.host = host,
                            .name = "state of the node",
                            .check = host_script("maintenance_databases", "check_node_state", variables),

@@ -9,6 +9,7 @@
 #include "operations/deploy/steps/package_files.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/steps/systemd_services.h"
+#include "operations/deploy/topology/sites.h"
 
 namespace cc::deploy {
 namespace {
@@ -19,7 +20,7 @@ Step update_step(const Topology& topology, const Secrets& secrets, const Host& h
   const ShellVariables variables =
       apt_variables(topology) +
       ShellVariables{{"packages", fmt::to_string(fmt::join(packages_of(topology, host), " "))},
-                     {"binary", std::string(is_among(host.name, topology.app.hosts) ? kBinary : "")}};
+                     {"binary", std::string(is_among(host.name, all_nodes(topology)) ? kBinary : "")}};
   std::string action = host_script("updates", "install_updates", variables);
   for (const Service& service : services_of(topology, secrets)) {
     if (service.host == host.name)
@@ -81,7 +82,7 @@ Stage package_lists_stage(const Topology& topology) {
 Stage updates_stage(const Topology& topology, const Secrets& secrets) {
   Stage stage{.name = "updates"};
   for (const Host& host : topology.hosts) {
-    if (is_among(host.name, topology.app.hosts) || !packages_of(topology, host).empty())
+    if (is_among(host.name, all_nodes(topology)) || !packages_of(topology, host).empty())
       stage.steps.push_back(update_step(topology, secrets, host));
   }
   return stage;

@@ -5,6 +5,7 @@
 #include "base/system/host_port.h"
 #include "operations/deploy/files/node_service.h"
 #include "operations/deploy/steps/shell_script.h"
+#include "operations/deploy/topology/node_ids.h"
 
 namespace cc::deploy {
 namespace {
@@ -20,16 +21,15 @@ ShellVariables member_variables(const NodeService& app, std::uint64_t node) {
   return {{"binary", std::string(kBinary)}, {"port", std::to_string(app.port)}, {"node", std::to_string(node)}};
 }
 
-}  // namespace
-
-Stage joining_stage(const Topology& topology) {
+Stage joining_stage_of(const Topology& topology, std::string name, const std::vector<std::string>& hosts) {
   const NodeService& app = topology.app;
-  Stage stage{.name = "joining"};
-  for (const std::string& host : app.joined) {
-    const std::uint64_t number = app.numbers.at(host);
+  Stage stage{.name = std::move(name)};
+  for (const std::string& host : hosts) {
+    const std::uint64_t number = node_number(topology, host);
     const ShellVariables variables =
         member_variables(app, number) +
-        ShellVariables{{"raft_address", host_and_port(topology.host(host).address, app.raft_port)}};
+        ShellVariables{{"raft_address", host_and_port(topology.host(host).address, app.raft_port)},
+                       {"observer", yes_or_no(!is_among(host, app.hosts))}};
     stage.steps.push_back({.host = contact_node(app),
                            .name = fmt::format("add node {} on {} to the cluster", number, host),
                            .check = host_script("membership", "check_added", variables),
@@ -37,6 +37,16 @@ Stage joining_stage(const Topology& topology) {
                            .undo = host_script("membership", "remove_node_if_added", variables)});
   }
   return stage;
+}
+
+}  // namespace
+
+Stage joining_stage(const Topology& topology) {
+  return joining_stage_of(topology, "joining", topology.app.joined);
+}
+
+Stage joining_stage(const Topology& topology, const Site& site) {
+  return joining_stage_of(topology, "joining of " + site.name, site.observers);
 }
 
 Stage leaving_stage(const Topology& topology) {

@@ -12,6 +12,7 @@
 #include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/package_files.h"
 #include "operations/deploy/steps/shell_script.h"
+#include "operations/deploy/topology/sites.h"
 
 namespace cc::deploy {
 namespace {
@@ -101,7 +102,7 @@ Stage release_stage(const Topology& topology, const Release& release) {
                                                {"current", std::string(kCurrentRelease)},
                                                {"uploaded", there},
                                                {"depends", release.dependencies}};
-  for (const std::string& host : topology.app.hosts) {
+  for (const std::string& host : all_nodes(topology)) {
     Step step{
         .host = host, .name = "release " + release.name, .check = host_script("release", "check_release", variables)};
     if (release.package.empty()) {

@@ -5,6 +5,7 @@
 #include "operations/deploy/files/node_service.h"
 #include "operations/deploy/steps/package_files.h"
 #include "operations/deploy/steps/shell_script.h"
+#include "operations/deploy/topology/sites.h"
 
 namespace cc::deploy {
 namespace {
@@ -14,7 +15,7 @@ std::string data_of(const Topology& topology, const Host& host) {
   const auto empty = [&](const char* folder) {
     script += host_script("removal", "empty_folder", {{"folder", folder}});
   };
-  if (is_among(host.name, topology.app.hosts))
+  if (is_among(host.name, all_nodes(topology)))
     script += host_script("removal", "remove_folder", {{"folder", topology.app.data_dir}});
   if (topology.database && is_among(host.name, hosts_of(*topology.database)))
     script += host_script("removal", "reset_database", {{"settings", "/etc/postgresql/VERSION"}});
@@ -31,7 +32,7 @@ Stage removal_stage(const Topology& topology, bool keep_data) {
   const ShellVariables kept{{"kept", std::string(kKept)}};
   for (const Host& host : topology.hosts) {
     std::string action;
-    if (is_among(host.name, topology.app.hosts))
+    if (is_among(host.name, all_nodes(topology)))
       action +=
           host_script("removal", "remove_program",
                       {{"node_unit", std::string(kServiceUnit)}, {"program_folder", std::string(kServiceFolder)}});

@@ -14,6 +14,7 @@
 #include "operations/deploy/files/monitoring_tls.h"
 #include "operations/deploy/files/node_service.h"
 #include "operations/deploy/steps/shell_script.h"
+#include "operations/deploy/topology/sites.h"
 
 namespace cc::deploy {
 namespace {
@@ -98,11 +99,13 @@ std::vector<Service> services_of(const Topology& topology, const Secrets& secret
   std::vector<Service> services;
   const auto add = [&](std::string_view component, const std::string& host, std::string_view unit, std::string ready,
                        Service::Rereads rereads = Service::Rereads::nothing) {
+    const Site* site = site_of(topology, host);
     services.push_back({.component = std::string(component),
                         .host = host,
                         .unit = std::string(unit),
                         .ready = std::move(ready),
-                        .rereads = rereads});
+                        .rereads = rereads,
+                        .site = site != nullptr ? site->name : ""});
   };
   if (const auto& database = topology.database) {
     for (const std::string& host : hosts_of(*database))
@@ -115,20 +118,22 @@ std::vector<Service> services_of(const Topology& topology, const Secrets& secret
     for (const std::string& host : cache->sentinels)
       add("sentinel", host, kSentinelUnit, pong(topology, topology.host(host), cache->sentinel_port, secrets));
   }
-  for (const std::string& host : topology.app.hosts) {
-    add("app", host, kServiceUnit,
-        host_script("readiness", "node_is_ready",
-                    {{"unit", std::string(kServiceUnit)},
-                     {"binary", std::string(kBinary)},
-                     {"port", std::to_string(topology.app.port)}}),
-        some);
-  }
-  if (const auto& balancer = topology.load_balancer) {
-    for (const std::string& host : balancer->hosts) {
-      add("load_balancer", host, kBalancerUnit, answers_http("127.0.0.1", balancer->stats_port, "/alive"), all);
-      if (!balancer->virtual_address.empty())
-        add("load_balancer", host, kAddressUnit,
-            host_script("readiness", "unit_is_active", {{"unit", std::string(kAddressUnit)}}), all);
+  for (const Topology& site : topologies_by_site(topology)) {
+    for (const std::string& host : site.app.hosts) {
+      add("app", host, kServiceUnit,
+          host_script("readiness", "node_is_ready",
+                      {{"unit", std::string(kServiceUnit)},
+                       {"binary", std::string(kBinary)},
+                       {"port", std::to_string(topology.app.port)}}),
+          some);
+    }
+    if (const auto& balancer = site.load_balancer) {
+      for (const std::string& host : balancer->hosts) {
+        add("load_balancer", host, kBalancerUnit, answers_http("127.0.0.1", balancer->stats_port, "/alive"), all);
+        if (!balancer->virtual_address.empty())
+          add("load_balancer", host, kAddressUnit,
+              host_script("readiness", "unit_is_active", {{"unit", std::string(kAddressUnit)}}), all);
+      }
     }
   }
   if (const auto& exporters = topology.exporters) {
@@ -159,8 +164,13 @@ std::string wait_until_ready(const Service& service) {
   return host_script("services", "wait_until_ready", service_variables(service));
 }
 
-std::string status_script(const Service& service) {
-  return host_script("services", "show_status", service_variables(service));
+std::string status_script(const Topology& topology, const Service& service) {
+  std::string script = host_script("services", "show_status", service_variables(service));
+  if (service.site.empty() || service.unit != kServiceUnit) return script;
+  return host_script(
+             "readiness", "tell_if_cut_off",
+             {{"unit", service.unit}, {"binary", std::string(kBinary)}, {"port", std::to_string(topology.app.port)}}) +
+         script;
 }
 
 Step running_step(const Service& service, const RenderedFiles& files, std::string_view release, const Run& run) {

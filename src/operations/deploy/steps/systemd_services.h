@@ -21,6 +21,7 @@ struct Service {
   // changed. some: certificates or the log level, for `reload` by an operator. Not every unit with a reload command is
   // listed: Debian's node exporter exits on reload.
   enum class Rereads { nothing, some, all } rereads = Rereads::nothing;
+  std::string site = {};  // of the host; empty: the main site
 };
 
 // In the order in which they are started: a service comes after those that it needs.
@@ -32,8 +33,8 @@ std::string unit_of(std::string_view path);
 // A script that waits until the service is ready, or fails with the reason.
 std::string wait_until_ready(const Service& service);
 
-// A script that prints the state of the service in one line, and fails if it is not ready.
-std::string status_script(const Service& service);
+// A script that prints the state of the service in one line, and fails if it is not ready or is a cut-off observer.
+std::string status_script(const Topology& topology, const Service& service);
 
 // Starts or restarts the service if it does not run with the current files, and waits until it is ready. `release`: for
 // a node, the release that it runs. Undo stops a service that was not active before, and restarts others with their

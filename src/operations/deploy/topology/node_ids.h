@@ -13,14 +13,20 @@
 
 namespace cc::deploy {
 
+// The raft.node_id of the node on that host, a voter or an observer.
+std::uint64_t node_number(const Topology& topology, const std::string& host);
+
 class NodeIds {
  public:
   // Reads the stored numbers; empty if there is no file. Returns corruption with the name of the file.
   static Result<NodeIds> read(const Path& file);
   Result<> keep(const Path& file) const;
 
-  // Assigns each node its previous number, or one that was never used. The nodes of the first deployment are the
-  // initial members; later ones join. Fills NodeService::numbers, joined, founders and left.
+  // invalid_argument if the topology makes a voter an observer, or an observer a voter.
+  Result<> check_memberships(const Topology& topology) const;
+
+  // Assigns each node its previous number, or one that was never used. The voters of the first deployment are the
+  // initial members; later ones and all observers join. Fills NodeService::numbers, joined, founders and left.
   void apply(NodeService& app, const Topology& topology);
 
  private:
@@ -29,6 +35,7 @@ class NodeIds {
     bool founder = false;
     std::string address;  // latest host:port of the node's Raft
     bool left = false;
+    bool observer = false;
   };
   std::map<std::string, Node> nodes_;  // by host
 };

@@ -8,6 +8,7 @@
 #include "operations/deploy/files/cache.h"
 #include "operations/deploy/files/database.h"
 #include "operations/deploy/topology/errors.h"
+#include "operations/deploy/topology/sites.h"
 
 namespace cc::deploy {
 namespace {
@@ -67,12 +68,14 @@ std::vector<BalancedPort> balanced_ports(const Topology& topology) {
 }
 
 std::vector<TakenPort> ports_of(const Topology& topology, std::string_view host) {
+  if (const Site* site = site_of(topology, host)) return ports_of(site_topology(topology, *site), host);
   std::vector<TakenPort> all;
   const auto take = [&](Port port, const ErrorValue& owner, std::string_view place, bool for_clients = false) {
+    const bool of_site = !topology.app.site.empty() && place.starts_with("load_balancer.");
     all.push_back({.port = port,
                    .owner = owner,
                    .whose = sentence_of(owner, ErrorLanguage::english),
-                   .place = fmt::format("components.{}", place),
+                   .place = fmt::format("{}.{}", of_site ? "sites." + topology.app.site : "components", place),
                    .for_clients = for_clients});
   };
   // Before the load balancers, so that a conflict names their setting.

@@ -52,7 +52,7 @@ struct LoadBalancer {
 // The CA certificates that Debian trusts: the default for an external PostgreSQL.
 inline constexpr std::string_view kSystemCaFile = "/etc/ssl/certs/ca-certificates.crt";
 
-// The nodes of config-center.
+// The nodes of config-center that vote.
 struct NodeService {
   std::vector<std::string> hosts;
   Port port = 8848, raft_port = 7848, metrics_port = 8849;
@@ -66,6 +66,8 @@ struct NodeService {
   std::vector<std::string> joined;                // hosts that joined an existing cluster
   std::map<std::uint64_t, std::string> founders;  // host:port of the initial members, including removed ones
   std::map<std::string, std::uint64_t> left;      // numbers of removed nodes, by host
+
+  std::string site;  // only in a site_topology(), whose nodes are observers
 };
 
 // PostgreSQL, which stores the archive.
@@ -111,6 +113,19 @@ struct Grafana {
 // Exporters: each one runs on every host with the component that it monitors.
 struct Exporters {
   Port node_port = 9100, postgres_port = 9187, redis_port = 9121;
+};
+
+// Observers far from the voters, with load balancers that use only them: see sites.h.
+struct Site {
+  std::string name;
+  std::vector<std::string> observers;  // hosts; ports and data_dir are those of the voters
+  std::optional<LoadBalancer> load_balancer;
+  std::map<std::string, std::string> settings;  // of the observers, with priority over those for all nodes
+  // In place of those in Tls.
+  std::vector<std::string> tls_names;
+  std::string certificate_file, key_file;
+
+  bool left_out = false;  // not of topology.yaml: the current operation does not touch the site
 };
 
 // --- sections ---
@@ -212,6 +227,8 @@ struct Security {
   // topology's folder.
   std::string secrets_dir = "secrets";
   Tls tls;
+  // Whether each node proves its name to the others with a certificate, so that an observer cannot act as a voter.
+  bool node_certificates = false;
 };
 
 // Settings for the Dockerfile and the compose file.
@@ -252,6 +269,7 @@ struct Topology {
   std::optional<Alertmanager> alertmanager;
   std::optional<Grafana> grafana;
   std::optional<Exporters> exporters;
+  std::vector<Site> sites;
 
   // A local folder with .deb files, from which all packages are installed. Empty: the hosts use their own APT sources.
   std::string packages;

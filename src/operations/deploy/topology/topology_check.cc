@@ -6,11 +6,13 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "operations/deploy/files/cache.h"
 #include "operations/deploy/files/database.h"
 #include "operations/deploy/files/node_files.h"
 #include "operations/deploy/topology/debian_releases.h"
 #include "operations/deploy/topology/errors.h"
 #include "operations/deploy/topology/ports.h"
+#include "operations/deploy/topology/sites.h"
 
 namespace cc::deploy {
 namespace {
@@ -42,8 +44,10 @@ class Check {
     words();
     software();
     secrets();
-    virtual_address();
-    tls();
+    if (topology_.load_balancer) load_balancer("components.load_balancer", *topology_.load_balancer);
+    tls("security.tls", topology_);
+    for (const Site& each : topology_.sites)
+      site(each);
     ports();
     protocols();
     grafana_source();
@@ -112,7 +116,6 @@ class Check {
     }
   }
   void members() {
-    if (const auto& balancer = topology_.load_balancer) members("components.load_balancer.hosts", balancer->hosts);
     members("components.app.hosts", topology_.app.hosts);
     if (const auto& database = topology_.database) {
       member("components.database.primary", database->primary);
@@ -138,8 +141,6 @@ class Check {
     if (nodes > 0 && nodes % 2 == 0) {
       wrong("components.app.hosts", errors::TopologyEvenNodes{.nodes = nodes, .fewer = nodes - 1});
     }
-    if (const auto& balancer = topology_.load_balancer; balancer && balancer->hosts.empty())
-      wrong("components.load_balancer.hosts", errors::TopologyEmpty{});
     if (const auto& cache = topology_.cache; cache && !cache->sentinels.empty()) {
       const std::size_t sentinels = cache->sentinels.size();
       if (sentinels < 3 || sentinels % 2 == 0) {
@@ -187,9 +188,6 @@ class Check {
       if (!is_one_word(dependency.name))
         wrong("requirements.software.dependencies", errors::TopologyNotPackage{.text = dependency.name});
     }
-    if (const auto& balancer = topology_.load_balancer; balancer && !balancer->interface.empty())
-      if (!is_plain_name(balancer->interface))
-        wrong("components.load_balancer.interface", errors::TopologyNotInterface{.text = balancer->interface});
     if (const auto& database = topology_.database) {
       for (const auto& [what, name] :
            {std::pair("database", database->database), std::pair("username", database->username)}) {
@@ -237,30 +235,73 @@ class Check {
       secrets("components.app.host_settings." + host, settings);
   }
 
-  void tls() {
-    const Tls& tls = topology_.security.tls;
+  // `own`: the topology, or that of a site.
+  void tls(const std::string& place, const Topology& own) {
+    const Tls& tls = own.security.tls;
     for (const std::string& name : tls.names)
       if (!is_one_word(name) || name.contains('/') || name.contains(','))
-        wrong("security.tls.names", errors::TopologyNotDnsName{.text = name});
-    if (!tls.certificate_file.empty() && !topology_.load_balancer)
-      wrong("security.tls.certificate_file", errors::TopologyCertificateWithoutBalancer{});
+        wrong(place + ".names", errors::TopologyNotDnsName{.text = name});
+    if (!tls.certificate_file.empty() && !own.load_balancer)
+      wrong(place + ".certificate_file", errors::TopologyCertificateWithoutBalancer{});
   }
 
-  void virtual_address() {
-    const auto& balancer = topology_.load_balancer;
-    if (!balancer || balancer->virtual_address.empty()) return;
-    constexpr std::string_view kVirtualAddress = "components.load_balancer.virtual_address";
-    const std::string& text = balancer->virtual_address;
-    if (!is_one_word(text) || std::ranges::count(text, '/') != 1)
-      wrong(kVirtualAddress, errors::TopologyNotVirtualAddress{.text = text});
-    if (balancer->hosts.size() < 2) wrong(kVirtualAddress, errors::TopologyOneBalancer{});
-    if (balancer->interface.empty()) wrong("components.load_balancer", errors::TopologyNoInterface{});
-    if (balancer->router_id < 1 || balancer->router_id > 255)
-      wrong("components.load_balancer.router_id", errors::TopologyRouterId{});
-    const std::string address = text.substr(0, text.find('/'));
-    for (const Host& host : topology_.hosts) {
-      if (host.address == address) wrong(kVirtualAddress, errors::TopologyVirtualAddressTaken{.host = host.name});
+  void load_balancer(const std::string& place, const LoadBalancer& balancer) {
+    members(place + ".hosts", balancer.hosts);
+    if (balancer.hosts.empty()) wrong(place + ".hosts", errors::TopologyEmpty{});
+    if (!balancer.interface.empty() && !is_plain_name(balancer.interface))
+      wrong(place + ".interface", errors::TopologyNotInterface{.text = balancer.interface});
+    if (!balancer.virtual_address.empty()) virtual_address(place, balancer);
+    for (const auto& [protocol, port] :
+         {std::pair("apollo", balancer.apollo_port), std::pair("spring", balancer.spring_port)}) {
+      if (port != 0 && !topology_.app.settings.contains(fmt::format("protocols.{}_port", protocol)))
+        wrong(fmt::format("{}.{}_port", place, protocol), errors::TopologyNoProtocolPort{.protocol = protocol});
     }
+    if (!serves_nacos(topology_.app)) return;
+    for (const auto& [key, port] : {std::pair(".tls_port", balancer.tls_port), std::pair(".port", balancer.port)})
+      if (nacos_port_for(port) == 0) wrong(place + key, errors::TopologyNoNacosPort{});
+  }
+
+  void virtual_address(const std::string& of_balancer, const LoadBalancer& balancer) {
+    const std::string place = of_balancer + ".virtual_address";
+    const std::string& text = balancer.virtual_address;
+    if (!is_one_word(text) || std::ranges::count(text, '/') != 1)
+      wrong(place, errors::TopologyNotVirtualAddress{.text = text});
+    if (balancer.hosts.size() < 2) wrong(place, errors::TopologyOneBalancer{});
+    if (balancer.interface.empty()) wrong(of_balancer, errors::TopologyNoInterface{});
+    if (balancer.router_id < 1 || balancer.router_id > 255)
+      wrong(of_balancer + ".router_id", errors::TopologyRouterId{});
+    for (const Host& host : topology_.hosts) {
+      if (host.address == balancer.virtual_ip()) wrong(place, errors::TopologyVirtualAddressTaken{.host = host.name});
+    }
+    if (const auto [other, is_new] = virtual_addresses_.emplace(balancer.virtual_ip(), of_balancer); !is_new)
+      wrong(place, errors::TopologyVirtualAddressTaken{.host = other->second});
+  }
+
+  bool has_component(const std::string& host) const {
+    const Topology& all = topology_;
+    return is_among(host, all.app.hosts) || (all.load_balancer && is_among(host, all.load_balancer->hosts)) ||
+           (all.database && is_among(host, hosts_of(*all.database))) ||
+           (all.cache && (is_among(host, hosts_of(*all.cache)) || is_among(host, all.cache->sentinels))) ||
+           (all.prometheus && all.prometheus->host == host) || (all.alertmanager && all.alertmanager->host == host) ||
+           (all.grafana && all.grafana->host == host);
+  }
+
+  void site(const Site& site) {
+    const std::string place = "sites." + site.name;
+    if (!is_plain_name(site.name)) wrong(place, errors::TopologyNotName{.text = site.name});
+    members(place + ".observers", site.observers);
+    if (site.observers.empty()) wrong(place + ".observers", errors::TopologyEmpty{});
+    if (site.load_balancer) load_balancer(place + ".load_balancer", *site.load_balancer);
+    for (const std::string& host : hosts_of(site)) {
+      if (has_component(host)) wrong(place, errors::TopologySiteHostHasComponent{.host = host});
+      if (const Site* first = site_of(topology_, host); first != &site)
+        wrong(place, errors::TopologyHostInTwoSites{.host = host, .site = first->name});
+    }
+    if (site.settings.contains("raft.site"))
+      wrong(place + ".settings", errors::TopologyComputedSetting{.setting = "raft.site"});
+    secrets(place + ".settings", site.settings);
+    same_protocols(place + ".settings", site.settings);
+    tls(place + ".tls", site_topology(topology_, site));
   }
 
   void grafana_source() {
@@ -272,28 +313,16 @@ class Check {
       wrong("components.grafana.key_fingerprint", errors::TopologyNotFingerprint{});
   }
 
+  void same_protocols(const std::string& place, const NodeSettings& settings) {
+    for (const std::string_view name : kProtocolPortSettings)
+      if (settings.contains(std::string(name))) wrong(place, errors::TopologySettingPerHost{.setting = name});
+  }
+
   void protocols() {
-    for (const auto& [host, settings] : topology_.app.host_settings) {
-      for (const std::string_view name : kProtocolPortSettings) {
-        if (settings.contains(std::string(name)))
-          wrong("components.app.host_settings", errors::TopologySettingPerHost{.setting = name});
-      }
-    }
-    const auto& balancer = topology_.load_balancer;
-    if (!balancer) return;
-    const auto& settings = topology_.app.settings;
-    for (const auto& [protocol, port] :
-         {std::pair("apollo", balancer->apollo_port), std::pair("spring", balancer->spring_port)}) {
-      if (port != 0 && !settings.contains(fmt::format("protocols.{}_port", protocol)))
-        wrong(fmt::format("components.load_balancer.{}_port", protocol),
-              errors::TopologyNoProtocolPort{.protocol = protocol});
-    }
-    if (!serves_nacos(topology_.app)) return;
-    for (const auto& [place, port] : {std::pair("components.load_balancer.tls_port", balancer->tls_port),
-                                      std::pair("components.load_balancer.port", balancer->port),
-                                      std::pair("components.app.port", topology_.app.port)}) {
-      if (nacos_port_for(port) == 0) wrong(place, errors::TopologyNoNacosPort{});
-    }
+    for (const auto& [host, settings] : topology_.app.host_settings)
+      same_protocols("components.app.host_settings", settings);
+    if (topology_.load_balancer && serves_nacos(topology_.app) && nacos_port_for(topology_.app.port) == 0)
+      wrong("components.app.port", errors::TopologyNoNacosPort{});
   }
 
   void ports() {
@@ -311,6 +340,7 @@ class Check {
   const Topology& topology_;
   const YamlErrors unread_;  // errors from reading the file
   YamlErrors& errors_;
+  std::map<std::string, std::string> virtual_addresses_;  // the place of the load balancer that has each
 };
 
 }  // namespace

@@ -229,16 +229,31 @@ Result<Tls::PlainHttp> parse_plain_http(std::string_view text) {
   return fail(errors::UnknownPlainHttpMode{});
 }
 
+void read_tls_identity(YamlFields& fields, std::vector<std::string>& names, std::string& certificate_file,
+                       std::string& key_file) {
+  fields.read("names", names);
+  fields.read("certificate_file", certificate_file);
+  fields.read("key_file", key_file);
+  if (certificate_file.empty() != key_file.empty())
+    fields.wrong("certificate_file", errors::TopologyCertificateWithoutKey{});
+}
+
+void read_site(YamlFields& fields, Site& site) {
+  fields.require("observers", "[far1, far2]");
+  fields.read("observers", site.observers);
+  read_component<LoadBalancer>(fields, "load_balancer", site.load_balancer, read_load_balancer);
+  read_node_settings(fields, "settings", site.settings);
+  fields.section("tls",
+                 [&](YamlFields& at) { read_tls_identity(at, site.tls_names, site.certificate_file, site.key_file); });
+}
+
 void read_security(YamlFields& fields, Security& security) {
   fields.read("secrets_dir", security.secrets_dir);
+  fields.read("node_certificates", security.node_certificates);
   fields.section("tls", [&](YamlFields& at) {
     at.read("enabled", security.tls.enabled);
     at.parse<Tls::PlainHttp>("plain_http", security.tls.plain_http, parse_plain_http);
-    at.read("names", security.tls.names);
-    at.read("certificate_file", security.tls.certificate_file);
-    at.read("key_file", security.tls.key_file);
-    if (security.tls.certificate_file.empty() != security.tls.key_file.empty())
-      at.wrong("certificate_file", errors::TopologyCertificateWithoutKey{});
+    read_tls_identity(at, security.tls.names, security.tls.certificate_file, security.tls.key_file);
   });
 }
 
@@ -248,10 +263,14 @@ void read_all(YamlFields& root, Topology& topology) {
   read_hosts(root, topology);
   root.require("components", "components: {app: {hosts: [app1]}}");
   root.section("components", [&](YamlFields& components) { read_components(components, topology); });
+  root.each("sites", [&](const std::string& name, YamlFields& fields) {
+    read_site(fields, topology.sites.emplace_back(Site{.name = name}));
+  });
   root.section("external", [&](YamlFields& fields) { read_external(fields, topology); });
   root.read("packages", topology.packages);
   root.section("requirements", [&](YamlFields& fields) { read_requirements(fields, topology.requirements); });
   root.section("monitoring", [&](YamlFields& fields) { read_monitoring(fields, topology.monitoring); });
+  topology.security.node_certificates = !topology.sites.empty();
   root.section("security", [&](YamlFields& fields) { read_security(fields, topology.security); });
   root.section("backup", [&](YamlFields& fields) { read_backup(fields, topology.app); });
   root.section("container", [&](YamlFields& fields) { read_container(fields, topology.container); });

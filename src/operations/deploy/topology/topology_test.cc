@@ -90,7 +90,7 @@ std::string with_commented_keys(std::string_view text) {
 std::string general_place(std::string_view place) {
   std::vector<std::string_view> parts;
   for (const std::string_view part : split(place, '.')) {
-    const bool host = parts.size() == 1 && parts[0] == "hosts";
+    const bool host = parts.size() == 1 && (parts[0] == "hosts" || parts[0] == "sites");
     const bool nested = part == "routes" && !parts.empty() && parts.back() == part;
     if (!parse_uint(part, "item") && !nested) parts.push_back(host ? "NAME" : part);
   }

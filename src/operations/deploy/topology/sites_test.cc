@@ -1,0 +1,174 @@
+// What a deployment makes of the sites of a topology: examples/topologies/sites.yaml.
+#include "operations/deploy/topology/sites.h"
+
+#include <algorithm>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "operations/deploy/hosts/network_check.h"
+#include "operations/deploy/steps/deployment_lock.h"
+#include "operations/deploy/steps/deployment_order.h"
+#include "operations/deploy/steps/deployment_record.h"
+#include "operations/deploy/test_installation.h"
+#include "operations/deploy/topology/node_ids.h"
+#include "operations/deploy/topology/topology_templates.h"
+
+namespace cc::deploy {
+namespace {
+
+using testing::Contains;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::Not;
+
+class Sites : public testing::Test {
+ protected:
+  // The example, with one piece of its text replaced.
+  static Result<Topology> example(std::string_view from = "", std::string_view to = "") {
+    std::string text(topology_template("sites").value());
+    return read_topology(text.replace(text.find(from), from.size(), to), "sites.yaml");
+  }
+  static std::string problem(std::string_view from, std::string_view to) {
+    const auto read = example(from, to);
+    return read ? "" : read.error().message;
+  }
+
+  std::string text_of(std::string_view host, std::string_view path) const {
+    return file_at(files_of(topology, secrets, topology.host(host)), path).content;
+  }
+  Stages stages(std::uint64_t last_restore = 0) const {
+    return without_left_out_sites(topology, stages_of({.topology = topology,
+                                                       .secrets = secrets,
+                                                       .release = release_on_hosts("1.0.0-1"),
+                                                       .run = {},
+                                                       .backup = true,
+                                                       .last_restore = last_restore}));
+  }
+  static std::vector<std::string> names_of(const Stages& all) {
+    std::vector<std::string> names;
+    for (const Stage& stage : all)
+      if (!stage.steps.empty()) names.push_back(stage.name);
+    return names;
+  }
+
+  Topology topology = example().value();
+  Secrets secrets = test_secrets();
+};
+
+TEST_F(Sites, AreValidatedLikeComponents) {
+  constexpr std::string_view kObservers = "observers: [sg1, sg2]";
+  EXPECT_THAT(problem(kObservers, "observers: []"), HasSubstr("sites.singapore.observers: is empty"));
+  EXPECT_THAT(problem(kObservers, "observers: [sg1, sg3]"), HasSubstr("there is no host \"sg3\""));
+  EXPECT_THAT(problem(kObservers, "observers: [sg1, app3]"), HasSubstr("app3 is also used in components"));
+  EXPECT_THAT(problem("sites:\n", "sites:\n  tokyo: {observers: [sg1]}\n"),
+              HasSubstr("sg1 already belongs to the site tokyo"));
+  EXPECT_THAT(problem("10.1.0.10/24", "10.0.0.10/24"), HasSubstr("is the address of components.load_balancer"));
+  EXPECT_THAT(problem("      hosts: [sg1, sg2]", "      port: 7848\n      hosts: [sg1, sg2]"),
+              HasSubstr("sites.singapore.load_balancer.port: port 7848 on sg1 is already used"));
+  EXPECT_THAT(problem("    tls:", "    settings: {protocols.apollo_port: 8080}\n    tls:"),
+              HasSubstr("must be the same on all nodes"));
+}
+
+TEST_F(Sites, HaveTheirGoldenFiles) {
+  topology.app.settings["protocols.apollo_port"] = "8080";
+  expect_golden("sites/config.yaml", text_of("sg1", "/etc/config-center/config.yaml"));
+  expect_golden("sites/haproxy.cfg", text_of("sg1", "/etc/haproxy/haproxy.cfg"));
+  expect_golden("sites/config-center.json", text_of("monitor1", "/etc/prometheus/targets/config-center.json"));
+  expect_golden("sites/haproxy.json", text_of("monitor1", "/etc/prometheus/targets/haproxy.json"));
+  EXPECT_THAT(text_of("lb1", "/etc/haproxy/haproxy.cfg"), Not(HasSubstr("sg1")));
+}
+
+TEST_F(Sites, GetNoSecretsOrAccessThatOnlyALeaderNeeds) {
+  topology.database = Database{.primary = "monitor1"};
+  topology.cache = Cache{.primary = "monitor1"};
+  topology.app.settings = {{"backup.storage.credentials", "keyOfTheBucket"}, {"notifications.mail.password", "ofMail"}};
+  topology.security.tls.certificate_file = "main.pem";
+  secrets.certificates.clients["main.pem"] = {.certificate = "(main)\n", .key = "keyOfTheMainSite"};
+  const auto all_text = [&](std::string_view host) {
+    std::string text;
+    for (const RenderedFile& file : files_of(topology, secrets, topology.host(host)))
+      text += file.content;
+    return text;
+  };
+  for (const std::string& secret : {secrets.database, secrets.cache, secrets.admin, std::string("keyOfTheBucket"),
+                                    std::string("ofMail"), std::string("keyOfTheMainSite")}) {
+    EXPECT_THAT(all_text("app1") + all_text("lb1"), HasSubstr(secret));
+    EXPECT_THAT(all_text("sg1"), Not(HasSubstr(secret)));
+  }
+  EXPECT_THAT(text_of("monitor1", "/etc/postgresql/VERSION/main/pg_hba.conf"), Not(HasSubstr("sg1")));
+}
+
+TEST_F(Sites, NeedOnlyRaftAndScrapesThroughTheFirewall) {
+  topology.database = Database{.primary = "monitor1"};
+  topology.cache = Cache{.primary = "monitor1"};
+  std::size_t between_nodes = 0;
+  for (const RequiredConnection& way : required_connections(topology)) {
+    if (site_of(topology, way.from) == site_of(topology, way.to) || way.from == "monitor1") continue;
+    EXPECT_EQ(way.port, topology.app.raft_port) << way.from << " to " << way.to;
+    ++between_nodes;
+  }
+  EXPECT_EQ(between_nodes, 2 * 3 * 2);
+}
+
+TEST_F(Sites, HaveCertificatesThatNameOnlyTheirNodeAndTheirSite) {
+  const TempDirectory folder = TempDirectory::make().value();
+  topology.security.tls.names = {"config.example.org"};
+  const Certificates all = keep_certificates(folder.path(), topology, {}, SystemClock().wall()).value();
+  EXPECT_THAT(read_certificate(all.raft.at("app2").certificate)->names, ElementsAre("2"));
+  EXPECT_THAT(read_certificate(all.raft.at("sg1").certificate)->names, ElementsAre("4"));
+  EXPECT_FALSE(is_signed_by(all.hosts.at("sg1"), all.raft_authority));
+  const std::vector<std::string> names = read_certificate(all.hosts.at("sg1").certificate)->names;
+  EXPECT_THAT(names, testing::IsSupersetOf({"config.sg.example.org", "10.1.0.10"}));
+  EXPECT_THAT(names, Not(Contains("config.example.org")));
+}
+
+TEST_F(Sites, HaveObserversThatNeitherFoundTheClusterNorBecomeVoters) {
+  NodeIds ids;
+  ids.apply(topology.app, topology);
+  EXPECT_EQ(topology.app.founders.size(), 3u);
+  const TempDirectory folder = TempDirectory::make().value();
+  ASSERT_TRUE(ids.keep(folder.path() / "nodes.json"));
+  ids = NodeIds::read(folder.path() / "nodes.json").value();
+  EXPECT_TRUE(ids.check_memberships(topology));
+
+  std::swap(topology.app.hosts.back(), topology.sites.front().observers.back());
+  EXPECT_THAT(ids.check_memberships(topology).error().message, HasSubstr("sg2 is an observer, and is never promoted"));
+}
+
+TEST_F(Sites, AreDeployedAfterTheVotersOneObserverAfterTheOther) {
+  const Stages all = stages();
+  EXPECT_THAT(
+      names_of(all),
+      ElementsAre("backup", "install", "package", "configure", "no longer", "app", "app, one after the other",
+                  "load_balancer", "joining of singapore", "app of singapore", "app of singapore, one after the other",
+                  "load_balancer of singapore", "exporters", "alertmanager", "prometheus", "nodes no longer"));
+  EXPECT_EQ(all.front().steps.size(), 3u) << "only the voters make backups";
+  EXPECT_TRUE(std::ranges::find(all, "app of singapore, one after the other", &Stage::name)->one_host_after_the_other);
+}
+
+TEST_F(Sites, ThatAreLeftOutHaveNoStepsAndNotTheLock) {
+  std::ranges::reverse(topology.hosts);
+  topology.sites.front().left_out = true;
+  for (const Stage& stage : stages(7)) {
+    for (const Step& step : stage.steps)
+      EXPECT_FALSE(step.host.starts_with("sg") || step.name.contains("sg1")) << step.name;
+  }
+  EXPECT_EQ(host_of_lock(topology).name, "monitor1");
+}
+
+TEST_F(Sites, FollowARestoreThatWasNotUndone) {
+  const auto restore = [](std::uint64_t number, std::initializer_list<Outcome::State> states) {
+    Record record{.number = number};
+    for (const Outcome::State state : states)
+      record.outcomes.push_back({.stage = std::string(kRestoreStage), .state = state});
+    return record;
+  };
+  using enum Outcome::State;
+  EXPECT_EQ(last_restore({restore(1, {})}), 0u);
+  EXPECT_EQ(last_restore({restore(2, {done}), restore(3, {done, undone}), restore(4, {})}), 2u);
+  EXPECT_THAT(names_of(stages(2)), Contains("data of singapore"));
+}
+
+}  // namespace
+}  // namespace cc::deploy
