@@ -9,7 +9,7 @@ namespace cc::grpc {
 
 struct Server::Impl {
   Impl(asio::io_context& context, Options options, http::ResourceUsage& usage, const Clock& clock)
-      : listener(context, clock),
+      : listener(context, usage, clock),
         tasks(context.get_executor()),
         connections(context, std::move(options), usage, clock) {}
 

@@ -2,10 +2,12 @@
 
 #include <sys/socket.h>
 
+#include <limits>
 #include <map>
 #include <mutex>
 #include <utility>
 
+#include <boost/asio/post.hpp>
 #include <boost/asio/redirect_error.hpp>
 
 #include "net/http/errors.h"
@@ -19,6 +21,7 @@ using asio::ip::tcp;
 
 constexpr std::chrono::milliseconds kAcceptPause{100};
 constexpr std::chrono::seconds kAcceptComplaint{10};
+constexpr int kConnectionsInARound = 8;  // their TLS handshakes take a few milliseconds
 
 Result<tcp::endpoint> endpoint_of(asio::io_context& context, const std::string& host, std::uint16_t port) {
   boost::system::error_code error;
@@ -90,7 +93,8 @@ Result<> Listener::open(const std::string& host, std::uint16_t port, std::string
   acceptor_.set_option(tcp::no_delay(true), error);  // accepted sockets inherit it
   acceptor_.bind(wanted, error);
   if (error) return refused();
-  acceptor_.listen(4096, error);
+  acceptor_.listen(std::numeric_limits<int>::max(), error);  // the kernel reduces it to net.core.somaxconn
+  if (!error) acceptor_.non_blocking(true, error);
   if (error) return refused();
   endpoint_ = acceptor_.local_endpoint(error);
   if (error) return refused();
@@ -109,6 +113,8 @@ Task<> Listener::accept(OnAccepted on_accepted) {
     if (error == asio::error::operation_aborted || !acceptor_.is_open()) co_return;
     if (!error) {
       on_accepted(std::move(socket), text_of(peer.address()));
+      empty_backlog();
+      if (!queue_.empty()) co_await hand_over_queue(on_accepted);
       continue;
     }
     if (error == asio::error::connection_aborted) continue;
@@ -124,13 +130,37 @@ Task<> Listener::accept(OnAccepted on_accepted) {
   }
 }
 
+// Stays well below the limit of connections: near it, the servers decide about each new one.
+void Listener::empty_backlog() {
+  while (usage_.connections.load(std::memory_order_relaxed) < usage_.most_connections / 4 * 3) {
+    Socket socket(io_);
+    tcp::endpoint peer;
+    boost::system::error_code error;
+    acceptor_.accept(socket, peer, error);
+    if (error) return;  // usually the backlog is empty; accept() reports other errors
+    queue_.push_back({.socket = std::move(socket), .remote_address = text_of(peer.address())});
+    usage_.connections.fetch_add(1, std::memory_order_relaxed);
+  }
+}
+
+Task<> Listener::hand_over_queue(const OnAccepted& on_accepted) {
+  while (!queue_.empty()) {
+    co_await asio::post(io_, asio::use_awaitable);
+    for (int count = 0; count < kConnectionsInARound && !queue_.empty(); ++count) {
+      Queued next = std::move(queue_.front());
+      queue_.pop_front();
+      usage_.connections.fetch_sub(1, std::memory_order_relaxed);
+      on_accepted(std::move(next.socket), std::move(next.remote_address));
+    }
+    empty_backlog();
+  }
+}
+
 void Listener::close() {
   boost::system::error_code ignored;
   acceptor_.close(ignored);
-  leave_port();
-}
-
-void Listener::leave_port() {
+  usage_.connections.fetch_sub(queue_.size(), std::memory_order_relaxed);
+  queue_.clear();
   if (endpoint_) ports_in_use().left(*endpoint_);
   endpoint_.reset();
 }

@@ -1,7 +1,12 @@
 // A listening socket of one I/O thread. The threads of this process share the port (SO_REUSEPORT).
+//
+// When thousands of clients connect at once, the kernel's backlog overflows, and those that it drops retry after ever
+// longer pauses. So the listener empties the backlog into a queue of its own, and hands over a few connections in each
+// round of the event loop: these finish their handshakes in time, and established connections are still served.
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <optional>
 #include <string>
@@ -14,6 +19,7 @@
 #include "base/async/task.h"
 #include "base/clock.h"
 #include "base/result.h"
+#include "net/http/resource_usage.h"
 #include "net/http/transport/transport.h"
 
 namespace cc::http {
@@ -22,8 +28,10 @@ class Listener {
  public:
   using OnAccepted = std::function<void(Socket socket, std::string remote_address)>;
 
-  Listener(asio::io_context& context, const Clock& clock) : io_(context), clock_(clock), acceptor_(context) {}
-  ~Listener() { leave_port(); }
+  // Queued connections count in `usage`.
+  Listener(asio::io_context& context, ResourceUsage& usage, const Clock& clock)
+      : io_(context), usage_(usage), clock_(clock), acceptor_(context) {}
+  ~Listener() { close(); }
   Listener(const Listener&) = delete;
   Listener& operator=(const Listener&) = delete;
 
@@ -31,16 +39,23 @@ class Listener {
   Result<> open(const std::string& host, std::uint16_t port, std::string_view port_setting);
   std::uint16_t port() const { return port_; }
   Task<> accept(OnAccepted on_accepted);  // runs until close() or cancellation
-  void close();
+  void close();                           // also closes the queued connections
 
  private:
-  void leave_port();
+  struct Queued {
+    Socket socket;
+    std::string remote_address;
+  };
+  void empty_backlog();
+  Task<> hand_over_queue(const OnAccepted& on_accepted);
 
   asio::io_context& io_;
+  ResourceUsage& usage_;
   const Clock& clock_;
   asio::basic_socket_acceptor<asio::ip::tcp, asio::io_context::executor_type> acceptor_;
   std::optional<asio::ip::tcp::endpoint> endpoint_;  // set while it listens
   std::uint16_t port_ = 0;
+  std::deque<Queued> queue_;
 };
 
 }  // namespace cc::http

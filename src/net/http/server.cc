@@ -9,7 +9,7 @@ namespace cc::http {
 
 struct Server::Impl {
   Impl(asio::io_context& context, Options options, const Router& router, ResourceUsage& usage, const Clock& clock)
-      : listener(context, clock),
+      : listener(context, usage, clock),
         tasks(context.get_executor()),
         connections(context, std::move(options), router, usage, clock) {}
 

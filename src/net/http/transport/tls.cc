@@ -88,7 +88,8 @@ Result<std::shared_ptr<SSL_CTX>> make_context(const TlsContext::Impl& files) {
   SSL_CTX_set_options(context.get(), SSL_OP_NO_COMPRESSION | SSL_OP_NO_RENEGOTIATION | SSL_OP_IGNORE_UNEXPECTED_EOF);
   SSL_CTX_set_mode(context.get(),
                    SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER | SSL_MODE_RELEASE_BUFFERS);
-  SSL_CTX_set_read_ahead(context.get(), 1);  // reads a whole record at once
+  SSL_CTX_set_num_tickets(context.get(), 1);  // a client gets the next one when it uses this one
+  SSL_CTX_set_read_ahead(context.get(), 1);   // reads a whole record at once
   SSL_CTX_set_alpn_select_cb(context.get(), choose_protocol, nullptr);
   if (SSL_CTX_use_certificate_chain_file(context.get(), files.certificate_file.c_str()) != 1)
     return fail(tls_error(errors::TlsFileCertificate{}, files.certificate_file));
