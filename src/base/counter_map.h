@@ -13,13 +13,13 @@ namespace cc {
 
 class CounterMap {
  public:
-  void add(std::string_view name) {
+  void add(std::string_view name, std::uint64_t more = 1) {
     auto count = counts_.find(name);
     if (count == counts_.end()) {
       const std::lock_guard lock(mutex_);
       count = counts_.try_emplace(std::string(name)).first;
     }
-    count->second.store(count->second.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
+    count->second.store(count->second.load(std::memory_order_relaxed) + more, std::memory_order_relaxed);
   }
 
   // Adds the counters to `counts`.

@@ -166,10 +166,9 @@ Task<> Connection::resume() {
           moved_ = true;
           co_return;
         }
-        if (compresses_slowly(response)) {
-          co_await all_->compress_in_background(response, accepted_.best());
-        } else if (all_->options().compress) {
-          all_->encodings().apply(response, accepted_.best());
+        if (all_->options().compress && is_compressible(response)) {
+          response.header("Vary", "Accept-Encoding");
+          if (request_->coding != Coding::identity) co_await all_->compress(*request_, response);
         }
         answer(std::move(response));
       } catch (const std::exception& e) {

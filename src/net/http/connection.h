@@ -100,7 +100,6 @@ class Connection {
 
   const Handler* route();  // null: already answered with an error, or it goes to the background thread
   bool is_in_background() const { return all_ != &home_; }
-  bool compresses_slowly(const Response& response) const;
   void answer(Response response);
   void answer_fault(std::string_view reason);
   void answer_refusal();

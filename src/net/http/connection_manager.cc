@@ -125,15 +125,20 @@ void ConnectionManager::receive(std::list<Connection> one) {
   serve(connection, connection->resume());
 }
 
-Task<> ConnectionManager::compress_in_background(Response& response, Coding coding) {
-  auto content = co_await offload(background_->context_, [&]() -> EncodingCache::Content {
+Task<> ConnectionManager::compress(const Request& request, Response& response) {
+  if (response.release() != nullptr && options().compress_content) return options().compress_content(request, response);
+  constexpr std::size_t kLargestQuick = 16u << 10;  // about 0.1 ms
+  if (!has_background() || response.bytes().size() <= kLargestQuick) {
+    http::compress(response, request.coding);
+    return []() -> Task<> { co_return; }();
+  }
+  return run_on(background_->context_.get_executor(), [&] {
     try {
-      return background_->encodings_.compress(response, coding);
+      http::compress(response, request.coding);
     } catch (const std::bad_alloc&) {
-      return nullptr;
+      return;  // it is sent as it is
     }
   });
-  encodings_.apply(response, coding, std::move(content));
 }
 
 // Closes connections that are idle or nearly so, from the address with most of them; false when there are none. Closes

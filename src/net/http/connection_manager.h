@@ -59,9 +59,8 @@ class ConnectionManager {
   // Scratch buffers: do not use them across a wait.
   std::array<char, kReadSize>& read_buffer() { return read_buffer_; }
   std::string& head_buffer() { return head_buffer_; }
-  EncodingCache& encodings() { return encodings_; }
   bool has_background() const { return background_ != nullptr && !stopping_; }
-  Task<> compress_in_background(Response& response, Coding coding);  // requires: has_background()
+  Task<> compress(const Request& request, Response& response);  // requires: is_compressible(response)
 
  private:
   // Completion handler of a connection's coroutine. It needs less memory than a lambda with bind_cancellation_slot().
@@ -99,7 +98,6 @@ class ConnectionManager {
   std::uint64_t id_count_ = 0;
   bool last_answers_ = false, stopping_ = false, aborted_ = false;
   std::optional<Mono> untrusted_proxy_logged_;
-  EncodingCache encodings_;
   std::string date_, head_buffer_;
   std::array<char, kReadSize> read_buffer_;
 };

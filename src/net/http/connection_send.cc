@@ -59,6 +59,7 @@ const Handler* Connection::route() {
   if (!moved_) began_ = all_->now();
   release_buffer();
   begin(Phase::handling, began_);
+  if (all_->options().compress) request_->coding = accepted_.best();
   const Router::Match match = all_->router().match(*request_);
   if (match.handler != nullptr) {
     if (moved_ || !all_->has_background()) return match.handler;
@@ -79,10 +80,6 @@ const Handler* Connection::route() {
     answer(error_response(404, errors::NoResourceAtPath{.path = request_->path()}, id));
   }
   return nullptr;
-}
-
-bool Connection::compresses_slowly(const Response& response) const {
-  return all_->has_background() && all_->options().compress && all_->encodings().takes_long(response, accepted_.best());
 }
 
 void Connection::answer_fault(std::string_view reason) {

@@ -72,6 +72,8 @@ class Server {
     std::string_view port_setting = "server.port";  // the setting that error messages name
     Limits limits;
     bool compress = true;
+    // Compresses a response that has Response::content(), so that the result can be kept. Null: as other bodies.
+    std::function<Task<>(const Request&, Response&)> compress_content = {};
     std::shared_ptr<TlsContext> tls;  // null: without TLS
     // Called before a body larger than kSmallBody is received. An error refuses the request before it reaches its
     // handler.

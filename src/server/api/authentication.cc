@@ -181,9 +181,9 @@ void record_client(service::Context& context, const http::Request& request, cons
 }
 
 ReleasePtr try_fast_read(service::Context& context, const http::Request& request, std::string_view key,
-                         std::string_view authorization, std::string_view protocol, std::size_t largest) {
+                         std::string_view authorization, std::string_view protocol) {
   ReleasePtr release = context.view.find(key);
-  if (!release || release->deleted || release->content.size() > largest) return nullptr;
+  if (!release || release->deleted) return nullptr;
   const Wall now = context.clock.wall();
   const auto session = open_session(context, request, authorization, now);
   if (!session) return nullptr;

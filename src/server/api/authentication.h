@@ -63,9 +63,9 @@ inline constexpr std::string_view kValuesHeader = "X-Config-Values";
 bool wants_sealed_values(const http::Request& request);
 
 // The fast path of a read: returns the release without any copy if `key` is that of a config, and the caller is known
-// and may read it, and it has at most `largest` bytes. Null: use the slow path, which reports what is wrong.
+// and may read it. Null: use the slow path, which reports what is wrong.
 ReleasePtr try_fast_read(service::Context& context, const http::Request& request, std::string_view key,
-                         std::string_view authorization, std::string_view protocol, std::size_t largest = SIZE_MAX);
+                         std::string_view authorization, std::string_view protocol);
 
 // Sets X-Config-Stale if the data of this node may be older than what other nodes have acknowledged.
 void mark_stale(const service::Context& context, http::Response& response);

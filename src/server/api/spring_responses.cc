@@ -1,7 +1,5 @@
 #include "server/api/spring_responses.h"
 
-#include <utility>
-
 #include <boost/json.hpp>
 
 #include "base/text/text.h"
@@ -35,13 +33,13 @@ std::string_view reason_of(unsigned status) {
   }
 }
 
+}  // namespace
+
 http::Response answer_of_format(Format format) {
   http::Response response(200);
   mark_user_content(response, media_type(format == Format::properties ? Format::text : format));
   return response;
 }
-
-}  // namespace
 
 http::Response spring_error(const service::Context& context, const Error& error, const http::Request& request) {
   http::Response response = http::Response::error(error, request.request_id);  // sets status and headers
@@ -55,13 +53,7 @@ http::Response spring_error(const service::Context& context, const Error& error,
 
 http::Response raw_answer(const ReleasePtr& release) {
   http::Response response = answer_of_format(release->format);
-  response.shared_body(release, release->content);
-  return response;
-}
-
-http::Response text_answer(Format format, std::string text) {
-  http::Response response = answer_of_format(format);
-  response.body(std::move(text));
+  response.content(release);
   return response;
 }
 

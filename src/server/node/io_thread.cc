@@ -18,6 +18,7 @@
 #include "server/api/native/routes.h"
 #include "server/api/probe/routes.h"
 #include "server/api/session_cookie.h"
+#include "server/api/shared_response.h"
 #include "server/api/spring/routes.h"
 #include "server/api/sso/routes.h"
 #include "server/identity/address.h"
@@ -64,6 +65,7 @@ IoThread::IoThread(const Shared& shared)
                 .log = shared.log,
                 .queries = shared.queries,
                 .workers = shared.workers,
+                .answer_cache = shared.answer_cache,
                 .lockout = shared.lockout,
                 .passwords = shared.passwords,
                 .logins = shared.logins,
@@ -142,6 +144,10 @@ Result<std::unique_ptr<http::Server>> IoThread::create_api_server(std::uint16_t 
                                            .write_time = settings.server.timeout,
                                            .idle_time = settings.server.idle_timeout},
                                 .compress = true,
+                                .compress_content =
+                                    [this](const http::Request& request, http::Response& response) {
+                                      return api::compress_content(context_, request, response);
+                                    },
                                 .tls = shared_.tls,
                                 .admit = [this](const http::Request& request) { return admit(request); },
                                 .on_answered =

@@ -41,6 +41,7 @@ struct Shared {
   consensus::Log& log;
   const state::Queries& queries;
   service::Workers& workers;
+  service::AnswerCache& answer_cache;
   identity::Lockout& lockout;
   identity::PasswordChecker& passwords;
   service::LoginQueue& logins;

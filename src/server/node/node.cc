@@ -162,6 +162,7 @@ struct Node::Impl {
   service::RecentMetrics recent_metrics;
   std::optional<StoredBackupList> backup_list;
   std::unique_ptr<api::sso::SingleSignOn> sso;  // null without single sign-on
+  service::AnswerCache answer_cache;
   service::Workers workers;
   identity::PasswordChecker passwords{lockout, clock};
   service::LoginQueue login_queue{lockout, workers.of(service::Work::password).get_executor(),
@@ -264,6 +265,7 @@ Result<> Node::Impl::listen() {
                         .log = *log,
                         .queries = *queries,
                         .workers = workers,
+                        .answer_cache = answer_cache,
                         .lockout = lockout,
                         .passwords = passwords,
                         .logins = login_queue,
@@ -349,6 +351,7 @@ MetricsSources Node::Impl::metrics() {
           .archive = archive.get(),
           .workers = workers.of(service::Work::query),
           .usage = usage,
+          .answer_cache = answer_cache,
           .threads = threads,
           .edge = edge.get(),
           .backups = backups.get(),

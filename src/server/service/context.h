@@ -18,6 +18,7 @@
 #include "server/identity/lockout.h"
 #include "server/identity/user_directory.h"
 #include "server/service/access/sessions.h"
+#include "server/service/answer_cache.h"
 #include "server/service/await_log.h"
 #include "server/service/cluster/instances.h"
 #include "server/service/cluster/probes.h"
@@ -25,6 +26,7 @@
 #include "server/service/configs/flat_config_cache.h"
 #include "server/service/gray/gray_reads.h"
 #include "server/service/response_work.h"
+#include "server/service/selection_cache.h"
 #include "server/service/watch_memory.h"
 #include "server/service/workers.h"
 #include "store/consensus/log.h"
@@ -58,6 +60,8 @@ class AuditWriter;
 class BackupList;
 class LoginQueue;
 class RecentMetrics;
+struct Listing;
+struct SelectedSources;
 
 // One request: caller, address, id, deadline.
 struct Call {
@@ -92,6 +96,7 @@ struct SharedParts {
   consensus::Log& log;
   const state::Queries& queries;
   Workers& workers;
+  AnswerCache& answer_cache;
   identity::Lockout& lockout;
   identity::PasswordChecker& passwords;
   LoginQueue& logins;
@@ -130,6 +135,9 @@ struct Context : ServiceSettings, SharedParts {
 
   // Its caches and counters.
   FlatConfigCache flat{};
+  AnswerCache::Reader& answer_reader = answer_cache.add_reader();
+  SelectionCache<SelectedSources> selected_sources{};
+  SelectionCache<Listing> listings{};
   // Reads of existing configs by environment; notifications of watchers are not counted.
   std::unique_ptr<CounterMap> reads = std::make_unique<CounterMap>();
   RecentReads recent_reads{};

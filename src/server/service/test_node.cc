@@ -115,6 +115,7 @@ TestNode::TestNode() {
                             .log = *log_,
                             .queries = *queries_,
                             .workers = workers_,
+                            .answer_cache = answer_cache_,
                             .lockout = lockout_,
                             .passwords = passwords_,
                             .logins = logins_,

@@ -179,6 +179,7 @@ class TestNode {
 
   TempDirectory directory_;
   ManualClock clock_;
+  AnswerCache answer_cache_{8u << 20};
   asio::io_context io_{1};
   asio::executor_work_guard<asio::io_context::executor_type> work_{io_.get_executor()};
   Workers workers_;

@@ -93,22 +93,22 @@ bool Watch::still_allowed() {
   return true;
 }
 
-view::View::Changes Watch::look(std::size_t limit) const {
-  const auto may_see = [this](const view::PackedRelease& release) {
+view::View::Filter Watch::may_see() const {
+  return [this](const view::PackedRelease& release) {
     const KeyParts place = parts_of(release.key());
     return caller_->may(Permission::read, place.environment, place.application) &&
            !(release.secret() && caller_->kind == identity::Caller::Kind::anonymous);
   };
-  return context_.view.changes(interests_, limit, may_see, who_);
 }
 
 bool Watch::must_wait(Mono until) {
   context_.view.forget(waiter_);
   release_memory();
   if (!still_allowed() || context_.stopping) return false;
-  const auto found = look(1);
-  if (!found.releases.empty()) {
-    advance(found.releases.front()->revision - 1);  // skips hidden configs at the next call
+  advance(waiter_.unchanged_until());  // the search need not look at the changes of other configs during the wait
+  const auto found = context_.view.oldest_change(interests_, may_see(), who_);
+  if (found.found) {
+    advance(found.revision - 1);  // skips hidden configs at the next call
     return false;
   }
   advance(found.revision);  // the caller may see none of the changes
@@ -123,8 +123,12 @@ bool Watch::must_wait(Mono until) {
   return true;
 }
 
+bool Watch::has_changes() const {
+  return context_.view.oldest_change(interests_, may_see(), who_).found;
+}
+
 Watch::Changes Watch::changes(std::size_t limit) {
-  auto found = look(limit);
+  auto found = context_.view.changes(interests_, limit, may_see(), who_);
   for (ReleasePtr& release : found.releases)
     release = with_values_for(*caller_, masked_for(*caller_, std::move(release)));
   // The client may have a newer revision from another node: do not return an older one.

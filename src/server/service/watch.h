@@ -62,6 +62,8 @@ class Watch {
   // The oldest `limit` (0: all) changes after the revisions of the interests. Contains only changes that the caller may
   // see, with secrets masked. The cost depends on the number of changes only.
   Changes changes(std::size_t limit = 0);
+  // Whether changes() would return one. Its cost does not depend on their number.
+  bool has_changes() const;
   // Ignores changes up to `revision` from now on.
   void advance(Revision revision);
 
@@ -69,7 +71,7 @@ class Watch {
   bool still_allowed();
   bool reserve_memory();  // false: refused
   void release_memory();
-  view::View::Changes look(std::size_t limit) const;
+  view::View::Filter may_see() const;
 
   Context& context_;
   SessionPtr session_;

@@ -1,6 +1,7 @@
 #include "store/view/config_view.h"
 
 #include <algorithm>
+#include <array>
 #include <limits>
 #include <map>
 #include <set>
@@ -37,6 +38,34 @@ constexpr std::size_t kKeptOfUnpacked = 4;
 constexpr std::size_t kMostLookedAt = 4096;
 constexpr std::size_t kMostUnpacked = 4u << 20;  // bytes, for the same reason
 
+// Counts changes by environment and by application. Names with the same hash share a counter.
+class ChangeCounters {
+ public:
+  void add(std::string_view key) {
+    const KeyParts place = parts_of(key);
+    ++all_;
+    ++of_environments_[hash(key, place.environment) % of_environments_.size()];
+    ++of_applications_[hash(key, place.application) % of_applications_.size()];
+  }
+
+  std::uint64_t below(std::string_view prefix) const {
+    const KeyParts place = parts_of(prefix);
+    if (!place.application.empty()) return of_applications_[hash(prefix, place.application) % of_applications_.size()];
+    if (!place.environment.empty()) return of_environments_[hash(prefix, place.environment) % of_environments_.size()];
+    return all_;
+  }
+
+ private:
+  // Of the key up to the end of one of its parts.
+  static std::size_t hash(std::string_view key, std::string_view part) {
+    return TextHash{}(part.empty() ? key : std::string_view(key.data(), part.data() + part.size()));
+  }
+
+  std::uint64_t all_ = 0;
+  std::array<std::uint64_t, 64> of_environments_{};
+  std::array<std::uint64_t, 4096> of_applications_{};
+};
+
 }  // namespace
 
 struct View::Impl {
@@ -60,6 +89,10 @@ struct View::Impl {
   }
   void add_gray(const InterestMatcher& wanted, const InstanceIdentity& who, const Filter& filter, Revision until,
                 Found& found) const;
+  // For View::changes(), unsorted. Lowers `changes.revision` if it stops early, and counts `changes.looked_at`.
+  // `only_oldest`: it may stop within a revision, when it has found a release.
+  Found search(std::span<const Interest> interests, std::size_t limit, bool only_oldest, const Filter& filter,
+               const InstanceIdentity& who, Changes& changes) const;
 
   ByKey by_key;            // every release and tombstone
   ByRevision by_revision;  // those without gray releases
@@ -68,6 +101,7 @@ struct View::Impl {
   ByRevision gray_by_change;
   LruCache<ReleasePtr> unpacked_cache{cache_size(kUnpackedCacheSize)};  // by key; null: there is a newer release
   std::size_t unpackings = 0;
+  ChangeCounters change_counters;
   WatchedKeys keys, prefixes;
   std::map<std::size_t, std::size_t> prefix_lengths;  // length → places in `prefixes`
   std::set<std::pair<Revision, Waiter*>> awaiting;    // waiters for a revision
@@ -127,6 +161,7 @@ bool View::Impl::put(const PackedPtr& release) {
   ByRevision& order = order_of(*release);
   order.emplace_hint(order.end(), release->changed(), release.get());
   count(*release, true);
+  change_counters.add(release->key());
   return true;
 }
 
@@ -194,6 +229,7 @@ View::~View() {
 }
 
 void View::load(std::span<const PackedPtr> releases, Revision revision) {
+  ++loads_;
   impl_->by_key.clear();
   impl_->by_revision.clear();
   impl_->gray_by_change.clear();
@@ -240,7 +276,7 @@ void View::update(std::span<const PackedPtr> releases, Revision revision) {
   for (const PackedPtr& release : releases) {
     if (impl_->put(release)) changed.push_back(release.get());
   }
-  revision_ = std::max(revision_, revision);
+  const Revision before = std::exchange(revision_, std::max(revision_, revision));
 
   // Waiters are removed after each release, so that a commit with many releases visits each of them once.
   Impl::Wakes wakes;
@@ -253,6 +289,8 @@ void View::update(std::span<const PackedPtr> releases, Revision revision) {
       if (const auto at = impl_->prefixes.find(key.substr(0, length)); at != impl_->prefixes.end())
         Impl::add_due(at->second, *release, due);
     }
+    for (Waiter* waiter : due)
+      waiter->unchanged_until_ = std::min(before, revision_for(*release, *waiter->who_) - 1);
     take_waiters(due, wakes);
     due.clear();
   }
@@ -297,40 +335,56 @@ std::uint64_t View::content_bytes() const {
   return impl_->content_bytes;
 }
 
+std::uint64_t View::changes_below(std::string_view prefix) const {
+  return loads_ + impl_->change_counters.below(prefix);
+}
+
 // Searches both the releases that match the interests and the revisions after theirs, in alternating steps, and uses
 // the search that ends first. So the cost is the number of recent changes for a watcher that is nearly up to date, the
 // size of the result for one that is far behind, and the number of configs for one with few configs.
-View::Changes View::changes(std::span<const Interest> interests, std::size_t limit, const Filter& filter,
-                            const InstanceIdentity& who) const {
-  Changes changes{.releases = {}, .revision = revision_};
+Found View::Impl::search(std::span<const Interest> interests, std::size_t limit, bool only_oldest, const Filter& filter,
+                         const InstanceIdentity& who, Changes& changes) const {
   Found found;
-  InterestScan standing(impl_->by_key, interests, who);
+  InterestScan standing(by_key, interests, who);
   if (std::ranges::none_of(interests, &Interest::prefix)) {
     while (standing.step(filter, found))
       ++changes.looked_at;
-  } else {
-    const InterestMatcher wanted(interests);
-    const ByRevision& by_revision = impl_->by_revision;
-    Found recent;
-    constexpr Revision kLast = std::numeric_limits<Revision>::max();
-    auto next = wanted.oldest() == kLast ? by_revision.end() : by_revision.lower_bound({wanted.oldest() + 1, nullptr});
-    Revision looked_at = wanted.oldest();
-    while (standing.step(filter, found)) {
-      ++changes.looked_at;
-      const bool enough = limit != 0 && (recent.size() >= limit || changes.looked_at >= kMostLookedAt);
-      const bool at_end = next == by_revision.end();
-      if (at_end || (enough && next->first != looked_at)) {
-        if (!at_end) changes.revision = looked_at;
-        found = std::move(recent);
-        impl_->add_gray(wanted, who, filter, changes.revision, found);
-        break;
-      }
-      looked_at = next->first;
-      if (wanted.has(*next->second, next->first) && (!filter || filter(*next->second)))
-        recent.push_back({.revision = next->first, .release = next->second});
-      ++next;
-    }
+    return found;
   }
+  const InterestMatcher wanted(interests);
+  Found recent;
+  constexpr Revision kLast = std::numeric_limits<Revision>::max();
+  auto next = wanted.oldest() == kLast ? by_revision.end() : by_revision.lower_bound({wanted.oldest() + 1, nullptr});
+  Revision looked_at = wanted.oldest();
+  while (standing.step(filter, found)) {
+    ++changes.looked_at;
+    const bool enough = limit != 0 && (recent.size() >= limit || changes.looked_at >= kMostLookedAt);
+    const bool at_end = next == by_revision.end();
+    if (at_end || (enough && next->first != looked_at) || (only_oldest && !recent.empty())) {
+      if (!at_end) changes.revision = looked_at;
+      add_gray(wanted, who, filter, changes.revision, recent);
+      return recent;
+    }
+    looked_at = next->first;
+    if (wanted.has(*next->second, next->first) && (!filter || filter(*next->second)))
+      recent.push_back({.revision = next->first, .release = next->second});
+    ++next;
+  }
+  return found;
+}
+
+View::OldestChange View::oldest_change(std::span<const Interest> interests, const Filter& filter,
+                                       const InstanceIdentity& who) const {
+  Changes searched{.releases = {}, .revision = revision_};
+  const Found found = impl_->search(interests, 1, true, filter, who, searched);
+  if (found.empty()) return {.found = false, .revision = searched.revision};
+  return {.found = true, .revision = std::ranges::min(found, {}, &FoundRelease::revision).revision};
+}
+
+View::Changes View::changes(std::span<const Interest> interests, std::size_t limit, const Filter& filter,
+                            const InstanceIdentity& who) const {
+  Changes changes{.releases = {}, .revision = revision_};
+  Found found = impl_->search(interests, limit, false, filter, who, changes);
   std::ranges::sort(found, {}, [](const FoundRelease& one) { return std::pair(one.revision, one.release->key()); });
   const auto repeats = std::ranges::unique(found);
   found.erase(repeats.begin(), repeats.end());
@@ -366,6 +420,7 @@ void View::wait(Waiter& waiter, std::span<const Interest> interests, std::functi
                 const InstanceIdentity& who) {
   waiter.view_ = this;
   waiter.who_ = &who;
+  waiter.unchanged_until_ = 0;
   waiter.wake_ = std::move(wake);
   waiter.count_ = interests.size();
   waiter.registrations_ = std::make_unique<Waiter::Registration[]>(interests.size());

@@ -43,6 +43,8 @@ class Waiter {
   Waiter(const Waiter&) = delete;
   Waiter& operator=(const Waiter&) = delete;
   bool waiting() const { return view_ != nullptr; }
+  // After it was woken by a change: none of its interests had a change up to this revision. Otherwise 0.
+  Revision unchanged_until() const { return unchanged_until_; }
 
  private:
   friend class View;
@@ -61,6 +63,7 @@ class Waiter {
   std::size_t count_ = 0;
   const InstanceIdentity* who_ = nullptr;
   Revision awaited_ = 0;  // 0: it is a watcher
+  Revision unchanged_until_ = 0;
 };
 
 // Whether both are the same release, shown in the same way. Both may be null.
@@ -88,6 +91,11 @@ class View {
   std::size_t configs() const;  // number of published configs
   std::size_t waiters() const;  // number of waiters
   std::uint64_t content_bytes() const;
+  // A number that increases whenever a config with this prefix appears, changes, is deleted, or its gray releases
+  // change. It also increases for other configs of the application, and rarely for others. Takes constant time.
+  std::uint64_t changes_below(std::string_view prefix) const;
+  // The number of calls of load(). In between, a key and a revision identify a release.
+  std::uint64_t loads() const { return loads_; }
 
   struct Changes {
     std::vector<ReleasePtr> releases;  // oldest first, without duplicates; releases of one revision are never separated
@@ -101,6 +109,13 @@ class View {
   // cost is proportional to the result, or to the releases that match the interests, whichever is smaller. 0: no limit.
   Changes changes(std::span<const Interest> interests, std::size_t limit = 0, const Filter& filter = {},
                   const InstanceIdentity& who = kSeesMain) const;
+  struct OldestChange {
+    bool found = false;
+    Revision revision = 0;  // of that change; if none was found, as Changes::revision
+  };
+  // Like changes() with a limit of 1. The cost does not depend on the number of releases that a revision has changed.
+  OldestChange oldest_change(std::span<const Interest> interests, const Filter& filter,
+                             const InstanceIdentity& who) const;
   // Whether changes() has to check only a few releases: few match the interests, or few are newer than them.
   bool finds_changes_quickly(std::span<const Interest> interests) const;
 
@@ -124,6 +139,7 @@ class View {
   struct Impl;
   std::unique_ptr<Impl> impl_;
   Revision revision_ = 0;
+  std::uint64_t loads_ = 0;
 };
 
 }  // namespace cc::view

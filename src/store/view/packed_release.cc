@@ -155,6 +155,11 @@ bool PackedRelease::has_values() const {
   return whole != nullptr && (*whole)->with_values != nullptr;
 }
 
+bool PackedRelease::shows_values() const {
+  const ReleasePtr* const whole = std::get_if<ReleasePtr>(&rest_);
+  return whole != nullptr && (*whole)->shows_values;
+}
+
 const GrayReleases* PackedRelease::gray() const {
   return is_gray_ ? std::get<ReleasePtr>(rest_)->gray.get() : nullptr;
 }

@@ -41,6 +41,7 @@ class PackedRelease {
   Revision created() const;
   std::uint64_t content_size() const;
   bool has_values() const;  // Release::with_values
+  bool shows_values() const;
   // Null: all instances get this release.
   const GrayReleases* gray() const;
   // The revision of the latest change of the release or of its gray releases.

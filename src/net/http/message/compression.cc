@@ -5,18 +5,14 @@
 #include <zlib.h>
 
 #include "base/compression.h"
-#include "base/system/memory_size.h"
 #include "base/text/text.h"
 #include "net/http/message/header_fields.h"
 
 namespace cc::http {
 namespace {
 
-constexpr std::size_t kLargestQuick = 16u << 10;
 constexpr std::size_t kSmallest = 1024;
-constexpr std::size_t kLargest = 1u << 20;          // compressing more would block the I/O thread for too long
-constexpr std::size_t kMostRemembered = 16u << 20;  // bytes
-constexpr std::size_t kMostEntries = 10'000;
+constexpr std::size_t kLargest = 1u << 20;  // compressing more would block the I/O thread for too long
 constexpr int kGzipLevel = 1;
 
 // "0.5" → 500; 1000 when there is no weight.
@@ -61,19 +57,6 @@ std::string gzip(std::string_view bytes) {
   out.resize(out.size() - stream.avail_out);
   deflateEnd(&stream);
   return result == Z_STREAM_END ? out : std::string{};
-}
-
-bool may_be_compressed(const Response& response) {
-  const std::size_t size = response.bytes().size();
-  return size >= kSmallest && size <= kLargest && !response.stream() && compresses(response.header("Content-Type")) &&
-         response.header("Content-Encoding").empty() && !response.header("Cache-Control").contains("no-transform");
-}
-
-void set_content(Response& response, Coding coding, EncodingCache::Content content) {
-  response.header("Vary", "Accept-Encoding");
-  if (!content) return;
-  const std::string_view view = *content;
-  response.header("Content-Encoding", coding == Coding::gzip ? "gzip" : "zstd").shared_body(std::move(content), view);
 }
 
 }  // namespace
@@ -132,51 +115,27 @@ std::string decode_gzip(std::string_view bytes) {
   return result == Z_STREAM_END ? out : std::string{};
 }
 
-void EncodingCache::apply(Response& response, Coding coding) {
-  if (!may_be_compressed(response)) return;
-  set_content(response, coding, coding == Coding::identity ? nullptr : compress(response, coding));
+std::string_view to_string(Coding coding) {
+  return coding == Coding::gzip ? "gzip" : coding == Coding::zstd ? "zstd" : "identity";
 }
 
-bool EncodingCache::takes_long(const Response& response, Coding coding) const {
-  return coding != Coding::identity && response.bytes().size() > kLargestQuick && may_be_compressed(response) &&
-         find(response, coding) == nullptr;
+bool is_compressible(const Response& response) {
+  const std::size_t size = response.bytes().size();
+  return size >= kSmallest && size <= kLargest && !response.stream() && response.header("Content-Encoding").empty() &&
+         compresses(response.header("Content-Type")) && !response.header("Cache-Control").contains("no-transform");
 }
 
-EncodingCache::Content EncodingCache::compress(const Response& response, Coding coding) {
-  if (const Content* known = find(response, coding)) return *known;
-  Content content;
-  if (std::string encoded = encode(response.bytes(), coding);
-      !encoded.empty() && encoded.size() < response.bytes().size()) {
-    encoded.shrink_to_fit();
-    content = std::make_shared<const std::string>(std::move(encoded));
-  }
-  remember(response, coding, content);
-  return content;
+void compress(Response& response, Coding coding) {
+  std::string compressed = compress_if_useful(response.bytes(), coding);
+  if (!compressed.empty()) response.header("Content-Encoding", to_string(coding)).body(std::move(compressed));
 }
 
-void EncodingCache::apply(Response& response, Coding coding, Content content) {
-  remember(response, coding, content);
-  set_content(response, coding, std::move(content));
-}
-
-const EncodingCache::Content* EncodingCache::find(const Response& response, Coding coding) const {
-  if (!response.keep()) return nullptr;
-  const auto known = known_.find({response.bytes().data(), response.bytes().size(), coding});
-  return known != known_.end() && known->second.of.lock() == response.keep() ? &known->second.content : nullptr;
-}
-
-void EncodingCache::remember(const Response& response, Coding coding, Content content) {
-  if (!response.keep()) return;
-  const std::size_t more = content ? content->size() : 0;
-  static const std::size_t most_remembered = cache_size(kMostRemembered);
-  if (size_ + more > most_remembered || known_.size() >= kMostEntries) {
-    known_.clear();
-    size_ = 0;
-  }
-  Encoded& place = known_[{response.bytes().data(), response.bytes().size(), coding}];
-  if (place.content) size_ -= place.content->size();
-  place = {response.keep(), std::move(content)};
-  size_ += more;
+std::string compress_if_useful(std::string_view text, Coding coding) {
+  if (coding == Coding::identity || text.size() < kSmallest) return {};
+  std::string compressed = encode(text, coding);
+  if (compressed.size() >= text.size()) return {};
+  compressed.shrink_to_fit();
+  return compressed;
 }
 
 }  // namespace cc::http

@@ -78,10 +78,10 @@ TEST(Compress, CompressesTextAndSetsTheHeader) {
   const std::string text = properties();
   for (const Coding coding : {Coding::gzip, Coding::zstd}) {
     Response response = Response::text(200, text).header("ETag", "\"7\"");
-    EncodingCache().apply(response, coding);
+    ASSERT_TRUE(is_compressible(response));
+    compress(response, coding);
     EXPECT_LT(response.bytes().size(), text.size() / 2);
     EXPECT_EQ(response.header("Content-Encoding"), coding == Coding::gzip ? "gzip" : "zstd");
-    EXPECT_EQ(response.header("Vary"), "Accept-Encoding");
     EXPECT_EQ(response.header("ETag"), "\"7\"");
     const std::string bytes(response.bytes());
     EXPECT_EQ(coding == Coding::gzip ? gunzip(bytes, text.size()) : zstd_decompress(bytes, text.size()), text);
@@ -89,67 +89,17 @@ TEST(Compress, CompressesTextAndSetsTheHeader) {
 }
 
 TEST(Compress, SkipsBodiesThatWouldNotBecomeSmaller) {
-  Response small = Response::text(200, std::string(1000, 'x'));
-  EncodingCache().apply(small, Coding::gzip);
-  EXPECT_EQ(small.header("Content-Encoding"), "");
-
-  Response image(200);
-  image.header("Content-Type", "image/png").body(properties());
-  EncodingCache().apply(image, Coding::gzip);
-  EXPECT_EQ(image.header("Content-Encoding"), "");
-  EXPECT_EQ(image.header("Vary"), "");
-
-  Response forbidden = Response::text(200, properties());
-  forbidden.header("Cache-Control", "no-cache, no-transform");
-  EncodingCache().apply(forbidden, Coding::gzip);
-  EXPECT_EQ(forbidden.header("Content-Encoding"), "");
+  EXPECT_FALSE(is_compressible(Response::text(200, std::string(1000, 'x'))));
+  EXPECT_FALSE(is_compressible(Response(200).header("Content-Type", "image/png").body(properties())));
+  EXPECT_FALSE(is_compressible(Response::text(200, properties()).header("Cache-Control", "no-cache, no-transform")));
 
   std::string noise;
   for (unsigned i = 0, value = 1; i < 4096; ++i, value = value * 1664525U + 1013904223U)
     noise += static_cast<char>(value >> 24);
   Response random = Response::text(200, noise);
-  EncodingCache().apply(random, Coding::zstd);
+  compress(random, Coding::zstd);
   EXPECT_EQ(random.header("Content-Encoding"), "");
   EXPECT_EQ(random.bytes(), noise);
-}
-
-TEST(Compress, SendsVaryAlsoWithUncompressedResponses) {
-  Response plain = Response::json(200, properties());
-  EncodingCache().apply(plain, Coding::identity);
-  EXPECT_EQ(plain.header("Vary"), "Accept-Encoding");
-  EXPECT_EQ(plain.header("Content-Encoding"), "");
-}
-
-TEST(Compress, CachesCompressedSharedBodies) {
-  EncodingCache encodings;
-  auto content = std::make_shared<std::string>(properties());
-  const auto answer = [&](Coding coding) {
-    Response response = Response(200).header("Content-Type", "text/plain").shared_body(content, *content);
-    encodings.apply(response, coding);
-    return response;
-  };
-  const Response first = answer(Coding::gzip);
-  const Response second = answer(Coding::gzip);
-  EXPECT_EQ(first.bytes().data(), second.bytes().data());
-  EXPECT_EQ(second.header("Content-Encoding"), "gzip");
-  EXPECT_EQ(answer(Coding::zstd).header("Content-Encoding"), "zstd");
-  EXPECT_EQ(encodings.remembered(), 2U);
-
-  Response own = Response::text(200, properties());
-  encodings.apply(own, Coding::gzip);
-  EXPECT_EQ(encodings.remembered(), 2U);
-}
-
-TEST(Compress, DetectsNewContentAtAReusedAddress) {
-  EncodingCache encodings;
-  std::string memory(4000, 'a');
-  for (const char letter : {'a', 'b'}) {
-    memory.assign(4000, letter);
-    const auto keep = std::make_shared<int>(0);
-    Response response = Response(200).header("Content-Type", "text/plain").shared_body(keep, memory);
-    encodings.apply(response, Coding::zstd);
-    EXPECT_EQ(zstd_decompress(std::string(response.bytes()), memory.size()), memory);
-  }
 }
 
 using HttpCompression = ServerTest;

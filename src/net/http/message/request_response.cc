@@ -12,6 +12,7 @@
 #include "base/error_json.h"
 #include "base/text/text.h"
 #include "base/text/utf8.h"
+#include "model/types.h"
 #include "net/http/errors.h"
 
 namespace cc::http {
@@ -257,6 +258,7 @@ struct Response::Parts {
   std::string head, owned;
   std::shared_ptr<const void> keep;
   std::string_view view;
+  const Release* release = nullptr;  // owned by `keep`
   std::function<Task<>(StreamWriter&)> stream;
 };
 
@@ -348,7 +350,15 @@ Response& Response::shared_body(std::shared_ptr<const void> keep, std::string_vi
   Parts& all = parts();
   all.keep = std::move(keep);
   all.view = bytes;
+  all.release = nullptr;
   all.owned.clear();
+  return *this;
+}
+
+Response& Response::content(std::shared_ptr<const Release> release) & {
+  const Release& kept = *release;
+  shared_body(std::move(release), kept.content);
+  parts().release = &kept;
   return *this;
 }
 
@@ -357,6 +367,7 @@ Response& Response::body(std::string bytes) & {
   all.owned = std::move(bytes);
   all.keep.reset();
   all.view = {};
+  all.release = nullptr;
   return *this;
 }
 
@@ -383,8 +394,8 @@ std::string_view Response::bytes() const {
   return all.keep ? all.view : std::string_view(all.owned);
 }
 
-const std::shared_ptr<const void>& Response::keep() const {
-  return parts().keep;
+const Release* Response::release() const {
+  return parts().release;
 }
 
 std::uint64_t Response::own_bytes() const {

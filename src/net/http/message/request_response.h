@@ -17,9 +17,15 @@
 #include "net/http/message/method.h"
 #include "net/http/resource_usage.h"
 
+namespace cc {
+struct Release;
+}
+
 namespace cc::http {
 
 class Transport;
+
+enum class Coding : unsigned char { identity, gzip, zstd };
 
 // Exists until its response has been sent, also while a handler waits.
 class Request {
@@ -33,7 +39,8 @@ class Request {
   std::string remote_address;      // "10.0.0.7", without port
   std::string request_id;          // the client's X-Request-Id if it has 1…64 of [A-Za-z0-9._-], otherwise a new ID
   bool keep_alive = true;
-  Transport* transport = nullptr;  // the connection of the request
+  Coding coding = Coding::identity;  // the best one that the client accepts for the response
+  Transport* transport = nullptr;    // the connection of the request
 
   // Set by the router: the values of {…} in the route, percent-decoded, in order.
   std::vector<std::string> captures;
@@ -124,6 +131,8 @@ class Response {
   // A body without a copy: `bytes` must be valid as long as `keep` exists.
   Response& shared_body(std::shared_ptr<const void> keep, std::string_view bytes) &;
   Response&& shared_body(std::shared_ptr<const void> keep, std::string_view bytes) &&;
+  // The content of a release as a shared body: see Server::Options::compress_content.
+  Response& content(std::shared_ptr<const Release> release) &;
   Response& body(std::string bytes) &;
   Response&& body(std::string bytes) &&;
   // `write` produces the body after the header (chunked). Not for HEAD.
@@ -131,9 +140,9 @@ class Response {
   Response&& stream(std::function<Task<>(StreamWriter&)> write) &&;
 
   std::string_view bytes() const;
-  std::uint64_t own_bytes() const;                  // size of the body; 0 when it is shared
-  const std::shared_ptr<const void>& keep() const;  // of shared_body(); null otherwise
-  const std::string& head() const;                  // "Name: value\r\n"…
+  std::uint64_t own_bytes() const;  // size of the body; 0 when it is shared
+  const Release* release() const;   // of content(); null otherwise
+  const std::string& head() const;  // "Name: value\r\n"…
   std::string_view header(std::string_view name) const;
   const std::function<Task<>(StreamWriter&)>& stream() const;
 

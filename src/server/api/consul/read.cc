@@ -11,12 +11,12 @@
 
 #include "base/text/text.h"
 #include "server/api/authentication.h"
-#include "server/api/build_response.h"
 #include "server/api/consul/request.h"
 #include "server/api/consul/responses.h"
+#include "server/api/shared_response.h"
 #include "server/api/untrusted_content.h"
 #include "server/service/authorization.h"
-#include "server/service/configs/readable_configs.h"
+#include "server/service/configs/listing.h"
 #include "server/service/on_worker.h"
 #include "server/service/response_work.h"
 #include "server/service/secrets/secret_visibility.h"
@@ -27,20 +27,34 @@ namespace {
 
 constexpr std::string_view kStart = "/v1/kv/";
 
-http::Response value_answer(const service::Context& context, const Show& show, ReleasePtr release) {
+std::string value_json(const Release& release, bool pretty) {
+  std::string json = "[";
+  append(json, pair_of(release));
+  json += ']';
+  return pretty ? indented(json) : json;
+}
+
+Task<http::Response> shared_value_answer(service::Context& context, http::Request& request, ReleasePtr release,
+                                         bool pretty) {
+  SharedBody body{.key = service::AnswerKey(pretty ? "consul pretty value" : "consul value"),
+                  .work = release->content.size(),
+                  .make = [&] { return value_json(*release, pretty); }};
+  body.key.add_source(release.get());
+  auto response =
+      co_await shared_response(context, request, read_answer(context, 200, release->revision), std::move(body));
+  co_return response ? *std::move(response) : error_answer(response.error());
+}
+
+Task<http::Response> value_answer(service::Context& context, http::Request& request, const Show& show,
+                                  ReleasePtr release) {
   if (show.raw) {
     http::Response response = read_answer(context, 200, release->revision, "text/plain");
-    response.header_lines(kUserContent);
-    const std::string_view content = release->content;
-    response.shared_body(std::move(release), content);
-    return response;
+    response.header_lines(kUserContent).content(std::move(release));
+    return ready(std::move(response));
   }
-  std::string json = "[";
-  append(json, pair_of(*release));
-  json += ']';
-  http::Response response = read_answer(context, 200, release->revision);
-  response.body(show.pretty ? indented(json) : std::move(json));
-  return response;
+  if (release->content.size() > service::kLargestUnshared)
+    return shared_value_answer(context, request, std::move(release), show.pretty);
+  return ready(read_answer(context, 200, release->revision).body(value_json(*release, show.pretty)));
 }
 
 // If no config can have this key, callers with any read permission get "not found".
@@ -54,49 +68,20 @@ Result<> may_read(service::Context& context, const service::Call& call, std::str
 }
 
 // `index` is used for responses without their own index: for a missing key, and for all keys below a prefix.
-http::Response one_answer(service::Context& context, const service::Call& call, const http::Request& request,
-                          const Show& show, Revision index) {
+Task<http::Response> one_answer(service::Context& context, const service::Call& call, http::Request& request,
+                                const Show& show, Revision index) {
   const std::string_view key = key_of(request);
-  if (const auto allowed = may_read(context, call, key); !allowed) return error_answer(allowed.error());
+  if (const auto allowed = may_read(context, call, key); !allowed) return ready(error_answer(allowed.error()));
   ReleasePtr release = context.view.find(key, call.instance);
-  if (!release || release->deleted) return read_answer(context, 404, index);
+  if (!release || release->deleted) return ready(read_answer(context, 404, index));
   auto shown = service::reveal(context, call, std::move(release));
-  if (!shown) return error_answer(shown.error());
+  if (!shown) return ready(error_answer(shown.error()));
   context.reads->add((*shown)->key.environment);
   record_client(context, request, *call.session, **shown, "consul", &call.instance);
-  return value_answer(context, show, *std::move(shown));
+  return value_answer(context, request, show, *std::move(shown));
 }
 
-// The configs below a prefix that the caller may read.
-struct Below {
-  std::vector<view::PackedPtr> releases;
-  std::vector<ReleasePtr> of_instance;  // those of configs with gray releases
-  std::uint64_t bytes = 0, largest = 0;
-  bool filtered = false;
-};
-
-Below find_below(const service::Context& context, const service::Call& call, std::string_view prefix) {
-  const identity::Caller& caller = *call.caller;
-  Below below;
-  below.releases = service::list_readable(context.view, caller, prefix);
-  const auto secrets = std::erase_if(below.releases, [&](const view::PackedPtr& release) {
-    return release->secret() && !service::may_reveal(caller, ConfigKey::of(parts_of(release->key())));
-  });
-  // Also if there are no other configs: the header must not tell whether they exist.
-  below.filtered = secrets != 0 || !service::may_read_all_below(caller, prefix);
-  for (view::PackedPtr& release : below.releases) {
-    if (release->gray() != nullptr)
-      release =
-          view::PackedRelease::pack(below.of_instance.emplace_back(context.view.find(release->key(), call.instance)));
-    if (release->has_values()) release = view::PackedRelease::pack(service::with_values_for(caller, release->unpack()));
-    below.bytes += release->content_size();
-    below.largest = std::max(below.largest, release->content_size());
-  }
-  return below;
-}
-
-Task<Result<http::Chunk>> next_pairs(service::Context& context, std::shared_ptr<PairsJson> pairs, bool is_large) {
-  if (!is_large) co_return pairs->next();
+Task<Result<http::Chunk>> next_pairs(service::Context& context, std::shared_ptr<PairsJson> pairs) {
   co_return co_await offload(context.workers.for_responses(), [&]() -> Result<http::Chunk> {
     try {
       return pairs->next();
@@ -106,53 +91,66 @@ Task<Result<http::Chunk>> next_pairs(service::Context& context, std::shared_ptr<
   });
 }
 
+// For more than the cache keeps: each client gets the pairs at its own speed.
+Task<Result<http::Response>> stream_pairs(service::Context& context, http::Request& request, http::Response response,
+                                          service::ListedReleases releases, std::uint64_t largest, bool pretty) {
+  // The memory for one chunk and the config at its end: in Base64, and twice while it is indented.
+  CO_TRYV(request.reserve_answer(http::Chunk::kEnough + largest / 3 * (pretty ? 12 : 4)));
+  const auto pairs = std::make_shared<PairsJson>(*releases, pretty);
+  co_return co_await http::stream_chunks(std::move(response), [&context, pairs] { return next_pairs(context, pairs); });
+}
+
+std::string listing_json(const std::vector<view::PackedPtr>& releases, std::string_view prefix, const Show& show) {
+  if (show.keys) {
+    const std::string json = keys_json(releases, prefix, show.separator);
+    return show.pretty ? indented(json) : json;
+  }
+  PairsJson pairs(releases, show.pretty);
+  std::string json;
+  for (http::Chunk piece; !piece.last; json += piece.bytes)
+    piece = pairs.next();
+  return json;
+}
+
 Task<http::Response> many_answer(service::Context& context, service::Call call, http::Request& request, Show show,
                                  Revision index) {
   const std::string_view prefix = key_of(request);
-  Below below = find_below(context, call, prefix);
-  if (!show.keys && below.bytes > context.limits.transfer) {
+  const service::ListingPtr listing = service::find_listing(context, call, prefix);
+  if (!show.keys && listing->content_bytes > context.limits.transfer) {
     co_return error_answer(
         {.code = Code::exhausted,
          .message = fmt::format("There are {} below this prefix, and a response has at most {}: use a longer prefix",
-                                format_size(below.bytes), format_size(context.limits.transfer)),
+                                format_size(listing->content_bytes), format_size(context.limits.transfer)),
          .details = fmt::format(R"({{"limit_bytes":{}}})", context.limits.transfer)});
   }
-  const bool none = below.releases.empty() && !(show.keys && prefix.empty());
+  const bool none = listing->count == 0 && !(show.keys && prefix.empty());
   http::Response response = read_answer(context, none ? 404 : 200, index);
-  if (below.filtered) response.header("X-Consul-Results-Filtered-By-Acls", "true");
+  if (listing->filtered) response.header("X-Consul-Results-Filtered-By-Acls", "true");
   if (none) co_return response;
+  if (!show.keys) service::record_listing_read(context, call, *listing);
 
-  const std::uint64_t of_keys = below.releases.size() * service::kResponseBytesPerItem;
-  if (show.keys) {
-    auto built = co_await build_response(context, call, request, of_keys, [&]() -> Result<http::Response> {
-      std::string json = keys_json(std::exchange(below.releases, {}), prefix, show.separator);
-      response.body(show.pretty ? indented(json) : std::move(json));
-      return std::move(response);
-    });
-    if (!built) co_return error_answer(built.error());
-    co_return *std::move(built);
+  service::AnswerKey key(show.keys ? "consul keys" : "consul values");
+  key.add(show.pretty ? "pretty" : "").add(show.keys ? show.separator : "").add_sources(listing->key);
+  if (try_shared_body(context, request, key, response)) co_return response;
+  const service::ListedReleases releases = service::releases_of(context, call, prefix, *listing);
+  const std::uint64_t bytes =
+      listing->count * service::kResponseBytesPerItem + (show.keys ? 0 : listing->content_bytes / 3 * 4);
+  Result<http::Response> whole;
+  if (show.keys || bytes < context.answer_cache.largest() / 2) {
+    whole = co_await shared_response(context, request, std::move(response),
+                                     {.key = std::move(key), .maker = call.caller->name, .work = bytes, .make = [&] {
+                                        return listing_json(*releases, prefix, show);
+                                      }});
+  } else {
+    whole = co_await stream_pairs(context, request, std::move(response), releases, listing->largest, show.pretty);
   }
-  for (const ReleasePtr& release : below.of_instance)
-    context.gray_reads.note(context.log, context.clock, *release);
-  for (const view::PackedPtr& release : below.releases) {
-    context.reads->add(parts_of(release->key()).environment);
-    if (release->secret()) service::record_reveal(context, call, std::string(release->key()));
-  }
-  // The memory for one chunk and the config at its end: in Base64, and twice while it is indented.
-  const std::uint64_t needed = http::Chunk::kEnough + below.largest / 3 * (show.pretty ? 12 : 4);
-  if (const auto reserved = request.reserve_answer(needed); !reserved) co_return error_answer(reserved.error());
-  const auto pairs = std::make_shared<PairsJson>(std::move(below.releases), show.pretty);
-  const bool is_large = of_keys + below.bytes >= service::kLargeResponse;
-  auto whole = co_await http::stream_chunks(
-      std::move(response), [&context, pairs, is_large] { return next_pairs(context, pairs, is_large); });
-  if (!whole) co_return error_answer(whole.error());
-  co_return *std::move(whole);
+  co_return whole ? *std::move(whole) : error_answer(whole.error());
 }
 
 Task<http::Response> answer(service::Context& context, service::Call call, http::Request& request, Revision index) {
   Show show = show_of(request);
   if (show.many()) return many_answer(context, std::move(call), request, std::move(show), index);
-  return ready(one_answer(context, call, request, show, index));
+  return one_answer(context, call, request, show, index);
 }
 
 // --- blocking queries ---
@@ -199,7 +197,7 @@ Task<http::Response> wait_and_answer(service::Context& context, AnsweredQueries&
       const Mono deadline = context.clock.now() + service::kLongestBarrier;
       static_cast<void>(co_await service::await_consistency(context, session, deadline, {.strong = true}));
     }
-    const bool changed = !watch.changes(1).releases.empty();
+    const bool changed = watch.has_changes();
     http::Response response = co_await answer_now(context, request, std::move(session), watch.instance(),
                                                   changed ? context.view.revision() : seen);
     // Not for a missing folder: Spring keeps its index after a 404, and must get on to its other folders.
@@ -245,11 +243,10 @@ Task<http::Response> catch_up_and_answer(service::Context& context, AnsweredQuer
   co_return co_await answer_or_wait(context, answered, request, std::move(call), blocking);
 }
 
-bool is_slow_read(const service::Context& context, const AnsweredQueries& answered, const service::Call& call,
+bool is_slow_read(service::Context& context, const AnsweredQueries& answered, const service::Call& call,
                   const http::Request& request, Blocking blocking) {
-  const Show show = show_of(request);
-  if (!show.many()) return !show.raw && service::is_slow_to_encode(context.view, *call.caller, key_of(request));
-  return service::is_slow_to_list(context.view, *call.caller, key_of(request)) ||
+  if (!show_of(request).many()) return false;
+  return service::is_slow_to_list(context, call, key_of(request)) ||
          (blocking.index != 0 && !context.view.finds_changes_quickly(interests_of(answered, request, blocking.index)));
 }
 
@@ -261,9 +258,8 @@ Task<http::Response> read(service::Context& context, AnsweredQueries& answered, 
   const std::string_view path = request.path();
   if (context.group->alone() && path.size() == request.target.size() && path.starts_with(kStart) &&
       !path.contains('%')) {
-    if (ReleasePtr release = try_fast_read(context, request, path.substr(kStart.size()), authorization, "consul",
-                                           service::kLargestQuickToEncode))
-      return ready(value_answer(context, {}, std::move(release)));
+    if (ReleasePtr release = try_fast_read(context, request, path.substr(kStart.size()), authorization, "consul"))
+      return value_answer(context, request, {}, std::move(release));
   }
   if (!request.captures.empty()) request.captures.front() = without_empty_parts(key_of(request));
   auto call = call_of(context, request, authorization);

@@ -17,7 +17,6 @@
 #include "server/api/nacos/responses.h"
 #include "server/service/authorization.h"
 #include "server/service/cluster/audit_writer.h"
-#include "server/service/configs/readable_configs.h"
 
 namespace cc::api::nacos {
 namespace {
@@ -291,12 +290,19 @@ Task<Result<std::string>> Client::query(const service::Call& call, const json::o
   if (subscriber_ && is_certain()) subscriber_->fetched(address);
   if (!release) co_return fail(release.error());
   record_client(call, key);
-  const auto reply = [&] { return config_reply(text(request, "requestId"), release->get()); };
-  if (!*release || (*release)->content.size() <= service::kLargestQuickToEncode) co_return reply();
-  std::string built;
-  CO_TRYV(
-      co_await service::run_response_work(all_.context_, call, (*release)->content.size(), [&] { built = reply(); }));
-  co_return built;
+  const std::string request_id = text(request, "requestId");
+  if (!*release) co_return no_config_reply(request_id);
+  const Release& config = **release;
+  if (config.content.size() <= service::kLargestUnshared) co_return config_reply(request_id, config_members(config));
+  service::AnswerKey answer_key("nacos query");
+  answer_key.add_source(&config);
+  service::AnswerPtr members = service::find_answer(all_.context_, answer_key);
+  if (!members) {
+    CO_TRY(members,
+           co_await service::shared_answer(all_.context_, service::kMadeForAll, answer_key, config.content.size(),
+                                           [&] { return service::MadeAnswer{config_members(config)}; }));
+  }
+  co_return config_reply(request_id, members->bytes);
 }
 
 Task<Result<std::string>> Client::publish(const service::Call& call, const json::object& request) {

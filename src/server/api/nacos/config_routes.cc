@@ -7,7 +7,7 @@
 #include "server/api/nacos/configs.h"
 #include "server/api/nacos/handler.h"
 #include "server/api/nacos/routes.h"
-#include "server/service/configs/readable_configs.h"
+#include "server/api/shared_response.h"
 
 namespace cc::api::nacos {
 namespace {
@@ -32,9 +32,6 @@ Task<Result<http::Response>> get_config(Exchange& exchange) {
   if (beta && request.defer()) co_return http::Response();
   if (beta) co_return co_await get_beta(exchange);
   CO_TRY(ConfigKey key, exchange.key());
-  if (version != Version::v1 && service::is_slow_to_encode(context.view, *call.caller, key.to_string()) &&
-      request.defer())
-    co_return http::Response();
   if (!context.group->alone()) {
     CO_TRYV(co_await catch_up(exchange));
     CO_TRY(key, exchange.key());  // the node may have got a new mapping
@@ -42,7 +39,16 @@ Task<Result<http::Response>> get_config(Exchange& exchange) {
   call.instance = instance_of(request);  // applications log in as users
   CO_TRY(ReleasePtr release, read(context, call, key));
   if (release) record_client(context, request, *call.session, *release, "nacos", &call.instance);
-  http::Response response = config_answer(version, std::move(release));
+  http::Response response;
+  if (release && version != Version::v1 && release->content.size() > service::kLargestUnshared) {
+    SharedBody body{.key = service::AnswerKey(version == Version::v2 ? "nacos v2" : "nacos v3"),
+                    .work = release->content.size(),
+                    .make = [&] { return std::string(config_answer(exchange.version, release).bytes()); }};
+    body.key.add_source(release.get());
+    CO_TRY(response, co_await shared_response(context, request, http::Response::json(200, {}), std::move(body)));
+  } else {
+    response = config_answer(version, std::move(release));
+  }
   mark_stale(context, response);
   co_return response;
 }

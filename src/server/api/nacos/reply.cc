@@ -38,15 +38,19 @@ std::string error_reply(std::string_view type, std::string_view request_id, Erro
                         static_cast<int>(code), json_text(message), json_text(request_id), members));
 }
 
-std::string config_reply(std::string_view request_id, const Release* release) {
-  constexpr std::string_view kAnswer = "ConfigQueryResponse";
-  if (release == nullptr)
-    return error_reply(kAnswer, request_id, ErrorCode::not_found, kNotThere, R"(,"lastModified":0,"beta":false)");
-  std::string members = R"(,"content":)" + json_text(release->content);
-  members +=
-      fmt::format(R"(,"md5":"{}","contentType":"{}","lastModified":{},"encryptedDataKey":"","beta":{})", release->md5,
-                  type_of(*release), release->time.time_since_epoch().count(), release->gray_name == kBeta);
-  return done_reply(kAnswer, request_id, members);
+std::string config_members(const Release& release) {
+  return fmt::format(R"(,"content":{},"md5":"{}","contentType":"{}","lastModified":{},"encryptedDataKey":"","beta":{})",
+                     json_text(release.content), release.md5, type_of(release), release.time.time_since_epoch().count(),
+                     release.gray_name == kBeta);
+}
+
+std::string config_reply(std::string_view request_id, std::string_view members) {
+  return done_reply("ConfigQueryResponse", request_id, members);
+}
+
+std::string no_config_reply(std::string_view request_id) {
+  return error_reply("ConfigQueryResponse", request_id, ErrorCode::not_found, kNotThere,
+                     R"(,"lastModified":0,"beta":false)");
 }
 
 }  // namespace cc::api::nacos

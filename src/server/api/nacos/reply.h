@@ -31,7 +31,9 @@ std::string done_reply(std::string_view type, std::string_view request_id, std::
 std::string error_reply(std::string_view type, std::string_view request_id, ErrorCode code, std::string_view message,
                         std::string_view members = "");
 
-// The response to a ConfigQueryRequest; `release` may be null.
-std::string config_reply(std::string_view request_id, const Release* release);
+// The responses to a ConfigQueryRequest. `members`: config_members().
+std::string config_members(const Release& release);
+std::string config_reply(std::string_view request_id, std::string_view members);
+std::string no_config_reply(std::string_view request_id);
 
 }  // namespace cc::api::nacos

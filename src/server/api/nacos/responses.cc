@@ -65,8 +65,7 @@ http::Response config_answer(Version version, ReleasePtr release) {
       .header("Encrypted-Data-Key", "")
       .header("Cache-Control", "no-cache,no-store");
   if (release->gray_name == kBeta) response.header("isBeta", "true");
-  const std::string_view content = release->content;
-  response.shared_body(std::move(release), content);
+  response.content(std::move(release));
   return response;
 }
 

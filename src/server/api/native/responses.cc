@@ -82,8 +82,7 @@ http::Response content_answer(const http::Request& request, ReleasePtr release) 
   } else {
     response.header("X-Config-Md5", release->md5);
   }
-  const std::string_view content = release->content;
-  response.shared_body(std::move(release), content);
+  response.content(std::move(release));
   return response;
 }
 

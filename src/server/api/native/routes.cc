@@ -1,18 +1,16 @@
 #include "server/api/native/routes.h"
 
 #include "contract/openapi.h"
+#include "server/api/shared_response.h"
 
 namespace cc::api::native {
 namespace {
 
-// The document is made once, for all threads, since all have the same routes.
-http::Response description_response(const std::vector<const contract::OperationInfo*>& operations) {
-  static const auto kDocument =
-      std::make_shared<const std::string>(json::serialize(contract::openapi_document(operations)));
-  http::Response response(200);
-  response.header("Content-Type", "application/json");
-  response.shared_body(kDocument, *kDocument);
-  return response;
+// All threads have the same routes, so the key needs no more than a name.
+SharedBody description_of(const std::vector<const contract::OperationInfo*>& operations) {
+  return {.key = service::AnswerKey("openapi"), .work = service::kLargeResponse, .make = [&operations] {
+            return json::serialize(contract::openapi_document(operations));
+          }};
 }
 
 }  // namespace
@@ -50,9 +48,10 @@ void add_all_routes(http::Router& router, service::Context& context) {
   add_node_routes(routes);
   std::vector<const contract::OperationInfo*> operations = routes.operations();
   operations.push_back(&contract::kReadOpenApi);
-  routes.serve(contract::kReadOpenApi, [operations](service::Context&, const service::Call&, contract::Nothing) {
-    return Result<http::Response>(description_response(operations));
-  });
+  routes.serve(contract::kReadOpenApi,
+               [operations](service::Context& own, const service::Call&, contract::Nothing, http::Request& request) {
+                 return shared_response(own, request, http::Response::json(200, {}), description_of(operations));
+               });
 }
 
 }  // namespace cc::api::native

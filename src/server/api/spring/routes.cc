@@ -11,7 +11,7 @@
 #include "documents/keys/nested_keys.h"
 #include "documents/keys/properties_text.h"
 #include "server/api/authentication.h"
-#include "server/api/build_response.h"
+#include "server/api/shared_response.h"
 #include "server/api/spring/label.h"
 #include "server/api/spring/request.h"
 #include "server/api/spring_responses.h"
@@ -83,7 +83,7 @@ void append_source(std::string& list, std::string_view name, std::span<const Pro
 //
 // Documents for some profiles, and those that follow them, are sources of their own: a client asks once without and
 // once with its profiles, and of two sources with the same name it uses only one.
-std::string sources_json(const service::SourcesAndConfigs& found) {
+std::string sources_json(const service::SelectedSources& found) {
   const std::span<const PropertySource> sources = found.sources;
   std::string list;
   std::size_t next = 0;
@@ -104,30 +104,34 @@ std::string sources_json(const service::SourcesAndConfigs& found) {
   return "[" + list + "]";
 }
 
+std::string environment_json(std::string_view applications, std::string_view profiles, std::string_view label,
+                             const service::SelectedSources& found) {
+  const auto text_or_null = [](std::string_view text) { return text.empty() ? json::value() : json::value(text); };
+  const Revision revision = service::revision_of(found.sources);
+  std::string text =
+      json::serialize(json::object{{"name", applications},
+                                   {"profiles", json::array{json::value(profiles)}},
+                                   {"label", text_or_null(label)},
+                                   {"version", text_or_null(revision == 0 ? "" : std::to_string(revision))},
+                                   {"state", nullptr}});
+  text.insert(text.size() - 1, R"(,"propertySources":)" + sources_json(found));
+  return text;
+}
+
 Task<Result<http::Response>> read_environment(service::Context& context, http::Request& request, SourcesRequest asked) {
   const std::string &applications = request.captures.at(1), &profiles = request.captures.at(2);
   const std::string label = asked.cluster;
   CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
-  CO_TRY(const service::SourcesAndConfigs found, co_await service::find_sources_and_configs(context, call, asked));
-  const PropertySources& sources = found.sources;
-  note_readers(context, request, call, sources);
-  const auto text_or_null = [](std::string text) { return text.empty() ? json::value() : json::value(text); };
-  const Revision revision = service::revision_of(sources);
-  const std::string_view type = request.header("Accept").contains(kVersionedJson) ? kVersionedJson : kPlainJson;
-  const auto build = [&]() -> Result<http::Response> {
-    const json::object body{{"name", applications},
-                            {"profiles", json::array{json::value(profiles)}},
-                            {"label", text_or_null(label)},
-                            {"version", text_or_null(revision == 0 ? "" : std::to_string(revision))},
-                            {"state", nullptr}};
-    std::string text = json::serialize(body);
-    text.insert(text.size() - 1, R"(,"propertySources":)" + sources_json(found));
-    http::Response response(200);
-    response.header("Content-Type", type);
-    response.body(std::move(text));
-    return response;
-  };
-  co_return co_await build_response(context, call, request, service::bytes_to_merge(sources, false), build);
+  CO_TRY(const service::SelectedSourcesPtr found, co_await service::find_sources(context, call, asked));
+  note_readers(context, request, call, found->sources);
+  SharedBody body{.key = service::AnswerKey("spring environment"),
+                  .maker = call.caller->name,
+                  .work = service::bytes_to_merge(*found, false),
+                  .make = [&] { return environment_json(applications, profiles, label, *found); }};
+  body.key.add(applications).add(profiles).add(label).add_sources(found->key);
+  http::Response response(200);
+  response.header("Content-Type", request.header("Accept").contains(kVersionedJson) ? kVersionedJson : kPlainJson);
+  co_return co_await shared_response(context, request, std::move(response), std::move(body));
 }
 
 // --- the same as one file ---
@@ -141,23 +145,30 @@ void type_replaced_values(FlatKeys& resolved, const FlatKeys& written) {
   }
 }
 
+Result<std::string> merged_file(const PropertySources& sources, std::string_view format, bool resolves) {
+  FlatKeys keys = service::merged_keys(sources);
+  if (resolves) {
+    TRY(FlatKeys resolved, resolve_placeholders(keys));
+    if (format != "json") type_replaced_values(resolved, keys);
+    keys = std::move(resolved);
+  }
+  if (format == "json") return nested_json(keys);
+  return format == "properties" ? properties_text(keys) : nested_yaml(keys);
+}
+
 Task<Result<http::Response>> read_merged(service::Context& context, http::Request& request, SourcesRequest asked,
                                          std::string_view format) {
   CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
-  CO_TRY(const PropertySources sources, co_await service::find_sources(context, call, asked));
-  note_readers(context, request, call, sources);
+  CO_TRY(const service::SelectedSourcesPtr found, co_await service::find_sources(context, call, asked));
+  note_readers(context, request, call, found->sources);
   CO_TRY(const bool resolves, resolves_placeholders(request));
-  const auto build = [&]() -> Result<http::Response> {
-    FlatKeys keys = service::merged_keys(sources);
-    if (resolves) {
-      TRY(FlatKeys resolved, resolve_placeholders(keys));
-      if (format != "json") type_replaced_values(resolved, keys);
-      keys = std::move(resolved);
-    }
-    if (format == "json") return http::Response::json(200, nested_json(keys));
-    return http::Response::text(200, format == "properties" ? properties_text(keys) : nested_yaml(keys));
-  };
-  co_return co_await build_response(context, call, request, service::bytes_to_merge(sources, resolves), build);
+  SharedBody body{.key = service::AnswerKey("spring merged"),
+                  .maker = call.caller->name,
+                  .work = service::bytes_to_merge(*found, resolves),
+                  .make = [&] { return merged_file(found->sources, format, resolves); }};
+  body.key.add(format).add(resolves ? "resolved" : "").add_sources(found->key);
+  http::Response response = format == "json" ? http::Response::json(200, {}) : http::Response::text(200, {});
+  co_return co_await shared_response(context, request, std::move(response), std::move(body));
 }
 
 // --- one config as text ---
@@ -206,13 +217,15 @@ Task<Result<http::Response>> read_file(service::Context& context, http::Request&
   record_client(context, request, *call.session, *release, "spring", &call.instance);
   if (!resolves || request.header("Accept").starts_with("application/octet-stream") || !release->content.contains("${"))
     co_return raw_answer(release);
-  CO_TRY(const PropertySources sources, co_await service::find_sources(context, call, asked));
-  note_readers(context, request, call, sources);
-  const auto build = [&]() -> Result<http::Response> {
-    TRY(std::string text, resolve_placeholders_in(release->content, service::merged_keys(sources)));
-    return text_answer(release->format, std::move(text));
-  };
-  co_return co_await build_response(context, call, request, service::kLargeResponse, build);
+  CO_TRY(const service::SelectedSourcesPtr found, co_await service::find_sources(context, call, asked));
+  note_readers(context, request, call, found->sources);
+  SharedBody body{
+      .key = service::AnswerKey("spring file"),
+      .maker = call.caller->name,
+      .work = service::kLargeResponse,
+      .make = [&] { return resolve_placeholders_in(release->content, service::merged_keys(found->sources)); }};
+  body.key.add_source(release.get()).add_sources(found->key);
+  co_return co_await shared_response(context, request, answer_of_format(release->format), std::move(body));
 }
 
 // --- dispatch by the form of the path ---

@@ -140,6 +140,14 @@ void add_requests(monitor::Exposition& page, const std::vector<std::unique_ptr<I
   page.add("config_center_watch_delay_seconds", told);
 }
 
+void add_answer_cache(monitor::Exposition& page, const service::AnswerCache::Statistics& cache) {
+  page.add("config_center_answer_cache_hits_total", static_cast<double>(cache.hits));
+  page.add("config_center_answer_cache_misses_total", static_cast<double>(cache.misses));
+  page.add("config_center_answer_cache_evictions_total", static_cast<double>(cache.evictions));
+  page.add("config_center_answer_cache_bytes", static_cast<double>(cache.bytes));
+  page.add("config_center_answer_cache_max_bytes", static_cast<double>(cache.most_bytes));
+}
+
 void add_counters(monitor::Exposition& page, const Counters& counters) {
   page.add("config_center_commit_duration_seconds", counters.commit.sample());
   page.add("config_center_apply_duration_seconds", counters.apply.sample());
@@ -273,6 +281,7 @@ std::string page_of(const MetricsSources& sources, std::size_t watchers, const I
   page.add("config_center_http_body_bytes", static_cast<double>(sources.usage.bodies.used.load()));
   page.add("config_center_http_answer_bytes", static_cast<double>(sources.usage.answers.used.load()));
   page.add("config_center_http_answer_max_bytes", static_cast<double>(sources.usage.answers.most));
+  add_answer_cache(page, sources.answer_cache.statistics());
   add_requests(page, sources.threads);
   add_counters(page, sources.counters);
   add_environments(page, sources);

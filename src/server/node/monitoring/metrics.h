@@ -25,6 +25,7 @@ struct MetricsSources {
   const archive::Archive* archive;  // null without an archive
   asio::thread_pool& workers;
   const http::ResourceUsage& usage;
+  const service::AnswerCache& answer_cache;
   const std::vector<std::unique_ptr<IoThread>>& threads;
   const redis::EdgeCopy* edge = nullptr;      // null without Redis
   const ScheduledBackups* backups = nullptr;  // null if scheduled backups are disabled

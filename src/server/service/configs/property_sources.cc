@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include <fmt/compile.h>
 #include <fmt/format.h>
 
 #include "base/text/text.h"
@@ -22,6 +23,12 @@ namespace {
 constexpr std::size_t kMostNames = 100;         // maximum number of applications, profiles and configs in one request
 constexpr std::size_t kMostCombinations = 250;  // of these names; each is looked up in all formats
 
+// "" if there is none, or if the caller may not read it.
+std::string_view readable_shared_application(const Context& context, const Call& call, std::string_view environment) {
+  const std::string& shared = context.directory->policy().shared_application;
+  return !shared.empty() && call.caller->may(Permission::read, environment, shared) ? std::string_view(shared) : "";
+}
+
 // With the shared application, if the caller may read it.
 SourceQuery source_query_of(const Context& context, const Call& call, const SourcesRequest& request) {
   const std::array<std::string_view, 1> cluster_asked{request.cluster};
@@ -34,8 +41,7 @@ SourceQuery source_query_of(const Context& context, const Call& call, const Sour
   };
   SourceQuery query{.profiles = request.profiles, .configs = request.configs};
   const std::string& shared = context.directory->policy().shared_application;
-  if (!shared.empty() && call.caller->may(Permission::read, request.environment, shared))
-    query.shared = folders_of(shared);
+  if (!readable_shared_application(context, call, request.environment).empty()) query.shared = folders_of(shared);
   for (const std::string& application : request.applications) {
     if (application != shared) query.applications.push_back(folders_of(application));
   }
@@ -52,15 +58,106 @@ ReleasePtr find_source_release(const Context& context, const Call& call, std::st
 
 using LoadedConfigs = std::map<std::string, FlatConfigPtr, std::less<>>;
 
-SourcesAndConfigs sources_of_selection(const Context& context, SourceSelection selection, const LoadedConfigs& loaded) {
-  SourcesAndConfigs found;
+bool has_placeholders(const PropertySource& source) {
+  return std::ranges::any_of(source.document->keys, [](const FlatKey& one) { return one.value.contains("${"); });
+}
+
+SelectedSources sources_of_selection(const Context& context, SourceSelection selection, const LoadedConfigs& loaded) {
+  SelectedSources found;
   for (SelectedDocument& one : selection.documents) {
-    found.sources.push_back({.config = loaded.at(one.config), .document = one.document, .name = source_name(one)});
+    const FlatConfigPtr& config = loaded.at(one.config);
+    const bool is_next_document = !found.sources.empty() && found.sources.back().config == config;
+    found.key.add_source(is_next_document ? nullptr : config->release.get()).add(std::to_string(one.number));
+    found.sources.push_back({.config = config, .document = one.document, .name = source_name(one)});
   }
   std::erase_if(selection.configs,
                 [&](const ConfigPlace& place) { return context.view.look_up(place.key) == nullptr; });
   found.configs = std::move(selection.configs);
+  for (const ConfigPlace& place : found.configs)
+    found.key.add(place.key).add_version(place.end);
+  for (const auto& [key, config] : loaded)
+    found.bytes += config->bytes;
+  found.has_placeholders = found.bytes < kLargeResponse && std::ranges::any_of(found.sources, has_placeholders);
   return found;
+}
+
+// Checks and records that the caller gets this release. Returns it as the caller sees it.
+Result<ReleasePtr> take_source(Context& context, const Call& call, ReleasePtr found) {
+  TRY(ReleasePtr release, reveal(context, call, std::move(found)));
+  if (release) context.gray_reads.note(context.log, context.clock, *release);
+  return release;
+}
+
+// A config can name further ones, and parsing may need a worker. So the selection is repeated until it asks for no
+// config that is not loaded.
+Task<Result<SelectedSources>> select_and_load(Context& context, const Call& call, const SourcesRequest& request) {
+  const SourceQuery query = source_query_of(context, call, request);
+  LoadedConfigs loaded;
+  std::map<std::string, ReleasePtr> by_caller;
+  const FlatDocuments not_loaded;
+  for (;;) {
+    std::map<std::string, ReleasePtr> missing;
+    auto selection = select_sources(query, [&](const std::string& key) -> const FlatDocuments* {
+      if (const auto known = loaded.find(key); known != loaded.end()) return &known->second->documents;
+      const view::PackedRelease* const published = context.view.look_up(key);
+      if (published == nullptr) return nullptr;
+      ReleasePtr release = find_source_release(context, call, key);
+      if (published->gray() != nullptr || published->secret() || published->has_values())
+        by_caller[key] = with_values_for(*call.caller, release);
+      if (!release) return nullptr;
+      missing.emplace(key, std::move(release));
+      return &not_loaded;
+    });
+    if (missing.empty()) {
+      if (!selection) co_return fail(std::move(selection).error());
+      SelectedSources selected = sources_of_selection(context, *std::move(selection), loaded);
+      selected.by_caller.assign(by_caller.begin(), by_caller.end());
+      co_return selected;
+    }
+    for (auto& [key, found] : missing) {
+      CO_TRY(const ReleasePtr release, take_source(context, call, std::move(found)));
+      CO_TRY(FlatConfigPtr config, co_await context.flat.get(context, call, release));
+      loaded.emplace(key, std::move(config));
+    }
+  }
+}
+
+AnswerKey name_of_selection(const SourcesRequest& request, std::string_view shared) {
+  AnswerKey name(request.environment);
+  name.add(request.cluster).add(shared);
+  for (const auto* names : {&request.applications, &request.profiles, &request.configs}) {
+    name.add(std::to_string(names->size()));
+    for (const std::string& each : *names)
+      name.add(each);
+  }
+  return name;
+}
+
+std::uint64_t changes_of_sources(const view::View& view, const SourcesRequest& request, std::string_view shared) {
+  const auto changes_of = [&](std::string_view application) {
+    return view.changes_below(fmt::format(FMT_COMPILE("{}/{}/"), request.environment, application));
+  };
+  std::uint64_t changes = shared.empty() ? 0 : changes_of(shared);
+  for (const std::string& application : request.applications)
+    changes += changes_of(application);
+  return changes;
+}
+
+ReleasePtr source_for_caller(const Context& context, const Call& call, std::string_view key) {
+  return with_values_for(*call.caller, find_source_release(context, call, key));
+}
+
+bool fits_caller(const Context& context, const Call& call, const SelectedSources& selected) {
+  return std::ranges::all_of(selected.by_caller, [&](const auto& used) {
+    return view::same(source_for_caller(context, call, used.first), used.second);
+  });
+}
+
+std::size_t bytes_kept_by(const SelectedSources& selected) {
+  // The names in `sources` and `configs` are also in the key.
+  return selected.bytes + 2 * selected.key.bytes() +
+         selected.sources.size() * (sizeof(PropertySource) + Limits{}.key()) +
+         (selected.configs.size() + selected.by_caller.size()) * kResponseBytesPerItem;
 }
 
 }  // namespace
@@ -87,62 +184,39 @@ Result<> authorise_sources(Context& context, const Call& call, const SourcesRequ
   TRYV(check_name(request.environment, "environment", context.limits.name));
   for (const std::string& application : request.applications) {
     TRYV(check_name(application, "application", context.limits.name));
+    if (call.caller->may(Permission::read, request.environment, application)) continue;
     TRYV(authorise(context, call, Permission::read, "config.read", request.environment + "/" + application,
                    request.environment, application));
   }
   return {};
 }
 
-// A config can name further ones, and parsing may need a worker. So the selection is repeated until it asks for no
-// config that is not loaded.
-Task<Result<SourcesAndConfigs>> find_sources_and_configs(Context& context, const Call& call,
-                                                         const SourcesRequest& request) {
-  const SourceQuery query = source_query_of(context, call, request);
-  LoadedConfigs loaded;
-  const FlatDocuments not_loaded;
-  for (;;) {
-    std::map<std::string, ReleasePtr> missing;
-    auto selection = select_sources(query, [&](const std::string& key) -> const FlatDocuments* {
-      if (const auto known = loaded.find(key); known != loaded.end()) return &known->second->documents;
-      ReleasePtr release = find_source_release(context, call, key);
-      if (!release) return nullptr;
-      missing.emplace(key, std::move(release));
-      return &not_loaded;
-    });
-    if (missing.empty()) {
-      if (!selection) co_return fail(std::move(selection).error());
-      if (!selection->documents.empty()) context.reads->add(request.environment);
-      co_return sources_of_selection(context, *std::move(selection), loaded);
-    }
-    for (auto& [key, found] : missing) {
-      CO_TRY(const ReleasePtr release, reveal(context, call, std::move(found)));
-      context.gray_reads.note(context.log, context.clock, *release);
-      CO_TRY(FlatConfigPtr config, co_await context.flat.get(context, call, release));
-      loaded.emplace(key, std::move(config));
-    }
+Task<Result<SelectedSourcesPtr>> find_sources(Context& context, const Call& call, const SourcesRequest& request) {
+  const std::string_view shared = readable_shared_application(context, call, request.environment);
+  const std::uint64_t changes = changes_of_sources(context.view, request, shared);
+  AnswerKey name = name_of_selection(request, shared);
+  SelectedSourcesPtr selected = context.selected_sources.find(name.name(), changes);
+  // Callers who get other releases than the first one have a selection of their own, which may have other imports.
+  while (selected && !fits_caller(context, call, *selected)) {
+    for (const auto& [key, used] : selected->by_caller)
+      name.add_source(source_for_caller(context, call, key).get());
+    selected = context.selected_sources.find(name.name(), changes);
   }
+  if (selected) {
+    for (const auto& [key, used] : selected->by_caller)
+      CO_TRYV(take_source(context, call, find_source_release(context, call, key)));
+  } else {
+    CO_TRY(SelectedSources made, co_await select_and_load(context, call, request));
+    selected = std::make_shared<const SelectedSources>(std::move(made));
+    context.selected_sources.put(name.name(), changes, selected, bytes_kept_by(*selected));
+  }
+  if (!selected->sources.empty()) context.reads->add(request.environment);
+  co_return selected;
 }
 
-Task<Result<PropertySources>> find_sources(Context& context, const Call& call, const SourcesRequest& request) {
-  CO_TRY(SourcesAndConfigs found, co_await find_sources_and_configs(context, call, request));
-  co_return std::move(found.sources);
-}
-
-std::uint64_t bytes_to_merge(const PropertySources& sources, bool resolves) {
-  std::uint64_t bytes = 0;
-  const FlatConfig* counted = nullptr;  // the documents of a config follow each other
-  for (const PropertySource& source : sources) {
-    if (source.config.get() != counted) bytes += source.config->bytes;
-    counted = source.config.get();
-  }
-  if (!resolves || bytes >= kLargeResponse) return bytes;
+std::uint64_t bytes_to_merge(const SelectedSources& selected, bool resolves) {
   // A few placeholders that refer to each other can expand to megabytes.
-  for (const PropertySource& source : sources) {
-    for (const FlatKey& one : source.document->keys) {
-      if (one.value.contains("${")) return kLargeResponse;
-    }
-  }
-  return bytes;
+  return resolves && selected.has_placeholders ? kLargeResponse : selected.bytes;
 }
 
 FlatKeys merged_keys(std::span<const PropertySource> sources) {

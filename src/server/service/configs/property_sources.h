@@ -3,9 +3,11 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/async/task.h"
@@ -43,22 +45,25 @@ using PropertySources = std::vector<PropertySource>;  // the first wins
 // Requires the permission to read all of the applications; a refusal is audited. Also refuses invalid names, and more
 // names than allowed in one request.
 Result<> authorise_sources(Context& context, const Call& call, const SourcesRequest& request);
-// Fails if the caller may not see a secret config among them, because an application must not start without it.
-// requires: authorise_sources()
-Task<Result<PropertySources>> find_sources(Context& context, const Call& call, const SourcesRequest& request);
 
-struct SourcesAndConfigs {
+struct SelectedSources {
   PropertySources sources;
   // All configs that the request can refer to, in order of precedence: also those without a source, because they were
   // deleted, have no keys, are for other profiles, or are replaced by a config of the cluster.
   std::vector<ConfigPlace> configs;
+  AnswerKey key;                  // of both
+  std::uint64_t bytes = 0;        // of the parsed configs
+  bool has_placeholders = false;  // not searched for if `bytes` is kLargeResponse or more
+  // The configs that the selection has looked at and that differ between callers, with the release that it has used.
+  std::vector<std::pair<std::string, ReleasePtr>> by_caller;
 };
-// Like find_sources().
-Task<Result<SourcesAndConfigs>> find_sources_and_configs(Context& context, const Call& call,
-                                                         const SourcesRequest& request);
+using SelectedSourcesPtr = std::shared_ptr<const SelectedSources>;
+// Fails if the caller may not see a secret config among them, because an application must not start without it.
+// requires: authorise_sources()
+Task<Result<SelectedSourcesPtr>> find_sources(Context& context, const Call& call, const SourcesRequest& request);
 
-// The work of merging the sources, for run_response_work(). `resolves`: placeholders will be replaced.
-std::uint64_t bytes_to_merge(const PropertySources& sources, bool resolves);
+// The work of merging the sources, for shared_answer(). `resolves`: placeholders will be replaced.
+std::uint64_t bytes_to_merge(const SelectedSources& selected, bool resolves);
 // See merge_documents().
 FlatKeys merged_keys(std::span<const PropertySource> sources);
 // The newest revision among them; 0 when there is none.

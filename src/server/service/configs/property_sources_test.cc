@@ -20,7 +20,7 @@ class PropertySourcesTest : public testing::Test {
   }
   PropertySources sources(const SourcesRequest& request) {
     EXPECT_TRUE(authorise_sources(node.context(), node.admin(), request));
-    return node.run(find_sources(node.context(), node.admin(), request)).value();
+    return node.run(find_sources(node.context(), node.admin(), request)).value()->sources;
   }
   static std::vector<std::string> names(const PropertySources& sources) {
     std::vector<std::string> names;
@@ -61,7 +61,7 @@ TEST_F(PropertySourcesTest, ListConfigsThatHaveNoSource) {
   const ConfigKey deleted = ConfigKey::parse("dev/shop/default/application-dev.yml").value();
   ASSERT_TRUE(node.run(delete_config(node.context(), node.admin(), deleted, "", {})));
   EXPECT_THAT(names(sources(request)), IsEmpty());
-  const auto found = node.run(find_sources_and_configs(node.context(), node.admin(), request)).value();
+  const auto found = *node.run(find_sources(node.context(), node.admin(), request)).value();
   std::vector<std::string> configs;
   for (const ConfigPlace& config : found.configs)
     configs.push_back(config.key);

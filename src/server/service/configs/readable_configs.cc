@@ -23,7 +23,8 @@ std::set<std::string> granted_application_folders(const identity::Caller& caller
   return folders;
 }
 
-// Prefixes of exactly those keys below `prefix` that the caller may read. In order of key; they do not overlap.
+}  // namespace
+
 std::vector<std::string> readable_prefixes(const view::View& view, const identity::Caller& caller,
                                            std::string_view prefix) {
   std::vector<std::string> prefixes;
@@ -49,8 +50,6 @@ std::vector<std::string> readable_prefixes(const view::View& view, const identit
   }
 }
 
-}  // namespace
-
 bool may_read_all_below(const identity::Caller& caller, std::string_view prefix) {
   const KeyParts place = parts_of(prefix);
   return caller.may(Permission::read, place.environment, place.application);
@@ -70,21 +69,6 @@ std::vector<view::PackedPtr> list_readable(const view::View& view, const identit
     std::ranges::move(more, std::back_inserter(found));
   }
   return found;
-}
-
-bool is_slow_to_list(const view::View& view, const identity::Caller& caller, std::string_view prefix) {
-  constexpr std::size_t kMany = 128;
-  std::size_t found = 0;
-  return std::ranges::any_of(readable_prefixes(view, caller, prefix), [&](const std::string& readable) {
-    found += view.list(readable, "", kMany, view::Tombstones::include).size();
-    return found >= kMany;
-  });
-}
-
-bool is_slow_to_encode(const view::View& view, const identity::Caller& caller, std::string_view key) {
-  if (!may_read_all_below(caller, key)) return false;
-  const view::PackedRelease* const release = view.look_up(key);
-  return release != nullptr && release->content_size() > kLargestQuickToEncode;
 }
 
 }  // namespace cc::service

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -23,10 +24,8 @@ std::vector<view::PackedPtr> list_readable(const view::View& view, const identit
                                            std::string_view prefix, std::string_view after, std::size_t limit,
                                            view::Tombstones tombstones = view::Tombstones::omit);
 
-// Whether list_readable() would return too many configs for an I/O thread: see http::Request::defer().
-bool is_slow_to_list(const view::View& view, const identity::Caller& caller, std::string_view prefix);
-// Whether the caller may read the config, and it is too large to be encoded as JSON or Base64 on an I/O thread.
-bool is_slow_to_encode(const view::View& view, const identity::Caller& caller, std::string_view key);
-inline constexpr std::size_t kLargestQuickToEncode = 64u << 10;
+// Prefixes of exactly those keys below `prefix` that the caller may read. In order of key; they do not overlap.
+std::vector<std::string> readable_prefixes(const view::View& view, const identity::Caller& caller,
+                                           std::string_view prefix);
 
 }  // namespace cc::service

@@ -4,10 +4,10 @@
 #include "contract/configs/configs.h"
 #include "documents/keys/merged_document.h"
 #include "documents/keys/nested_keys.h"
-#include "server/api/build_response.h"
 #include "server/api/native/errors.h"
 #include "server/api/native/handler.h"
 #include "server/api/native/routes.h"
+#include "server/api/shared_response.h"
 #include "server/service/configs/property_sources.h"
 #include "server/service/response_work.h"
 
@@ -31,8 +31,7 @@ Result<std::optional<Format>> document_format(const std::optional<std::string>& 
   return fail(errors::MergedFormatInvalid{});
 }
 
-Result<http::Response> merged_response(const service::PropertySources& sources, bool resolve,
-                                       std::optional<Format> as) {
+Result<std::string> merged_json(const service::PropertySources& sources, bool resolve, std::optional<Format> as) {
   FlatKeys written = service::merged_keys(sources);
   FlatKeys resolved;
   if (resolve) {
@@ -50,10 +49,9 @@ Result<http::Response> merged_response(const service::PropertySources& sources, 
   merged.keys.reserve(keys.size());
   for (FlatKey& each : keys)
     merged.keys.emplace_back(std::move(each.key), std::move(each.value));
-  return json_response(200, contract::to_json(merged));
+  return json::serialize(contract::to_json(merged));
 }
 
-// Returns the finished response, because a worker may have to write it.
 Task<Result<http::Response>> read_merged(service::Context& context, const service::Call& call,
                                          contract::ConfigsToMerge wanted, http::Request& request) {
   CO_TRY(const std::optional<Format> as, document_format(wanted.as));
@@ -64,11 +62,14 @@ Task<Result<http::Response>> read_merged(service::Context& context, const servic
   if (wanted.configs) asked.configs = service::source_names_in(*wanted.configs);
   CO_TRYV(check_name(asked.cluster, "cluster", context.limits.name));
   CO_TRYV(service::authorise_sources(context, call, asked));
-  CO_TRY(const service::PropertySources sources, co_await service::find_sources(context, call, asked));
-  // A document needs the configs to be parsed again.
-  const std::uint64_t work = as ? service::kLargeResponse : service::bytes_to_merge(sources, wanted.resolve);
-  co_return co_await build_response(context, call, request, work,
-                                    [&] { return merged_response(sources, wanted.resolve, as); });
+  CO_TRY(const service::SelectedSourcesPtr found, co_await service::find_sources(context, call, asked));
+  SharedBody body{.key = service::AnswerKey("merged"),
+                  .maker = call.caller->name,
+                  // A document needs the configs to be parsed again.
+                  .work = as ? service::kLargeResponse : service::bytes_to_merge(*found, wanted.resolve),
+                  .make = [&] { return merged_json(found->sources, wanted.resolve, as); }};
+  body.key.add(wanted.resolve ? "resolved" : "").add(as ? to_string(*as) : "").add_sources(found->key);
+  co_return co_await shared_response(context, request, http::Response::json(200, {}), std::move(body));
 }
 
 }  // namespace

@@ -1,0 +1,80 @@
+#include "server/api/shared_response.h"
+
+#include <memory>
+#include <utility>
+
+#include "net/http/message/compression.h"
+
+namespace cc::api {
+namespace {
+
+// Compressing a text takes about as long as making one of this many times its size.
+constexpr std::uint64_t kWorkOfCompression = 2;
+
+http::Coding coding_of_body(const http::Request& request, const service::AnswerKey& key) {
+  return key.has_secrets() ? http::Coding::identity : request.coding;
+}
+
+void set_shared_body(const service::Context& context, http::Response& response, http::Coding coding,
+                     service::AnswerPtr answer) {
+  if (answer->compressed) response.header("Content-Encoding", http::to_string(coding));
+  // The server counts the memory of a body that no other response has.
+  if (context.answer_cache.has_too_many_dropped()) answer = std::make_shared<const service::MadeAnswer>(*answer);
+  const std::string_view bytes = answer->bytes;
+  response.shared_body(std::move(answer), bytes);
+}
+
+void set_made_body(const service::Context& context, const http::Request& request, const service::AnswerKey& key,
+                   http::Response& response, service::AnswerPtr answer) {
+  if (key.has_secrets()) response.header("Cache-Control", "no-transform");
+  if (answer->compressed) response.header("Vary", "Accept-Encoding");
+  set_shared_body(context, response, request.coding, std::move(answer));
+}
+
+}  // namespace
+
+bool try_shared_body(service::Context& context, const http::Request& request, service::AnswerKey& key,
+                     http::Response& response) {
+  key.set_encoding(std::to_underlying(coding_of_body(request, key)));
+  service::AnswerPtr answer = service::find_answer(context, key);
+  if (!answer) return false;
+  set_made_body(context, request, key, response, std::move(answer));
+  return true;
+}
+
+Task<Result<http::Response>> shared_response(service::Context& context, http::Request& request, http::Response response,
+                                             SharedBody body) {
+  if (try_shared_body(context, request, body.key, response)) co_return response;
+  const http::Coding coding = coding_of_body(request, body.key);
+  const service::MakeAnswer make = [&]() -> Result<service::MadeAnswer> {
+    TRY(std::string text, body.make());
+    std::string compressed = http::compress_if_useful(text, coding);
+    if (compressed.empty()) return service::MadeAnswer{.bytes = std::move(text)};
+    return service::MadeAnswer{.bytes = std::move(compressed), .compressed = true};
+  };
+  const std::uint64_t work = body.work * (coding == http::Coding::identity ? 1 : kWorkOfCompression);
+  CO_TRY(service::AnswerPtr answer, co_await service::shared_answer(context, body.maker, body.key, work, make));
+  set_made_body(context, request, body.key, response, std::move(answer));
+  if (response.own_bytes() >= service::kLargeResponse) CO_TRYV(request.reserve_answer(response.own_bytes()));
+  co_return response;
+}
+
+Task<> compress_content(service::Context& context, const http::Request& request, http::Response& response) {
+  const Release& release = *response.release();
+  service::AnswerKey key("content");
+  key.add_source(&release).set_encoding(std::to_underlying(request.coding));
+  if (key.has_secrets()) co_return;
+  service::AnswerPtr answer = service::find_answer(context, key);
+  if (!answer) {
+    const service::MakeAnswer make = [&]() -> Result<service::MadeAnswer> {
+      std::string bytes = http::compress_if_useful(response.bytes(), request.coding);
+      const bool compressed = !bytes.empty();
+      return service::MadeAnswer{.bytes = std::move(bytes), .compressed = compressed};
+    };
+    const std::uint64_t work = response.bytes().size() * kWorkOfCompression;
+    answer = (co_await service::shared_answer(context, service::kMadeForAll, key, work, make)).value_or(nullptr);
+  }
+  if (answer && answer->compressed) set_shared_body(context, response, request.coding, std::move(answer));
+}
+
+}  // namespace cc::api

@@ -1,0 +1,45 @@
+// The configs below a prefix as one caller gets them. The view is searched once after each change in the application;
+// further requests take no time that depends on the number of configs.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "server/service/context.h"
+
+namespace cc::service {
+
+// In order of key; with gray releases and decrypted values, and without secret configs that the caller may not see.
+using ListedReleases = std::shared_ptr<const std::vector<view::PackedPtr>>;
+
+struct Listing {
+  AnswerKey key;  // of the prefix and the releases
+  std::size_t count = 0;
+  std::uint64_t content_bytes = 0, largest = 0;
+  bool filtered = false;  // the caller may not see all that is, or could be, below the prefix
+
+  // The other members are for the functions below.
+  bool too_many = false;                // the search was not finished, and no other member is set
+  std::vector<std::string> gray;        // the keys of the configs with gray releases
+  std::vector<ConfigKey> with_secrets;  // a key of each application that has secrets
+  std::vector<std::string> secrets;     // the keys of the listed secret configs
+  std::map<std::string, std::uint64_t, std::less<>> by_environment;  // numbers of listed configs
+  std::string variant;                         // what the caller gets of `gray` and `with_secrets`
+  mutable ListedReleases::weak_type releases;  // exist while a request needs them
+};
+using ListingPtr = std::shared_ptr<const Listing>;
+
+// Whether find_listing() would search too long for an I/O thread: see http::Request::defer().
+bool is_slow_to_list(Context& context, const Call& call, std::string_view prefix);
+ListingPtr find_listing(Context& context, const Call& call, std::string_view prefix);
+// requires: find_listing() has returned `listing` for these arguments, and the view has not changed since.
+ListedReleases releases_of(const Context& context, const Call& call, std::string_view prefix, const Listing& listing);
+// Call it when the contents are sent: for the audit log, the metrics and gray releases.
+void record_listing_read(Context& context, const Call& call, const Listing& listing);
+
+}  // namespace cc::service
