@@ -64,33 +64,20 @@ Result<> must_be_member(Session& session, const std::string& node) {
 
 // --- add ---
 
-enum class CaughtUp { no, yes, unknown };
-
-// A node becomes a voter when it has caught up. Only the leader and the observer itself know the progress of an
-// observer.
-CaughtUp has_caught_up(const contract::Member& member) {
-  if (member.membership != "observer") return member.membership == "voter" ? CaughtUp::yes : CaughtUp::no;
-  if (!member.behind) return CaughtUp::unknown;
-  return *member.behind == 0 && member.reachable.value_or(false) ? CaughtUp::yes : CaughtUp::no;
+// A node becomes a voter when it has caught up.
+bool has_caught_up(const contract::Member& member) {
+  if (member.membership != "observer") return member.membership == "voter";
+  return member.behind == 0u && member.reachable.value_or(false);
 }
 
-// Returns false if the server does not know the progress. Then Session::notice contains advice.
-Result<bool> wait_until_caught_up(Session& session, const std::string& node, milliseconds patience) {
+Result<> wait_until_caught_up(Session& session, const std::string& node, milliseconds patience) {
   const auto give_up = std::chrono::steady_clock::now() + patience;
   const Waiting waiting(translated("waiting for node {} to catch up", node));
   for (;;) {
     auto status = session.call(contract::kReadCluster);
     if (status) {
       const contract::Member* member = find_member(status->group, node);
-      const CaughtUp how = member == nullptr ? CaughtUp::no : has_caught_up(*member);
-      if (how == CaughtUp::yes) return true;
-      if (how == CaughtUp::unknown && !status->group.leader_id.empty()) {
-        session.notice = translated(
-            "only the leader, node {0}, knows the progress of an observer: config-center cluster status --server "
-            "URL-OF-NODE-{0}",
-            status->group.leader_id.text());
-        return false;
-      }
+      if (member != nullptr && has_caught_up(*member)) return {};
     } else if (status.error().code != Code::unavailable && status.error().code != Code::timeout) {
       return fail(std::move(status).error());
     }
@@ -137,8 +124,8 @@ Result<> add_member(Session& session, const ClusterChangesOptions& options) {
     TRYV(write_output(is_new ? added + how_to_start(member) : translated("node {} is already in the cluster\n", node)));
   }
   if (*patience > milliseconds::zero()) {
-    TRY(const bool caught_up, wait_until_caught_up(session, node, *patience));
-    if (for_person) return caught_up ? write_output(translated("node {} has caught up\n", node)) : Result<>();
+    TRYV(wait_until_caught_up(session, node, *patience));
+    if (for_person) return write_output(translated("node {} has caught up\n", node));
     TRY(const auto after, session.call(contract::kReadCluster));
     return session.print(after.json, {});
   }

@@ -2,6 +2,7 @@
 #include <chrono>
 #include <cstdint>
 #include <thread>
+#include <tuple>
 
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
@@ -23,7 +24,7 @@ constexpr auto kPause = 200ms;
 constexpr auto kSameEntryTimeout = 10s;  // until all nodes have applied the same log entry
 
 std::string yes_or_no(std::optional<bool> flag) {
-  return !flag ? "-" : *flag ? translated("yes") : translated("no");
+  return !flag ? translated("unknown") : *flag ? translated("yes") : translated("no");
 }
 
 // Empty if the clock of the node is right.
@@ -38,12 +39,23 @@ std::string clock_text(const contract::Member& member) {
              : translated("clock     that of node {} is {} ahead of the others: synchronise it\n", node, time);
 }
 
+// By site; without that column if there is only the default site.
 std::string members_text(const contract::Group& group) {
-  Table members(columns({"NODE", "ADDRESS", "MEMBERSHIP", "LEADER", "REACHABLE", "BEHIND"}));
-  for (const contract::Member& each : group.members)
-    members.add({each.node.text(), each.address, translated_word("node", each.membership), yes_or_no(each.leads),
-                 yes_or_no(each.reachable), each.behind ? cell(each.behind) : "-"});
-  return members.to_text();
+  std::vector<contract::Member> members = group.members;
+  std::ranges::sort(members, {}, [](const contract::Member& each) { return std::tie(each.site, each.node); });
+  const bool has_sites = !members.empty() && !members.back().site.empty();
+  const auto with_site = [&](std::string site, std::vector<std::string> row) {
+    if (has_sites) row.insert(row.begin(), std::move(site));
+    return row;
+  };
+  Table table(with_site(columns({"SITE"}).front(),
+                        columns({"NODE", "ADDRESS", "MEMBERSHIP", "LEADER", "REACHABLE", "BEHIND"})));
+  for (const contract::Member& each : members) {
+    table.add(with_site(each.site.empty() ? "-" : each.site,
+                        {each.node.text(), each.address, translated_word("node", each.membership),
+                         yes_or_no(each.leads), yes_or_no(each.reachable), each.behind ? cell(each.behind) : "-"}));
+  }
+  return table.to_text();
 }
 
 std::string status_text(const contract::NodeStatus& node) {
@@ -75,10 +87,10 @@ std::string status_text(const contract::NodeStatus& node) {
 
 Result<> cluster_status(Session& session, bool checksum) {
   TRY(const auto node, session.call(contract::kReadCluster, {checksum}));
-  if (node.group.role != "leader" && node.group.members.size() > 1 && !node.group.leader_id.empty()) {
-    session.notice = translated(
-        "only the leader knows which nodes are reachable and how far they are behind: send the request to node {}",
-        node.group.leader_id.text());
+  if (!node.missing_nodes.empty()) {
+    session.add_notice(
+        translated("incomplete: the leader, node {}, did not answer, so the state of the other nodes is unknown",
+                   node.missing_nodes.front().text()));
   }
   return session.print(node.json, [&] { return status_text(node); });
 }

@@ -1,8 +1,8 @@
-// The instances that read configs: GET /v1/instances of all servers.
+// The instances that read configs: what the commands `instances` and `gray` share.
 #pragma once
 
+#include <set>
 #include <string>
-#include <vector>
 
 #include "base/result.h"
 #include "cli/session.h"
@@ -13,8 +13,7 @@ namespace cc::cli {
 // The parameter ?key= for a complete key, or ?prefix= for a part of one, or for "".
 Result<contract::InstanceFilter> key_or_prefix(const std::string& where);
 
-// Combines the instances of all servers. For an instance that has used several servers, the latest request counts.
-Result<client::Received<std::vector<contract::Instance>>> known_instances(Session& session,
-                                                                          const contract::InstanceFilter& where);
+// Adds a notice that instances were listed or counted without these nodes, if there are any.
+void warn_of_missing_nodes(Session& session, const std::set<NodeId>& nodes);
 
 }  // namespace cc::cli

@@ -135,30 +135,16 @@ Result<> change_gray(Session& session, const GrayOptions& options, bool starts) 
   return session.print(gray.json, [&] { return gray_text(gray, starts); });
 }
 
-// Adds the number of instances on all servers.
-Result<> count_instances(Session& session, const contract::InstanceFilter& where,
-                         client::Received<contract::GrayList>& found) {
-  TRY(const std::vector<std::string> servers, session.servers());
-  if (found.items.empty() || servers.size() < 2) return {};
-  TRY(const auto instances, known_instances(session, where));
-  std::map<std::pair<std::string, std::string>, std::uint64_t> counts;
-  for (const contract::Instance& each : instances)
-    ++counts[{each.key, each.gray}];
-  for (std::size_t i = 0; i < found.items.size(); ++i) {
-    ShownGrayRelease& gray = found.items[i];
-    gray.instances = counts[{gray.key, gray.name}];
-    found.json.at("items").at(i).as_object()["instances"] = gray.instances;
-  }
-  return {};
-}
-
 Result<> list_gray(Session& session, const GrayOptions& options) {
   TRY(const auto where, key_or_prefix(options.where));
   contract::GrayFilter filter;
   filter.key = where.key;
   filter.prefix = where.prefix;
   TRY(auto found, session.call(contract::kListGrayReleases, filter));
-  TRYV(count_instances(session, where, found));
+  if (!found.items.empty()) {
+    const std::vector<NodeId>& missing = found.items.front().missing_nodes;  // the same for all
+    warn_of_missing_nodes(session, {missing.begin(), missing.end()});
+  }
   return session.print(found.json.at("items"), [&]() -> std::string {
     if (found.items.empty()) return translated("no gray releases\n");
     Table table(columns({"KEY", "NAME", "PERCENT", "OF", "INSTANCES", "NEXT", "STARTED", "AUTHOR", "COMMENT"}));

@@ -61,22 +61,22 @@ const Type& type_of(Of<NodeId>) {
 
 Record describe(Of<Member> of) {
   using T = Member;
-  return record(of, {.name = "Member"}, member<&T::node>("node"),
-                member<&T::address>("address", "The address for the other nodes"),
-                member<&T::membership>("membership",
-                                       "voter; observer: replicates and serves reads, but does not vote; joining: "
-                                       "becomes a voter when it has caught up")
-                    .schema(R"({"enum": ["voter", "observer", "joining"]})"),
-                member<&T::site>("site", "Its raft.site; absent: the default site").if_set(),
-                member<&T::leads>("leads"),
-                member<&T::reachable>("reachable",
-                                      "Whether it responded within the election timeout. The leader knows this and the "
-                                      "following members for all nodes, other nodes only for themselves."),
-                member<&T::match>("match", "The index up to which the node has the log"),
-                member<&T::behind>("behind", "The number of log entries that the node lacks"),
-                member<&T::clock_ahead>("clock_ahead_ms",
-                                        "How far its clock is ahead of those of the other nodes; negative: behind. "
-                                        "Absent below a second. Each node knows this of all."));
+  return record(
+      of, {.name = "Member"}, member<&T::node>("node"),
+      member<&T::address>("address", "The address for the other nodes"),
+      member<&T::membership>("membership",
+                             "voter; observer: replicates and serves reads, but does not vote; joining: "
+                             "becomes a voter when it has caught up")
+          .schema(R"({"enum": ["voter", "observer", "joining"]})"),
+      member<&T::site>("site", "Its raft.site; absent: the default site").if_set(), member<&T::leads>("leads"),
+      member<&T::reachable>("reachable",
+                            "Whether it responded within the election timeout. This and the following members "
+                            "come from the leader. Absent: unknown, because there is no answer from a leader."),
+      member<&T::match>("match", "The index up to which the node has the log"),
+      member<&T::behind>("behind", "The number of log entries that the node lacks"),
+      member<&T::clock_ahead>("clock_ahead_ms",
+                              "How far its clock is ahead of those of the other nodes; negative: behind. "
+                              "Absent below a second. Each node knows this of all."));
 }
 
 Record describe(Of<Group> of) {
@@ -143,7 +143,10 @@ Record describe(Of<NodeStatus> of) {
       member<&T::version>("version", "The version of config-center"), member<&T::counts>("counts"),
       member<&T::checksum>("checksum",
                            "The checksum of the whole state: nodes that have applied the log up to the same entry have "
-                           "the same one. Only with ?checksum=true"));
+                           "the same one. Only with ?checksum=true"),
+      member<&T::missing_nodes>("missing_nodes",
+                                "The leader, if it did not answer: the state of the other members is then unknown")
+          .if_set());
 }
 
 Record describe(Of<NodeStatusRequest> of) {

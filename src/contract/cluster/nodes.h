@@ -13,12 +13,16 @@ namespace cc::contract {
 
 const Type& type_of(Of<NodeId>);
 
+// The description of a member `missing_nodes`.
+inline constexpr const char* kMissingNodes =
+    "The nodes that did not answer, so that the result is incomplete; absent: it is complete";
+
 struct Member {
   NodeId node;
   std::string address, membership;
   std::string site{};  // empty: the default site
   bool leads = false;
-  // Only the leader knows these of other nodes.
+  // From the leader; without its answer only for this node.
   std::optional<bool> reachable{};
   std::optional<std::uint64_t> match{}, behind{};
   std::optional<std::chrono::milliseconds> clock_ahead{};
@@ -58,6 +62,7 @@ struct NodeStatus {
   std::string version;
   NodeCounts counts;
   std::optional<NodeChecksum> checksum{};
+  std::vector<NodeId> missing_nodes{};
 };
 Record describe(Of<NodeStatus>);
 

@@ -218,13 +218,16 @@ Record describe(Of<ShownGrayRelease> of) {
       base<GrayRelease>(of),
       member<&T::instances>(
           "instances",
-          "The number of instances that have it, among those that have read from this node within 15 minutes"),
+          "The number of instances that have it, among those that have read from any node within 15 minutes"),
+      member<&T::missing_nodes>(
+          "missing_nodes", "The nodes that did not answer, so that `instances` may be wrong; absent: all have answered")
+          .if_set(),
       member<&T::shown_steps>("steps"),
       member<&T::warnings>("warnings", "Parts of the new content that common parsers read differently than it looks")
           .if_set(),
       member<&T::selects_no_instance>("selects_no_instance",
-                                      "Only in the response to a change. true: this node knows instances of the "
-                                      "config, and the gray release selects none of them")
+                                      "Only in the response to a change. true: the config has instances, "
+                                      "and the gray release selects none of them")
           .if_set());
 }
 

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "contract/cluster/nodes.h"
 #include "contract/common.h"
 #include "contract/configs/published.h"
 #include "model/gray.h"
@@ -88,6 +89,7 @@ Record describe(Of<ShownSteps>);
 // Clients get the steps only as `shown_steps`, and of the slots only their number.
 struct ShownGrayRelease : GrayRelease {
   std::uint64_t instances = 0;
+  std::vector<NodeId> missing_nodes{};
   std::optional<ShownSteps> shown_steps{};
   std::vector<Warning> warnings{};
   bool selects_no_instance = false;

@@ -81,6 +81,10 @@ Result<service::Call> known_call(service::Context& context, const http::Request&
   return call;
 }
 
+bool names_an_instance(const http::Request& request) {
+  return !request.header(kInstance).empty() || !request.header(kLabels).empty();
+}
+
 }  // namespace
 
 Result<service::SessionPtr> open_session(service::Context& context, const http::Request& request,
@@ -153,9 +157,8 @@ InstanceIdentity instance_of(const http::Request& request) {
 }
 
 InstanceIdentity instance_of(const http::Request& request, const identity::Caller& caller) {
-  const bool is_person = caller.kind == identity::Caller::Kind::user && request.header(kInstance).empty() &&
-                         request.header(kLabels).empty();
-  return is_person ? InstanceIdentity{} : instance_of(request);
+  return caller.kind == identity::Caller::Kind::user && !names_an_instance(request) ? InstanceIdentity{}
+                                                                                    : instance_of(request);
 }
 
 void record_client(service::Context& context, const http::Request& request, const service::Session& session,
@@ -164,7 +167,8 @@ void record_client(service::Context& context, const http::Request& request, cons
   // Instances with the same credential and address share a session.
   const std::uint64_t place = who != nullptr ? who->place : std::hash<std::string_view>()(request.header(kInstance));
   if (context.instances == nullptr || !context.recent_reads.is_due(&session, release, now, place)) return;
-  if (!request.header("Cookie").empty()) return;  // a user who views it in the web console
+  // The console and the command line. Clients of other protocols are programs, also with the login of a user.
+  if (protocol == kNativeProtocol && session.is_of_user() && !names_an_instance(request)) return;
   context.gray_reads.note(context.log, context.clock, release);
   constexpr std::size_t kLongestName = 200;
   context.instances->note({.key = release.key_text,

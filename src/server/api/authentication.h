@@ -52,8 +52,10 @@ InstanceIdentity instance_of(const http::Request& request);
 // The same for the native protocol: users get the main release, unless they send one of the headers.
 InstanceIdentity instance_of(const http::Request& request, const identity::Caller& caller);
 
+inline constexpr std::string_view kNativeProtocol = "config-center";  // as service::Instance::protocol
+
 // Records that the instance has `release`, for GET /v1/instances. Very cheap if the same was recorded recently. `who`
-// is null: instance_of(request).
+// is null: instance_of(request). Users of the native protocol are not recorded, unless they send one of its headers.
 void record_client(service::Context& context, const http::Request& request, const service::Session& session,
                    const Release& release, std::string_view protocol, const InstanceIdentity* who);
 

@@ -47,6 +47,7 @@
 #include "server/node/waiting_for_cluster.h"
 #include "server/service/access/login_queue.h"
 #include "server/service/cluster/audit_writer.h"
+#include "server/service/cluster/survey.h"
 #include "store/state/command_version.h"
 #include "store/state/sqlite/damage_watch.h"
 
@@ -332,6 +333,10 @@ Result<> Node::Impl::start_serving() {
     live.set_value(std::move(settled));
   });
   TRYV(live.get_future().get());
+  log->answer_calls([this, group = std::shared_ptr(service::group_of(*log))](std::string_view question) {
+    return service::answer_question(
+        {.clock = clock, .group = *group, .instances = &instances, .metrics = &recent_metrics}, question);
+  });
   TRY(const auto logins, queries->recent_logins(kKnownLogins));
   for (const state::LoginAddress& login : std::views::reverse(logins))
     lockout.mark_known(login.user, login.address);

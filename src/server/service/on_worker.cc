@@ -14,7 +14,7 @@ namespace {
 
 // Queue limits by type, for each I/O thread. A waiting task holds memory: a query some hundred bytes, a document its
 // content.
-constexpr std::array<unsigned, kKindsOfWork> kMost{256, 32, 64, 64, 64, 32, 8};
+constexpr std::array<unsigned, kKindsOfWork> kMost{256, 32, 64, 64, 64, 32, 8, 64};
 
 // A full queue still has room for callers with fewer tasks than this, up to twice its limit.
 constexpr std::size_t kFewTasksOfACaller = 4;

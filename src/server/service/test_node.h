@@ -81,12 +81,19 @@ class TestGroup final : public RaftGroup {
   std::vector<consensus::Log::Then> barriers;
   std::vector<consensus::Change> changes;  // requested changes
   std::function<Result<>(const consensus::Change&)> refuse = [](const auto&) { return Result<>(); };
+  // Answers for the other nodes; called on any thread.
+  std::function<Result<std::string>(const consensus::PeerQuestion&)> others = [](const auto&) {
+    return fail(Code::unavailable, "no answer");
+  };
 
   bool stale() const noexcept override { return without_leader || own_->stale(); }
   bool alone() const noexcept override { return !of_several && own_->alone(); }
   consensus::Status status() const override;
   void read_barrier(consensus::Log::Timeout patience, consensus::Log::Then then) override;
   void change(consensus::Change change, consensus::Log::Timeout patience, consensus::Log::Then then) override;
+  void call(consensus::PeerQuestion question, consensus::Log::Timeout, consensus::Log::Answer answer) override {
+    answer(others(question));
+  }
 
  private:
   std::unique_ptr<RaftGroup> own_;

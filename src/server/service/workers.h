@@ -29,8 +29,9 @@ enum class Work : unsigned char {
   archive_query,  // queries to PostgreSQL, which may be slow
   sso,            // requests to the single sign-on provider, which may be slow
   outgoing,       // requests to servers whose addresses users have configured, which may be slow
+  survey,         // questions to the other nodes, which may be slow: up to 100 MiB of memory each
 };
-inline constexpr std::size_t kKindsOfWork = 7;
+inline constexpr std::size_t kKindsOfWork = 8;
 
 class Workers {
  public:
@@ -55,7 +56,7 @@ class Workers {
     std::list<Job> waiting;
   };
   static constexpr std::array<std::size_t, kKindsOfWork> kThreads{kQueries,        kScans, 2, kPasswords,
-                                                                  kArchiveQueries, 2,      2};
+                                                                  kArchiveQueries, 2,      2, 4};
 
   void admit(const Owner& owner, Job job);
   void start(const Owner& owner, Job job);
@@ -70,7 +71,7 @@ class Workers {
       boost::asio::thread_pool{kThreads[0]}, boost::asio::thread_pool{kThreads[1]},
       boost::asio::thread_pool{kThreads[2]}, boost::asio::thread_pool{kThreads[3]},
       boost::asio::thread_pool{kThreads[4]}, boost::asio::thread_pool{kThreads[5]},
-      boost::asio::thread_pool{kThreads[6]}};
+      boost::asio::thread_pool{kThreads[6]}, boost::asio::thread_pool{kThreads[7]}};
 };
 
 }  // namespace cc::service

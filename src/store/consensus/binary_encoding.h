@@ -43,6 +43,7 @@ class BinaryReader {
   }
   std::string_view get_bytes() { return take(get<std::uint32_t>()); }
   bool whole() const { return whole_; }
+  bool has_more() const { return !bytes_.empty(); }
   bool at_end() const { return whole_ && bytes_.empty(); }
 
  private:

@@ -92,6 +92,15 @@ void Log::change(Change change, Timeout timeout, Then then) {
   thread_->wake();
 }
 
+void Log::call(PeerQuestion question, Timeout timeout, Answer answer) {
+  thread_->peer_calls.call(std::move(question), std::chrono::steady_clock::now() + timeout, std::move(answer));
+  thread_->wake();
+}
+
+void Log::answer_calls(Responder responder) {
+  thread_->peer_calls.answer_with(std::move(responder));
+}
+
 void Log::flush(Then then) {
   thread_->pipeline.when_flushed(std::move(then));
   thread_->wake();

@@ -233,6 +233,14 @@ struct Observer {
   std::function<void(Index)> outvoted = [](auto) {};
 };
 
+// A question to another member: Log::call().
+struct PeerQuestion {
+  static constexpr std::size_t kMostBytes = 256u << 10;  // of a question, and of an answer
+  NodeId to;
+  std::string bytes;
+  std::size_t most_answer_bytes = 0;  // a longer answer counts as none
+};
+
 class LogThread;
 
 class Log {
@@ -269,6 +277,14 @@ class Log {
   // change is in progress. invalid_argument, not_found or already_exists for an impossible change. After `timeout` and
   // `unavailable` the outcome is unknown.
   void change(Change change, Timeout timeout, Then then);
+
+  // Asks another member for something that is not in the log. Any thread: runs `answer` once, on the log thread, with
+  // the result of that node's responder. Otherwise with `unavailable`, and at once if the node is known to be down.
+  void call(PeerQuestion question, Timeout timeout, Answer answer);
+  // Sets what answers the calls of other members; until then they fail. It runs on a thread of its own, for one call at
+  // a time, until the log is destroyed.
+  using Responder = std::function<Result<std::string>(std::string_view question)>;
+  void answer_calls(Responder responder);
 
   // Waits until the machine has committed everything that was delivered before the call: under load it commits many
   // batches at once. Any thread: runs `then` once, on the log thread; `unavailable` if the log is closed before that

@@ -142,6 +142,7 @@ void LogThread::turn() {
     }
     publish();
   }
+  peer_calls.run(status.leader_id, std::chrono::steady_clock::now());
   if (pipeline.flushed()) {
     uv_timer_stop(&committing_);
     pipeline.notify_flushed({});
@@ -166,6 +167,7 @@ void LogThread::turn() {
   if (stopping && (phase_ == Phase::closed || phase_ == Phase::waiting)) {
     phase_ = Phase::closed;
     leader_requests.reject_all(shut_down());
+    peer_calls.stop();
     network_.reset();  // first, because the network wakes this loop
     for (auto* handle : {reinterpret_cast<uv_handle_t*>(&woken), reinterpret_cast<uv_handle_t*>(&reopening_),
                          reinterpret_cast<uv_handle_t*>(&watching_), reinterpret_cast<uv_handle_t*>(&committing_),
@@ -301,6 +303,7 @@ void LogThread::handle_message(NodeId from, std::string bytes) {
   }
   if (!admit(from, *received)) return;
   const Mono now = std::chrono::steady_clock::now();
+  peer_calls.heard(from, now);
   if (const auto* message = std::get_if<RaftMessage>(&received->what)) {
     const MemberId member = member_of(from);
     if (member == 0) return;  // the node is being rejected
@@ -316,6 +319,10 @@ void LogThread::handle_message(NodeId from, std::string bytes) {
       corrected = machine.with_leader_time(request->command, options.clock->wall());
     if (corrected) request->command = *corrected;
     leader_requests.handle_request(*raft_, from, *request, now);
+  } else if (auto* call = std::get_if<CallRequest>(&received->what)) {
+    if (raft_->members().find(member_of(from)) != nullptr) peer_calls.handle_request(from, std::move(*call), now);
+  } else if (auto* response = std::get_if<CallResponse>(&received->what)) {
+    peer_calls.handle_response(from, std::move(*response));
   } else if (const auto* report = std::get_if<HashReport>(&received->what)) {
     if (const MemberId member = member_of(from); raft_->members().find(member) != nullptr)
       pipeline.comparison().received(member, *report);

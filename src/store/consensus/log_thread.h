@@ -20,6 +20,7 @@
 #include "store/consensus/log.h"
 #include "store/consensus/membership/peer_discovery.h"
 #include "store/consensus/messages.h"
+#include "store/consensus/peer_calls.h"
 #include "store/consensus/proposals.h"
 #include "store/consensus/raft_node.h"
 #include "store/consensus/snapshot/snapshot_files.h"
@@ -61,6 +62,10 @@ class LogThread final : public RaftNode::Owner, public Network::Receiver {
   SnapshotFiles snapshots;
   Pipeline pipeline;
   LeaderRequests leader_requests;
+  // Members send each other a running hash at least once in an election timeout.
+  PeerCalls peer_calls{options.node_id, 2 * options.election_timeout,
+                       [this](const NodeId& to, std::string bytes) { network_->send(to, std::move(bytes)); },
+                       LeaderRequests::random_id()};
   std::atomic<bool> stopping = false;
   std::atomic<bool> snapshot_wanted = false;
   std::atomic<bool> stale = true, alone = false;
@@ -108,6 +113,7 @@ class LogThread final : public RaftNode::Owner, public Network::Receiver {
   void connection_lost(NodeId node) override {
     post([this, node] {
       discovery_.connection_lost(node);
+      peer_calls.connection_lost(node);
       leader_requests.ask_again(node);
     });
   }

@@ -12,7 +12,7 @@
 namespace cc::consensus {
 namespace {
 
-enum class What : std::uint8_t { message = 1, snapshot, request, reply, hashes, voters };
+enum class What : std::uint8_t { message = 1, snapshot, request, reply, hashes, voters, call, call_response };
 
 Result<Request> decode_request(BinaryReader in) {
   Request request;
@@ -79,6 +79,24 @@ Result<VoterList> decode_voter_list(BinaryReader in) {
   return list;
 }
 
+Result<CallRequest> decode_call_request(BinaryReader in) {
+  CallRequest request;
+  request.id = in.get<std::uint64_t>();
+  request.timeout = Log::Timeout(in.get<std::uint32_t>());
+  TRY(request.question.to, NodeId::parse(in.get_bytes(), "a node"));
+  request.question.most_answer_bytes = in.get<std::uint32_t>();
+  request.question.bytes = in.get_bytes();
+  if (!in.at_end()) return not_understood();
+  return request;
+}
+
+Result<CallResponse> decode_call_response(BinaryReader in) {
+  CallResponse response{.id = in.get<std::uint64_t>()};
+  if (in.has_more()) response.answer = in.get_bytes();
+  if (!in.at_end()) return not_understood();
+  return response;
+}
+
 }  // namespace
 
 std::unexpected<Error> not_understood() {
@@ -140,6 +158,25 @@ std::string encode(const VoterList& list) {
   return out.take();
 }
 
+std::string encode(const CallRequest& request) {
+  BinaryWriter out;
+  out.put(static_cast<std::uint8_t>(What::call));
+  out.put(request.id);
+  out.put(static_cast<std::uint32_t>(request.timeout.count()));
+  out.put(request.question.to.text());
+  out.put(static_cast<std::uint32_t>(request.question.most_answer_bytes));
+  out.put(request.question.bytes);
+  return out.take();
+}
+
+std::string encode(const CallResponse& response) {
+  BinaryWriter out;
+  out.put(static_cast<std::uint8_t>(What::call_response));
+  out.put(response.id);
+  if (response.answer) out.put(*response.answer);
+  return out.take();
+}
+
 Result<Received> decode(std::string bytes) {
   Received out{.bytes = std::make_shared<const std::string>(std::move(bytes)), .what = RaftMessage{}};
   const std::string_view all = *out.bytes;
@@ -159,6 +196,14 @@ Result<Received> decode(std::string bytes) {
     }
     case What::voters: {
       TRY(out.what, decode_voter_list(BinaryReader(all.substr(1))));
+      return out;
+    }
+    case What::call: {
+      TRY(out.what, decode_call_request(BinaryReader(all.substr(1))));
+      return out;
+    }
+    case What::call_response: {
+      TRY(out.what, decode_call_response(BinaryReader(all.substr(1))));
       return out;
     }
     case What::reply: {

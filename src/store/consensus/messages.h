@@ -1,10 +1,11 @@
-// Messages between nodes: those of raft-rs, requests to the leader on behalf of clients, their replies, and running
-// hashes. The first byte is the type.
+// Messages between nodes: those of raft-rs, requests to the leader on behalf of clients, their replies, running
+// hashes, and calls. The first byte is the type.
 #pragma once
 
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -32,11 +33,24 @@ struct Reply {
   Index index = 0;              // the requesting node answers its client after delivering this entry
 };
 
+// peer_calls.h
+struct CallRequest {
+  std::uint64_t id = 0;  // chosen by the sender
+  Log::Timeout timeout{};
+  PeerQuestion question;
+};
+struct CallResponse {
+  std::uint64_t id = 0;
+  std::optional<std::string> answer{};  // nullopt: there is none
+};
+
 std::string encode(const cc_message& message);
 std::string encode(const Request& request);
 std::string encode(const Reply& reply);
 std::string encode(const HashReport& report);
 std::string encode(const VoterList& list);
+std::string encode(const CallRequest& request);
+std::string encode(const CallResponse& response);
 
 struct RaftMessage {
   bool snapshot = false;  // the message offers a snapshot
@@ -45,7 +59,7 @@ struct RaftMessage {
 
 struct Received {
   std::shared_ptr<const std::string> bytes;  // `what` refers to these bytes
-  std::variant<RaftMessage, Request, Reply, HashReport, VoterList> what;
+  std::variant<RaftMessage, Request, Reply, HashReport, VoterList, CallRequest, CallResponse> what;
 };
 // corruption for an unknown message. The content of a Raft message is checked by raft-rs.
 Result<Received> decode(std::string bytes);

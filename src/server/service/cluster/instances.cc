@@ -1,5 +1,7 @@
 #include "server/service/cluster/instances.h"
 
+#include <algorithm>
+#include <thread>
 #include <utility>
 
 #include <fmt/format.h>
@@ -15,7 +17,25 @@ std::string place_of(std::string_view key) {
   return std::string(key.substr(0, key.find('/', key.find('/') + 1)));
 }
 
+// All positions of the range begin with it.
+std::string first_position(const InstanceRange& range) {
+  return range.is_prefix ? range.key : range.key + '\n';
+}
+
+bool is_in_scopes(const InstanceRange::Scopes& scopes, std::string_view key) {
+  if (scopes.contains({"", ""})) return true;
+  const KeyParts parts = parts_of(key);
+  const std::string environment(parts.environment), application(parts.application);
+  return scopes.contains({environment, application}) || scopes.contains({environment, ""}) ||
+         scopes.contains({"", application});
+}
+
 }  // namespace
+
+bool InstanceRange::contains(const Instance& instance) const {
+  const std::string position = position_of(instance);
+  return position.starts_with(first_position(*this)) && position > after && is_in_scopes(scopes, instance.key);
+}
 
 std::string position_of(const Instance& instance) {
   return instance.key + '\n' + instance.address + '\n' + instance.client + '\n' + instance.protocol + '\n' +
@@ -69,32 +89,26 @@ void Instances::forget(const std::string& position) {
   instances_.erase(at);
 }
 
-std::vector<Instance> Instances::list(std::string_view key, bool prefix, Wall now, const InstancePage& page) const {
-  const std::string start = std::string(key) + (prefix ? "" : "\n");
-  std::vector<Instance> out;
-  const std::lock_guard lock(mutex_);
-  auto at = page.after < std::string_view(start) ? instances_.lower_bound(start) : instances_.upper_bound(page.after);
-  while (at != instances_.end() && at->first.starts_with(start) && out.size() < page.limit) {
-    const Instance& each = at->second.instance;
-    const KeyParts parts = parts_of(each.key);
-    if (page.reader != nullptr && !page.reader->may(Permission::read, parts.environment, parts.application)) {
-      at = instances_.upper_bound(place_of(each.key) + "/\xff");  // skips the application
-      continue;
+std::string Instances::visit(const InstanceRange& range, Wall now, const Visitor& visitor) const {
+  constexpr int kStepsUnderLock = 256;
+  const std::string start = first_position(range);
+  std::string from = std::max(start, range.after + '\0');
+  for (;; std::this_thread::yield()) {  // a waiting I/O thread gets the lock
+    const std::lock_guard lock(mutex_);
+    auto at = instances_.lower_bound(from);
+    for (int step = 0;; ++step) {
+      if (at == instances_.end() || !at->first.starts_with(start)) return "";
+      if (step == kStepsUnderLock) break;
+      const Instance& each = at->second.instance;
+      if (!is_in_scopes(range.scopes, each.key)) {
+        at = instances_.upper_bound(place_of(each.key) + "/\xff");  // skips the application
+        continue;
+      }
+      if (each.seen >= now - kForgottenAfter && !visitor(at->first, each)) return at->first;
+      ++at;
     }
-    if (each.seen >= now - kForgottenAfter) out.push_back(each);
-    ++at;
+    from = at->first;
   }
-  return out;
-}
-
-std::uint64_t Instances::count_with_gray(std::string_view key, std::string_view gray, Wall now) const {
-  const std::string start = std::string(key) + '\n';
-  std::uint64_t count = 0;
-  const std::lock_guard lock(mutex_);
-  for (auto at = instances_.lower_bound(start); at != instances_.end() && at->first.starts_with(start); ++at) {
-    if (at->second.instance.gray == gray && at->second.instance.seen >= now - kForgottenAfter) ++count;
-  }
-  return count;
 }
 
 std::vector<std::string_view> Instances::readers(std::string_view environment, std::string_view application,

@@ -1,11 +1,11 @@
-// Records which clients read which configs, and in which version. Stored in the memory of the node that they use.
+// Records which clients read which configs, and in which version. Stored in the memory of the node that they use;
+// cluster_instances.h combines the records of all nodes.
 #pragma once
 
 #include <array>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <limits>
 #include <list>
 #include <map>
 #include <mutex>
@@ -42,10 +42,16 @@ std::string position_of(const Instance& instance);
 // Whose share of the table an instance uses: that of its user or access key, or without a login that of its network.
 std::string instance_owner(const identity::Caller& caller, std::string_view address);
 
-struct InstancePage {
-  std::string_view after{};  // position_of() the last instance of the previous page
-  std::size_t limit = std::numeric_limits<std::size_t>::max();
-  const identity::Caller* reader = nullptr;  // only instances of configs that this caller may read; null: all
+// A part of the list of instances.
+struct InstanceRange {
+  using Scopes = std::set<std::pair<std::string, std::string>>;  // environment and application; "": any
+
+  std::string key;  // of one config, or a prefix
+  bool is_prefix = false;
+  std::string after{};  // position_of() the last instance of the previous page
+  Scopes scopes{{"", ""}};
+
+  bool contains(const Instance& instance) const;
 };
 
 // Shared by all I/O threads of a node. Thread-safe.
@@ -59,10 +65,10 @@ class Instances {
   // Instances behind one load balancer have the same connection address, but gray releases distinguish them by the
   // address that they send. So this one is recorded, if there is one.
   void note(Instance instance, std::string_view owner = {});
-  // Clients of one config, or of all configs with this prefix; sorted by key, address and client.
-  std::vector<Instance> list(std::string_view key, bool prefix, Wall now, const InstancePage& page = {}) const;
-  // The number of clients of one config that have this gray release.
-  std::uint64_t count_with_gray(std::string_view key, std::string_view gray, Wall now) const;
+  // Calls `visitor` for the instances of the range, in the order of their positions, until it returns false. Returns
+  // the position of that instance; "" at the end. note() waits only for a few calls, which must be short.
+  using Visitor = std::function<bool(std::string_view position, const Instance&)>;
+  std::string visit(const InstanceRange& range, Wall now, const Visitor& visitor) const;
   // The parsers that clients of an application probably use (documents/lint/reader.h), by their User-Agent.
   // Empty when one of them is unknown.
   std::vector<std::string_view> readers(std::string_view environment, std::string_view application, Wall now) const;

@@ -20,15 +20,24 @@ Instance reader(std::string key, std::string address, Version version, Wall seen
           .seen = seen};
 }
 
+std::vector<Instance> instances_in(const Instances& instances, const std::string& key, bool is_prefix, Wall now) {
+  std::vector<Instance> all;
+  instances.visit({.key = key, .is_prefix = is_prefix}, now, [&](std::string_view, const Instance& each) {
+    all.push_back(each);
+    return true;
+  });
+  return all;
+}
+
 TEST(Instances, HaveTheVersionThatTheyReadLast) {
   Instances instances;
   instances.note(reader("dev/a", "10.0.0.2", 1));
   instances.note(reader("dev/a", "10.0.0.1", 1));
   instances.note(reader("dev/ab", "10.0.0.1", 1));
   instances.note(reader("dev/a", "10.0.0.2", 2));
-  EXPECT_THAT(instances.list("dev/a", false, kNow),
+  EXPECT_THAT(instances_in(instances, "dev/a", false, kNow),
               ElementsAre(reader("dev/a", "10.0.0.1", 1), reader("dev/a", "10.0.0.2", 2)));
-  EXPECT_EQ(instances.list("dev/", true, kNow).size(), 3u);
+  EXPECT_EQ(instances_in(instances, "dev/", true, kNow).size(), 3u);
 }
 
 TEST(Instances, AreDistinguishedByTheAddressThatSelectsTheirGrayRelease) {
@@ -38,7 +47,7 @@ TEST(Instances, AreDistinguishedByTheAddressThatSelectsTheirGrayRelease) {
     instance.who = identify("", "", own);
     instances.note(std::move(instance));
   }
-  const auto listed = instances.list("dev/a", false, kNow);
+  const auto listed = instances_in(instances, "dev/a", false, kNow);
   ASSERT_EQ(listed.size(), 2u);
   EXPECT_EQ(listed[0].address, "10.0.0.1");
   EXPECT_EQ(listed[1].address, "fd00::7");
@@ -49,11 +58,11 @@ TEST(Instances, AreForgottenAfterTheirLastRequest) {
   instances.note(reader("dev/a", "10.0.0.1", 1));
   instances.note(reader("dev/a", "10.0.0.2", 1));
   instances.note(reader("dev/a", "10.0.0.3", 1));  // replaces the first
-  EXPECT_EQ(instances.list("dev/a", false, kNow).size(), 2u);
+  EXPECT_EQ(instances_in(instances, "dev/a", false, kNow).size(), 2u);
   const Wall later = kNow + Instances::kForgottenAfter + std::chrono::minutes(1);
-  EXPECT_THAT(instances.list("dev/a", false, later), IsEmpty());
+  EXPECT_THAT(instances_in(instances, "dev/a", false, later), IsEmpty());
   instances.note(reader("dev/a", "10.0.0.3", 1, later));
-  EXPECT_THAT(instances.list("dev/a", false, later), ElementsAre(reader("dev/a", "10.0.0.3", 1, later)));
+  EXPECT_THAT(instances_in(instances, "dev/a", false, later), ElementsAre(reader("dev/a", "10.0.0.3", 1, later)));
 }
 
 TEST(Instances, TakeRoomFromTheOwnerThatHasMost) {
@@ -63,7 +72,7 @@ TEST(Instances, TakeRoomFromTheOwnerThatHasMost) {
     instances.note(reader("dev/shop", "10.0.1." + std::to_string(i), 1), "shop");
   instances.note(reader("dev/shop", "10.0.1.7", 2), "shop");  // is no longer the oldest
   instances.note(reader("dev/bill", "10.0.0.2", 1), "bill");
-  EXPECT_THAT(instances.list("dev/", true, kNow),
+  EXPECT_THAT(instances_in(instances, "dev/", true, kNow),
               ElementsAre(reader("dev/bill", "10.0.0.1", 1), reader("dev/bill", "10.0.0.2", 1),
                           reader("dev/shop", "10.0.1.7", 2), reader("dev/shop", "10.0.1.9", 1)));
 }

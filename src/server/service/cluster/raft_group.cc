@@ -18,6 +18,10 @@ class GroupOfLog final : public RaftGroup {
   void change(consensus::Change change, consensus::Log::Timeout patience, consensus::Log::Then then) override {
     log_.change(std::move(change), patience, std::move(then));
   }
+  void call(consensus::PeerQuestion question, consensus::Log::Timeout patience,
+            consensus::Log::Answer answer) override {
+    log_.call(std::move(question), patience, std::move(answer));
+  }
 
  private:
   consensus::Log& log_;

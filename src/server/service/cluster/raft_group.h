@@ -17,6 +17,8 @@ class RaftGroup {
   virtual consensus::Status status() const = 0;
   virtual void read_barrier(consensus::Log::Timeout patience, consensus::Log::Then then) = 0;
   virtual void change(consensus::Change change, consensus::Log::Timeout patience, consensus::Log::Then then) = 0;
+  virtual void call(consensus::PeerQuestion question, consensus::Log::Timeout patience,
+                    consensus::Log::Answer answer) = 0;
 };
 
 std::unique_ptr<RaftGroup> group_of(consensus::Log& log);  // `log` must outlive it

@@ -7,6 +7,8 @@
 #include "server/redis/edge_copy.h"
 #include "server/service/access/login.h"
 #include "server/service/authorization.h"
+#include "server/service/cluster/survey.h"
+#include "server/service/errors.h"
 #include "server/service/on_worker.h"
 
 namespace cc::service {
@@ -30,7 +32,44 @@ contract::Member member_status(const consensus::Status& log, const consensus::St
   return member;
 }
 
+// Adds what only the leader knows. Returns false if it does not answer.
+Task<bool> ask_leader_about_members(Context& context, const Call& call, contract::Group& group) {
+  constexpr std::chrono::seconds kPatience{1};
+  constexpr std::size_t kMostBytes = 16u << 10;
+  const Mono deadline = std::min(call.deadline, context.clock.now() + kPatience);
+  const auto answer = co_await await_log(context, deadline, [&](auto patience, consensus::Log::Answer then) {
+    context.group->call(
+        {.to = group.leader_id, .bytes = question_about(Topic::members).take(), .most_answer_bytes = kMostBytes},
+        patience, std::move(then));
+  });
+  if (!answer) co_return false;
+  for (consensus::BinaryReader in(*answer); in.has_more();) {
+    const std::string_view node = in.get_bytes();
+    const bool reachable = in.get<std::uint8_t>() != 0;
+    const auto match = in.get<std::uint64_t>(), behind = in.get<std::uint64_t>();
+    if (!in.whole()) co_return false;
+    const auto member = std::ranges::find(group.members, node, [](const auto& each) { return each.node.text(); });
+    if (member == group.members.end()) continue;
+    member->reachable = reachable;
+    member->match = match;
+    member->behind = behind;
+  }
+  co_return true;
+}
+
 }  // namespace
+
+Result<std::string> answer_about_members(const consensus::Status& log) {
+  if (log.role != consensus::Role::leader) return fail(errors::NoLeaderInTime{});
+  consensus::BinaryWriter out;
+  for (const contract::Member& member : group_status(log).members) {
+    out.put(member.node.text());
+    out.put(static_cast<std::uint8_t>(member.reachable.value_or(false)));
+    out.put(member.match.value_or(0));
+    out.put(member.behind.value_or(0));
+  }
+  return out.take();
+}
 
 contract::Group group_status(const consensus::Status& log) {
   contract::Group group{.node_id = log.node_id,
@@ -67,6 +106,9 @@ Task<Result<contract::NodeStatus>> node_status(Context& context, const Call& cal
                                          .users = counts.users,
                                          .keys = counts.keys,
                                          .audit_records = counts.audit_records}};
+  if (!log.leader_id.empty() && log.leader_id != log.node_id &&
+      !co_await ask_leader_about_members(context, call, status.group))
+    status.missing_nodes.push_back(log.leader_id);
   if (!request.checksum) co_return status;
   CO_TRYV(authorise(context, call, Permission::operate, "cluster.checksum", "state"));
   CO_TRY(const auto sum, co_await query_state(context, call, Work::scan,

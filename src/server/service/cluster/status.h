@@ -1,4 +1,4 @@
-// Status and health of this node.
+// Status and health of this node, and of the members of its cluster.
 #pragma once
 
 #include <string>
@@ -18,7 +18,11 @@ namespace cc::service {
 // The members and the leader, as this node knows them.
 contract::Group group_status(const consensus::Status& log);
 
-// Requires a login or an access key. The checksum reads the whole state, and requires the permission `operate`.
+// For answer_question(): what the leader knows of the members. Fails on other nodes.
+Result<std::string> answer_about_members(const consensus::Status& log);
+
+// A follower asks the leader which members are reachable. Requires a login or an access key. The checksum reads the
+// whole state, and requires the permission `operate`.
 Task<Result<contract::NodeStatus>> node_status(Context& context, const Call& call,
                                                contract::NodeStatusRequest request = {});
 

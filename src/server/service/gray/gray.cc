@@ -7,7 +7,7 @@
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
-#include "server/service/cluster/instances.h"
+#include "server/service/cluster/cluster_instances.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/command_conversion.h"
 #include "server/service/gray/errors.h"
@@ -272,17 +272,25 @@ Task<Result<ChangedGray>> put_gray_release(Context& context, const Call& call, G
   co_return changed;
 }
 
-bool selects_no_instance(const Context& context, const std::vector<std::string>& keys, std::string_view name) {
-  if (context.instances == nullptr) return false;
+Task<bool> selects_no_instance(Context& context, const Call& call, std::vector<std::string> keys, std::string name) {
+  constexpr int kMostPages = 100;
+  const Call brief = with_short_deadline(context, call);
+  int pages = 0;
   bool knows_any = false;
   for (const std::string& key : keys) {
-    for (const Instance& each : context.instances->list(key, false, context.clock.wall())) {
-      const ReleasePtr given = context.view.find(key, each.who);
-      if (given && given->gray_name == name) return false;
-      knows_any = true;
-    }
+    InstanceRange range{.key = key};
+    do {
+      const auto page = co_await list_instances(context, brief, range, PageRequest::kMostItems);
+      if (!page || !page->missing_nodes.empty() || ++pages > kMostPages) co_return false;
+      for (const Instance& each : page->items) {
+        const ReleasePtr given = context.view.find(key, each.who);
+        if (given && given->gray_name == name) co_return false;
+        knows_any = true;
+      }
+      range.after = page->next;
+    } while (!range.after.empty());
   }
-  return knows_any;
+  co_return knows_any;
 }
 
 Task<Result<Change>> promote_gray_release(Context& context, const Call& call, const ConfigKey& key, std::string name,

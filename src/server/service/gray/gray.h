@@ -72,7 +72,8 @@ Task<Result<std::vector<GrayRelease>>> list_gray_releases(Context& context, cons
 Result<ReleasePtr> read_gray_release(Context& context, const Call& call, const ConfigKey& key, std::string_view name,
                                      Values values);
 
-// Whether this node knows instances of these configs, and the gray release with this name selects none of them.
-bool selects_no_instance(const Context& context, const std::vector<std::string>& keys, std::string_view name);
+// Whether these configs have instances, and the gray release with this name selects none of them. False also if that
+// is unknown, because a node does not answer quickly.
+Task<bool> selects_no_instance(Context& context, const Call& call, std::vector<std::string> keys, std::string name);
 
 }  // namespace cc::service

@@ -83,7 +83,7 @@ Task<Result<ChangedRequest>> start_gray_request(Context& context, const Call& ca
   std::vector<std::string> keys;
   for (const ProposedConfig& config : started.body.configs)
     keys.push_back(config.key.to_string());
-  started.body.selects_no_instance = service::selects_no_instance(context, keys, gray.name);
+  started.body.selects_no_instance = co_await service::selects_no_instance(context, call, std::move(keys), gray.name);
   co_return started;
 }
 

@@ -43,13 +43,14 @@ TEST_F(Cluster, ReturnsMembersLeaderAndProgress) {
   EXPECT_FALSE(members[2].at("reachable").as_bool());
 }
 
-TEST_F(Cluster, OmitsUnknownDetailsOnFollowers) {
+TEST_F(Cluster, SaysThatDetailsAreUnknownWhenTheLeaderDoesNotAnswer) {
   make_three(2);
   const auto status = json_of(api.get("/v1/cluster"));
   const auto& members = status.at("members").as_array();
   EXPECT_TRUE(members[0].as_object().contains("match"));
   EXPECT_FALSE(members[1].as_object().contains("reachable"));
   EXPECT_FALSE(members[2].as_object().contains("behind"));
+  EXPECT_EQ(status.at("missing_nodes"), boost::json::array{2});
 }
 
 TEST_F(Cluster, HasAChecksumThatChangesOnlyWithTheState) {

@@ -1,19 +1,19 @@
-#include "server/service/cluster/instances.h"
+#include "contract/cluster/instances.h"
 
 #include <utility>
 #include <vector>
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
-#include "contract/cluster/instances.h"
 #include "server/api/native/cluster/errors.h"
 #include "server/api/native/routes.h"
 #include "server/service/authorization.h"
+#include "server/service/cluster/cluster_instances.h"
 
 namespace cc::api::native {
 namespace {
 
-contract::Instance shown_instance(const service::Context& context, const service::Instance& instance) {
+contract::Instance shown_instance(const service::Context& context, const service::LocatedInstance& instance) {
   const view::PackedRelease* const newest = context.view.look_up(instance.key);
   return {.key = instance.key,
           .address = instance.address,
@@ -24,33 +24,41 @@ contract::Instance shown_instance(const service::Context& context, const service
           .revision = instance.revision,
           .gray = instance.gray,
           .behind = newest != nullptr && view::revision_for(*newest, instance.who) > instance.revision,
-          .seen = instance.seen};
+          .seen = instance.seen,
+          .node = instance.node,
+          .site = instance.site};
 }
 
-Result<Page<contract::Instance>> list_instances(service::Context& context, const service::Call& call,
-                                                const contract::InstanceFilter& filter) {
-  const PageRequest& page = filter.page;
-  TRYV(service::authorise_somewhere(context, call, Permission::read, "instances.list"));
-  const auto after = from_base64url(page.cursor);
-  if (!after) return fail(errors::InstanceCursorInvalid{});
-  std::vector<service::Instance> found;
-  if (context.instances != nullptr) {
-    found = context.instances->list(filter.key.value_or(filter.prefix.value_or("")), !filter.key, context.clock.wall(),
-                                    {.after = *after, .limit = page.limit + 1, .reader = call.caller.get()});
-  }
-  const bool has_more = found.size() > page.limit;
-  if (has_more) found.pop_back();
-  Page<contract::Instance> shown;
-  for (const service::Instance& each : found)
-    shown.items.push_back(shown_instance(context, each));
-  if (has_more) shown.next = to_base64url(service::position_of(found.back()));
-  return shown;
+Task<Result<contract::InstancePage>> instance_page(service::Context& context, const service::Call& call,
+                                                   contract::InstanceFilter filter) {
+  CO_TRYV(service::authorise_somewhere(context, call, Permission::read, "instances.list"));
+  const auto after = from_base64url(filter.page.cursor);
+  if (!after) co_return fail(errors::InstanceCursorInvalid{});
+  const service::InstanceRange range{
+      .key = filter.key.value_or(filter.prefix.value_or("")), .is_prefix = !filter.key, .after = *after};
+  CO_TRY(service::InstanceListing found, co_await service::list_instances(context, call, range, filter.page.limit));
+  contract::InstancePage page{.next = to_base64url(found.next), .missing_nodes = std::move(found.missing_nodes)};
+  for (const service::LocatedInstance& each : found.items)
+    page.items.push_back(shown_instance(context, each));
+  co_return page;
+}
+
+Task<Result<contract::InstanceCounts>> instance_counts(service::Context& context, const service::Call& call,
+                                                       contract::InstanceCountsRequest request) {
+  CO_TRYV(service::authorise_somewhere(context, call, Permission::read, "instances.list"));
+  CO_TRY(service::InstanceCounts found, co_await service::count_instances(context, call, {request.key}));
+  contract::InstanceCounts counts{.missing_nodes = std::move(found.missing_nodes)};
+  for (const service::InstanceCount& each : found.items)
+    counts.items.push_back(
+        {.version = each.version, .gray = each.gray, .instances = each.instances, .active = each.active});
+  co_return counts;
 }
 
 }  // namespace
 
 void add_instance_routes(Routes& routes) {
-  routes.serve(contract::kListInstances, list_instances);
+  routes.serve(contract::kListInstances, instance_page);
+  routes.serve(contract::kCountInstances, instance_counts);
 }
 
 }  // namespace cc::api::native

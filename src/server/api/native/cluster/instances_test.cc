@@ -15,7 +15,7 @@ TEST(Instances, ReturnTheVersionOfEachClient) {
   TestApi api;
   constexpr auto kKey = "/v1/configs/dev/shop/default/a.yaml";
   api.put(kKey, "a: 1\n");
-  api.get(kKey, {{"User-Agent", "shop/1"}});
+  api.get(kKey, {{"User-Agent", "shop/1"}, {"X-Config-Instance", "shop-1"}});
   auto one = instances(api, "?key=dev/shop/default/a.yaml").at(0).as_object();
   EXPECT_EQ(one.at("client").as_string(), "shop/1");
   EXPECT_EQ(one.at("protocol").as_string(), "config-center");
@@ -25,7 +25,7 @@ TEST(Instances, ReturnTheVersionOfEachClient) {
   one = instances(api, "?prefix=dev/").at(0).as_object();
   EXPECT_EQ(one.at("version").as_int64(), 1);
   EXPECT_TRUE(one.at("behind").as_bool());
-  api.get(kKey, {{"User-Agent", "shop/1"}});
+  api.get(kKey, {{"User-Agent", "shop/1"}, {"X-Config-Instance", "shop-1"}});
   EXPECT_FALSE(instances(api).at(0).at("behind").as_bool());
 }
 
@@ -36,15 +36,23 @@ TEST(Instances, IncludeOnlyClientsThatMayRead) {
   const std::string newest = "?after=" + std::to_string(api.node.view().revision());
   EXPECT_EQ(api.get(kKey + newest, {{"User-Agent", "python"}}, "").status, 401u);
   EXPECT_TRUE(instances(api).empty());
-  EXPECT_EQ(api.get(kKey + newest).status, 304u);
+  EXPECT_EQ(api.get(kKey + newest, {{"X-Config-Instance", "shop-1"}}).status, 304u);
   EXPECT_EQ(instances(api).size(), 1u);
+}
+
+TEST(Instances, ExcludeUsersWhoNameNoInstance) {
+  TestApi api;
+  constexpr auto kKey = "/v1/configs/dev/shop/default/a.yaml";
+  api.put(kKey, "a: 1\n");
+  EXPECT_EQ(api.get(kKey).status, 200u);
+  EXPECT_TRUE(instances(api).empty());
 }
 
 TEST(Instances, AreListedInPages) {
   TestApi api;
   for (const std::string name : {"a", "b", "c"}) {
     api.put("/v1/configs/dev/shop/default/" + name, "x");
-    api.get("/v1/configs/dev/shop/default/" + name);
+    api.get("/v1/configs/dev/shop/default/" + name, {{"X-Config-Instance", "shop-1"}});
   }
   const auto first = json_of(api.get("/v1/instances?limit=2"));
   EXPECT_EQ(first.at("items").as_array().size(), 2u);

@@ -5,8 +5,7 @@
 #include <cmath>
 
 #include "server/api/native/routes.h"
-#include "server/service/authorization.h"
-#include "server/service/cluster/recent_metrics.h"
+#include "server/service/cluster/cluster_metrics.h"
 
 namespace cc::api::native {
 namespace {
@@ -19,22 +18,25 @@ json::value number_of(float value) {
                                     : json::value(std::round(double{value} * 1000) / 1000);
 }
 
-Result<contract::MetricSamples> recent_samples(service::Context& context, const service::Call& call,
-                                               contract::MetricsRequest request) {
-  TRYV(service::authorise(context, call, Permission::operate, "metrics.read", "metrics"));
-  RecentMetrics::Recent found;
-  if (context.recent_metrics != nullptr)
-    found = context.recent_metrics->read(request.minutes * std::chrono::minutes(1) / RecentMetrics::kStep);
-  contract::MetricSamples out{
-      .node_id = context.group->status().node_id, .step_seconds = RecentMetrics::kStep.count(), .start = found.start};
+Task<Result<contract::MetricSamples>> recent_samples(service::Context& context, const service::Call& call,
+                                                     contract::MetricsRequest request) {
+  const std::size_t samples = request.minutes * std::chrono::minutes(1) / RecentMetrics::kStep;
+  CO_TRY(const service::ClusterMetrics metrics,
+         co_await service::cluster_metrics(context, call, request.node.value_or(NodeId()), samples));
+  const RecentMetrics::Recent& found = metrics.recent;
+  contract::MetricSamples out{.node_id = context.group->status().node_id,
+                              .step_seconds = RecentMetrics::kStep.count(),
+                              .start = found.start,
+                              .nodes = metrics.nodes,
+                              .missing_nodes = metrics.missing_nodes};
   for (std::size_t i = 0; i < contract::kMetricSeries.size(); ++i) {
     std::vector<json::value> values;
     values.reserve(found.samples.size());
     for (const RecentMetrics::Sample& sample : found.samples)
       values.push_back(number_of(sample.at(i)));
-    out.series.emplace_back(contract::kMetricSeries.at(i), std::move(values));
+    out.series.emplace_back(contract::kMetricSeries.at(i).name, std::move(values));
   }
-  return out;
+  co_return out;
 }
 
 }  // namespace

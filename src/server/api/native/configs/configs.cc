@@ -18,13 +18,12 @@ namespace cc::api::native {
 namespace {
 
 constexpr std::string_view kStart = "/v1/configs/";
-constexpr std::string_view kProtocol = "config-center";
 
 // Only when the path is the key without escapes, and the request has no cookie: it may be the login of a user.
 ReleasePtr find_for_fast_read(service::Context& context, const http::Request& request) {
   const std::string_view path = request.path();
   if (!path.starts_with(kStart) || path.contains('%') || !request.header("Cookie").empty()) return nullptr;
-  return try_fast_read(context, request, path.substr(kStart.size()), request.header("Authorization"), kProtocol);
+  return try_fast_read(context, request, path.substr(kStart.size()), request.header("Authorization"), kNativeProtocol);
 }
 
 service::Values wanted_values(const http::Request& request) {
@@ -39,7 +38,8 @@ http::Response newest_answer(const http::Request& request, std::string_view key,
 Result<http::Response> read_newest(service::Context& context, const service::Call& call, const http::Request& request) {
   TRY(const ConfigKey key, key_of(request));
   TRY(ReleasePtr release, service::read_config(context, call, key, wanted_values(request)));
-  if (release && !release->deleted) record_client(context, request, *call.session, *release, kProtocol, &call.instance);
+  if (release && !release->deleted)
+    record_client(context, request, *call.session, *release, kNativeProtocol, &call.instance);
   return newest_answer(request, key.to_string(), std::move(release));
 }
 
@@ -102,7 +102,7 @@ Result<Waiting> waiting_in_query(service::Context& context, const http::Request&
   TRYV(service::authorise_watch(context, call, waiting.interests));
   const ReleasePtr release = context.view.find(key.to_string(), call.instance);
   if (release && !release->deleted && release->revision <= after)
-    record_client(context, request, *waiting.session, *release, kProtocol, &call.instance);
+    record_client(context, request, *waiting.session, *release, kNativeProtocol, &call.instance);
   return waiting;
 }
 

@@ -1,12 +1,14 @@
 // Gray releases.
 #include "contract/gray/gray.h"
 
+#include <map>
 #include <utility>
+#include <vector>
 
 #include "server/api/native/gray/rollout.h"
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
-#include "server/service/cluster/instances.h"
+#include "server/service/cluster/cluster_instances.h"
 
 namespace cc::api::native {
 namespace {
@@ -15,12 +17,28 @@ using contract::ShownGrayRelease;
 using service::Call;
 using service::Context;
 
-// With the number of its instances that this node knows.
-ShownGrayRelease with_instances(const Context& context, const GrayRelease& release) {
-  const std::uint64_t instances = context.instances == nullptr ? 0
-                                                               : context.instances->count_with_gray(
-                                                                     release.key, release.name, context.clock.wall());
-  return contract::shown_gray_release(release, instances);
+// With the numbers of their instances. If these cannot be counted, all nodes are missing: the gray releases matter
+// more.
+Task<std::vector<ShownGrayRelease>> with_instances(Context& context, const Call& call,
+                                                   std::vector<GrayRelease> releases) {
+  std::vector<std::string> keys;
+  for (const GrayRelease& each : releases)
+    keys.push_back(each.key);
+  auto counts = co_await service::count_instances(context, call, std::move(keys));
+  if (!counts) {
+    counts.emplace();
+    for (const auto& server : context.group->status().servers)
+      counts->missing_nodes.push_back(server.id);
+  }
+  std::map<std::pair<std::string, std::string>, std::uint64_t> instances;  // by key and name
+  for (const service::InstanceCount& each : counts->items)
+    instances[{each.key, each.gray}] += each.instances;
+  std::vector<ShownGrayRelease> shown;
+  for (const GrayRelease& each : releases) {
+    shown.push_back(contract::shown_gray_release(each, instances[{each.key, each.name}]));
+    shown.back().missing_nodes = counts->missing_nodes;
+  }
+  co_return shown;
 }
 
 Task<Result<Reply<ShownGrayRelease>>> put_gray(Context& context, const Call& call, contract::GrayChange wanted,
@@ -36,9 +54,10 @@ Task<Result<Reply<ShownGrayRelease>>> put_gray(Context& context, const Call& cal
   change.may_be_empty = wanted.may_be_empty;
   CO_TRY(const service::ChangedGray changed, co_await service::put_gray_release(context, call, std::move(change)));
   if (call.dry_run) co_return Reply<ShownGrayRelease>{};
-  ShownGrayRelease shown = with_instances(context, changed.release);
+  const Call brief = service::with_short_deadline(context, call);
+  ShownGrayRelease shown = (co_await with_instances(context, brief, {changed.release})).front();
   shown.warnings = contract::warnings_of(changed.warnings);
-  shown.selects_no_instance = service::selects_no_instance(context, {shown.key}, wanted.gray.name);
+  shown.selects_no_instance = co_await service::selects_no_instance(context, brief, {shown.key}, wanted.gray.name);
   co_return Reply{std::move(shown), head_of(changed)};
 }
 
@@ -62,11 +81,8 @@ Task<Result<Reply<contract::AbandonedGray>>> abandon_gray(Context& context, cons
 
 Task<Result<contract::GrayList>> list_gray(Context& context, const Call& call, contract::GrayFilter filter) {
   const std::string where = filter.key.value_or(filter.prefix.value_or(""));
-  CO_TRY(const auto found, co_await service::list_gray_releases(context, call, where, !filter.key));
-  contract::GrayList list;
-  for (const GrayRelease& each : found)
-    list.items.push_back(with_instances(context, each));
-  co_return list;
+  CO_TRY(auto found, co_await service::list_gray_releases(context, call, where, !filter.key));
+  co_return contract::GrayList{co_await with_instances(context, call, std::move(found))};
 }
 
 }  // namespace

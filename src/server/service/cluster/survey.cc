@@ -1,0 +1,100 @@
+#include "server/service/cluster/survey.h"
+
+#include <algorithm>
+#include <future>
+#include <optional>
+#include <utility>
+
+#include "server/service/cluster/cluster_instances.h"
+#include "server/service/cluster/cluster_metrics.h"
+#include "server/service/cluster/status.h"
+#include "server/service/context.h"
+#include "store/consensus/messages.h"
+
+namespace cc::service {
+
+consensus::BinaryWriter question_about(Topic topic) {
+  return consensus::BinaryWriter(std::string(1, static_cast<char>(topic)));
+}
+
+Result<std::string> answer_question(const SurveySources& sources, std::string_view question) {
+  consensus::BinaryReader in(question);
+  switch (static_cast<Topic>(in.get<std::uint8_t>())) {
+    case Topic::members:
+      return answer_about_members(sources.group.status());
+    case Topic::metrics:
+      return answer_about_metrics(sources, in);
+    case Topic::instances:
+      return answer_about_instances(sources, in);
+    case Topic::instance_counts:
+      return answer_about_instance_counts(sources, in);
+  }
+  return consensus::not_understood();
+}
+
+Survey::Survey(const Context& context, Deadline until, const NodeId& only)
+    : group_(*context.group),
+      own_{.clock = context.clock, .group = group_, .instances = context.instances, .metrics = context.recent_metrics},
+      until_(std::move(until)) {
+  consensus::Status status = group_.status();
+  self_ = status.node_id;
+  remaining_ = std::move(status.servers);
+  // A node that waits to be added, or was removed, has clients too.
+  if (std::ranges::find(remaining_, self_, &consensus::Status::Server::id) == remaining_.end())
+    remaining_.push_back({.id = self_, .address = {}, .membership = consensus::Membership::joining});
+  if (!only.empty()) std::erase_if(remaining_, [&](const auto& each) { return each.id != only; });
+}
+
+std::vector<Survey::Answer> Survey::ask(const QuestionFor& question_for) {
+  constexpr std::size_t kLeastBytes = 16u << 10;
+  const std::size_t most = std::clamp(kBytesOfRound / std::max<std::size_t>(remaining_.size(), 1), kLeastBytes,
+                                      consensus::PeerQuestion::kMostBytes);
+  const auto patience = std::min<std::chrono::milliseconds>(kPatience, until_.left());
+  const Mono end = std::chrono::steady_clock::now() + patience;
+
+  std::vector<std::pair<NodeId, std::future<std::optional<Answer>>>> asked;
+  for (const consensus::Status::Server& server : remaining_) {
+    std::promise<std::optional<Answer>> promise;
+    asked.emplace_back(server.id, promise.get_future());
+    auto keep = [&clock = own_.clock, node = server.id, site = server.site,
+                 promise = std::move(promise)](Result<std::string> bytes) mutable {
+      if (!bytes) return promise.set_value(std::nullopt);
+      promise.set_value(Answer{.node = node, .site = site, .bytes = *std::move(bytes), .received = clock.wall()});
+    };
+    std::string question = question_for(server.id, most);
+    if (server.id == self_) {
+      keep(answer_question(own_, question));
+    } else {
+      group_.call({.to = server.id, .bytes = std::move(question), .most_answer_bytes = most}, patience,
+                  std::move(keep));
+    }
+  }
+
+  std::vector<Answer> answers;
+  for (auto& [node, future] : asked) {
+    std::optional<Answer> answer = future.wait_until(end) == std::future_status::ready ? future.get() : std::nullopt;
+    if (answer) {
+      answers.push_back(*std::move(answer));
+    } else {
+      give_up(node);
+    }
+  }
+  return answers;
+}
+
+void Survey::finished(const NodeId& node) {
+  std::erase_if(remaining_, [&](const auto& each) { return each.id == node; });
+}
+
+void Survey::give_up(const NodeId& node) {
+  missing_.push_back(node);
+  finished(node);
+}
+
+std::vector<NodeId> Survey::missing() const {
+  std::vector<NodeId> sorted = missing_;
+  std::ranges::sort(sorted);
+  return sorted;
+}
+
+}  // namespace cc::service

@@ -1,0 +1,73 @@
+// Asks all nodes for what each has only in its own memory: docs/decisions/0045-any-node-answers-for-the-cluster.md.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/async/deadline.h"
+#include "base/clock.h"
+#include "base/result.h"
+#include "model/node_id.h"
+#include "server/service/cluster/raft_group.h"
+#include "store/consensus/binary_encoding.h"
+
+namespace cc::service {
+
+class Instances;
+class RecentMetrics;
+struct Context;
+
+// The first byte of a question to another node. Numbers are never reused.
+enum class Topic : std::uint8_t { members = 1, metrics = 2, instances = 3, instance_counts = 4 };
+consensus::BinaryWriter question_about(Topic topic);
+
+// The thread-safe parts of a node from which it answers.
+struct SurveySources {
+  const Clock& clock;
+  const RaftGroup& group;
+  const Instances* instances = nullptr;    // null: it has none
+  const RecentMetrics* metrics = nullptr;  // likewise
+};
+// The consensus::Log::Responder of a node. It checks no permissions: the node that asks has done that.
+Result<std::string> answer_question(const SurveySources& sources, std::string_view question);
+
+// The questions of one request, in one or more rounds. It blocks: use it on a worker for Work::survey.
+class Survey {
+ public:
+  static constexpr std::chrono::seconds kPatience{2};     // for one round
+  static constexpr std::size_t kBytesOfRound = 1u << 20;  // the answers of all nodes together
+
+  // Of all members, or of `only` this one.
+  Survey(const Context& context, Deadline until, const NodeId& only = {});
+
+  struct Answer {
+    NodeId node;
+    std::string site;
+    std::string bytes{};
+    Wall received{};  // by this node's clock. Answers contain ages instead of times, because clocks differ
+  };
+  // `most_bytes`: the share of this node's answer.
+  using QuestionFor = std::function<std::string(const NodeId& node, std::size_t most_bytes)>;
+  // Asks the remaining nodes at the same time, this one too. A node that does not answer becomes missing.
+  std::vector<Answer> ask(const QuestionFor& question_for);
+
+  bool has_remaining() const { return !remaining_.empty(); }
+  void finished(const NodeId& node);    // it has sent everything, and is not asked again
+  void give_up(const NodeId& node);     // it is missing, and is not asked again
+  std::vector<NodeId> missing() const;  // sorted
+
+ private:
+  RaftGroup& group_;
+  const SurveySources own_;
+  const Deadline until_;
+  NodeId self_;
+  std::vector<consensus::Status::Server> remaining_;
+  std::vector<NodeId> missing_;
+};
+
+}  // namespace cc::service

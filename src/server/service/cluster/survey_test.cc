@@ -1,0 +1,173 @@
+#include "server/service/cluster/survey.h"
+
+#include <array>
+#include <limits>
+#include <set>
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+
+#include "server/service/cluster/cluster_instances.h"
+#include "server/service/cluster/cluster_metrics.h"
+#include "server/service/test_node.h"
+
+namespace cc::service {
+namespace {
+
+using namespace std::chrono_literals;
+using testing::ElementsAre;
+using testing::IsEmpty;
+using testing::SizeIs;
+
+// Node 1 is asked. The clock of node 2 is an hour ahead, and node 3 is in another site.
+class SurveyOfThree : public testing::Test {
+ protected:
+  static constexpr auto kKey = "dev/shop/default/a.yaml";
+
+  SurveyOfThree() {
+    ahead.advance(1h);
+    node.context().instances = &tables[1];
+    node.context().recent_metrics = &metrics[1];
+    node.group().pretend = [](consensus::Status& status) {
+      status.servers.clear();
+      for (const int id : {1, 2, 3})
+        status.servers.push_back({.id = id, .address = {}, .membership = {}, .site = id == 3 ? "east" : ""});
+    };
+    node.group().others = [this](const consensus::PeerQuestion& question) -> Result<std::string> {
+      if (question.to == down) return fail(Code::unavailable, "down");
+      const std::size_t id = question.to.number();
+      TRY(std::string answer,
+          answer_question(
+              {.clock = clock_of(id), .group = node.group(), .instances = &tables.at(id), .metrics = &metrics.at(id)},
+              question.bytes));
+      EXPECT_LE(answer.size(), question.most_answer_bytes);
+      sent += answer;
+      return answer;
+    };
+  }
+
+  const Clock& clock_of(std::size_t id) { return id == 2 ? ahead : node.clock(); }
+  void read(std::size_t at, std::string name, Version version, std::chrono::seconds ago = {}, std::string key = kKey) {
+    tables.at(at).note({.key = std::move(key),
+                        .address = "10.0.0.1",
+                        .client = "java",
+                        .name = std::move(name),
+                        .protocol = "apollo",
+                        .version = version,
+                        .revision = version,
+                        .seen = clock_of(at).wall() - ago});
+  }
+  Call call_with(std::vector<Grant> grants) {
+    identity::Caller caller;
+    caller.kind = identity::Caller::Kind::user;
+    caller.grants = std::move(grants);
+    caller.departments = std::make_shared<const identity::Departments>(identity::Departments{{"bill", "finance"}});
+    Call call;
+    call.caller = std::make_shared<const identity::Caller>(std::move(caller));
+    call.deadline = node.clock().now() + 1min;
+    return call;
+  }
+  InstanceListing list(const Call& call, std::size_t limit = 100, std::string after = {}) {
+    return node
+        .run(list_instances(node.context(), call, {.key = "", .is_prefix = true, .after = std::move(after)}, limit))
+        .value();
+  }
+  InstanceCounts count(const Call& call) { return node.run(count_instances(node.context(), call, {kKey})).value(); }
+
+  std::array<Instances, 4> tables;  // by node
+  std::array<RecentMetrics, 4> metrics;
+  ManualClock ahead;
+  NodeId down;
+  std::string sent;  // by the other nodes
+  TestNode node;
+  const Call admin = call_with({{.role = Role::admin, .scope = {}}});
+};
+
+TEST_F(SurveyOfThree, TakesTheNewestRecordWhateverTheClocksSay) {
+  read(2, "a", 2, 30s);
+  read(3, "a", 1, 10s);  // from a node that is behind
+  const InstanceListing found = list(admin);
+  ASSERT_THAT(found.items, SizeIs(1));
+  EXPECT_EQ(found.items[0].version, 1u);
+  EXPECT_EQ(found.items[0].node, 3);
+  EXPECT_EQ(found.items[0].site, "east");
+  EXPECT_EQ(found.items[0].seen, node.clock().wall() - 10s);
+  EXPECT_THAT(count(admin).items, ElementsAre(InstanceCount{.key = kKey, .version = 1, .instances = 1, .active = 1}));
+}
+
+TEST_F(SurveyOfThree, TakesTheHigherRevisionOfRecordsOfTheSameSecond) {
+  read(1, "a", 2, 1s);
+  read(2, "a", 1);
+  EXPECT_EQ(list(admin).items.at(0).version, 2u);
+}
+
+TEST_F(SurveyOfThree, NamesTheNodesThatDoNotAnswer) {
+  read(2, "a", 1);
+  read(3, "b", 1, 10min);
+  down = 2;
+  EXPECT_THAT(list(admin).missing_nodes, ElementsAre(NodeId(2)));
+  const InstanceCounts counts = count(admin);
+  EXPECT_THAT(counts.missing_nodes, ElementsAre(NodeId(2)));
+  EXPECT_THAT(counts.items, ElementsAre(InstanceCount{.key = kKey, .version = 1, .instances = 1, .active = 0}));
+}
+
+TEST_F(SurveyOfThree, GetsFromOtherNodesOnlyWhatTheCallerMayRead) {
+  for (const char* key : {"dev/bill/default/a", "dev/hidden/default/a", "prod/mail/default/a", kKey})
+    read(2, "a", 1, {}, key);
+  const Call call = call_with({{.scope = {.environment = "prod", .application = {}, .department = {}}},
+                               {.scope = {.environment = {}, .application = {}, .department = "finance"}}});
+  EXPECT_THAT(list(call).items, ElementsAre(testing::Field(&Instance::key, "dev/bill/default/a"),
+                                            testing::Field(&Instance::key, "prod/mail/default/a")));
+  EXPECT_THAT(count(call).items, IsEmpty());
+  EXPECT_FALSE(sent.contains("hidden") || sent.contains("shop"));
+}
+
+TEST_F(SurveyOfThree, ListsEachInstanceOnceInFullPages) {
+  constexpr std::size_t kInstances = 2500;
+  for (std::size_t i = 0; i < kInstances; ++i) {
+    const std::string name = fmt::format("{:0600}", i);  // a page needs several rounds
+    read(i < 1500 ? 2 : 3, name, 2);
+    if (i % 3 == 0) read(1, name, 1, 10s);
+  }
+  std::vector<std::size_t> sizes;
+  std::set<std::string> names;
+  std::string after;
+  do {
+    const InstanceListing page = list(admin, 1000, after);
+    sizes.push_back(page.items.size());
+    for (const Instance& each : page.items) {
+      if (each.version == 2) names.insert(each.name);
+    }
+    after = page.next;
+  } while (!after.empty());
+  EXPECT_THAT(sizes, ElementsAre(1000, 1000, 500));
+  EXPECT_EQ(names.size(), kInstances);
+}
+
+TEST_F(SurveyOfThree, CountsMoreInstancesThanOneAnswerHolds) {
+  for (int i = 0; i < 22'000; ++i) {
+    read(2, std::to_string(i), 1, 10s);
+    if (i % 100 == 0) read(3, std::to_string(i), 2);
+  }
+  EXPECT_THAT(count(admin).items,
+              ElementsAre(InstanceCount{.key = kKey, .version = 1, .instances = 21'780, .active = 21'780},
+                          InstanceCount{.key = kKey, .version = 2, .instances = 220, .active = 220}));
+}
+
+TEST_F(SurveyOfThree, CombinesTheMetricsOfAllNodesOrShowsThoseOfOne) {
+  constexpr float kNone = std::numeric_limits<float>::quiet_NaN();
+  metrics[1].add(clock_of(1).wall(), {10, 0, kNone, 1, kNone, 3, 100, 5, 70});
+  metrics[2].add(clock_of(2).wall() - 10s, {7, 0, 2, 0, 2, 4, 200, 6, 90});
+  metrics[2].add(clock_of(2).wall(), {20, 1, 2, 1, 2, 4, 200, 6, 90});
+  down = 3;
+  const ClusterMetrics all = node.run(cluster_metrics(node.context(), admin, {}, 10)).value();
+  EXPECT_THAT(all.recent.samples,
+              ElementsAre(ElementsAre(7, 0, 2, 0, 2, 4, 200, 6, 90), ElementsAre(30, 1, 2, 1, 2, 7, 200, 6, 70)));
+  EXPECT_EQ(all.recent.start, node.clock().wall() - 10s);
+  EXPECT_THAT(all.missing_nodes, ElementsAre(NodeId(3)));
+  EXPECT_THAT(node.run(cluster_metrics(node.context(), admin, 2, 10)).value().nodes, ElementsAre(NodeId(2)));
+  EXPECT_EQ(node.run(cluster_metrics(node.context(), admin, 9, 10)).error().code, Code::not_found);
+}
+
+}  // namespace
+}  // namespace cc::service
