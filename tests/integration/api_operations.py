@@ -238,6 +238,7 @@ DOES = {
         "/v1/revisions/{prepared}/rollback", b"", prepare=publish_in_a_revision, absent="/v1/revisions/1000000/rollback"
     ),
     ("GET", "/v1/instances"): Operation("/v1/instances"),
+    ("GET", "/v1/instances/counts"): Operation("/v1/instances/counts", query={"key": "dev/shop/default/a.yaml"}),
     ("POST", "/v1/watch"): Operation("/v1/watch", {"items": [{"key": "dev/a/b/c", "revision": 0}]}),
     ("GET", "/v1/export/{env}"): Operation("/v1/export/dev", prepare=publish, absent="/v1/export/nowhere"),
     ("GET", "/v1/export/{env}/{app}"): Operation(

@@ -79,6 +79,7 @@ MAY = {
     ("GET", "/v1/revisions/{revision}"): READERS_SOMEWHERE,
     ("POST", "/v1/revisions/{revision}/rollback"): PUBLISHERS,
     ("GET", "/v1/instances"): READERS_SOMEWHERE,
+    ("GET", "/v1/instances/counts"): READERS_SOMEWHERE,
     ("POST", "/v1/watch"): READING_USERS,
     ("GET", "/v1/export/{env}"): READERS,
     ("POST", "/v1/import/{env}"): PUBLISHERS,

@@ -51,9 +51,9 @@ def test_adds_a_new_property_only_on_request(admin, cli, app):
 def test_instances_shows_outdated_clients(admin, make_user, cli, app, key):
     reader = make_user("viewer")
     admin.publish(key, b"a: 1\n")
-    reader.get(config(key), headers={"User-Agent": "shop/1"}, expect=200)
+    reader.get(config(key), headers={"User-Agent": "shop/1", "X-Config-Instance": "a"}, expect=200)
     admin.publish(key, b"a: 2\n")
-    reader.get(config(key), headers={"User-Agent": "shop/2"}, expect=200)
+    reader.get(config(key), headers={"User-Agent": "shop/2", "X-Config-Instance": "b"}, expect=200)
     shown = {each["client"]: each for each in cli.json("instances", key)}
     assert (shown["shop/1"]["version"], shown["shop/1"]["behind"]) == (1, True)
     assert (shown["shop/2"]["version"], shown["shop/2"]["behind"]) == (2, False)
@@ -63,5 +63,6 @@ def test_instances_shows_outdated_clients(admin, make_user, cli, app, key):
 
 def test_instances_includes_waiting_clients(admin, cli, key):
     revision = admin.publish(key, b"a: 1\n")["revision"]
-    admin.get(config(key), query={"after": revision, "wait": "1ms"}, headers={"User-Agent": "waiting/1"}, expect=304)
+    headers = {"User-Agent": "waiting/1", "X-Config-Instance": "a"}
+    admin.get(config(key), query={"after": revision, "wait": "1ms"}, headers=headers, expect=304)
     assert [each["version"] for each in cli.json("instances", key) if each["client"] == "waiting/1"] == [1]
