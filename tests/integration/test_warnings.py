@@ -71,12 +71,16 @@ def test_parsers_are_detected_from_connected_clients(admin, make_user, app, key)
     norway = b"country: NO\n"
     admin.publish(key, norway)
     reader = make_user("viewer")
-    reader.get(config(key), headers={"User-Agent": "Go-http-client/1.1"}, expect=200)
+
+    def read_with(client):
+        reader.get(config(key), headers={"User-Agent": client, "X-Config-Instance": "a"}, expect=200)
+
+    read_with("Go-http-client/1.1")
     assert "warnings" not in admin.publish(key, norway + b"#\n"), "go-yaml reads a text"
-    reader.get(config(key), headers={"User-Agent": "python-requests/2.32"}, expect=200)
+    read_with("python-requests/2.32")
     [warning] = admin.publish(key, norway)["warnings"]
     assert {tuple(one["readers"]) for one in warning["readings"]} == {("PyYAML",), ("go-yaml",)}
-    reader.get(config(key), headers={"User-Agent": "unknown"}, expect=200)
+    read_with("unknown")
     assert "Spring Boot" in str(admin.publish(key, norway + b"#\n")["warnings"]), (
         "the parser of that application is unknown"
     )

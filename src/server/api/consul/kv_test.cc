@@ -8,6 +8,7 @@
 
 #include "server/api/consul/routes.h"
 #include "server/api/native/test_api.h"
+#include "server/service/cluster/test_instances.h"
 
 namespace cc::api::consul {
 namespace {
@@ -273,7 +274,8 @@ TEST_F(ConsulKv, RecordsAWaitingClientAsTheSameInstance) {
   const auto waiting = api.start(Method::get, target + "?index=" + std::to_string(seen), "", client);
   put("dev/shop/default/a", "2");
   EXPECT_EQ(waiting->value().status, 200u);
-  const auto instances = api.node.context().instances->list("dev/shop/default/a", false, api.node.clock().wall());
+  const auto instances =
+      service::instances_in(*api.node.context().instances, "dev/shop/default/a", false, api.node.clock().wall());
   ASSERT_EQ(instances.size(), 1u);
   EXPECT_EQ(instances.front().client, "consul-template");
   EXPECT_EQ(instances.front().name, "shop-1");

@@ -13,6 +13,7 @@
 #include "base/crypto/crypto.h"
 #include "server/api/nacos/payload.h"
 #include "server/service/access/users.h"
+#include "server/service/cluster/test_instances.h"
 #include "server/service/configs/configs.h"
 #include "server/service/gray/gray.h"
 #include "server/service/test_node.h"
@@ -223,7 +224,7 @@ TEST_F(NacosClients, AreListedWithTheAddressThatTheySend) {
   client.service->on_message("/BiRequestStream/requestBiStream",
                              make_payload("ConnectionSetupRequest", "{}") + "\x12\x0b" + metadata);
   ask(client, "ConfigQueryRequest", config("a"));
-  const auto listed = instances.list("dev/shop/default/a", false, node.clock().wall());
+  const auto listed = service::instances_in(instances, "dev/shop/default/a", false, node.clock().wall());
   ASSERT_EQ(listed.size(), 1U);
   EXPECT_EQ(listed[0].address, "192.0.2.2");
 }

@@ -2,6 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include "server/service/cluster/test_instances.h"
+
 namespace cc::service {
 namespace {
 
@@ -18,15 +20,6 @@ Instance reader(std::string key, std::string address, Version version, Wall seen
           .version = version,
           .revision = version,
           .seen = seen};
-}
-
-std::vector<Instance> instances_in(const Instances& instances, const std::string& key, bool is_prefix, Wall now) {
-  std::vector<Instance> all;
-  instances.visit({.key = key, .is_prefix = is_prefix}, now, [&](std::string_view, const Instance& each) {
-    all.push_back(each);
-    return true;
-  });
-  return all;
 }
 
 TEST(Instances, HaveTheVersionThatTheyReadLast) {
