@@ -18,6 +18,51 @@ namespace {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
+TEST(View, CountsTheChangesBelowAPrefix) {
+  View view;
+  const auto counts = [&] {
+    std::vector<std::uint64_t> all;
+    for (const char* text : {"", "pr", "prod/", "prod/sh", "prod/shop/", "prod/shop/default/a"})
+      all.push_back(view.changes_below(text));
+    return all;
+  };
+  auto before = counts();
+  const auto all_increase = [&] { return std::ranges::equal(std::exchange(before, counts()), before, std::less()); };
+  update(view, {event("prod/shop/default/a", 1)});
+  EXPECT_TRUE(all_increase());
+  update(view, {deletion("prod/shop/default/a", 2)});
+  EXPECT_TRUE(all_increase());
+  load(view, {}, 2);
+  EXPECT_TRUE(all_increase());
+  update(view, {event("prod/bank/default/a", 3)});
+  EXPECT_EQ(view.changes_below("prod/shop/"), before[4]);
+}
+
+TEST(View, FindsTheOldestChangeWithoutLookingAtAllOfItsRevision) {
+  View view;
+  std::vector<ReleasePtr> releases{release("prod/a/default/newest", 9)};
+  for (int i = 0; i < 1000; ++i)
+    releases.push_back(release(fmt::format("prod/a/default/{}", i), 5));
+  load(view, releases, 9);
+  int looked_at = 0;
+  const View::Filter counts = [&](const PackedRelease&) { return ++looked_at > 0; };
+  const auto oldest = view.oldest_change(std::vector{prefix("prod/a/", 4)}, counts, kSeesMain);
+  EXPECT_TRUE(oldest.found);
+  EXPECT_EQ(oldest.revision, 5U);
+  EXPECT_LT(looked_at, 5);
+  EXPECT_FALSE(view.oldest_change(std::vector{prefix("prod/a/", 9)}, {}, kSeesMain).found);
+}
+
+TEST(View, TellsAWokenWaiterUpToWhereNothingHadChanged) {
+  View view;
+  Counting watcher;
+  watcher.wait(view, {prefix("prod/a/")});
+  update(view, {event("prod/b/default/x", 7)});
+  EXPECT_EQ(watcher.waiter.unchanged_until(), 0U);
+  update(view, {event("prod/b/default/x", 8), event("prod/a/default/x", 9), event("prod/a/default/y", 10)});
+  EXPECT_EQ(watcher.waiter.unchanged_until(), 7U);
+}
+
 TEST(View, ServesLoadedAndChangedReleases) {
   View view;
   EXPECT_EQ(view.find("prod/a/default/x.yaml"), nullptr);

@@ -107,8 +107,11 @@ std::string listing_json(const std::vector<view::PackedPtr>& releases, std::stri
   }
   PairsJson pairs(releases, show.pretty);
   std::string json;
-  for (http::Chunk piece; !piece.last; json += piece.bytes)
-    piece = pairs.next();
+  for (bool last = false; !last;) {
+    const http::Chunk piece = pairs.next();
+    json += piece.bytes;
+    last = piece.last;
+  }
   return json;
 }
 

@@ -120,7 +120,8 @@ Shown shown_of(const ReleasePtr& release, const identity::Caller& caller) {
           .modified = release->revision,
           .secret = release->secret,
           .gray = !release->gray_name.empty(),
-          .decrypted = shown != release};
+          .decrypted = shown != release,
+          .etag = shown->etag};
 }
 
 Planner::Entry Planner::find(const std::string& key) const {
@@ -354,6 +355,20 @@ std::string results_json(const std::vector<Shown>& results) {
     out += '}';
   }
   return out += R"(],"Errors":null})";
+}
+
+service::AnswerKey results_key(const std::vector<Operation>& operations, const Plan& plan, const view::View& view) {
+  service::AnswerKey key("consul transaction");
+  for (const Operation& operation : operations)
+    key.add(operation.verb).add(operation.key);
+  if (!plan.revealed.empty()) key.mark_secret();
+  key.add_version(view.loads());
+  for (const Shown& shown : plan.results) {
+    if (shown.gray) key.add(shown.etag);
+    key.add_version(shown.packed ? shown.packed->key() : std::string_view(shown.key)).add_version(shown.modified);
+    key.add_version(shown.etag).add_version(shown.value ? "value" : "");
+  }
+  return key;
 }
 
 std::string failures_json(const std::vector<Plan::Failure>& failures) {

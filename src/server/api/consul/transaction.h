@@ -13,6 +13,7 @@
 #include "model/roles.h"
 #include "model/types.h"
 #include "server/identity/caller.h"
+#include "server/service/answer_key.h"
 #include "server/service/configs/transaction.h"
 #include "store/view/config_view.h"
 
@@ -35,6 +36,7 @@ struct Shown {
   bool secret = false;
   bool gray = false;         // from a gray release, which other clients may not get
   bool decrypted = false;    // the value has encrypted values in clear
+  std::string etag{};        // of the release, unless it is `packed`
   view::PackedPtr packed{};  // instead of the key and the value: get-tree leaves unpacking to results_json()
 };
 
@@ -65,6 +67,8 @@ Plan plan(const std::vector<Operation>& operations, const view::View& view, cons
 
 // {"Results":[{"KV":…}],"Errors":null}, or only the failures. Any thread.
 std::string results_json(const std::vector<Shown>& results);
+// Of results_json(), for a transaction that writes nothing.
+service::AnswerKey results_key(const std::vector<Operation>& operations, const Plan& plan, const view::View& view);
 std::string failures_json(const std::vector<Plan::Failure>& failures);
 
 }  // namespace cc::api::consul

@@ -15,6 +15,7 @@
 #include "server/api/consul/responses.h"
 #include "server/api/consul/transaction.h"
 #include "server/api/gray_releases_header.h"
+#include "server/api/shared_response.h"
 #include "server/service/authorization.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/transaction.h"
@@ -203,12 +204,20 @@ Task<Result<http::Response>> transact(service::Context& context, Options options
   http::Response response =
       done.change ? http::Response::json(200, "") : read_answer(context, 200, context.view.revision());
   if (done.change) name_gray_releases(response, *done.change);
-  const auto build = [&] { response.body(results_json(std::exchange(done.plan.results, {}))); };
   const std::uint64_t bytes = done.plan.bytes + done.plan.results.size() * service::kResponseBytesPerItem;
-  if (done.change && bytes >= service::kLargeResponse) {
+  if (!done.change && bytes > service::kLargestUnshared) {
+    request.answer_share.release();  // a shared body is not counted for each request
+    co_return co_await shared_response(context, request, std::move(response),
+                                       {.key = results_key(*operations, done.plan, context.view),
+                                        .maker = call.caller->name,
+                                        .work = bytes,
+                                        .make = [&] { return results_json(done.plan.results); }});
+  }
+  const auto build = [&] { response.body(results_json(std::exchange(done.plan.results, {}))); };
+  if (bytes >= service::kLargeResponse) {
     co_await run_on(context.workers.for_responses().get_executor(), build);  // a commit must not end in a timeout
   } else {
-    CO_TRYV(co_await service::run_response_work(context, call, bytes, build));
+    build();
   }
   co_return response;
 }

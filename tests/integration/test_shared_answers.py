@@ -1,0 +1,209 @@
+"""An answer is made once for each change, and is never served after a change, or to a caller who may not see it."""
+
+import base64
+import itertools
+import re
+
+import pytest
+
+from client import Client, config
+from nacos_grpc import NacosGrpc
+from node import Node, wait_until
+from test_watch import InBackground, wait_for_watchers
+
+FILLER = "".join(f"filler.{n}={n}\n" for n in range(200)) + "copy=${filler.1}\n"  # large enough to be compressed
+OWN = "application.properties"
+MERGING = [
+    "/v1/merged/dev/{app}/default?resolve=true",
+    "/v1/merged/dev/{app}/default?as=yaml",
+    "/spring/dev/{app}/default",
+    "/spring/dev/{app}-default.yml",
+    "/spring/dev/{app}-default.json",
+]
+FOLDER = "/v1/kv/dev/{app}/?recurse"
+TRANSACTIONS = {"txn get": ("get", "default/application.properties"), "txn recurse": ("get-tree", "")}
+MADE = [
+    *TRANSACTIONS,
+    *MERGING,
+    "/spring/dev/{app}/default/default/application.properties",
+    "/apollo/dev/configs/{app}/default/application",
+    "/apollo/dev/configfiles/{app}/default/application",
+    "/apollo/dev/configfiles/json/{app}/default/application",
+    "/nacos/v2/cs/config?tenant=dev&group={app}&dataId=application.properties",
+    "/nacos/v3/client/cs/config?namespaceId=dev&groupName={app}&dataId=application.properties",
+    "/v1/kv/dev/{app}/default/application.properties",
+    FOLDER,
+    FOLDER + "&pretty",
+]
+# Each is the content itself, which is only compressed.
+RAW = [
+    "/v1/configs/dev/{app}/default/application.properties",
+    "/apollo/dev/configfiles/raw/{app}/default/application",
+    "/nacos/v1/cs/configs?tenant=dev&group={app}&dataId=application.properties",
+    "/v1/kv/dev/{app}/default/application.properties?raw",
+]
+ALL = MADE + RAW
+instances = itertools.count()
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory):
+    node = Node(tmp_path_factory.mktemp("answers"), protocols_nacos="true").start()
+    yield node
+    node.stop()
+    node.check_log()
+
+
+@pytest.fixture
+def publish(admin, app):
+    def publish(line, name=OWN, **query):
+        return admin.publish(f"dev/{app}/default/{name}", f"{FILLER}{line}\n".encode(), **query)
+
+    return publish
+
+
+@pytest.fixture
+def new_key(admin, app):
+    return lambda **more: admin.post("/v1/keys", {"application": app, **more}, expect=201).json()["key"]
+
+
+@pytest.fixture
+def ask(node, app):
+    """Each request is that of a new instance, on a new connection: so they reach all threads."""
+
+    def ask(path, token, labels=""):
+        client = Client(node, token, checked=False)
+        headers = {"Accept-Encoding": "gzip", "X-Config-Instance": f"i-{next(instances)}", "X-Config-Labels": labels}
+        if path in TRANSACTIONS:
+            verb, name = TRANSACTIONS[path]
+            answer = client.put("/v1/txn", [{"KV": {"Verb": verb, "Key": f"dev/{app}/{name}"}}], headers=headers)
+        else:
+            answer = client.get(path.format(app=app), headers=headers)
+        client.close()
+        return answer
+
+    return ask
+
+
+def text_of(answer):
+    """With the values of Consul decoded."""
+    values = re.findall(rb'"Value": ?"([^"]*)"', answer.content)
+    return (b"".join(map(base64.b64decode, values)) or answer.content).decode()
+
+
+def made(node):
+    return node.metrics()["config_center_answer_cache_misses_total"]
+
+
+def test_all_clients_share_an_answer_until_a_source_changes(node, admin, app, publish, new_key, ask):
+    keys = [new_key(), new_key(), admin.token]
+    for value in ("first-value", "second-value"):
+        publish(f"a={value}")
+        before = made(node)
+        for path in ALL:
+            answer = ask(path, keys[0])
+            assert value in text_of(answer) and answer.headers["Content-Encoding"] == "gzip", path
+        assert made(node) == before + len(MADE) + 1
+        admin.publish(f"dev/{app}-other/default/{OWN}", value.encode())
+        admin.publish(f"staging/{app}/default/{OWN}", value.encode())
+        for key, path in itertools.product(keys, ALL):
+            assert value in text_of(ask(path, key)), path
+        publish(f"b={value}", name="unrelated.properties")
+        for path in ALL:
+            if "recurse" not in path:
+                assert value in text_of(ask(path, keys[1])), path
+        assert made(node) == before + len(MADE) + 1
+
+
+def test_source_that_appears_or_is_deleted_changes_the_answer(admin, app, publish, new_key, ask):
+    key = new_key()
+    publish("spring.config.import=optional:more.properties")
+    for exists in (False, True, False, True):
+        if exists:
+            publish("b=imported-value", name="more.properties")
+        else:
+            admin.delete(config(f"dev/{app}/default/more.properties"))
+        for path in [*MERGING, FOLDER]:
+            answer = ask(path, key)
+            assert answer.status == 200 and ("imported-value" in text_of(answer)) == exists, path
+        assert ("more.properties" in text_of(ask("/v1/kv/dev/{app}/?keys", key))) == exists
+
+
+def test_instances_with_the_same_gray_release_share_an_answer(node, admin, app, publish, new_key, ask):
+    key, path_of_gray = new_key(), f"/v1/gray/dev/{app}/default/{OWN}"
+    publish("a=main-value")
+    content = f"{FILLER}a=gray-value\nspring.config.import=optional:more.properties\n"
+    admin.put(path_of_gray, {"content": content, "labels": ["blue"]}, query={"gray": "canary"}, expect=201)
+
+    def check(blue):
+        for path in ALL:
+            assert "main-value" in text_of(ask(path, key)) and blue in text_of(ask(path, key, "blue")), path
+
+    check("gray-value")
+    before = made(node)
+    check("gray-value")
+    assert made(node) == before
+    publish("b=imported-value", name="more.properties")  # only the gray release imports it
+    for path in MERGING:
+        assert "imported-value" not in text_of(ask(path, key)), path
+        assert "imported-value" in text_of(ask(path, key, "blue")), path
+    admin.delete(path_of_gray, query={"gray": "canary"}, expect=200)
+    check("main-value")
+
+
+@pytest.mark.parametrize("sealed", [False, True], ids=["secret config", "sealed value"])
+def test_secrets_reach_only_callers_who_may_see_them_now(node, admin, app, publish, new_key, make_user, ask, sealed):
+    user, without_secrets = make_user("viewer", application=app), new_key(secrets=False)
+    grpc = NacosGrpc(node.host, node.settings["protocols_nacos_grpc_port"], None)
+
+    def sees(token):
+        seen = {"hunter2" in text_of(ask(path, token)) for path in ALL}
+        grpc.headers = {"accessToken": token}
+        query = {"tenant": "dev", "group": app, "dataId": OWN}
+        return seen | {"hunter2" in grpc.request("ConfigQueryRequest", query).get("content", "")}
+
+    publish("password=hunter2")
+    assert sees(user.token) == {True}
+    if sealed:
+        value = admin.post(f"/v1/seal/dev/{app}", b"hunter2", expect=200).json()["sealed"]
+        publish(f"password={value}")
+    else:
+        publish("password=hunter2", secret="true")
+    key = new_key()
+    assert [sees(token) for token in (user.token, key, without_secrets, key)] == [{False}, {True}, {False}, {True}]
+    assert {ask(path, key).headers["Content-Encoding"] for path in ALL} == {None}
+
+    grants, grant = f"/v1/users/{user.name}/grants", {"role": "admin", "application": app}
+    admin.post(grants, grant, expect=200)
+    assert sees(user.token) == {True}
+    admin.delete(grants, query=grant, expect=200)
+    assert sees(user.token) == {False}
+    grpc.close()
+
+
+def test_each_reveal_from_a_shared_answer_is_audited(admin, app, publish, new_key, make_user, ask):
+    publish("password=hunter2", secret="true")
+    user, key = make_user("admin", application=app), new_key()
+    requests = set()
+    for path in MADE:
+        ask(path, key)
+        answer = ask(path, user.token)
+        assert "hunter2" in text_of(answer), path
+        requests.add(answer.headers["X-Request-Id"])
+
+    def reveals():
+        return admin.items("/v1/audit", action="config.reveal", actor=user.name)
+
+    wait_until(lambda: sum(record.get("count", 1) for record in reveals()) >= len(requests), "all are recorded")
+
+
+def test_one_answer_is_made_for_all_woken_clients(node, publish, new_key, ask):
+    key = new_key()
+    for number in range(20):
+        index = publish("a=old-value", name=f"{number}.properties").json()["revision"]
+    waiting = [InBackground(lambda n=n: ask(f"{FOLDER}&index={index}&wait={60 + n}s", key)) for n in range(20)]
+    wait_for_watchers(node, len(waiting))
+    before = made(node)
+    publish("a=new-value", name="0.properties")
+    assert all("new-value" in text_of(client.result()) for client in waiting)
+    assert made(node) == before + 1
