@@ -87,11 +87,12 @@ std::string status_text(const contract::NodeStatus& node) {
 
 Result<> cluster_status(Session& session, bool checksum) {
   TRY(const auto node, session.call(contract::kReadCluster, {checksum}));
-  if (!node.missing_nodes.empty()) {
-    session.add_notice(
-        translated("incomplete: the leader, node {}, did not answer, so the state of the other nodes is unknown",
-                   node.missing_nodes.front().text()));
-  }
+  std::vector<std::string> unknown;
+  for (const NodeId& each : node.missing_nodes)
+    unknown.push_back(each.text());
+  if (!unknown.empty())
+    session.add_notice(translated("incomplete: no answer from a leader, so the state of these nodes is unknown: {}",
+                                  list_text(unknown)));
   return session.print(node.json, [&] { return status_text(node); });
 }
 

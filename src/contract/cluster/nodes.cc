@@ -145,7 +145,7 @@ Record describe(Of<NodeStatus> of) {
                            "The checksum of the whole state: nodes that have applied the log up to the same entry have "
                            "the same one. Only with ?checksum=true"),
       member<&T::missing_nodes>("missing_nodes",
-                                "The leader, if it did not answer: the state of the other members is then unknown")
+                                "The members whose state is unknown, because there is no answer from a leader")
           .if_set());
 }
 

@@ -252,7 +252,7 @@ Task<Result<InstanceCounts>> count_instances(Context& context, const Call& call,
 }
 
 Call with_short_deadline(const Context& context, Call call) {
-  call.deadline = std::min(call.deadline, context.clock.now() + milliseconds(500));
+  if (!context.group->alone()) call.deadline = std::min(call.deadline, context.clock.now() + milliseconds(500));
   return call;
 }
 

@@ -32,8 +32,8 @@ contract::Member member_status(const consensus::Status& log, const consensus::St
   return member;
 }
 
-// Adds what only the leader knows. Returns false if it does not answer.
-Task<bool> ask_leader_about_members(Context& context, const Call& call, contract::Group& group) {
+// Adds what only the leader knows, if it answers.
+Task<> ask_leader_about_members(Context& context, const Call& call, contract::Group& group) {
   constexpr std::chrono::seconds kPatience{1};
   constexpr std::size_t kMostBytes = 16u << 10;
   const Mono deadline = std::min(call.deadline, context.clock.now() + kPatience);
@@ -42,19 +42,18 @@ Task<bool> ask_leader_about_members(Context& context, const Call& call, contract
         {.to = group.leader_id, .bytes = question_about(Topic::members).take(), .most_answer_bytes = kMostBytes},
         patience, std::move(then));
   });
-  if (!answer) co_return false;
+  if (!answer) co_return;
   for (consensus::BinaryReader in(*answer); in.has_more();) {
     const std::string_view node = in.get_bytes();
     const bool reachable = in.get<std::uint8_t>() != 0;
     const auto match = in.get<std::uint64_t>(), behind = in.get<std::uint64_t>();
-    if (!in.whole()) co_return false;
+    if (!in.whole()) co_return;
     const auto member = std::ranges::find(group.members, node, [](const auto& each) { return each.node.text(); });
     if (member == group.members.end()) continue;
     member->reachable = reachable;
     member->match = match;
     member->behind = behind;
   }
-  co_return true;
 }
 
 }  // namespace
@@ -106,9 +105,11 @@ Task<Result<contract::NodeStatus>> node_status(Context& context, const Call& cal
                                          .users = counts.users,
                                          .keys = counts.keys,
                                          .audit_records = counts.audit_records}};
-  if (!log.leader_id.empty() && log.leader_id != log.node_id &&
-      !co_await ask_leader_about_members(context, call, status.group))
-    status.missing_nodes.push_back(log.leader_id);
+  if (!log.leader_id.empty() && log.leader_id != log.node_id)
+    co_await ask_leader_about_members(context, call, status.group);
+  for (const contract::Member& member : status.group.members) {
+    if (!member.reachable.has_value()) status.missing_nodes.push_back(member.node);
+  }
   if (!request.checksum) co_return status;
   CO_TRYV(authorise(context, call, Permission::operate, "cluster.checksum", "state"));
   CO_TRY(const auto sum, co_await query_state(context, call, Work::scan,

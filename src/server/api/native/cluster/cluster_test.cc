@@ -50,7 +50,7 @@ TEST_F(Cluster, SaysThatDetailsAreUnknownWhenTheLeaderDoesNotAnswer) {
   EXPECT_TRUE(members[0].as_object().contains("match"));
   EXPECT_FALSE(members[1].as_object().contains("reachable"));
   EXPECT_FALSE(members[2].as_object().contains("behind"));
-  EXPECT_EQ(status.at("missing_nodes"), boost::json::array{2});
+  EXPECT_EQ(status.at("missing_nodes"), (boost::json::array{2, 3}));
 }
 
 TEST_F(Cluster, HasAChecksumThatChangesOnlyWithTheState) {
