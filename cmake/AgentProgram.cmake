@@ -2,17 +2,18 @@
 #
 # Its files are compiled once more: each function gets a section of its own, so that the linker drops what is not used
 # with the libraries that it would need. fmt and spdlog are header-only here, since Debian has them as shared libraries only.
-set(names_base asio_impl async/deadline clock crypto/certificate crypto/crypto error log system/file system/host_port
+set(names_base asio_impl async/deadline clock compression
+  crypto/certificate crypto/crypto error log system/file system/host_port
   text/table text/text)
 set(names_model noun quote types)
 set(names_documents formats/format_check formats/format_yaml formats/yaml_cpp_workarounds keys/flat_json keys/flat_keys
   keys/flat_properties keys/flat_scalar keys/flat_toml keys/flat_yaml keys/nested_keys keys/properties_text
   keys/document_tree keys/merged_document keys/source_selection)
 set(names_contract common configs/configs configs/published configs/watch operation record type)
-set(names_client call)
+set(names_client call difference)
 set(names_agent action atomic_file config_watcher configs environment_variables managed_files merged_configs
   process_group program server_pool settings template)
-set(names_http beast_impl client/client client/url message/request_response message/response_head
+set(names_http beast_impl client/client client/url message/dictionary message/request_response message/response_head
   transport/channel_binding transport/static_build)
 set(names_cli address agent/agent agent/agent_options agent/run cli complete completion help_format option_checks
   session signals table_output terminal translated users/credentials version yaml)

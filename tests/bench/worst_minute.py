@@ -14,6 +14,7 @@ from bed import Loopback
 from client import Client, config, log_in
 from group import Group
 from node import ADMIN_PASSWORD, Node, free_port, wait_until
+from transfer import measure_transfer
 from zip_files import zipped
 
 CROWD = 2_000
@@ -216,4 +217,5 @@ MEASUREMENTS = {
     "logins": measure_logins,
     "without-majority": measure_without_majority,
     "history": measure_history,
+    "transfer": measure_transfer,
 }

@@ -157,13 +157,14 @@ REQUESTS = {
         *(f"/v1/{part}/{{what...}}" for part in "agent catalog health connect query acl event operator".split())
     ),
     **constant(*(f"/apollo/{{env}}/services/{name}" for name in ("config", "admin", "meta"))),
+    **constant("/apollo/{env}/incremental/services/config"),
     **{
         f"/apollo/{{env}}/{form}/{{app}}/{{cluster}}/{{namespace...}}": [
             request(f"/apollo/dev/{form}/app1/default/{name}", None, headers)
             for name in ("application", "a.yaml", "secret.yaml")
             for headers in ({}, {"Authorization": "Apollo app1:c2lnbmF0dXJl", "Timestamp": "1"})
         ]
-        for form in ("configs", "configfiles", "configfiles/json", "configfiles/raw")
+        for form in ("configs", "incremental/configs", "configfiles", "configfiles/json", "configfiles/raw")
     },
     OPEN_API: apollo_open_api("")[:1],
     **{
@@ -176,6 +177,7 @@ REQUESTS = {
     **constant("/openapi/{what...}"),
     "/apollo/{env}/notifications": apollo_polls("/apollo/dev/notifications"),
     "/apollo/{env}/notifications/v2": apollo_polls("/apollo/dev/notifications/v2"),
+    "/apollo/{env}/incremental/notifications/v2": apollo_polls("/apollo/dev/incremental/notifications/v2"),
     "/spring/{env}/{file}": [request("/spring/dev/app1-default.yml")],
     "/spring/{env}/{application}/{profiles}": [
         request("/spring/dev/" + path) for path in ("app1/default", "another,app1/default", "beijing/app1-default.json")

@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "base/lru_cache.h"
 #include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/agent/hook.h"
@@ -21,6 +22,7 @@
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
+#include "client/difference.h"
 #include "contract/cluster/health.h"
 #include "contract/places/environments.h"
 
@@ -34,6 +36,7 @@ using std::chrono::milliseconds;
 constexpr milliseconds kLongPoll = 60s;
 constexpr milliseconds kFirstPause = 500ms;
 constexpr milliseconds kLongestPause = 15s;
+constexpr std::size_t kMostKnownContents = 32u << 20;  // bytes
 
 struct WatchOptions {
   std::vector<std::string> what;
@@ -105,6 +108,11 @@ class Watch {
   }
 
  private:
+  struct LastRead {
+    Version version = 0;
+    std::string content;
+  };
+
   // Starts at a given revision, at the beginning, or now.
   Result<> start() {
     TRYV(find_environments());
@@ -191,8 +199,18 @@ class Watch {
     TRY(const ConfigKey key, parse_key(change.key));
     // The request may go to a node that does not have this revision yet.
     const ReadConsistency fresh{.consistency = "", .min_revision = std::to_string(change.revision)};
-    return persistently(
-        [&] { return session_.call(client::consistent(client::request_of(contract::kReadConfig, {key}), fresh)); });
+    const auto send = [&](const http::ClientRequest& request) {
+      return persistently([&] { return session_.call(request); });
+    };
+    const LastRead* const last = last_reads_.find(change.key);
+    TRY(http::ClientResponse answer,
+        client::read_with_difference(send, client::consistent(client::request_of(contract::kReadConfig, {key}), fresh),
+                                     last != nullptr
+                                         ? client::KnownContent{.version = last->version, .content = last->content}
+                                         : client::KnownContent{}));
+    const Version version = parse_uint(answer.header("X-Config-Version"), "version").value_or(0);
+    last_reads_.put(change.key, {.version = version, .content = answer.body}, change.key.size() + answer.body.size());
+    return answer;
   }
 
   // What the command gets. Nothing if there is nothing to run it with; then the reason was printed.
@@ -253,6 +271,7 @@ class Watch {
   const SystemClock clock_;
   std::optional<Mono> until_;
   std::uint64_t revision_ = 0;
+  LruCache<LastRead> last_reads_{kMostKnownContents};  // by key: the server sends differences from them
 };
 
 Result<> watch(Session& session, const WatchOptions& options) {

@@ -51,8 +51,9 @@ Result<FirstConfigs> first_configs(ServerPool& servers, const std::vector<std::s
                                    std::chrono::milliseconds start_timeout, int stop) {
   const Mono until = mono_now() + start_timeout;
   std::minstd_rand random{std::random_device()()};
+  const Configs known = copy.load().value_or(Configs{});
   for (auto pause = kFirstPause;; pause = std::min(pause * 2, kLongestPause)) {
-    auto configs = read_configs(servers, names);
+    auto configs = read_configs(servers, names, known);
     if (configs) {
       save(copy, *configs);
       return FirstConfigs{.configs = *std::move(configs)};
@@ -114,7 +115,7 @@ void ConfigWatcher::run(const std::stop_token& stop, Configs configs, bool from_
   for (bool failing = from_disk; !stop.stop_requested();) {
     Result<bool> changed = false;
     if (mono_now() >= read + kReadAgain || from_disk) {
-      auto now = read_configs(servers_, names_, configs.revision);
+      auto now = read_configs(servers_, names_, configs, configs.revision);
       changed = now ? Result<bool>(now->by_key != configs.by_key) : fail(now.error());
       if (now) {
         configs = *std::move(now);

@@ -11,6 +11,7 @@
 #include "base/text/text.h"
 #include "client/agent/errors.h"
 #include "client/call.h"
+#include "client/difference.h"
 #include "contract/configs/watch.h"
 
 namespace cc::agent {
@@ -34,10 +35,17 @@ std::uint64_t number_in(const http::ClientResponse& answer, std::string_view hea
   return parse_uint(answer.header(header), header).value_or(0);
 }
 
+client::KnownContent known_content(const Configs& known, const std::string& key) {
+  const auto at = known.by_key.find(key);
+  if (at == known.by_key.end()) return {};
+  return {.version = at->second.version, .content = at->second.content};
+}
+
 // Reads a config at `revision` or later.
-Result<Config> read_config(ServerPool& servers, const std::string& key, Revision revision) {
-  TRY(http::ClientResponse answer,
-      servers.ask(from_revision(client::request_of(contract::kReadConfig, {ConfigKey::of(parts_of(key))}), revision)));
+Result<Config> read_config(ServerPool& servers, const std::string& key, Revision revision, const Configs& known) {
+  const auto send = [&](http::ClientRequest request) { return servers.ask(std::move(request)); };
+  const auto read = from_revision(client::request_of(contract::kReadConfig, {ConfigKey::of(parts_of(key))}), revision);
+  TRY(http::ClientResponse answer, client::read_with_difference(send, read, known_content(known, key)));
   if (!answer.header("X-Config-Masked").empty()) {
     return fail(errors::AgentSecretDenied{.key = key});
   }
@@ -67,14 +75,14 @@ Result<contract::Changes> watch_configs(ServerPool& servers, std::span<const std
 }
 
 // Reads the changed configs, and those that are published meanwhile. So configs that were published together are
-// updated together.
+// updated together. The server sends differences from `known`, where it can.
 Result<bool> take_changes(ServerPool& servers, std::span<const std::string> names, contract::Changes changes,
-                          Configs& configs) {
+                          const Configs& known, Configs& configs) {
   const bool any = !changes.changes.empty();
   for (int round = 0;; ++round) {
     for (const contract::Change& change : changes.changes) {
       auto config = change.deleted ? Result<Config>(fail(Code::not_found, ""))
-                                   : read_config(servers, change.key, change.revision);
+                                   : read_config(servers, change.key, change.revision, known);
       if (config) {
         configs.by_key.insert_or_assign(change.key, *std::move(config));
       } else if (config.error().code == Code::not_found) {
@@ -117,10 +125,11 @@ std::vector<const Config*> select(const Configs& configs, std::span<const std::s
   return found;
 }
 
-Result<Configs> read_configs(ServerPool& servers, std::span<const std::string> names, Revision at_least) {
+Result<Configs> read_configs(ServerPool& servers, std::span<const std::string> names, const Configs& known,
+                             Revision at_least) {
   Configs configs;
   TRY(contract::Changes all, watch_configs(servers, names, 0, milliseconds(0), at_least));
-  TRYV(take_changes(servers, names, std::move(all), configs));
+  TRYV(take_changes(servers, names, std::move(all), known, configs));
   return configs;
 }
 
@@ -128,7 +137,7 @@ Result<bool> await_change(ServerPool& servers, std::span<const std::string> name
   TRY(contract::Changes changes, watch_configs(servers, names, configs.revision, kLongPoll));
   // A copy, so that a lost connection does not leave a partial update.
   Configs next = configs;
-  TRY(const bool any, take_changes(servers, names, std::move(changes), next));
+  TRY(const bool any, take_changes(servers, names, std::move(changes), configs, next));
   configs = std::move(next);
   return any;
 }

@@ -39,8 +39,9 @@ Result<> check_name_of_configs(std::string_view name);
 std::vector<const Config*> select(const Configs& configs, std::span<const std::string> names);
 
 // Reads all of `names` at revision `at_least` or later, because other servers may be behind. Missing configs are not in
-// the result.
-Result<Configs> read_configs(ServerPool& servers, std::span<const std::string> names, Revision at_least = 0);
+// the result. `known`: the result of an earlier read, or nothing; only differences from it need to be sent.
+Result<Configs> read_configs(ServerPool& servers, std::span<const std::string> names, const Configs& known,
+                             Revision at_least = 0);
 // Waits for a change, for at most a minute. Returns true if `configs` has changed.
 Result<bool> await_change(ServerPool& servers, std::span<const std::string> names, Configs& configs);
 

@@ -130,7 +130,15 @@ Record describe(Of<ConfigToRead> of) {
                                       "sealed: return encrypted values in their encrypted form, also to readers with "
                                       "permission to see them. Use this to change a config and publish it again.",
                                       R"("sealed")")
-                    .schema(R"({"enum": ["sealed"]})"));
+                    .schema(R"({"enum": ["sealed"]})"),
+                in_header<&T::dictionary>(
+                    "Available-Dictionary",
+                    "The SHA-256 of a content of this config that the client has, in Base64 between colons. With "
+                    "Accept-Encoding: dcz, the response can be the difference from it (RFC 9842).",
+                    R"(":pZGm1Av0IEBKARczz7exkNYsZb8LzaMrV7J32a2fFG4=:")"),
+                in_header<&T::dictionary_id>(
+                    "Dictionary-ID", "The version of that content, in quotation marks. Default: the previous version",
+                    R"("\"3\"")"));
 }
 
 Record describe(Of<ConfigToPublish> of) {

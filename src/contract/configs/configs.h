@@ -80,6 +80,7 @@ struct ConfigToRead {
   std::string wait{}, if_none_match{};
   Revision last_event = 0;
   std::string values{};  // empty, or kSealedValues
+  std::string dictionary{}, dictionary_id{};
 };
 Record describe(Of<ConfigToRead>);
 inline constexpr const char* kSealedValues = "sealed";

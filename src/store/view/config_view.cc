@@ -28,6 +28,19 @@ struct TextHash {
   std::size_t operator()(std::string_view text) const noexcept { return std::hash<std::string_view>{}(text); }
 };
 
+// Memory for replaced releases with gray releases. The views of all threads share their contents.
+constexpr std::size_t kReplacedCacheSize = 16u << 20;
+
+std::size_t size_with_gray_releases(const Release& release) {
+  const auto size = [](const Release& one) {
+    return (sizeof(Release) + one.content.size()) * (one.with_values ? 2 : 1);
+  };
+  std::size_t bytes = size(release);
+  for (const ReleasePtr& content : release.gray->contents())
+    bytes += size(*content);
+  return 2 * bytes;  // instances get copies: GrayReleases::release_for
+}
+
 // Memory for unpacked copies of frequently read releases, for each I/O thread.
 constexpr std::size_t kUnpackedCacheSize = 64u << 20;
 
@@ -102,6 +115,7 @@ struct View::Impl {
   LruCache<ReleasePtr> unpacked_cache{cache_size(kUnpackedCacheSize)};  // by key; null: there is a newer release
   std::size_t unpackings = 0;
   ChangeCounters change_counters;
+  LruCache<ReleasePtr> replaced_cache{cache_size(kReplacedCacheSize)};  // by key; each has gray releases
   WatchedKeys keys, prefixes;
   std::map<std::size_t, std::size_t> prefix_lengths;  // length → places in `prefixes`
   std::set<std::pair<Revision, Waiter*>> awaiting;    // waiters for a revision
@@ -152,6 +166,10 @@ bool View::Impl::put(const PackedPtr& release) {
   if (const auto there = by_key.find(release->key()); there != by_key.end()) {
     if ((*there)->changed() >= release->changed()) return false;
     count(**there, false);
+    if ((*there)->gray() != nullptr) {
+      const ReleasePtr replaced = (*there)->unpack();
+      replaced_cache.put(replaced->key_text, replaced, size_with_gray_releases(*replaced));
+    }
     order_of(**there).erase({(*there)->changed(), there->get()});
     const_cast<PackedPtr&>(*there) = release;  // the key, which determines the order, is the same
     if (ReleasePtr* const before = unpacked_cache.find(release->key())) *before = nullptr;
@@ -234,6 +252,7 @@ void View::load(std::span<const PackedPtr> releases, Revision revision) {
   impl_->by_revision.clear();
   impl_->gray_by_change.clear();
   impl_->unpacked_cache = LruCache<ReleasePtr>(cache_size(kUnpackedCacheSize));
+  impl_->replaced_cache = LruCache<ReleasePtr>(cache_size(kReplacedCacheSize));
   impl_->configs = 0;
   impl_->content_bytes = 0;
   std::vector<ByRevision::value_type> by_revision;
@@ -319,6 +338,11 @@ ReleasePtr View::find(std::string_view key_text) const {
 ReleasePtr View::find(std::string_view key_text, const InstanceIdentity& who) const {
   ReleasePtr release = impl_->find_unpacked(key_text);
   return release && release->gray ? release->gray->release_for(release, who) : release;
+}
+
+ReleasePtr View::find_replaced(std::string_view key_text, const InstanceIdentity& who) const {
+  const ReleasePtr* const replaced = impl_->replaced_cache.find(key_text);
+  return replaced == nullptr ? nullptr : (*replaced)->gray->release_for(*replaced, who);
 }
 
 const PackedRelease* View::look_up(std::string_view key_text) const {

@@ -86,6 +86,9 @@ class View {
   ReleasePtr find(std::string_view key_text) const;
   // The release that `who` gets, which may be a gray release.
   ReleasePtr find(std::string_view key_text, const InstanceIdentity& who) const;
+  // What `who` got before the last change of a config that had gray releases: no history has their contents. Null if
+  // there was no such change, or if the limited memory for this was needed for later ones.
+  ReleasePtr find_replaced(std::string_view key_text, const InstanceIdentity& who) const;
   // The packed release, valid until the next load() or update(): for callers that need neither content nor checksums.
   const PackedRelease* look_up(std::string_view key_text) const;
   std::size_t configs() const;  // number of published configs

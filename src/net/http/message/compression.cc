@@ -6,6 +6,7 @@
 
 #include "base/compression.h"
 #include "base/text/text.h"
+#include "net/http/message/dictionary.h"
 #include "net/http/message/header_fields.h"
 
 namespace cc::http {
@@ -69,6 +70,7 @@ void AcceptedEncodings::add(std::string_view field_value) {
     const short weight = weight_of(element.substr(std::min(semicolon + 1, element.size())));
     if (equal_ignoring_case(name, "gzip") || equal_ignoring_case(name, "x-gzip")) gzip_ = weight;
     if (equal_ignoring_case(name, "zstd")) zstd_ = weight;
+    if (equal_ignoring_case(name, kDcz)) dcz_ = weight;
     if (equal_ignoring_case(name, "identity")) identity_ = weight;
     if (name == "*") any_ = weight;
   }

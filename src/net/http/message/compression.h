@@ -19,10 +19,12 @@ class AcceptedEncodings {
   Coding best() const;
   // For bodies that are stored as gzip.
   bool takes_gzip() const { return (gzip_ >= 0 ? gzip_ : any_) > 0; }
+  // See dictionary.h. `*` does not include it.
+  bool takes_dcz() const { return dcz_ > 0; }
 
  private:
   // Weights in thousandths, -1: not named.
-  short gzip_ = -1, zstd_ = -1, identity_ = -1, any_ = -1;
+  short gzip_ = -1, zstd_ = -1, dcz_ = -1, identity_ = -1, any_ = -1;
 };
 
 // Whether the server may compress the body: its type is compressible, it has 1 KiB to 1 MiB, and no header forbids it.

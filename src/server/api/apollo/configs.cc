@@ -13,6 +13,7 @@
 #include "documents/keys/nested_keys.h"
 #include "documents/keys/properties_text.h"
 #include "server/api/apollo/authentication.h"
+#include "server/api/apollo/incremental.h"
 #include "server/api/apollo/namespace.h"
 #include "server/api/apollo/request.h"
 #include "server/api/apollo/routes.h"
@@ -31,7 +32,12 @@ namespace {
 // waits 5 s for a response.
 constexpr std::chrono::seconds kLongestCatchUp{4};
 
-enum class Form { configs, json, properties, raw };
+enum class Form { configs, incremental, json, properties, raw };
+
+// Whether the keys are in an object that also has the release key.
+bool has_release_key(Form form) {
+  return form == Form::configs || form == Form::incremental;
+}
 
 // The namespace that a path names.
 struct Selected {
@@ -91,10 +97,11 @@ struct BodyParts {
 };
 
 service::AnswerKey answer_key_of(const BodyParts& parts) {
-  service::AnswerKey key(parts.form == Form::configs ? "apollo configs"
-                         : parts.form == Form::json  ? "apollo json"
-                                                     : "apollo properties");
-  if (parts.form == Form::configs) key.add(parts.application).add(parts.cluster).add(parts.name);
+  service::AnswerKey key(parts.form == Form::configs       ? "apollo configs"
+                         : parts.form == Form::incremental ? "apollo incremental"
+                         : parts.form == Form::json        ? "apollo json"
+                                                           : "apollo properties");
+  if (has_release_key(parts.form)) key.add(parts.application).add(parts.cluster).add(parts.name);
   key.add(parts.is_text ? "text" : "").add_source(parts.given.own.get()).add_source(parts.given.shared.get());
   return key;
 }
@@ -111,6 +118,11 @@ Task<Result<std::vector<service::FlatConfigPtr>>> parsed_configs(service::Contex
   co_return configs;
 }
 
+std::string namespace_members(const BodyParts& parts) {
+  return fmt::format(R"("appId":{},"cluster":{},"namespaceName":{})", json_text(parts.application),
+                     json_text(parts.cluster), json_text(parts.name));
+}
+
 std::string body_of(const BodyParts& parts, const std::vector<service::FlatConfigPtr>& configs) {
   FlatKeys keys;
   if (parts.is_text) keys.push_back({"content", (parts.given.own ? parts.given.own : parts.given.shared)->content});
@@ -119,9 +131,22 @@ std::string body_of(const BodyParts& parts, const std::vector<service::FlatConfi
   if (parts.form == Form::properties) return properties_text(keys);
   std::string configurations = flat_json(keys);
   if (parts.form == Form::json) return configurations;
-  return fmt::format(R"({{"appId":{},"cluster":{},"namespaceName":{},"configurations":{},"releaseKey":"{}"}})",
-                     json_text(parts.application), json_text(parts.cluster), json_text(parts.name), configurations,
+  return fmt::format(R"({{{},"configurations":{},"releaseKey":"{}"}})", namespace_members(parts), configurations,
                      parts.release_key);
+}
+
+// Sets the body to the changes since the client's release key. False if it must get all keys.
+Task<bool> try_incremental_body(service::Context& context, const service::Call& call, const http::Request& request,
+                                const BodyParts& parts, http::Response& response) {
+  const std::string known = request.query("releaseKey").value_or("");
+  const std::string members = fmt::format(R"({},"releaseKey":"{}")", namespace_members(parts), parts.release_key);
+  service::AnswerPtr changes = co_await incremental_body(
+      context, parts.given,
+      {.caller = call.caller->name, .who = call.instance, .release_key = known, .members = members});
+  if (!changes) co_return false;
+  const std::string_view bytes = changes->bytes;
+  response.shared_body(std::move(changes), bytes);
+  co_return true;
 }
 
 // --- a read ---
@@ -156,9 +181,10 @@ Task<Result<http::Response>> read(service::Context& context, Selections& selecti
   note_readers(context, request, *call.session, found, call.instance);
   context.reads->add(environment);
   if (form == Form::raw) co_return raw_answer(given.own ? given.own : given.shared);
-  const std::string release_key =
-      given == selected->published ? selected->release_key : release_key_of(given.own, given.shared);
-  if (form == Form::configs && request.target.contains("releaseKey=") && request.query("releaseKey") == release_key)
+  const std::string release_key = form == Form::incremental      ? incremental_release_key(given)
+                                  : given == selected->published ? selected->release_key
+                                                                 : release_key_of(given.own, given.shared);
+  if (has_release_key(form) && request.target.contains("releaseKey=") && request.query("releaseKey") == release_key)
     co_return http::Response(304);
 
   const BodyParts parts{.form = form,
@@ -171,6 +197,9 @@ Task<Result<http::Response>> read(service::Context& context, Selections& selecti
   http::Response response(200);
   mark_user_content(response, media_type(form == Form::properties ? Format::text : Format::json));
   mark_stale(context, response);
+  if (form == Form::incremental && !parts.is_text) {
+    if (co_await try_incremental_body(context, call, request, parts, response)) co_return response;
+  }
   service::AnswerKey key = answer_key_of(parts);
   if (try_shared_body(context, request, key, response)) co_return response;
   CO_TRY(const auto configs, co_await parsed_configs(context, call, parts));
@@ -199,8 +228,9 @@ Task<http::Response> answer_client(service::Context& context, Selections& select
 void add_config_routes(http::Router& router, service::Context& context, const RoutePrefix& at) {
   const auto selections = std::make_shared<Selections>();
   for (const auto& [path, form] :
-       {std::pair("configs", Form::configs), std::pair("configfiles", Form::properties),
-        std::pair("configfiles/json", Form::json), std::pair("configfiles/raw", Form::raw)}) {
+       {std::pair("configs", Form::configs), std::pair("incremental/configs", Form::incremental),
+        std::pair("configfiles", Form::properties), std::pair("configfiles/json", Form::json),
+        std::pair("configfiles/raw", Form::raw)}) {
     at.add(router, fmt::format("/{}/{{app}}/{{cluster}}/{{namespace...}}", path),
            [&context, selections, form](http::Request& request) {
              return answer_client(context, *selections, request, form);

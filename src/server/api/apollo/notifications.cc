@@ -203,7 +203,7 @@ Task<http::Response> poll_notifications(service::Context& context, http::Request
 }  // namespace
 
 void add_notification_routes(http::Router& router, service::Context& context, const RoutePrefix& at) {
-  for (const char* path : {"/notifications/v2", "/notifications"})
+  for (const char* path : {"/notifications/v2", "/notifications", "/incremental/notifications/v2"})
     at.add(router, path, [&context](http::Request& request) { return poll_notifications(context, request); });
 }
 

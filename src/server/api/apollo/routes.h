@@ -5,6 +5,7 @@
 //   configs/{app}/{cluster}/{ns}      the keys of a namespace                        configs.cc
 //   configfiles/…                     the same as JSON, properties or the text       configs.cc
 //   notifications/v2                  waits for changes of namespaces                notifications.cc
+//   incremental/…                     what apollo-client 2.5 needs, with changes     incremental.cc
 //
 // Applications, clusters and namespaces of Apollo correspond to those of the config center; the namespace `application`
 // is the config application.properties, or application.yaml, .yml, .json, .toml as flat keys. Public namespaces are the

@@ -4,7 +4,9 @@
 
 #include "base/text/text.h"
 #include "contract/configs/configs.h"
+#include "net/http/message/dictionary.h"
 #include "server/api/native/body_check.h"
+#include "server/api/native/configs/difference.h"
 #include "server/api/native/errors.h"
 #include "server/api/native/handler.h"
 #include "server/api/native/long_poll.h"
@@ -57,7 +59,11 @@ http::Response read_now(service::Context& context, const http::Request& request)
 }
 
 Task<Result<http::Response>> read_as_asked(service::Context& context, service::Call call, http::Request& request) {
-  co_return read_newest(context, call, request);
+  CO_TRY(http::Response whole, read_newest(context, call, request));
+  auto dictionary = dictionary_of(request);
+  if (!dictionary) co_return whole;
+  co_return co_await as_difference(context, call.caller->name, call.instance, *std::move(dictionary),
+                                   ready(std::move(whole)));
 }
 
 Task<Result<http::Response>> read_gray(service::Context& context, service::Call call, http::Request& request) {
@@ -130,6 +136,16 @@ http::Response poll_answer(const service::Context& context, const http::Request&
     response.header("X-Config-Deleted", "true");
   }
   return response;
+}
+
+Task<http::Response> wait_for_config(service::Context& context, http::Request& request) {
+  auto dictionary = dictionary_of(request);  // waiting frees the headers
+  auto waiting = waiting_in_query(context, request);
+  if (!dictionary || !waiting) return wait_or_stream(context, request, std::move(waiting), poll_answer);
+  std::string caller = waiting->session->instance_owner();
+  InstanceIdentity who = waiting->instance;
+  return as_difference(context, std::move(caller), std::move(who), *std::move(dictionary),
+                       wait_or_stream(context, request, std::move(waiting), poll_answer));
 }
 
 // --- changing ---
@@ -231,7 +247,8 @@ void add_config_routes(Routes& routes) {
       [&context, by_version = authenticated(context, read_version), by_gray = authenticated(context, read_gray),
        as_asked = authenticated(context, read_as_asked)](http::Request& request) -> Task<http::Response> {
         const bool events = wants_events(request);
-        if (!events && !request.target.contains('?')) return ready(read_now(context, request));
+        if (!events && !request.target.contains('?') && request.header(http::kAvailableDictionary).empty())
+          return ready(read_now(context, request));
         if (const auto known = only_query_of_read(request, {"version", "after", "wait", "gray"}); !known) {
           return ready(http::Response::error(known.error(), request.request_id));
         }
@@ -240,9 +257,7 @@ void add_config_routes(Routes& routes) {
           if (!events && !request.query("after") && !request.query("wait")) return by_version(request);
           return ready(http::Response::error(errors::VersionWithWaiting{}, request.request_id));
         }
-        if (events || request.query("after") || request.query("wait")) {
-          return wait_or_stream(context, request, waiting_in_query(context, request), poll_answer);
-        }
+        if (events || request.query("after") || request.query("wait")) return wait_for_config(context, request);
         return as_asked(request);
       },
       http::Cost::bounded);

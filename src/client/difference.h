@@ -1,0 +1,25 @@
+// Reads a config as its difference from a content that the client has: docs/api.md, "Differences".
+#pragma once
+
+#include <functional>
+#include <string_view>
+
+#include "base/result.h"
+#include "model/types.h"
+#include "net/http/client/client.h"
+
+namespace cc::client {
+
+// What an earlier read of the same config has returned. Empty if there was none.
+struct KnownContent {
+  Version version = 0;
+  std::string_view content{};
+};
+
+using Send = std::function<Result<http::ClientResponse>(http::ClientRequest)>;
+
+// Sends `request`, which is of contract::kReadConfig. The body of the result is always the whole content. If a
+// difference does not give the content with the server's checksum, the request is sent again without asking for one.
+Result<http::ClientResponse> read_with_difference(const Send& send, http::ClientRequest request, KnownContent known);
+
+}  // namespace cc::client

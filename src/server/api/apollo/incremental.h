@@ -1,0 +1,31 @@
+// Incremental responses for apollo-client 2.5: the changed keys since the releases that its release key names.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "base/async/task.h"
+#include "server/api/apollo/namespace.h"
+#include "server/service/answer_cache.h"
+#include "server/service/context.h"
+
+namespace cc::api::apollo {
+
+// Like release_key_of(), but any node can find the contents by it: "r127-v3-5d41402abc4b2a76" for each release. The
+// client cannot check the result of changes, so the last part identifies the content, also after a restore. With
+// secrets it is release_key_of(). `given`: the releases in the form that the caller gets.
+std::string incremental_release_key(const Found& given);
+
+struct IncrementalRequest {
+  std::string_view caller;  // its name
+  const InstanceIdentity& who;
+  std::string_view release_key;  // of the client
+  std::string_view members;      // those that the response has in any case, as JSON: "appId":"shop",…
+};
+
+// The body with the changes that lead to `given`. Null if the base is unknown or they do not pay: then send all keys.
+// requires: the caller may read `given`, and the namespace has keys, not a text.
+Task<service::AnswerPtr> incremental_body(service::Context& context, const Found& given,
+                                          const IncrementalRequest& request);
+
+}  // namespace cc::api::apollo
