@@ -166,7 +166,8 @@ std::vector<std::string_view> Request::headers(std::string_view name) const {
 std::optional<std::string> Request::query(std::string_view name) const {
   std::optional<std::string> found;
   each_parameter(target, [&](std::string_view key, std::string_view value) {
-    if (key != name && decode_parameter(key) != name) return false;
+    const auto is_escape = [](char c) { return c == '%' || c == '+'; };
+    if (key != name && (std::ranges::none_of(key, is_escape) || decode_parameter(key) != name)) return false;
     found = decode_parameter(value);
     return true;
   });

@@ -43,7 +43,7 @@ Task<Result<service::Call>> await_read_consistency(service::Context& context, se
 Task<http::Response> answer_read(service::Context& context, const Action& act, service::Call call,
                                  http::Request& request) {
   Result<http::Response> response;
-  if (!request.target.contains('?')) {
+  if (!request.query(kConsistency) && !request.query(kMinRevision)) {
     response = co_await act(context, std::move(call), request);
   } else if (auto fresh = co_await await_read_consistency(context, std::move(call), request); fresh) {
     response = co_await act(context, *std::move(fresh), request);

@@ -54,8 +54,11 @@ Task<Result<service::Call>> admit_client(service::Context& context, const http::
 
 void note_readers(service::Context& context, const http::Request& request, const service::Call& call,
                   const PropertySources& sources) {
-  for (const PropertySource& source : sources)
-    record_client(context, request, *call.session, *source.config->release, "spring", &call.instance);
+  const service::FlatConfig* noted = nullptr;  // the documents of a config usually follow each other
+  for (const PropertySource& source : sources) {
+    if (std::exchange(noted, source.config.get()) != source.config.get())
+      record_client(context, request, *call.session, *source.config->release, "spring", &call.instance);
+  }
 }
 
 // --- the configuration of an application ---
