@@ -222,4 +222,9 @@ Task<http::Response> ready(http::Response response) {
   co_return std::move(response);
 }
 
+Task<http::Response> once_settled(service::Context& context, http::Response response) {
+  if (!service::is_all_settled(context)) co_await service::await_settled(context, context.view.revision());
+  co_return std::move(response);
+}
+
 }  // namespace cc::api

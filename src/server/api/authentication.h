@@ -74,5 +74,8 @@ void mark_stale(const service::Context& context, http::Response& response);
 
 // A response that is available immediately, as the result of a handler.
 Task<http::Response> ready(http::Response response);
+// For a response that tells a client of changes, and was built from the view as it is now:
+// server/service/cluster/settled.h.
+Task<http::Response> once_settled(service::Context& context, http::Response response);
 
 }  // namespace cc::api

@@ -280,6 +280,7 @@ void IoThread::handle_message(const Message& message, Mono committed) {
   if (message.schemas) context_.schemas = message.schemas;
   if (message.directory) service::replace_directory(context_, message.directory);
   if (!message.revoked_tokens.empty()) service::revoke_tokens(context_, message.revoked_tokens);
+  if (message.revision > view_.revision()) service::note_unsettled_change(context_);
   if (message.everything) {
     view_.load(message.releases, message.revision);
   } else {

@@ -467,6 +467,7 @@ Result<> RetryingSender::send_next(Sender& sender, const Subscription& subscript
       changes.all = false;
     }
     changes.records.shrink_to_fit();
+    source_.await_settled(stop);
   }
   std::span<const AuditRecord> left = changes.records;
   while (!left.empty()) {

@@ -57,6 +57,8 @@ class RetryingSender {
     std::function<Result<>(const std::vector<Progress>& progress, std::chrono::milliseconds patience,
                            const std::stop_token& stop)>
         record;
+    // Waits until a receiver can read all that the file contains at the other nodes of this site, too.
+    std::function<void(const std::stop_token& stop)> await_settled = [](const std::stop_token&) {};
   };
   // `clock` must outlive the sender.
   RetryingSender(Options options, Source source, const Clock& clock);

@@ -12,14 +12,6 @@
 
 namespace cc::service {
 
-// Shared by the waiting coroutine and the callback of the log, since either may be destroyed first. Only the I/O thread
-// accesses it; the log's thread only passes the pointer on.
-struct Pending {
-  Pending(asio::io_context& io, Mono::duration patience) : timer(io, patience) {}
-  asio::steady_timer timer;
-  std::optional<Result<std::string>> answer;
-};
-
 namespace {
 
 // The log reports its own timeouts, with the reason. This is the additional time before the caller gives up.

@@ -3,7 +3,11 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/steady_timer.hpp>
 
 #include "base/async/task.h"
 #include "base/clock.h"
@@ -13,7 +17,14 @@
 namespace cc::service {
 
 struct Context;
-struct Pending;  // a request to the log that a coroutine waits for
+
+// A request to the log. Shared by those who wait for its timer and the callback of the log, since either may be
+// destroyed first. Only the I/O thread accesses it; the log's thread only passes the pointer on.
+struct Pending {
+  Pending(asio::io_context& io, Mono::duration patience) : timer(io, patience) {}
+  asio::steady_timer timer;
+  std::optional<Result<std::string>> answer;
+};
 
 struct LogAnswer {
   std::shared_ptr<Pending> to;

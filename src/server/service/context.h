@@ -23,6 +23,7 @@
 #include "server/service/cluster/instances.h"
 #include "server/service/cluster/probes.h"
 #include "server/service/cluster/raft_group.h"
+#include "server/service/cluster/settled.h"
 #include "server/service/configs/flat_config_cache.h"
 #include "server/service/gray/gray_reads.h"
 #include "server/service/response_work.h"
@@ -121,6 +122,7 @@ struct Context : ServiceSettings, SharedParts {
   std::shared_ptr<const NameMappings> mappings = std::make_shared<const NameMappings>();
   std::string cluster_id{};
   std::uint32_t version = state::kNewestVersion;  // of the commands that may be proposed
+  UnsettledChanges unsettled{};
 
   // Its requests.
   bool draining = false;  // the node will stop soon, but still serves requests: load balancers should use another node

@@ -76,6 +76,9 @@ class Pipeline {
   // Rolls the machine back and rejects all undelivered proposals. Returns their number.
   std::size_t roll_back(const Error& why);
 
+  // Any thread. The newest command that the machine has begun to deliver.
+  Index delivered() const { return delivered_.load(std::memory_order_acquire); }
+
   // --- waiting for a flush; any thread ---
   bool flushed() const {
     return flushed_.load(std::memory_order_acquire) >= delivered_.load(std::memory_order_acquire);

@@ -64,10 +64,13 @@ Log::~Log() {
 
 void Log::propose(std::string command, Timeout timeout, Answer answer) {
   const Mono until = std::chrono::steady_clock::now() + timeout;
-  if (thread_->proposals.add(
-          command, until, false,
-          [answer = std::move(answer)](Result<std::string> outcome, Index) mutable { answer(std::move(outcome)); }))
-    thread_->wake();
+  auto once_settled = [answer = std::move(answer), settled = thread_->settled](Result<std::string> outcome,
+                                                                               Index index) mutable {
+    if (!outcome || index <= settled->get()) return answer(std::move(outcome));
+    settled->when_reached(
+        index, [answer = std::move(answer), outcome = std::move(outcome)]() mutable { answer(std::move(outcome)); });
+  };
+  if (thread_->proposals.add(command, until, false, std::move(once_settled))) thread_->wake();
 }
 
 void Log::read_barrier(Timeout timeout, Then then) {
@@ -80,7 +83,19 @@ bool Log::alone() const noexcept {
 }
 
 bool Log::stale() const noexcept {
-  return thread_->stale.load(std::memory_order_relaxed);
+  return thread_->stale.load(std::memory_order_relaxed) || !thread_->current();
+}
+
+Index Log::delivered() const noexcept {
+  return thread_->pipeline.delivered();
+}
+
+Index Log::settled() const noexcept {
+  return thread_->settled->get();
+}
+
+void Log::when_settled(Index index, std::move_only_function<void()> then) {
+  thread_->settled->when_reached(index, std::move(then));
 }
 
 void Log::change(Change change, Timeout timeout, Then then) {

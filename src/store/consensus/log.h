@@ -207,6 +207,7 @@ struct Status {
   // Clients should use other nodes. After its start, the node looks for the leader, for a few election timeouts, and
   // fetches what it has missed. The same after an interruption, if it takes longer than an election timeout. An
   // observer that reaches no voter waits one election timeout, and it keeps the clients that it has.
+  // Also set when the node has lagged for seconds behind another node of its site.
   bool catching_up = false;
   // The leader has reported that this node is no longer a member: its data is not updated any more.
   bool removed = false;
@@ -259,16 +260,28 @@ class Log {
   ~Log();
 
   // Any thread, any node. Runs `answer` exactly once, on any thread: with the result of apply(), after deliver() has
-  // made it visible on this node; or with `unavailable` (no leader in time, disk failure, shutdown), `exhausted` or
-  // `timeout`. After `unavailable` and `timeout` the outcome is unknown, unless nothing_was_done(). If the leader
-  // changes, the command is proposed again.
+  // made it visible on this node and it is settled(); or with `unavailable` (no leader in time, disk failure,
+  // shutdown), `exhausted` or `timeout`. After `unavailable` and `timeout` the outcome is unknown, unless
+  // nothing_was_done(). If the leader changes, the command is proposed again. A node that has had no leader for longer
+  // than an election takes, or cannot reach a majority, does not wait for `timeout`; neither do read_barrier() and
+  // change().
   void propose(std::string command, Timeout timeout, Answer answer);
 
   // For linearizable reads. Any thread, any node: runs `then` once, on any thread, when this node has delivered
   // everything that any node had acknowledged before the call; `unavailable` if no leader answered in time.
   void read_barrier(Timeout timeout, Then then);
-  // For reads without read_barrier(): see Status::stale. Any thread; costs nothing.
+  // For reads without read_barrier(): Status::stale, or this node may lack what is settled at another node of its site.
+  // Any thread; costs at most a look at the clock.
   bool stale() const noexcept;
+
+  // The newest entry that StateMachine::deliver() was called for. Any thread; costs nothing.
+  Index delivered() const noexcept;
+  // Each other node of this site has delivered the entries up to here, or is stale(): settling.h. The greatest Index if
+  // there is none to wait for. Any thread; costs nothing.
+  Index settled() const noexcept;
+  // Any thread. Runs `then` once, on any thread, when `index` is settled, or the log stops. That takes little more than
+  // a lease at most. requires: index <= delivered()
+  void when_settled(Index index, std::move_only_function<void()> then);
   // Whether this node is the only member of the group: no other node can have acknowledged a newer change. Any thread;
   // costs nothing.
   bool alone() const noexcept;

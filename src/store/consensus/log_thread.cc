@@ -125,7 +125,9 @@ void LogThread::turn() {
       // First: callers that leader_requests answers expect the current status.
       if (raft_->leader() != status.leader_id || raft_->members_index() != published_members_) publish();
       // While changes are refused, only essential ones wait.
-      leader_requests.run(*raft_, !disk_full_ || takes_essential_, std::chrono::steady_clock::now());
+      const Mono now = std::chrono::steady_clock::now();
+      refuse_without_leader(now);
+      leader_requests.run(*raft_, !disk_full_ || takes_essential_, now);
       raft_->flush();
     }
     // After that: the disk writes the next batch while this one is applied.
@@ -143,6 +145,7 @@ void LogThread::turn() {
     publish();
   }
   peer_calls.run(status.leader_id, std::chrono::steady_clock::now());
+  if (network_) settle();
   if (pipeline.flushed()) {
     uv_timer_stop(&committing_);
     pipeline.notify_flushed({});
@@ -168,6 +171,7 @@ void LogThread::turn() {
     phase_ = Phase::closed;
     leader_requests.reject_all(shut_down());
     peer_calls.stop();
+    settled->set(SettledIndex::kAll);
     network_.reset();  // first, because the network wakes this loop
     for (auto* handle : {reinterpret_cast<uv_handle_t*>(&woken), reinterpret_cast<uv_handle_t*>(&reopening_),
                          reinterpret_cast<uv_handle_t*>(&watching_), reinterpret_cast<uv_handle_t*>(&committing_),
@@ -191,8 +195,45 @@ void LogThread::tick() {
   discovery_.refuse_replaced(*network_, *raft_);
   discovery_.refuse_removed(*network_, *raft_);
   discovery_.connect(*network_, *raft_);
+  find_site();
   compare_states(now);
   report_voters(now);
+}
+
+void LogThread::refuse_without_leader(Mono now) {
+  leaderless_.check(raft_->last_contact(), now);
+  if (raft_->stale() && leaderless_.is_hopeless(discovery_.reaches_majority(raft_->members())))
+    leader_requests.give_up();
+}
+
+// What a node says of itself is newer than the log.
+void LogThread::find_site() {
+  std::vector<Settling::Other> others;
+  bool has_voters = false;
+  for (const Member& member : raft_->members().all) {
+    const bool self = member.node == options.node_id;
+    const NodeInfo* const info = discovery_.info_of(member.node);
+    const bool same_site = self || (info != nullptr ? info->site : member.site) == options.site;
+    has_voters = has_voters || (same_site && member.membership == Membership::voter);
+    if (!self && (info == nullptr || info->reports_progress))
+      others.push_back({.node = member.node, .same_site = same_site});
+  }
+  settling_.set_members(others, Settling::lease_for(options.election_timeout, has_voters));
+}
+
+// A delivery counts from its beginning: the machine handles it before any request that arrives later.
+void LogThread::settle() {
+  Settling::Situation situation;
+  if (phase_ == Phase::open) {
+    const bool leads = role_ == Role::leader;
+    situation = {.delivered = pipeline.applied(),
+                 .leader = leads ? NodeId() : raft_->leader(),
+                 .leads = leads,
+                 .contact = raft_->last_contact()};
+  } else if (only_voter_) {
+    situation = {.delivered = pipeline.delivered(), .leads = true, .contact = Mono::max()};
+  }
+  settling_.run(situation, std::chrono::steady_clock::now());
 }
 
 // --- opening and closing ---
@@ -323,6 +364,9 @@ void LogThread::handle_message(NodeId from, std::string bytes) {
     if (raft_->members().find(member_of(from)) != nullptr) peer_calls.handle_request(from, std::move(*call), now);
   } else if (auto* response = std::get_if<CallResponse>(&received->what)) {
     peer_calls.handle_response(from, std::move(*response));
+  } else if (auto* progress = std::get_if<ProgressReport>(&received->what)) {
+    if (!raft_->members().votes(member_of(from))) progress->sent_after = {};  // it cannot be the leader
+    settling_.received(from, *progress, now);
   } else if (const auto* report = std::get_if<HashReport>(&received->what)) {
     if (const MemberId member = member_of(from); raft_->members().find(member) != nullptr)
       pipeline.comparison().received(member, *report);
@@ -515,7 +559,7 @@ void LogThread::publish() {
   if (status.waits_for != discovery_.waits_for()) status.waits_for = discovery_.waits_for();
   status.removed = discovery_.removed() && status.stale;  // the node may have been added again
   status.stale = status.stale || (phase_ == Phase::open && !catch_up_.done());
-  status.catching_up = catch_up_.keeps_clients_away(now);
+  status.catching_up = catch_up_.keeps_clients_away(now) || settling_.is_left_behind();
   stale.store(status.stale, std::memory_order_relaxed);
   alone.store(only_voter_ && status.servers.size() == 1, std::memory_order_relaxed);
   status.log_bytes = log_bytes_;

@@ -17,12 +17,14 @@
 #include "store/consensus/catch_up.h"
 #include "store/consensus/commit_pipeline.h"
 #include "store/consensus/leader_requests.h"
+#include "store/consensus/leaderless.h"
 #include "store/consensus/log.h"
 #include "store/consensus/membership/peer_discovery.h"
 #include "store/consensus/messages.h"
 #include "store/consensus/peer_calls.h"
 #include "store/consensus/proposals.h"
 #include "store/consensus/raft_node.h"
+#include "store/consensus/settling.h"
 #include "store/consensus/snapshot/snapshot_files.h"
 #include "store/consensus/storage/log_files.h"
 #include "store/consensus/storage/log_folder.h"
@@ -51,6 +53,7 @@ class LogThread final : public RaftNode::Owner, public Network::Receiver {
     if (thread_.joinable()) thread_.join();
   }
   void wake() { uv_async_send(&woken); }
+  bool current() const noexcept { return settling_.current(clock_); }
   Result<> reload_tls() { return network_ ? network_->reload_tls() : Result<>(); }
   std::optional<Wall> certificate_expires() const { return network_ ? network_->certificate_expires() : std::nullopt; }
 
@@ -66,6 +69,7 @@ class LogThread final : public RaftNode::Owner, public Network::Receiver {
   PeerCalls peer_calls{options.node_id, 2 * options.election_timeout,
                        [this](const NodeId& to, std::string bytes) { network_->send(to, std::move(bytes)); },
                        LeaderRequests::random_id()};
+  const std::shared_ptr<SettledIndex> settled = std::make_shared<SettledIndex>([this] { wake(); });
   std::atomic<bool> stopping = false;
   std::atomic<bool> snapshot_wanted = false;
   std::atomic<bool> stale = true, alone = false;
@@ -114,6 +118,7 @@ class LogThread final : public RaftNode::Owner, public Network::Receiver {
     post([this, node] {
       discovery_.connection_lost(node);
       peer_calls.connection_lost(node);
+      settling_.connection_lost(node);
       leader_requests.ask_again(node);
     });
   }
@@ -144,6 +149,9 @@ class LogThread final : public RaftNode::Owner, public Network::Receiver {
   void measure();
   void compare_clocks();
   void compare_states(Mono now);
+  void refuse_without_leader(Mono now);
+  void find_site();
+  void settle();
   void publish();
 
   // The other nodes.
@@ -208,6 +216,10 @@ class LogThread final : public RaftNode::Owner, public Network::Receiver {
   PeerDiscovery discovery_{options, machine, folder.member()};
   PeerTrust trust_{options, folder.member()};
   CatchUp catch_up_{leader_requests, options.election_timeout};
+  Leaderless leaderless_{options.election_timeout};
+  Settling settling_{settled, [this](const NodeId& to, const ProgressReport& report) {
+                       if (network_) network_->send(to, encode(report));
+                     }};
 };
 
 }  // namespace cc::consensus

@@ -12,7 +12,7 @@
 namespace cc::consensus {
 namespace {
 
-enum class What : std::uint8_t { message = 1, snapshot, request, reply, hashes, voters, call, call_response };
+enum class What : std::uint8_t { message = 1, snapshot, request, reply, hashes, voters, call, call_response, progress };
 
 Result<Request> decode_request(BinaryReader in) {
   Request request;
@@ -97,6 +97,19 @@ Result<CallResponse> decode_call_response(BinaryReader in) {
   return response;
 }
 
+Result<ProgressReport> decode_progress_report(BinaryReader in) {
+  ProgressReport report{.delivered = in.get<Index>()};
+  for (Mono* each : {&report.sent, &report.sent_after}) {
+    const auto ticks = in.get<std::uint64_t>();
+    if (ticks >> 62 != 0) return not_understood();  // sums of times must not overflow
+    *each = Mono(Mono::duration(ticks));
+  }
+  report.current = in.get<std::uint8_t>() != 0;
+  report.waits = in.get<std::uint8_t>() != 0;
+  if (!in.at_end()) return not_understood();
+  return report;
+}
+
 }  // namespace
 
 std::unexpected<Error> not_understood() {
@@ -177,6 +190,17 @@ std::string encode(const CallResponse& response) {
   return out.take();
 }
 
+std::string encode(const ProgressReport& report) {
+  BinaryWriter out({}, 32);
+  out.put(static_cast<std::uint8_t>(What::progress));
+  out.put(report.delivered);
+  for (const Mono each : {report.sent, report.sent_after})
+    out.put(static_cast<std::uint64_t>(each.time_since_epoch().count()));
+  out.put(static_cast<std::uint8_t>(report.current));
+  out.put(static_cast<std::uint8_t>(report.waits));
+  return out.take();
+}
+
 Result<Received> decode(std::string bytes) {
   Received out{.bytes = std::make_shared<const std::string>(std::move(bytes)), .what = RaftMessage{}};
   const std::string_view all = *out.bytes;
@@ -204,6 +228,10 @@ Result<Received> decode(std::string bytes) {
     }
     case What::call_response: {
       TRY(out.what, decode_call_response(BinaryReader(all.substr(1))));
+      return out;
+    }
+    case What::progress: {
+      TRY(out.what, decode_progress_report(BinaryReader(all.substr(1))));
       return out;
     }
     case What::reply: {

@@ -14,6 +14,7 @@
 #include "store/consensus/engine/cc_raft.h"
 #include "store/consensus/log.h"
 #include "store/consensus/membership/peer_trust.h"
+#include "store/consensus/settling.h"
 #include "store/consensus/state_comparison.h"
 
 namespace cc::consensus {
@@ -51,6 +52,7 @@ std::string encode(const HashReport& report);
 std::string encode(const VoterList& list);
 std::string encode(const CallRequest& request);
 std::string encode(const CallResponse& response);
+std::string encode(const ProgressReport& report);
 
 struct RaftMessage {
   bool snapshot = false;  // the message offers a snapshot
@@ -59,7 +61,7 @@ struct RaftMessage {
 
 struct Received {
   std::shared_ptr<const std::string> bytes;  // `what` refers to these bytes
-  std::variant<RaftMessage, Request, Reply, HashReport, VoterList, CallRequest, CallResponse> what;
+  std::variant<RaftMessage, Request, Reply, HashReport, VoterList, CallRequest, CallResponse, ProgressReport> what;
 };
 // corruption for an unknown message. The content of a Raft message is checked by raft-rs.
 Result<Received> decode(std::string bytes);

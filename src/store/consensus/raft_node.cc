@@ -398,6 +398,22 @@ bool RaftNode::stale() const {
   return role() != Role::leader && clock_.now() - leader_heard_ >= options_.election_timeout;
 }
 
+Mono RaftNode::last_contact() const {
+  if (only_voter()) return Mono::max();
+  if (role() != Role::leader) return leader_heard_;
+  const auto heard_from_majority_since = [this](Mono since) {
+    std::size_t voters = members_.votes(self_) ? 1 : 0;
+    for (const auto& [member, at] : heard_)
+      voters += at >= since && members_.votes(member) ? 1 : 0;
+    return voters >= members_.majority();
+  };
+  Mono newest{};
+  for (const auto& [member, at] : heard_) {
+    if (at > newest && members_.votes(member) && heard_from_majority_since(at)) newest = at;
+  }
+  return newest;
+}
+
 NodeId RaftNode::node_of(MemberId id) const {
   if (id == 0) return {};
   const Member* const member = members_.find(id);

@@ -137,6 +137,8 @@ class RaftNode final : LogStorage::Owner, SnapshotTaker::Owner {
   bool formed() const { return status_.last > 1; }
   bool stale() const;                                  // it has not heard of any leader for an election timeout
   Mono leader_heard() const { return leader_heard_; }  // the last message from any leader
+  // The same; on the leader, the time since which it has heard from a majority. Mono::max() on the only voter.
+  Mono last_contact() const;
   NodeId leader() const { return node_of(status_.leader); }
   Term term() const { return status_.term; }
   Index first() const { return status_.first; }

@@ -28,10 +28,6 @@
 namespace cc::api::apollo {
 namespace {
 
-// A client that is notified of a change and then receives the old content asks again only after minutes. apollo-client
-// waits 5 s for a response.
-constexpr std::chrono::seconds kLongestCatchUp{4};
-
 enum class Form { configs, incremental, json, properties, raw };
 
 // Whether the keys are in an object that also has the release key.
@@ -152,8 +148,7 @@ Task<bool> try_incremental_body(service::Context& context, const service::Call& 
 // --- a read ---
 
 bool must_catch_up(const service::Context& context, const http::Request& request) {
-  const KnownRevision known = known_revision(request);
-  return known.revision > context.view.revision() || (known.was_told && !known.says_what);
+  return known_revision(request) > context.view.revision();
 }
 
 // Captures: environment, application, cluster, namespace.
@@ -161,10 +156,9 @@ Task<Result<http::Response>> read(service::Context& context, Selections& selecti
                                   service::SessionPtr session) {
   const std::string &environment = request.captures.at(0), &application = request.captures.at(1);
   CO_TRY(service::Call call, call_of_client(context, request, session, environment, application));
-  // Another node may have notified the client: it must not receive older content.
+  // A client that was notified at another site and then receives the old content asks again only after minutes.
   if (must_catch_up(context, request)) {
-    const Mono until = std::min<Mono>(call.deadline, context.clock.now() + kLongestCatchUp);
-    static_cast<void>(co_await service::await_consistency(context, session, until, {.strong = true}));
+    static_cast<void>(co_await service::await_revision_of_client(context, session, known_revision(request)));
     CO_TRY(call, call_of_client(context, request, session, environment, application));
   }
 

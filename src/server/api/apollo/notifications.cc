@@ -124,7 +124,7 @@ struct Poll {
   InstanceIdentity instance;
   std::vector<view::Interest> interests;
   bool with_shared = false;
-  bool is_ahead = false;  // the client has an ID that this node does not have yet
+  Revision newest_id = 0;  // of the client
 };
 
 Result<Poll> poll_of(service::Context& context, const http::Request& request) {
@@ -138,7 +138,7 @@ Result<Poll> poll_of(service::Context& context, const http::Request& request) {
   poll.with_shared = reads_shared(context, *call.caller, place.environment);
   const Revision newest = context.view.revision();
   for (const WatchedNamespace& one : followed) {
-    poll.is_ahead = poll.is_ahead || one.after > newest;
+    poll.newest_id = std::max(poll.newest_id, one.after);
     for (Source& source : sources_of(context, place, one.name, poll.with_shared, poll.instance)) {
       poll.interests.push_back(
           {.text = std::move(source.text), .prefix = !one.name.is_text, .after = seen_by(one, newest)});
@@ -150,14 +150,15 @@ Result<Poll> poll_of(service::Context& context, const http::Request& request) {
 
 // nullopt when the client must keep waiting. Not inlined, because its variables would then be part of the coroutine's
 // frame.
-[[gnu::noinline]] std::optional<http::Response> answer_of(const service::Context& context, const http::Request& request,
-                                                          service::Watch& watch, bool with_shared) {
-  if (watch.refused()) return spring_error(context, *watch.refused(), request);
-  if (watch.stopping()) return http::Response(304);
-  if (auto news = news_for(context, request, with_shared, watch.instance())) return news;
+[[gnu::noinline]] std::optional<Task<http::Response>> answer_of(service::Context& context, const http::Request& request,
+                                                                service::Watch& watch, bool with_shared) {
+  if (watch.refused()) return ready(spring_error(context, *watch.refused(), request));
+  if (watch.stopping()) return ready(http::Response(304));
+  if (auto news = news_for(context, request, with_shared, watch.instance()))
+    return once_settled(context, *std::move(news));
   // The time is up, or the change was to another config whose name has the same prefix.
   const auto changes = watch.changes(1);
-  if (changes.releases.empty()) return http::Response(304);
+  if (changes.releases.empty()) return ready(http::Response(304));
   watch.advance(changes.revision);
   return std::nullopt;
 }
@@ -170,18 +171,8 @@ Task<http::Response> wait_for_news(service::Context& context, http::Request& req
   for (;;) {
     while (watch.must_wait(until))
       co_await watch.sleep();
-    if (auto response = answer_of(context, request, watch, with_shared)) co_return *std::move(response);
+    if (auto response = answer_of(context, request, watch, with_shared)) co_return co_await *std::move(response);
   }
-}
-
-// The client has an ID from a node that is ahead of this one, or from another server: the leader knows the current
-// revision.
-Task<http::Response> catch_up_and_wait(service::Context& context, http::Request& request, Poll poll) {
-  const Mono deadline = context.clock.now() + std::min<Mono::duration>(context.timeout, kLongestPoll);
-  if (!co_await service::await_consistency(context, poll.session, deadline, {.strong = true}))
-    co_return http::Response(304);
-  co_return co_await wait_for_news(context, request, std::move(poll.session), std::move(poll.instance),
-                                   std::move(poll.interests), poll.with_shared);
 }
 
 Task<http::Response> pause(service::Context& context) {
@@ -190,12 +181,20 @@ Task<http::Response> pause(service::Context& context) {
   co_return http::Response(304);
 }
 
+// The client has an ID from a node that is ahead of this one, or from another server.
+Task<http::Response> catch_up_and_wait(service::Context& context, http::Request& request, Poll poll) {
+  if (!co_await service::await_revision_of_client(context, poll.session, poll.newest_id))
+    co_return co_await pause(context);
+  co_return co_await wait_for_news(context, request, std::move(poll.session), std::move(poll.instance),
+                                   std::move(poll.interests), poll.with_shared);
+}
+
 Task<http::Response> poll_notifications(service::Context& context, http::Request& request) {
   auto poll = poll_of(context, request);
   if (!poll && poll.error().code != Code::exhausted) return ready(spring_error(context, poll.error(), request));
   request.begin_to_wait();
   if (!poll) return pause(context);
-  if (poll->is_ahead) return catch_up_and_wait(context, request, *std::move(poll));
+  if (poll->newest_id > context.view.revision()) return catch_up_and_wait(context, request, *std::move(poll));
   return wait_for_news(context, request, std::move(poll->session), std::move(poll->instance),
                        std::move(poll->interests), poll->with_shared);
 }

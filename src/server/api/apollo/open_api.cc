@@ -285,8 +285,10 @@ Task<Result<http::Response>> serve_open_route(service::Context& context, const O
                                               const http::Request& http) {
   const std::string authorization = open_api_authorization(http);
   CO_TRY(service::Call call, call_of(context, http, authorization));
-  // The previous request of the pipeline may have gone to another node.
-  CO_TRY(call, co_await await_read_consistency(context, std::move(call), http, authorization, {.strong = true}));
+  // A change begins with a look at the state, and the previous request of the pipeline may have gone to another site.
+  if (route.method != http::Method::get) {
+    CO_TRY(call, co_await await_read_consistency(context, std::move(call), http, authorization, {.strong = true}));
+  }
   call.instance = {};            // the main release, not a gray one
   call.idempotency_key.clear();  // one request can make several commands
   OpenRequest request{.context = context, .call = std::move(call), .http = http, .address = {}};

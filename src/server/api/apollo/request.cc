@@ -86,25 +86,22 @@ std::string release_key_of(const ReleasePtr& own, const ReleasePtr& shared) {
   return key;
 }
 
-KnownRevision known_revision(const http::Request& request) {
-  KnownRevision known;
+Revision known_revision(const http::Request& request) {
+  Revision known = 0;
   if (!request.target.contains('?')) return known;
   const std::string release_key = request.query("releaseKey").value_or("");
   for (const std::string_view part : split(release_key, '+')) {
     if (!part.starts_with('r')) continue;
     const std::string_view revision = part.substr(1, part.find('-') - 1);
-    known.revision = std::max(known.revision, parse_uint(revision, "releaseKey").value_or(0));
+    known = std::max(known, parse_uint(revision, "releaseKey").value_or(0));
   }
   const std::string messages = request.query("messages").value_or("");
-  known.was_told = !release_key.empty() || !messages.empty();
   if (messages.empty()) return known;
   const auto parsed = parse_json(messages, kQueryLimits);
   const json::value* details = parsed && parsed->is_object() ? parsed->get_object().if_contains("details") : nullptr;
   if (details == nullptr || !details->is_object()) return known;
-  for (const auto& one : details->get_object()) {
-    known.revision = std::max(known.revision, id_in(&one.value()));
-    known.says_what = true;
-  }
+  for (const auto& one : details->get_object())
+    known = std::max(known, id_in(&one.value()));
   return known;
 }
 

@@ -36,13 +36,8 @@ Result<std::vector<WatchedNamespace>> watched_namespaces(const http::Request& re
 // deletion, another config with the same revision can take effect.
 std::string release_key_of(const ReleasePtr& own, const ReleasePtr& shared);
 
-// The minimum revision of a read.
-struct KnownRevision {
-  Revision revision = 0;   // the newest revision that the client is known to have
-  bool was_told = false;   // the client reads again, possibly after a notification
-  bool says_what = false;  // `revision` is the revision of that notification
-};
-KnownRevision known_revision(const http::Request& request);
+// The newest revision that a client who reads is known to have, or to have been told of.
+Revision known_revision(const http::Request& request);
 
 // The request targets that the client may have signed: the target as sent; without the path of the meta server; with
 // the escapes of the path decoded. `base`: the number of path segments that belong to the meta server's address.

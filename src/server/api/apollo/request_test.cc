@@ -61,18 +61,12 @@ TEST(ApolloReleaseKey, IdentifiesTheMergedReleases) {
 }
 
 TEST(ApolloKnownRevision, ReadsTheLastRevisionOfTheClient) {
-  EXPECT_FALSE(known_revision(request_for("/a")).was_told);
-  EXPECT_FALSE(known_revision(request_for("/a?ip=1&releaseKey=&messages=")).was_told);
-  const KnownRevision by_key = known_revision(request_for("/a?releaseKey=r7%2Br12"));
-  EXPECT_EQ(by_key.revision, 12U);
-  EXPECT_TRUE(by_key.was_told);
-  EXPECT_FALSE(by_key.says_what);
-  EXPECT_EQ(known_revision(request_for("/a?releaseKey=r7-00000099%2Br12-5d41402a")).revision, 12U);
-  const KnownRevision by_message =
-      known_revision(request_for("/a?messages=%7B%22details%22%3A%7B%22x%22%3A9%7D%7D&releaseKey=old"));
-  EXPECT_EQ(by_message.revision, 9U);
-  EXPECT_TRUE(by_message.says_what);
-  EXPECT_FALSE(known_revision(request_for("/a?messages=x")).says_what);
+  EXPECT_EQ(known_revision(request_for("/a")), 0U);
+  EXPECT_EQ(known_revision(request_for("/a?ip=1&releaseKey=&messages=")), 0U);
+  EXPECT_EQ(known_revision(request_for("/a?releaseKey=r7%2Br12")), 12U);
+  EXPECT_EQ(known_revision(request_for("/a?releaseKey=r7-00000099%2Br12-5d41402a")), 12U);
+  EXPECT_EQ(known_revision(request_for("/a?messages=%7B%22details%22%3A%7B%22x%22%3A9%7D%7D&releaseKey=old")), 9U);
+  EXPECT_EQ(known_revision(request_for("/a?messages=x")), 0U);
 }
 
 TEST(ApolloSignature, AcceptsSeveralFormsOfTheTarget) {

@@ -71,19 +71,18 @@ TEST_F(ConsulKv, SendsAnIndexForMissingKeys) {
   EXPECT_EQ(text(api.get("/v1/kv/?keys")), "[]");
 }
 
-TEST_F(ConsulKv, ReadsAcknowledgedWritesOfOtherNodes) {
+TEST_F(ConsulKv, AsksTheLeaderOnlyForConsistentReads) {
   put("dev/shop/default/a", "1");
   service::TestGroup& group = api.node.group();
   group.of_several = group.hold_barriers = true;
-  for (const char* query : {"", "?raw", "?consistent"}) {
-    const auto read = api.start(Method::get, std::string("/v1/kv/dev/shop/default/a") + query);
-    api.node.until([&] { return !group.barriers.empty(); });
-    EXPECT_FALSE(read->done()) << query;
-    group.barriers.front()({});
-    group.barriers.clear();
-    EXPECT_EQ(read->value().status, 200u);
-  }
-  EXPECT_EQ(api.get("/v1/kv/dev/shop/default/a?stale").status, 200u);
+  for (const char* query : {"", "?raw", "?recurse", "?stale", "?stale&max_stale=1s"})
+    EXPECT_EQ(api.get(std::string("/v1/kv/dev/shop/default/a") + query).status, 200u) << query;
+  EXPECT_TRUE(group.barriers.empty());
+  const auto read = api.start(Method::get, "/v1/kv/dev/shop/default/a?consistent");
+  api.node.until([&] { return !group.barriers.empty(); });
+  EXPECT_FALSE(read->done());
+  group.barriers.front()({});
+  EXPECT_EQ(read->value().status, 200u);
   group.hold_barriers = false;
   group.without_leader = true;
   EXPECT_EQ(api.get("/v1/kv/dev/shop/default/a").status, 200u);

@@ -195,22 +195,18 @@ Task<http::Response> wait_and_answer(service::Context& context, AnsweredQueries&
     co_await watch.sleep();
   if (watch.refused()) co_return error_answer(*watch.refused());
   if (seen <= context.view.revision()) {
-    // The client may have read something newer from another node in the meantime.
-    if (!context.group->alone() && consistency_of(request) != Consistency::stale) {
-      const Mono deadline = context.clock.now() + service::kLongestBarrier;
-      static_cast<void>(co_await service::await_consistency(context, session, deadline, {.strong = true}));
-    }
+    const Revision revision = context.view.revision();
     const bool changed = watch.has_changes();
-    http::Response response = co_await answer_now(context, request, std::move(session), watch.instance(),
-                                                  changed ? context.view.revision() : seen);
+    http::Response response =
+        co_await answer_now(context, request, std::move(session), watch.instance(), changed ? revision : seen);
+    co_await service::await_settled(context, revision);
     // Not for a missing folder: Spring keeps its index after a 404, and must get on to its other folders.
     if (changed && response.status == 200 && show_of(request).many()) answered.add(query);
     co_return response;
   }
   // After a read from another node, the client must not get older content from this one. An index that is newer than
   // all nodes comes from another server; the index of the response corrects it.
-  const Mono deadline = context.clock.now() + context.timeout;
-  if (const auto fresh = co_await service::await_consistency(context, session, deadline, {.strong = true}); !fresh)
+  if (const auto fresh = co_await service::await_revision_of_client(context, session, seen); !fresh)
     co_return error_answer(fresh.error());
   co_return co_await answer_now(context, request, std::move(session), watch.instance(), context.view.revision());
 }
@@ -232,16 +228,12 @@ Task<http::Response> answer_or_wait(service::Context& context, AnsweredQueries& 
 }
 
 Task<http::Response> catch_up_and_answer(service::Context& context, AnsweredQueries& answered, http::Request& request,
-                                         service::Call call, Consistency wanted, Blocking blocking) {
+                                         service::Call call, Blocking blocking) {
   {
     const std::string authorization = authorization_of(request);
-    service::Call asking = call;
-    if (wanted == Consistency::usual)
-      asking.deadline = std::min<Mono>(asking.deadline, context.clock.now() + service::kLongestBarrier);
-    auto now = co_await await_read_consistency(context, std::move(asking), request, authorization, {.strong = true});
-    if (!now && (wanted == Consistency::consistent || now.error().code != Code::unavailable))
-      co_return error_answer(now.error());
-    if (now) call = *std::move(now);
+    auto now = co_await await_read_consistency(context, std::move(call), request, authorization, {.strong = true});
+    if (!now) co_return error_answer(now.error());
+    call = *std::move(now);
   }
   co_return co_await answer_or_wait(context, answered, request, std::move(call), blocking);
 }
@@ -259,8 +251,7 @@ Task<http::Response> read(service::Context& context, AnsweredQueries& answered, 
   if (const auto served = check_namespace(request); !served) return ready(error_answer(served.error()));
   const std::string authorization = authorization_of(request);
   const std::string_view path = request.path();
-  if (context.group->alone() && path.size() == request.target.size() && path.starts_with(kStart) &&
-      !path.contains('%')) {
+  if (path.size() == request.target.size() && path.starts_with(kStart) && !path.contains('%')) {
     if (ReleasePtr release = try_fast_read(context, request, path.substr(kStart.size()), authorization, "consul"))
       return value_answer(context, request, {}, std::move(release));
   }
@@ -272,10 +263,8 @@ Task<http::Response> read(service::Context& context, AnsweredQueries& answered, 
   const auto wanted = consistency_of(request);
   if (!wanted) return ready(error_answer(wanted.error()));
   if (is_slow_read(context, answered, *call, request, *blocking) && request.defer()) return ready({});
-  // A waiting client sends the index that it has seen, and no client can have a newer one than a single node.
-  const bool is_newest = blocking->index != 0 || context.group->alone();
-  if (*wanted == Consistency::consistent || (*wanted == Consistency::usual && !is_newest))
-    return catch_up_and_answer(context, answered, request, *std::move(call), *wanted, *blocking);
+  if (*wanted == Consistency::consistent)
+    return catch_up_and_answer(context, answered, request, *std::move(call), *blocking);
   return answer_or_wait(context, answered, request, *std::move(call), *blocking);
 }
 

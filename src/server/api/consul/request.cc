@@ -107,7 +107,7 @@ Result<Consistency> consistency_of(const http::Request& request) {
   const auto most = limit.empty() ? std::optional(std::chrono::milliseconds(0)) : parse_go_duration(limit);
   if (!most) return fail(Code::invalid_argument, fmt::format("Invalid max_stale value {}", quote(limit)));
   const bool limited = most->count() != 0, stale = is_given(request, "stale");
-  if (!is_given(request, "consistent")) return stale && !limited ? Consistency::stale : Consistency::usual;
+  if (!is_given(request, "consistent")) return Consistency::local;
   if (stale || limited)
     return fail(Code::invalid_argument, "Cannot specify ?stale with ?consistent, conflicting semantics.");
   if (is_given(request, "cached"))

@@ -41,11 +41,9 @@ struct Blocking {
   std::chrono::milliseconds wait{};
 };
 Result<Blocking> blocking_of(const http::Request& request);
-// The consistency of a read. A client that uses several nodes must not see an old value after a new one. Consul
-// guarantees this by sending default reads to the leader.
+// Consul sends all reads without ?stale to its leader. Here only those with ?consistent ask it.
 enum class Consistency {
-  stale,       // the data of this node
-  usual,       // everything acknowledged by any node; without a leader the data of this node, marked as stale
+  local,       // the data of this node
   consistent,  // everything acknowledged by any node
 };
 // invalid_argument for ?consistent with ?stale, ?max_stale or ?cached. A limit of staleness is kept by `usual`.

@@ -62,7 +62,7 @@ http::Handler fact(service::Context& context, json::value (*value)(const service
 constexpr std::string_view kServer = "127.0.0.1:8300";
 
 json::value leader(const service::Context& context) {
-  return json::string(context.group->stale() ? std::string_view() : kServer);
+  return json::string(context.group->status().stale ? std::string_view() : kServer);
 }
 json::value peers(const service::Context&) {
   return json::array{kServer};

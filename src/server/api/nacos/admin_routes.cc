@@ -49,7 +49,6 @@ json::object detail_json(const Address& address, const Release& release) {
 }
 
 Task<Result<http::Response>> get_detail(Exchange& exchange) {
-  CO_TRYV(co_await catch_up(exchange));
   CO_TRY(const ConfigKey key, exchange.key());
   exchange.call.instance = {};  // the published release, also for a pipeline at the address of a beta release
   CO_TRY(const ReleasePtr release, read(exchange.context, exchange.call, key));
@@ -87,7 +86,6 @@ Result<Selection> selection_of(const Exchange& exchange) {
 
 // In order of key.
 Task<Result<std::vector<ListedConfig>>> find_listed(Exchange& exchange) {
-  CO_TRYV(co_await catch_up(exchange));
   CO_TRY(const Selection selection, selection_of(exchange));
   CO_TRYV(service::authorise_somewhere(exchange.context, exchange.call, Permission::read, "config.list",
                                        selection.environment(), selection.application()));
@@ -176,7 +174,6 @@ json::object beta_json(Version version, const Address& address, const Release& r
 
 Task<Result<http::Response>> get_beta(Exchange& exchange) {
   auto& [context, names, request, parameters, version, authorization, call] = exchange;
-  CO_TRYV(co_await catch_up(exchange));
   CO_TRY(const ConfigKey key, exchange.key());
   CO_TRYV(service::authorise(context, call, Permission::read_draft, "config.read", key));
   CO_TRY(const auto all, co_await service::list_gray_releases(context, call, key.to_string(), false));

@@ -103,7 +103,7 @@ FuzzyWatchRequest fuzzy_watch_in(const json::object& request) {
 
 class Client final : public grpc::Service {
  public:
-  Client(Clients& all, grpc::Peer& peer) : all_(all), peer_(peer), connected_(all.context_.clock.now()) {}
+  Client(Clients& all, grpc::Peer& peer) : all_(all), peer_(peer) {}
 
   Result<> admit(std::string_view path, std::string_view begun) override;
   Task<Result<std::string>> answer(std::string path, std::string message) override;
@@ -131,14 +131,13 @@ class Client final : public grpc::Service {
   Result<service::SessionPtr> session_of(std::string_view authorization, std::string_view request);
   Task<Result<service::Call>> call_of(Credential credential, std::string_view request);
   void record_client(const service::Call& call, const ConfigKey& key);
-  bool is_certain() const { return all_.read_barrier_.has_all(connected_); }
 
   Clients& all_;
   grpc::Peer& peer_;
-  const Mono connected_;
-  std::string name_;                             // name and version of the client
-  InstanceIdentity instance_;                    // as sent at registration
-  std::optional<Subscriber> subscriber_;         // set after registration
+  bool is_certain_ = false;               // this node has all that the client has seen at other nodes of the site
+  std::string name_;                      // name and version of the client
+  InstanceIdentity instance_;             // as sent at registration
+  std::optional<Subscriber> subscriber_;  // set after registration
   std::shared_ptr<FuzzyWatches> fuzzy_watches_;  // null until the first one
 };
 
@@ -270,11 +269,7 @@ Task<std::string> Client::act(const Action& action, const Payload& payload) {
     request_id = text(request, "requestId");
     CO_TRY(service::Call call, co_await call_of(credential_of(payload, request), payload.type));
     CO_TRYV(refuse_unsupported_in(request));
-    // Callers without any read permission are rejected immediately.
-    if (!is_certain() && call.caller->may_somewhere(Permission::read)) {
-      co_await all_.read_barrier_.await_all(call.session, connected_);
-      CO_TRY(call.caller, call.session->caller(all_.context_.directory, all_.context_.clock.wall()));
-    }
+    is_certain_ = is_certain_ || !all_.context_.group->stale();
     co_return co_await (this->*action.act)(call, request);
   };
   const auto done = co_await run();
@@ -287,9 +282,11 @@ Task<Result<std::string>> Client::query(const service::Call& call, const json::o
   CO_TRY(const ConfigKey key, all_.names_->key_of(address));
   const Result<ReleasePtr> release = read(all_.context_, call, key);
   // Also after a refusal: if the push were repeated, so would be the refused request.
-  if (subscriber_ && is_certain()) subscriber_->fetched(address);
+  if (subscriber_ && is_certain_) subscriber_->fetched(address);
   if (!release) co_return fail(release.error());
   record_client(call, key);
+  // The client listens with the MD5 of this text. A node that lacks it would return the client to the older one.
+  if (!service::is_all_settled(all_.context_)) co_await service::await_settled(all_.context_, key);
   const std::string request_id = text(request, "requestId");
   if (!*release) co_return no_config_reply(request_id);
   const Release& config = **release;
@@ -368,13 +365,14 @@ Task<Result<std::string>> Client::listen(const service::Call& call, const json::
       // Also if the response names the config: the Rust client ignores the response to its first request.
       subscriber_->push_again(address);
       // This node may be behind: it must not return the client to an older version.
-      if (is_certain() || theirs.empty()) {
+      if (is_certain_ || theirs.empty()) {
         changed += fmt::format(R"({}{{"dataId":{},"group":{},"tenant":{}}})", changed.empty() ? "" : ",",
                                json_text(address.data_id), json_text(address.group), json_text(address.tenant));
       }
     }
   }
   if (!any && !refused) co_return fail(std::move(refused).error());
+  if (!changed.empty()) co_await service::await_settled(all_.context_, all_.context_.view.revision());
   co_return done_reply("ConfigChangeBatchListenResponse", text(request, "requestId"),
                        fmt::format(R"(,"changedConfigs":[{}])", changed));
 }
@@ -391,7 +389,7 @@ Task<Result<std::string>> Client::fuzzy_watch(const service::Call& call, const j
     co_return done_reply(kResponse, request_id);
   }
   if (type != "WATCH") co_return fail(Code::invalid_argument, "watchType must be WATCH or CANCEL_WATCH");
-  CO_TRY(const auto exceeded, co_await watches->watch(call, fuzzy_watch_in(request), is_certain()));
+  CO_TRY(const auto exceeded, co_await watches->watch(call, fuzzy_watch_in(request), is_certain_));
   if (exceeded) co_return error_reply(kResponse, request_id, exceeded->code, exceeded->message);
   co_return done_reply(kResponse, request_id);
 }
@@ -418,7 +416,7 @@ void Client::record_client(const service::Call& call, const ConfigKey& key) {
 // --- all of them ---
 
 Clients::Clients(service::Context& context, NameMappingPtr names)
-    : context_(context), names_(std::move(names)), subscriptions_(context), read_barrier_(context) {}
+    : context_(context), names_(std::move(names)), subscriptions_(context) {}
 
 std::unique_ptr<grpc::Service> Clients::connect(grpc::Peer& peer) {
   return std::make_unique<Client>(*this, peer);

@@ -7,7 +7,6 @@
 #include "net/grpc/server.h"
 #include "server/api/nacos/credentials.h"
 #include "server/api/nacos/routes.h"
-#include "server/api/nacos/shared_read_barrier.h"
 #include "server/api/nacos/subscriptions.h"
 #include "server/service/context.h"
 
@@ -33,7 +32,6 @@ class Clients {
   service::Context& context_;
   const NameMappingPtr names_;
   Subscriptions subscriptions_;
-  SharedReadBarrier read_barrier_;
   LoginCache logins_{context_};
 };
 

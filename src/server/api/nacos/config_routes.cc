@@ -31,11 +31,7 @@ Task<Result<http::Response>> get_config(Exchange& exchange) {
   }
   if (beta && request.defer()) co_return http::Response();
   if (beta) co_return co_await get_beta(exchange);
-  CO_TRY(ConfigKey key, exchange.key());
-  if (!context.group->alone()) {
-    CO_TRYV(co_await catch_up(exchange));
-    CO_TRY(key, exchange.key());  // the node may have got a new mapping
-  }
+  CO_TRY(const ConfigKey key, exchange.key());
   call.instance = instance_of(request);  // applications log in as users
   CO_TRY(ReleasePtr release, read(context, call, key));
   if (release) record_client(context, request, *call.session, *release, "nacos", &call.instance);
@@ -50,6 +46,8 @@ Task<Result<http::Response>> get_config(Exchange& exchange) {
     response = config_answer(version, std::move(release));
   }
   mark_stale(context, response);
+  // The client listens with the MD5 of this text. A node that lacks it would return the client to the older one.
+  if (!service::is_all_settled(context)) co_await service::await_settled(context, key);
   co_return response;
 }
 

@@ -122,21 +122,23 @@ class FuzzyWatches::Watch : public std::enable_shared_from_this<Watch> {
       return peer_.close();
     const auto is_news = [&](const view::PackedRelease& release) { return !news_of(**caller, release).empty(); };
     const auto changes = context_.view.changes({&interest_, 1}, kConfigsAtOnce, is_news);
+    const Revision settled = service::settled_revision(context_);
     for (const ReleasePtr& changed : changes.releases) {
+      if (changed->revision > settled) break;
       for (const auto& [name, exists] : news_of(**caller, *context_.view.look_up(changed->key_text))) {
         if (!exists) remove(name);
         if (exists && (!add(name) || known_.size() > kMostMatches)) return peer_.close();
         push("ConfigFuzzyWatchChangeNotifyRequest", {{"groupKey", name}, {"changeType", change_type_of(exists)}});
       }
     }
-    interest_.after = std::max(interest_.after, changes.revision);
+    interest_.after = std::max(interest_.after, std::min(changes.revision, settled));
     if (interest_.after < context_.view.revision()) return follow_soon();
     context_.view.wait(waiter_, {&interest_, 1}, [this] { follow_soon(); });
   }
 
  private:
   void follow_soon() {
-    asio::post(context_.io, [self = weak_from_this()] {
+    service::when_settled(context_, context_.view.revision(), [self = weak_from_this()] {
       if (const auto there = self.lock()) there->follow();
     });
   }

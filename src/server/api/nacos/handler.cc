@@ -1,11 +1,9 @@
 #include "server/api/nacos/handler.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "server/api/authentication.h"
 #include "server/api/nacos/configs.h"
-#include "server/service/cluster/read_consistency.h"
 
 namespace cc::api::nacos {
 namespace {
@@ -47,22 +45,6 @@ http::Handler handler_of(RouteContextPtr shared, Act act, Version version) {
   return [shared = std::move(shared), act, version](http::Request& request) {
     return respond(*shared, act, version, request);
   };
-}
-
-Task<Result<>> catch_up(Exchange& exchange) {
-  service::Context& context = exchange.context;
-  if (context.group->alone()) co_return Result<>{};
-  service::Call asking = exchange.call;
-  asking.deadline = std::min<Mono>(asking.deadline, context.clock.now() + service::kLongestBarrier);
-  auto now = co_await await_read_consistency(context, std::move(asking), exchange.request, exchange.authorization,
-                                             {.strong = true});
-  if (now) {
-    now->deadline = exchange.call.deadline;
-    exchange.call = *std::move(now);
-  } else if (now.error().code != Code::unavailable && now.error().code != Code::timeout) {
-    co_return fail(std::move(now).error());
-  }
-  co_return Result<>{};
 }
 
 }  // namespace cc::api::nacos

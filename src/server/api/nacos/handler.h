@@ -38,10 +38,6 @@ struct Exchange {
 using Act = Task<Result<http::Response>> (*)(Exchange& exchange);
 http::Handler handler_of(RouteContextPtr shared, Act act, Version version);
 
-// The same guarantee as for Consul: a client that uses several nodes sees no old text after a new one. Without a leader
-// it gets the data of this node. Replaces the call; the mappings may have changed, too.
-Task<Result<>> catch_up(Exchange& exchange);
-
 // For the routes of all versions.
 Task<Result<http::Response>> post_config(Exchange& exchange);
 Task<Result<http::Response>> delete_config(Exchange& exchange);

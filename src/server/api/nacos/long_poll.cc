@@ -10,11 +10,13 @@
 #include "server/api/nacos/request.h"
 #include "server/api/nacos/responses.h"
 #include "server/service/authorization.h"
-#include "server/service/cluster/read_consistency.h"
 #include "server/service/watch.h"
 
 namespace cc::api::nacos {
 namespace {
+
+// At a stale node the client polls again soon, perhaps at another one.
+constexpr std::chrono::seconds kLongestStalePoll{2};
 
 struct Poll {
   service::SessionPtr session;
@@ -47,7 +49,7 @@ Result<Poll> poll_of(service::Context& context, const NameMapping& names, http::
         refused = key ? service::authorise(context, call, Permission::read, "config.watch", *key) : fail(key.error());
       continue;
     }
-    poll.interests.push_back({.text = key->to_string(), .prefix = false, .after = 0});
+    poll.interests.push_back({.text = key->to_string(), .prefix = false, .after = context.view.revision()});
     poll.listened.push_back(std::move(one));
   }
   if (poll.listened.empty()) return fail(std::move(refused).error());
@@ -60,7 +62,7 @@ bool has_changed(const service::Context& context, const view::Interest& since, c
 }
 
 // The lines of the configs whose text differs from the client's; later changes end the wait. If the node may be behind,
-// `certain` is false, and only configs that have changed since the last call, or that the client does not have at all,
+// `certain` is false, and only configs that have changed during the poll, or that the client does not have at all,
 // are reported: the client must not return to an older text.
 std::string changes_of(const service::Context& context, const identity::Caller& caller, Poll& poll, bool certain) {
   std::string lines;
@@ -89,30 +91,10 @@ Task<http::Response> wait_for_changes(service::Context& context, Poll poll, Mono
     if (poll.mappings != context.mappings) co_return changed_answer({});
     if (watch.refused()) co_return error_answer(Version::v1, *watch.refused());
     std::string lines = changes_of(context, *watch.caller(), poll, certain);
-    if (!lines.empty() || watch.stopping() || context.clock.now() >= until) co_return changed_answer(std::move(lines));
+    if (lines.empty() && !watch.stopping() && context.clock.now() < until) continue;
+    if (!service::is_all_settled(context)) co_await service::await_settled(context, context.view.revision());
+    co_return changed_answer(std::move(lines));
   }
-}
-
-Task<http::Response> answer_or_wait(service::Context& context, http::Request& request, Poll poll, std::string lines,
-                                    bool certain) {
-  if (!lines.empty() || !poll.wait) return ready(changed_answer(std::move(lines)));
-  request.begin_to_wait();
-  // Without a leader the client polls again soon.
-  const std::chrono::milliseconds longest = certain ? service::kLongestWait : service::kLongestBarrier;
-  const Mono until = context.clock.now() + std::min(*poll.wait, longest);
-  return wait_for_changes(context, std::move(poll), until, certain);
-}
-
-// Another node may have sent the client newer data than this node has.
-Task<http::Response> catch_up_and_answer(service::Context& context, http::Request& request, Poll poll) {
-  const Mono until = context.clock.now() + service::kLongestBarrier;
-  const bool certain =
-      (co_await service::await_consistency(context, poll.session, until, {.strong = true})).has_value();
-  const auto& caller = poll.session->caller(context.directory, context.clock.wall());
-  if (!caller) co_return error_answer(Version::v1, caller.error());
-  if (poll.mappings != context.mappings) co_return changed_answer({});
-  std::string lines = changes_of(context, **caller, poll, certain);
-  co_return co_await answer_or_wait(context, request, std::move(poll), std::move(lines), certain);
 }
 
 Task<http::Response> listen(RouteContext& shared, http::Request& request, std::string_view authorization,
@@ -122,9 +104,14 @@ Task<http::Response> listen(RouteContext& shared, http::Request& request, std::s
   if (!poll) return ready(error_answer(Version::v1, poll.error()));
   const auto& caller = poll->session->caller(context.directory, context.clock.wall());
   if (!caller) return ready(error_answer(Version::v1, caller.error()));
-  std::string lines = changes_of(context, **caller, *poll, true);
-  if (!lines.empty() && !context.group->alone()) return catch_up_and_answer(context, request, *std::move(poll));
-  return answer_or_wait(context, request, *std::move(poll), std::move(lines), true);
+  const bool certain = !context.group->stale();
+  std::string lines = changes_of(context, **caller, *poll, certain);
+  if (!lines.empty()) return once_settled(context, changed_answer(std::move(lines)));
+  if (!poll->wait) return ready(changed_answer({}));
+  request.begin_to_wait();
+  const std::chrono::milliseconds longest = certain ? service::kLongestWait : kLongestStalePoll;
+  const Mono until = context.clock.now() + std::min(*poll->wait, longest);
+  return wait_for_changes(context, *std::move(poll), until, certain);
 }
 
 Task<http::Response> log_in_and_listen(RouteContext& shared, http::Request& request, Credential credential,

@@ -17,6 +17,7 @@ struct Topic {
   std::string key;        // the key of the config
   std::string md5;        // the last one sent to clients; "" when the config does not exist
   Revision seen = 0;      // revision of the view at that time
+  Revision woken = 0;     // revision of the view when it was added to Subscriptions::changed_
   bool was_gray = false;  // there were gray releases at that time
   view::Waiter waiter;
   boost::intrusive::list<Subscription, boost::intrusive::constant_time_size<false>> subscriptions;
@@ -221,11 +222,9 @@ void Subscriptions::follow_mappings(const NameMapping& names) {
 void Subscriptions::wait(Topic& topic) {
   const view::Interest interest{.text = topic.key, .prefix = false, .after = context_.view.revision()};
   const auto wake = [this, &topic] {
+    topic.woken = context_.view.revision();
     changed_.push_back(&topic);
-    if (changed_.size() > 1) return;  // the timer was set for the first of them
-    asio::post(context_.io, [self = std::weak_ptr(self_)] {
-      if (const auto there = self.lock()) (*there)->push_changes();
-    });
+    if (changed_.size() == 1) push_once_settled(topic.woken);  // otherwise that was done for the first of them
   };
   context_.view.wait(topic.waiter, {&interest, 1}, wake, kSeesAny);
 }
@@ -238,9 +237,21 @@ std::string Subscriptions::push_of(const Topic& topic) {
   return make_payload("ConfigChangeNotifyRequest", json += R"(,"module":"config"})");
 }
 
+void Subscriptions::push_once_settled(Revision revision) {
+  service::when_settled(context_, revision, [self = std::weak_ptr(self_)] {
+    if (const auto there = self.lock()) (*there)->push_changes();
+  });
+}
+
 void Subscriptions::push_changes() {
+  const Revision settled = service::settled_revision(context_);
   for (Topic* topic : std::exchange(changed_, {})) {
     if (topic == nullptr) continue;
+    if (topic->woken > settled) {
+      changed_.push_back(topic);
+      if (changed_.size() == 1) push_once_settled(topic->woken);
+      continue;
+    }
     wait(*topic);
     std::string md5 = published_md5(context_.view, topic->key);
     const Revision seen = std::exchange(topic->seen, context_.view.revision());

@@ -102,6 +102,7 @@ class Subscriptions {
   Topic& topic(const Address& address, const ConfigKey& key);
   void watch(Topic& topic, std::string key);
   void wait(Topic& topic);
+  void push_once_settled(Revision revision);
   void push_changes();
   void check_clients();
   void check_client(Subscriber& one, Mono now);

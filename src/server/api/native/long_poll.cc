@@ -38,13 +38,17 @@ std::string next_piece(service::Watch& watch) {
   return changes.releases.empty() ? std::string(":\n\n") : events_of(changes.releases);
 }
 
-Task<> tell(const Clock& clock, std::shared_ptr<service::Watch> watch, http::StreamWriter& writer) {
+Task<> tell(service::Context& context, std::shared_ptr<service::Watch> watch, http::StreamWriter& writer) {
   for (;;) {
-    const Mono quiet_until = clock.now() + kQuiet;
+    const Mono quiet_until = context.clock.now() + kQuiet;
     while (watch->must_wait(quiet_until))
       co_await watch->sleep();
     if (watch->stopping() || watch->refused()) co_return;
-    if (!co_await writer.write(next_piece(*watch))) co_return;
+    {
+      std::string piece = next_piece(*watch);
+      if (!service::is_all_settled(context)) co_await service::await_settled(context, context.view.revision());
+      if (!co_await writer.write(std::move(piece))) co_return;
+    }
     // A client that reads as fast as possible must not block the thread for others.
     co_await asio::post(co_await asio::this_coro::executor, asio::use_awaitable);
   }
@@ -56,10 +60,18 @@ http::Response event_stream(service::Context& context, Waiting waiting) {
   http::Response response(200);
   response.header("Content-Type", "text/event-stream").header("Cache-Control", "no-cache");
   mark_stale(context, response);
-  response.stream([&clock = context.clock, watch = std::move(watch)](http::StreamWriter& writer) {
-    return tell(clock, watch, writer);
-  });
+  response.stream(
+      [&context, watch = std::move(watch)](http::StreamWriter& writer) { return tell(context, watch, writer); });
   return response;
+}
+
+// Not inlined, because its variables would then be part of the coroutine's frame.
+[[gnu::noinline]] Task<http::Response> respond_to_watcher(service::Context& context, http::Request& request,
+                                                          service::Watch& watch, BuildResponse say) {
+  if (watch.refused()) return ready(http::Response::error(*watch.refused(), request.request_id));
+  http::Response response = say(context, request, watch);
+  mark_stale(context, response);
+  return once_settled(context, std::move(response));
 }
 
 // The frame of this coroutine is the memory cost of a waiting client: keep objects that can be freed earlier out of it.
@@ -68,10 +80,7 @@ Task<http::Response> wait_and_respond(service::Context& context, http::Request& 
   service::Watch watch(context, std::move(waiting.session), std::move(waiting.instance), std::move(waiting.interests));
   while (watch.must_wait(waiting.until))
     co_await watch.sleep();
-  if (watch.refused()) co_return http::Response::error(*watch.refused(), request.request_id);
-  http::Response response = say(context, request, watch);
-  mark_stale(context, response);
-  co_return response;
+  co_return co_await respond_to_watcher(context, request, watch, say);
 }
 
 // The caller's permissions can differ after the node has caught up.

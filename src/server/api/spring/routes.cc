@@ -31,19 +31,12 @@ using service::SourcesRequest;
 constexpr std::string_view kPlainJson = "application/json";
 constexpr std::string_view kVersionedJson = "application/vnd.spring-cloud.config-server.v2+json";
 
-// Applications read their configs when they start and when they refresh, often right after a publication that another
-// node has acknowledged: they get everything that any node has acknowledged, as long as there is a leader.
 // Replaces the label in `asked` by its cluster.
 Task<Result<service::Call>> admit_client(service::Context& context, const http::Request& request,
                                          SourcesRequest& asked) {
   const std::string authorization = authorization_of(request);
   CO_TRY(service::Call call, call_of(context, request, authorization));
   CO_TRYV(service::authorise_sources(context, call, asked));
-  const Mono until = std::min<Mono>(call.deadline, context.clock.now() + service::kLongestBarrier);
-  if (co_await service::await_consistency(context, call.session, until, {.strong = true})) {
-    CO_TRY(call.caller, call.session->caller(context.directory, context.clock.wall()));
-    CO_TRYV(service::authorise_sources(context, call, asked));
-  }
   if (asked.cluster.contains(',')) {
     co_return fail(Code::invalid_argument,
                    "Several labels in one request are not supported. Set spring.cloud.config.send-all-labels to false");

@@ -101,7 +101,13 @@ std::unique_ptr<notifications::RetryingSender> make_retrying_sender(const Settin
         log.propose(std::move(command), patience, answer.callback());
         TRYV(answer.get(stop));
         return {};
-      }};
+      },
+      .await_settled =
+          [&log](const std::stop_token& stop) {
+            LogFuture<void> settled;
+            log.when_settled(log.delivered(), [done = settled.callback()] { done({}); });
+            static_cast<void>(settled.get(stop));  // fails only after a stop, which the sender sees itself
+          }};
   return std::make_unique<notifications::RetryingSender>(notification_options(settings), std::move(source), clock);
 }
 

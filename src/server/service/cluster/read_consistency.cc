@@ -14,6 +14,9 @@
 namespace cc::service {
 namespace {
 
+// For a revision that a client names. Apollo's clients wait for five seconds.
+constexpr std::chrono::milliseconds kOnItsWay{500}, kOnItsWayToStaleNode{2000};
+
 // Registers a wait with the session, which wakes it when the node stops.
 class Woken {
  public:
@@ -73,6 +76,16 @@ Task<Result<>> await_consistency(Context& context, SessionPtr session, Mono dead
   }
   if (context.view.revision() >= wanted.min_revision) co_return Result<>{};
   co_return co_await await_revision(context, std::move(session), deadline, wanted.min_revision);
+}
+
+Task<Result<>> await_revision_of_client(Context& context, SessionPtr session, Revision revision) {
+  if (context.view.revision() >= revision || context.group->alone()) co_return Result<>{};
+  if (const consensus::Status log = context.group->status(); !log.stale || log.catching_up) {
+    const Mono until = context.clock.now() + (context.group->stale() ? kOnItsWayToStaleNode : kOnItsWay);
+    if (co_await await_revision(context, std::move(session), until, revision)) co_return Result<>{};
+  }
+  if (!context.group->stale() && !context.stopping) co_return Result<>{};
+  co_return fail(errors::NodeBehindClient{.wanted = revision, .revision = context.view.revision()});
 }
 
 }  // namespace cc::service

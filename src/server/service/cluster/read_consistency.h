@@ -1,5 +1,5 @@
-// Read consistency. By default a read immediately returns the data of this node, which includes everything that this
-// node has acknowledged.
+// Read consistency. By default a read immediately returns the data of this node, which includes everything that a
+// node of its site has acknowledged or told a client of (settled.h).
 #pragma once
 
 #include <chrono>
@@ -20,10 +20,6 @@ struct ReadConsistency {
 // A node that needs longer to catch up is too far behind to wait for.
 constexpr std::chrono::seconds kLongestCatchUp{10};
 
-// The maximum time that a read without ?consistency=strong waits for the leader, so that the client does not see an old
-// value after a new one. Then it returns the data of the node.
-constexpr std::chrono::seconds kLongestBarrier{2};
-
 // Waits until this node has everything that any node acknowledged before the call. unavailable when no leader responded
 // in time.
 Task<Result<>> await_what_is_acknowledged(Context& context, Mono deadline);
@@ -31,5 +27,10 @@ Task<Result<>> await_what_is_acknowledged(Context& context, Mono deadline);
 // Waits until this I/O thread has the requested revision. unavailable when no leader responded in time. timeout, with
 // the node's revision, when min_revision is not reached within kLongestCatchUp.
 Task<Result<>> await_consistency(Context& context, SessionPtr session, Mono deadline, ReadConsistency wanted);
+
+// For protocols whose clients name a revision that may come from another site, but also from another server or from
+// before a restore. Waits a moment for it, unless this node has no leader. Succeeds if the revision has arrived, or
+// does not exist; unavailable if this node is stale, and so cannot tell.
+Task<Result<>> await_revision_of_client(Context& context, SessionPtr session, Revision revision);
 
 }  // namespace cc::service

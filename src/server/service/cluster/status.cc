@@ -140,9 +140,10 @@ Health health(const Context& context) {
   check("writes", takes_changes(log), "there is a leader, and changes are accepted",
         why + "; reads are served, changes are rejected until this is resolved");
   check("freshness", !context.group->stale(), "connected to the leader",
-        log.catching_up ? "other nodes have newer data: reads may be stale and are marked as such (X-Config-Stale)"
-                        : "no contact with a leader: reads may be stale and are marked as such (X-Config-Stale); "
-                          "changes wait for a leader");
+        log.catching_up || !log.stale
+            ? "other nodes have newer data: reads may be stale and are marked as such (X-Config-Stale)"
+            : "no contact with a leader: reads may be stale and are marked as such (X-Config-Stale); "
+              "changes wait for a leader");
   if (context.archive != nullptr) {
     const ProjectionStatus archive = context.archive->status(context.view.revision());
     check("archive", archive.trouble.empty(), "the archive in PostgreSQL is reachable",

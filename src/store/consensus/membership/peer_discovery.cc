@@ -143,6 +143,14 @@ const NodeInfo* PeerDiscovery::info_of(const NodeId& node) const {
   return met == met_.end() ? nullptr : &met->second;
 }
 
+bool PeerDiscovery::reaches_majority(const Members& members) const {
+  const auto counts = [this](const Member& member) {
+    return member.membership == Membership::voter &&
+           (member.id == self_ || (met_.contains(member.node) && !lost_.contains(member.node)));
+  };
+  return std::cmp_greater_equal(std::ranges::count_if(members.all, counts), members.majority());
+}
+
 NodeId PeerDiscovery::node_of(MemberId member) const {
   for (const auto& [node, info] : met_) {
     if (info.member == member) return node;

@@ -46,6 +46,8 @@ class PeerDiscovery {
   NodeInfo info(const RaftNode* raft);
   // The last report of that node; null when there was none.
   const NodeInfo* info_of(const NodeId& node) const;
+  // Whether this node and the voters that it is connected to are a majority.
+  bool reaches_majority(const Members& members) const;
   NodeId node_of(MemberId member) const;
   bool reaches_voter(const Members& members) const;  // whether another voter is connected
   // Status::version_known_by_all. `own`: the newest version that this node knows.

@@ -102,7 +102,7 @@ std::string encode(const Hello& hello) {
                       {"first_entry", info.first_entry},
                       {"instance", hello.instance},
                       {"wanted", hello.wanted}};
-  if (!info.site.empty()) object["site"] = info.site;
+  if (info.reports_progress) object["site"] = info.site;
   if (info.restored != 0) object["restored"] = info.restored;
   if (hello.refusal) object["refusal"] = to_json(*hello.refusal);
   return json::serialize(object);
@@ -127,8 +127,9 @@ Result<Hello> decode_hello(std::string_view text) try {
   info.first_entry = value.at("first_entry").to_number<Index>();
   hello.instance = json::value_to<std::string>(value.at("instance"));
   hello.wanted = value.at("wanted").as_bool();
-  if (const auto* site = value.as_object().if_contains("site")) {
-    info.site = json::value_to<std::string>(*site);
+  info.reports_progress = value.as_object().contains("site");
+  if (info.reports_progress) {
+    info.site = json::value_to<std::string>(value.at("site"));
     TRYV(check_site_name(info.site));
   }
   if (const auto* restored = value.as_object().if_contains("restored"))

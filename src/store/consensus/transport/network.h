@@ -37,10 +37,11 @@ struct NodeInfo {
   MemberId member = 0;  // member id of its data folder
   // Distinguishes folders that were restored from the same backup, and so have the same member id; 0: not restored.
   std::uint64_t restored = 0;
-  std::string address;  // address for the other nodes
-  std::string site{};   // Options::site
-  std::string group;    // StateMachine::group()
-  bool formed = false;  // it has the log of an existing group
+  std::string address;           // address for the other nodes
+  std::string site{};            // Options::site
+  bool reports_progress = true;  // false: a version before sites, which does not know ProgressReport
+  std::string group;             // StateMachine::group()
+  bool formed = false;           // it has the log of an existing group
   // Before a group is formed: its initial members, and the ids of their data folders as far as known to this node.
   std::string founders;
   std::vector<MemberId> founder_ids;

@@ -67,7 +67,9 @@ Task<http::Response> wait_and_answer(service::Context& context, http::Request& r
   service::RevisionWatch watch(context, std::move(session), after);
   while (watch.must_wait(until))
     co_await watch.sleep();
-  co_return revision_answer(context, request, watch.revision());
+  const Result<Revision> revision = watch.revision();
+  co_await service::await_settled(context, context.view.revision());
+  co_return revision_answer(context, request, revision);
 }
 
 Task<http::Response> catch_up_with_revision(service::Context& context, http::Request& request,

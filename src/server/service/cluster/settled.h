@@ -1,0 +1,39 @@
+// A client is told of a change only when it is settled: all nodes of this site have it, except those that mark their
+// responses as stale. So the client reads it at whichever node it asks next (decision 0046).
+//
+// Build the response first, and then wait for the revision that it was built from: the view may change meanwhile.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <memory>
+
+#include "base/async/task.h"
+#include "model/types.h"
+#include "server/service/await_log.h"
+
+namespace cc::service {
+
+// A change of the view of one I/O thread that may not be settled yet.
+struct UnsettledChange {
+  Revision before = 0;               // of the view
+  consensus::Index index = 0;        // the change is settled when this entry is
+  std::shared_ptr<Pending> waiting;  // shared by all who wait; null until the first
+};
+using UnsettledChanges = std::deque<UnsettledChange>;  // oldest first
+
+// Call it before the view gets a newer revision.
+void note_unsettled_change(Context& context);
+
+// At most the revision of the view.
+Revision settled_revision(Context& context);
+bool is_all_settled(Context& context);
+
+// These wait for about a lease at most: store/consensus/settling.h. requires: the view has `revision`
+Task<> await_settled(Context& context, Revision revision);
+// Runs `then` on this I/O thread, never before it returns.
+void when_settled(Context& context, Revision revision, std::function<void()> then);
+// Waits for the last change of this config, if there is one.
+Task<> await_settled(Context& context, const ConfigKey& key);
+
+}  // namespace cc::service

@@ -1,0 +1,135 @@
+// How a client reads a change at any node of its site, although reads ask no other node: decision 0046.
+//
+// The nodes of a site report to each other up to which entry they have delivered. An entry is *settled* at a node when
+// the others have it, too, or the node has waited for longer than a lease. Clients are told only of settled entries.
+// A node is *current* while it has all that the leader had one lease ago. So a node that lacks a settled entry is not
+// current, and knows it.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <deque>
+#include <functional>
+#include <limits>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <vector>
+
+#include "base/clock.h"
+#include "store/consensus/log.h"
+
+namespace cc::consensus {
+
+// Exchanged within a site, and between the leader and every member.
+struct ProgressReport {
+  Index delivered = 0;
+  Mono sent{};  // by the sender's clock
+  // From a current leader: the receiver's clock showed at least this when the report was sent. Otherwise zero.
+  Mono sent_after{};
+  bool current = false;
+  bool waits = false;  // the sender has clients that wait: it wants a report after each delivery
+  friend bool operator==(const ProgressReport&, const ProgressReport&) = default;
+};
+
+// The newest settled entry, and those who wait for a later one. Thread-safe; it may outlive the log.
+class SettledIndex {
+ public:
+  static constexpr Index kAll = std::numeric_limits<Index>::max();  // there is no node to wait for
+
+  // `wake` asks for Settling::run() soon. It is not called after set(kAll).
+  explicit SettledIndex(std::function<void()> wake) : wake_(std::move(wake)) {}
+
+  Index get() const noexcept { return index_.load(std::memory_order_acquire); }
+  // Runs `then` once: at once if `index` is settled, otherwise in set().
+  void when_reached(Index index, std::move_only_function<void()> then);
+  void set(Index index);
+  // Whether anyone had to wait since the last call. `wake_for_next`: the next one who waits wakes the log thread.
+  bool take_demand(bool wake_for_next);
+
+ private:
+  std::atomic<Index> index_ = kAll;
+  std::mutex mutex_;  // guards the members below, and changes of index_
+  const std::function<void()> wake_;
+  std::multimap<Index, std::move_only_function<void()>> waiting_;
+  bool demanded_ = false, wakes_ = true;
+};
+
+// Log thread only, except current(). Has no clock and no network of its own.
+class Settling {
+ public:
+  using Send = std::function<void(const NodeId& to, const ProgressReport& report)>;
+  Settling(std::shared_ptr<SettledIndex> settled, Send send) : settled_(std::move(settled)), send_(std::move(send)) {}
+
+  // A site without voters is further from the leader, so its lease is longer.
+  static Mono::duration lease_for(std::chrono::milliseconds election_timeout, bool site_has_voters);
+
+  struct Other {
+    NodeId node;
+    bool same_site = false;
+  };
+  // The other members that understand reports.
+  void set_members(const std::vector<Other>& others, Mono::duration lease);
+  void received(const NodeId& from, const ProgressReport& report, Mono now);
+  void connection_lost(const NodeId& node);
+
+  struct Situation {
+    Index delivered = 0;
+    NodeId leader;  // empty: there is none, or this node leads
+    bool leads = false;
+    // RaftNode::last_contact(). It takes the place of the leader's reports where there are none.
+    Mono contact{};
+  };
+  // In each iteration of the loop, and at least five times in a lease: settles entries, and sends reports.
+  void run(const Situation& situation, Mono now);
+
+  // Any thread. Also becomes false while the log thread hangs.
+  bool current(const Clock& clock) const noexcept {
+    const Mono until = current_until_.load(std::memory_order_relaxed);
+    return until == Mono::max() || clock.now() < until;
+  }
+  // This node has not been current for many leases, and another node of its site is.
+  bool is_left_behind() const;
+
+ private:
+  struct Reached {
+    Index index = 0;
+    Mono at{};
+  };
+  struct Connection {
+    std::optional<ProgressReport> heard;  // the last one
+    Mono heard_at{};
+    Mono::duration silent_for{};  // without the time for which this thread has not run
+    ProgressReport told;          // the last one
+  };
+  struct Link {
+    bool same_site = false;
+    Connection connection;
+  };
+
+  bool is_heard(const Connection& connection) const { return connection.heard && connection.silent_for < patience(); }
+  // Longer than the lease, by the age that a report may have.
+  Mono::duration patience() const { return lease_ + interval(); }
+  Mono::duration interval() const;
+  void renew_lease(const Situation& situation, Mono now);
+  void settle(Index delivered, Mono now);
+  void report(const Situation& situation, Mono now);
+
+  const std::shared_ptr<SettledIndex> settled_;
+  const Send send_;
+  std::map<NodeId, Link> links_;
+  Mono::duration lease_{};
+  Mono ran_{};
+
+  NodeId leader_;
+  std::deque<Reached> of_leader_;  // what the leader had and this node lacks, oldest first
+  std::atomic<Mono> current_until_ = Mono::max();
+  Mono::duration behind_for_{};  // while another node of the site was current
+
+  std::deque<Reached> recent_;  // this node's deliveries after `overdue_`, oldest first
+  Index overdue_ = 0;           // delivered for so long that no node is waited for
+  Mono waits_until_{};          // ProgressReport::waits
+};
+
+}  // namespace cc::consensus
