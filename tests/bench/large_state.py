@@ -1,5 +1,6 @@
 """Compares publishes on a node with gigabytes of old releases with those on an empty node."""
 
+import base64
 import json
 import os
 import subprocess
@@ -32,7 +33,7 @@ class Side:
             node = Node(folder, **settings).start()
             home = Command(folder / "home", node, CONFIG_CENTER_TOKEN=log_in(node, checked=False).token)
             if large:
-                self._fill(node, home, size)
+                self._fill(node, size)
                 os.sync()  # pending disk writes must not affect the measurement
             began = node.metrics().get("config_center_raft_snapshots_total", 0)
             load = home.start(
@@ -72,26 +73,11 @@ class Side:
         )
 
     @staticmethod
-    def _fill(node, home, size):
-        began = time.monotonic()
+    def _fill(node, size):
+        began, admin = time.monotonic(), log_in(node, checked=False)
         while (node.data / "state.db").stat().st_size < size:
-            done = home.start(
-                "bench",
-                "publish",
-                "--connections",
-                8,
-                "--size",
-                LARGE,
-                "--duration",
-                "10s",
-                "--warmup",
-                "0s",
-                "--keep",
-                "-o",
-                "json",
-            )
-            _, errors = done.communicate(timeout=300)
-            assert done.returncode == 0, errors
+            # Random, because the state compresses contents.
+            admin.publish("dev/filler/default/large.txt", base64.b64encode(os.urandom(LARGE * 3 // 4)))
         say(f"  filled in {time.monotonic() - began:.0f} s")
 
 

@@ -66,6 +66,12 @@ class Commands {
     add(*command.mutable_publish_configs(), key, content, format);
     return command;
   }
+  // Takes as much space in the file as it has bytes: a secret is never compressed.
+  log::Command publish_uncompressed(const std::string& key, const std::string& content) {
+    log::Command command = publish(key, content, "text");
+    command.mutable_publish_configs()->mutable_configs(0)->set_secret(true);
+    return command;
+  }
   // `content` and `format` are the checked ones.
   log::Command publish_draft(const std::string& key, const std::string& content, const std::string& format = "yaml") {
     log::Command command = make();

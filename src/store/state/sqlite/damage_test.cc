@@ -170,7 +170,7 @@ TEST_F(DiskFull, StopsApplyingButNotReadingAndRecoversWithFreeSpace) {
     const NoRoom no_room(std::filesystem::file_size(file.string() + "-wal") + 4096);
     std::optional<Error> error;
     for (int i = 0; i < 40 && !error; ++i) {  // more than the page cache can hold
-      const auto command = commands.publish("prod/shop/default/large-" + std::to_string(i), large, "text");
+      const auto command = commands.publish_uncompressed("prod/shop/default/large-" + std::to_string(i), large);
       if (auto answer = state->apply(index_ + 1 + static_cast<Index>(i), command.SerializeAsString()); !answer)
         error = answer.error();
     }
@@ -187,7 +187,7 @@ TEST_F(DiskFull, StopsApplyingButNotReadingAndRecoversWithFreeSpace) {
     EXPECT_EQ(queries.configs({}, {}, {}).value().items.size(), 1u);
     EXPECT_EQ(state->position().applied, 2);
 
-    ASSERT_TRUE(state->apply(index_ + 1, commands.publish(kKey, large, "text").SerializeAsString()));
+    ASSERT_TRUE(state->apply(index_ + 1, commands.publish_uncompressed(kKey, large).SerializeAsString()));
     EXPECT_EQ(state->commit().error().code, Code::unavailable);
     state->roll_back();
     EXPECT_EQ(checksum(), sum);

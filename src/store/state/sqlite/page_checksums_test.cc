@@ -19,7 +19,7 @@ class PageChecksums : public StateTest {
  protected:
   static constexpr std::size_t kPage = kPageBytes, kWalHeader = 32, kFrame = 24 + kPage;
 
-  PageChecksums() { done(commands.publish(kKey, std::string(20'000, 'x'), "text")); }
+  PageChecksums() { done(commands.publish_uncompressed(kKey, std::string(20'000, 'x'))); }
 
   static void flip(const Path& path, std::size_t offset, unsigned bit = 0) {
     std::fstream stream(path, std::ios::in | std::ios::out | std::ios::binary);
