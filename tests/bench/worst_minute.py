@@ -7,6 +7,7 @@ import random
 import re
 import statistics
 import time
+import urllib.parse
 
 from harness import ROOT, Bar, nginx, processor_seconds, ratio, wrk_report
 from accounts import make_key
@@ -96,19 +97,30 @@ async def request_once(node, method, path, headers, body=""):
 
 
 def measure_logins(folder, options):
-    """Applications of Nacos start together. They have the same user and password, as they usually do."""
-    node, form = start_with_nacos(folder / "logins"), f"username=admin&password={ADMIN_PASSWORD.replace(' ', '+')}"
+    """Applications of Nacos start together. The node has just started, and remembers no password."""
+    node, bars = start_with_nacos(folder / "logins"), []
+    admin = log_in(node, checked=False)
+    for number in range(50):
+        admin.put(f"/v1/users/user{number}", {"password": ADMIN_PASSWORD}, expect=201)
 
-    async def together():
-        return await asyncio.gather(
-            *(request_once(node, "POST", "/nacos/v1/auth/login", FORM, form) for _ in range(CROWD))
-        )
+    async def together(logins):
+        forms = (urllib.parse.urlencode({"username": user, "password": password}) for user, password in logins)
+        return await asyncio.gather(*(request_once(node, "POST", "/nacos/v1/auth/login", FORM, form) for form in forms))
 
-    began = time.monotonic()
-    refused = sum(status != 200 for status in asyncio.run(together()))
-    took = time.monotonic() - began
+    many = [(f"user{number % 50}", ADMIN_PASSWORD) for number in range(CROWD)]
+    for what, logins in (
+        ("", [("admin", ADMIN_PASSWORD)] * CROWD),
+        (", of 50 users", many),
+        (", 2 % with a wrong password", [("admin", "wrong") if each[0] == "user0" else each for each in many]),
+    ):
+        node.restart()
+        began = time.monotonic()
+        statuses = asyncio.run(together(logins))
+        took = f"all answered in {time.monotonic() - began:.1f} s"
+        refused = sum(status != 200 for status, (_, password) in zip(statuses, logins) if password == ADMIN_PASSWORD)
+        bars.append(Bar(f"{CROWD:,} logins of Nacos at once{what}: refused", took, "", refused, most=0))
     node.stop()
-    return [Bar(f"{CROWD:,} logins of Nacos at once: refused", f"all answered in {took:.1f} s", "", refused, most=0)]
+    return bars
 
 
 def measure_waking(folder, options):

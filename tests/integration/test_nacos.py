@@ -1,6 +1,8 @@
 """Nacos' protocols: the parts that unit tests of src/server/api/nacos cannot cover. Real clients run in test_nacos_clients.py."""
 
 import concurrent.futures
+import contextlib
+import http.client
 import json
 import urllib.parse
 
@@ -150,6 +152,29 @@ def test_many_requests_with_a_password_share_a_login(node, admin, make_user, app
 
     wait_until(lambda: len(logins()) >= 3, "the logins are recorded")
     assert len(logins()) < 100  # one for each I/O thread
+
+
+def test_many_clients_log_in_at_once_in_every_way(node, admin, app):
+    name, password = f"user-of-{app}", "not yet remembered by the node"
+    admin.put(f"/v1/users/{name}", {"password": password}, expect=201)
+    admin.post(f"/v1/users/{name}/grants", {"role": "viewer"}, expect=200)
+    admin.publish(f"dev/{app}/default/a", "1")
+    login = {"username": name, "password": password}
+    form = urllib.parse.urlencode(login)
+    ways = [
+        ("POST", "/v1/login", json.dumps(login)),
+        ("POST", "/nacos/v1/auth/login", form),
+        ("POST", "/nacos/v3/auth/user/login", form),
+        ("GET", f"{CONFIGS}?tenant=dev&group={app}&dataId=a&{form}", None),
+    ]
+    with contextlib.ExitStack() as stack:
+        connections = []
+        for way in ways * 50:
+            connections.append(
+                stack.enter_context(contextlib.closing(http.client.HTTPConnection(node.host, node.port)))
+            )
+            connections[-1].request(*way)
+        assert {connection.getresponse().status for connection in connections} == {200}
 
 
 def test_a_remembered_credential_ends_at_once(admin, make_user, nacos, app):

@@ -23,7 +23,6 @@ class PasswordCheckerTest : public testing::Test {
   std::atomic<int> hashes = 0;
   PasswordChecker checker{lockout, clock, [this](std::string_view hash, std::string_view password) {
                             ++hashes;
-                            std::this_thread::yield();
                             return hash == "hash of " + std::string(password);
                           }};
 };
