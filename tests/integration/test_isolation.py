@@ -8,9 +8,13 @@ import pytest
 from client import log_in
 from expensive_requests import FOLDER, create_application, expensive_requests, responses_to
 from node import Node
+from zip_files import zipped
 
 # Nearly all the work of these is the small part that every request has, and that stays on the I/O thread.
-CHEAP = {"instances", "Consul, a large value"}
+CHEAP = {"instances"}
+# So it is for these, whose answers are made once.
+CHEAP |= {"Consul, a large value", "Consul, all keys", "Consul, all values", "Apollo, a new data center"}
+CHEAP |= {"Spring, repeated names", "Spring, many profiles as YAML", "merged keys"}
 
 
 @pytest.fixture(scope="module")
@@ -47,5 +51,5 @@ def test_io_thread_does_little_of_the_work(node, access_key, name):
 def test_request_that_moves_to_a_background_thread_counts_once_for_the_rate_limit(make_node):
     node = make_node(limits_requests_per_user=1)  # a burst of two
     admin = log_in(node, checked=False)
-    admin.publish(FOLDER + "large.txt", "x" * 100_000)
-    assert admin.get(f"/v1/kv/{FOLDER}large.txt").status == 200
+    admin.post("/v1/import/dev/costly", zipped({f"default/{number}.txt": b"x" for number in range(200)}), expect=200)
+    assert admin.get(f"/v1/kv/{FOLDER}?recurse&index=1").status == 200  # far behind

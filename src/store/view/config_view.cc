@@ -230,7 +230,8 @@ Waiter::~Waiter() {
 }
 
 bool same(const ReleasePtr& a, const ReleasePtr& b) {
-  return a == b || (a && b && a->etag == b->etag && a->key_text == b->key_text && a->gray == b->gray);
+  return a == b ||
+         (a && b && a->etag == b->etag && a->md5 == b->md5 && a->key_text == b->key_text && a->gray == b->gray);
 }
 
 View::View() : impl_(std::make_unique<Impl>()) {}

@@ -53,7 +53,8 @@ Selections::Ptr select_namespace(const service::Context& context, Selections& se
   const auto changes_of = [&](std::string_view of) {
     return context.view.changes_below(fmt::format(FMT_COMPILE("{}/{}/"), environment, of));
   };
-  const std::uint64_t changes = changes_of(application) + changes_of(context.directory->policy().shared_application);
+  const std::uint64_t changes =
+      changes_of(application) + (with_shared ? changes_of(context.directory->policy().shared_application) : 0);
   const std::string name = fmt::format(FMT_COMPILE("{}{}?{}"), int{with_shared}, request.path(), data_center);
   if (Selections::Ptr known = selections.find(name, changes)) return known;
 

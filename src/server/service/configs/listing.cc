@@ -10,7 +10,7 @@
 namespace cc::service {
 namespace {
 
-constexpr std::size_t kMostListedQuickly = 16'384;  // about a millisecond, once after each change
+constexpr std::size_t kMostListedQuickly = 16'384;  // a few milliseconds, once after each change
 
 // Equal for callers who may read the same configs below the prefix.
 AnswerKey name_of_listing(const Context& context, const identity::Caller& caller, std::string_view prefix) {
@@ -51,9 +51,10 @@ bool is_in_same_application(const ConfigKey& key, std::string_view other) {
   return key.environment == place.environment && key.application == place.application;
 }
 
-ListingPtr make_listing(const Context& context, const Call& call, std::string_view prefix, AnswerKey name) {
+// `all`: the readable releases and tombstones below the prefix.
+ListingPtr make_listing(const Context& context, const Call& call, std::string_view prefix,
+                        std::vector<view::PackedPtr> all) {
   auto listing = std::make_shared<Listing>();
-  std::vector<view::PackedPtr> all = list_readable(context.view, *call.caller, prefix, view::Tombstones::include);
   Revision newest = 0;
   std::size_t published = 0;
   for (const view::PackedPtr& release : all) {
@@ -69,7 +70,7 @@ ListingPtr make_listing(const Context& context, const Call& call, std::string_vi
   const AnswerKey variant = variant_of_listing(context, call, *listing);
   listing->variant = variant.name();
   // Each change gives a release or a tombstone a revision that is higher than all before.
-  listing->key = std::move(name);
+  listing->key = name_of_listing(context, *call.caller, prefix);
   listing->key.add_sources(variant).add_version(context.view.loads()).add_version(newest).add_version(all.size());
 
   bool has_secrets = false;
@@ -103,12 +104,12 @@ std::size_t bytes_of_listing(const Listing& listing) {
 
 bool is_slow_to_list(Context& context, const Call& call, std::string_view prefix) {
   const std::uint64_t changes = context.view.changes_below(prefix);
-  AnswerKey name = name_of_listing(context, *call.caller, prefix);
+  const AnswerKey name = name_of_listing(context, *call.caller, prefix);
   ListingPtr listing = context.listings.find(name.name(), changes);
   if (!listing) {
-    if (list_readable(context.view, *call.caller, prefix, "", kMostListedQuickly, view::Tombstones::include).size() <
-        kMostListedQuickly) {
-      listing = make_listing(context, call, prefix, name);
+    auto all = list_readable(context.view, *call.caller, prefix, "", kMostListedQuickly, view::Tombstones::include);
+    if (all.size() < kMostListedQuickly) {
+      listing = make_listing(context, call, prefix, std::move(all));
     } else {
       auto unfinished = std::make_shared<Listing>();
       unfinished->too_many = true;
@@ -129,7 +130,8 @@ ListingPtr find_listing(Context& context, const Call& call, std::string_view pre
     // Callers who get other releases than the first one have a listing of their own.
     if (ListingPtr own = context.listings.find(name.add_sources(variant).name(), changes)) return own;
   }
-  listing = make_listing(context, call, prefix, name_of_listing(context, *call.caller, prefix));
+  listing =
+      make_listing(context, call, prefix, list_readable(context.view, *call.caller, prefix, view::Tombstones::include));
   context.listings.put(name.name(), changes, listing, bytes_of_listing(*listing));
   return listing;
 }
