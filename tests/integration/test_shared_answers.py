@@ -207,3 +207,17 @@ def test_one_answer_is_made_for_all_woken_clients(node, publish, new_key, ask):
     publish("a=new-value", name="0.properties")
     assert all("new-value" in text_of(client.result()) for client in waiting)
     assert made(node) == before + 1
+
+
+def test_watchers_share_a_list_of_changes_only_if_they_may_see_the_same(node, admin, app, publish, new_key):
+    for number in range(5):
+        publish("a=1", name=f"{number}.properties", secret="true" if number == 4 else "false")
+
+    def checksums(token):
+        answer = Client(node, token).post("/v1/watch", {"items": [{"prefix": f"dev/{app}/"}]}, expect=200)
+        return [bool(change.get("md5")) for change in answer.json()["changes"]]
+
+    keys, without_secrets, before = [new_key(), new_key()], new_key(secrets=False), made(node)
+    assert checksums(keys[0]) == checksums(keys[1]) == [True] * 5
+    assert made(node) == before + 1
+    assert checksums(without_secrets) == [True] * 4 + [False]

@@ -65,13 +65,15 @@ http::Response event_stream(service::Context& context, Waiting waiting) {
   return response;
 }
 
-// Not inlined, because its variables would then be part of the coroutine's frame.
-[[gnu::noinline]] Task<http::Response> respond_to_watcher(service::Context& context, http::Request& request,
-                                                          service::Watch& watch, BuildResponse say) {
-  if (watch.refused()) return ready(http::Response::error(*watch.refused(), request.request_id));
-  http::Response response = say(context, request, watch);
+// A coroutine of its own, so that its variables are not part of the frame of a waiting client.
+Task<http::Response> respond_to_watcher(service::Context& context, http::Request& request, service::Watch& watch,
+                                        BuildResponse say) {
+  if (watch.refused()) co_return http::Response::error(*watch.refused(), request.request_id);
+  const Revision revision = context.view.revision();
+  http::Response response = co_await say(context, request, watch);
   mark_stale(context, response);
-  return once_settled(context, std::move(response));
+  if (!service::is_all_settled(context)) co_await service::await_settled(context, revision);
+  co_return response;
 }
 
 // The frame of this coroutine is the memory cost of a waiting client: keep objects that can be freed earlier out of it.

@@ -29,8 +29,8 @@ struct Waiting {
   service::ReadConsistency fresh;  // consistency of the first read
 };
 // Builds the response at the end of the wait: there are changes, or the time is up.
-using BuildResponse = http::Response (*)(const service::Context& context, const http::Request& request,
-                                         service::Watch& watch);
+using BuildResponse = Task<http::Response> (*)(service::Context& context, http::Request& request,
+                                               service::Watch& watch);
 
 // Waits, and builds the response with `say`. A client that accepts events gets each config's newest release or
 // tombstone in the order of their revisions, first the existing ones and then the new ones, until it disconnects, the

@@ -112,7 +112,7 @@ Result<Waiting> waiting_in_query(service::Context& context, const http::Request&
   return waiting;
 }
 
-http::Response poll_answer(const service::Context& context, const http::Request& request, service::Watch& watch) {
+Task<http::Response> poll_answer(service::Context& context, http::Request& request, service::Watch& watch) {
   auto changes = watch.changes();
   if (!changes.releases.empty()) {
     ReleasePtr& release = changes.releases.front();
@@ -123,7 +123,7 @@ http::Response poll_answer(const service::Context& context, const http::Request&
       call.caller = watch.caller();
       service::record_reveal(context, call, release->key_text);
     }
-    return newest_answer(request, release->key_text, release);
+    co_return newest_answer(request, release->key_text, release);
   }
   http::Response response(304);
   response.header("X-Config-Revision", std::to_string(changes.revision));
@@ -135,7 +135,7 @@ http::Response poll_answer(const service::Context& context, const http::Request&
   } else if (published->deleted) {
     response.header("X-Config-Deleted", "true");
   }
-  return response;
+  co_return response;
 }
 
 Task<http::Response> wait_for_config(service::Context& context, http::Request& request) {

@@ -8,11 +8,13 @@
 #include "server/api/native/long_poll.h"
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
+#include "server/api/shared_response.h"
 
 namespace cc::api::native {
 namespace {
 
 constexpr std::size_t kChangesPerAnswer = 1000;
+constexpr std::size_t kMostUnsharedChanges = 3;  // more are worth compressing
 // Each item has three values: itself, its key, its revision. Larger requests get a better error for each item.
 constexpr JsonLimits kWatchLimits{.bytes = std::numeric_limits<std::size_t>::max(),
                                   .values = 4 * service::kMostInterests};
@@ -41,13 +43,35 @@ Result<Waiting> waiting_in_body(service::Context& context, const http::Request& 
   return waiting;
 }
 
-http::Response changes_answer(const service::Context&, const http::Request&, service::Watch& watch) {
-  const auto found = watch.changes(kChangesPerAnswer);
+std::string changes_json(const service::Watch::Changes& found) {
   contract::Changes body{.revision = found.revision};
   body.changes.reserve(found.releases.size());
   for (const ReleasePtr& release : found.releases)
     body.changes.push_back(change_record(*release));
-  return json_response(200, contract::to_json(body));
+  return json::serialize(contract::to_json(body));
+}
+
+// The name has only the first release, so that the answer after the next import replaces this one.
+service::AnswerKey key_of_changes(const service::Watch::Changes& found) {
+  service::AnswerKey all;
+  for (const ReleasePtr& release : found.releases)
+    all.add_source(release.get());
+  service::AnswerKey key("changes");
+  key.add_source(found.releases.front().get()).add(std::to_string(found.releases.size()));
+  key.add_version(found.revision).add_version(all.name()).add_version(all.version());
+  return key;
+}
+
+Task<http::Response> changes_answer(service::Context& context, http::Request& request, service::Watch& watch) {
+  const auto found = watch.changes(kChangesPerAnswer);
+  if (found.releases.size() <= kMostUnsharedChanges) co_return http::Response::json(200, changes_json(found));
+  const identity::CallerPtr caller = watch.caller();
+  auto response = co_await shared_response(context, request, http::Response::json(200, {}),
+                                           {.key = key_of_changes(found),
+                                            .maker = caller->name,
+                                            .work = found.releases.size() * service::kResponseBytesPerItem,
+                                            .make = [&] { return changes_json(found); }});
+  co_return response ? *std::move(response) : http::Response::error(response.error(), request.request_id);
 }
 
 }  // namespace
