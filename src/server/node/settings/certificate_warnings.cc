@@ -46,7 +46,7 @@ bool leads_to(const std::vector<std::string>& names, const std::vector<std::stri
 
 std::string warning_of(const Certificate& certificate, Wall now) {
   constexpr std::chrono::days kTimeToRenew{14};  // the same as in the alert ConfigCenterCertificateExpiring
-  const auto& [from, until, names] = certificate.facts;
+  const std::optional<Wall> from = certificate.facts.from, until = certificate.facts.until;
   if (from && *from > now) {
     return fmt::format(
         "{}: the certificate {} is valid from {} on, and clients refuse it until then; the clock of this machine "
