@@ -1,0 +1,232 @@
+#include "store/consensus/settling.h"
+
+#include <algorithm>
+#include <array>
+#include <deque>
+#include <random>
+
+#include <gtest/gtest.h>
+
+#include "store/consensus/leaderless.h"
+#include "store/consensus/messages.h"
+
+namespace cc::consensus {
+namespace {
+
+using namespace std::chrono_literals;
+
+// Nodes 0, 1 and 2 are the voters, and 0 leads; 3 and 4 are the observers of another site. Time is simulated.
+class TwoSites : public testing::Test {
+ protected:
+  static constexpr std::size_t kNodes = 5;
+  static constexpr auto kPatience = 600ms;  // of the voters' site
+
+  struct Simulated {
+    std::shared_ptr<SettledIndex> settled = std::make_shared<SettledIndex>([] {});
+    std::optional<Settling> settling;
+    Index delivered = 0;
+    bool hangs = false;
+    std::chrono::milliseconds link{1};  // what this node adds to the time of each message from or to it
+    std::chrono::milliseconds disk{0};  // further delay of entries
+    std::deque<std::pair<Mono, Index>> entries;
+    std::array<std::deque<std::pair<Mono, std::string>>, kNodes> reports;  // by sender
+    std::size_t sent = 0;
+  };
+
+  TwoSites() {
+    for (std::size_t self = 0; self < kNodes; ++self) {
+      nodes[self].settling.emplace(nodes[self].settled, [this, self](const NodeId& to, const ProgressReport& report) {
+        Simulated& other = nodes[to.number() - 1];
+        other.reports[self].emplace_back(clock.now() + delay(self, to.number() - 1), encode(report));
+        ++nodes[self].sent;
+      });
+      std::vector<Settling::Other> others;
+      for (std::size_t other = 0; other < kNodes; ++other) {
+        if (other != self) others.push_back({.node = name(other), .same_site = votes(other) == votes(self)});
+      }
+      nodes[self].settling->set_members(others, Settling::lease_for(1s, votes(self)));
+    }
+    pass(1s);
+  }
+
+  static bool votes(std::size_t node) { return node < 3; }
+  static NodeId name(std::size_t node) { return static_cast<int>(node) + 1; }
+  std::chrono::milliseconds delay(std::size_t from, std::size_t to) const {
+    return nodes[from].link + nodes[to].link + (votes(from) == votes(to) ? 0ms : 100ms);
+  }
+  bool current(std::size_t node) const { return nodes[node].settling->current(clock); }
+
+  Index commit() {
+    const Index index = ++nodes[0].delivered;
+    for (std::size_t node = 1; node < kNodes; ++node)
+      nodes[node].entries.emplace_back(clock.now() + delay(0, node) + nodes[node].disk, index);
+    return index;
+  }
+
+  void pass(std::chrono::milliseconds time) {
+    for (; time > 0ms; --time) {
+      clock.advance(1ms);
+      for (std::size_t self = 0; self < kNodes; ++self) {
+        if (!nodes[self].hangs) run(self);
+      }
+    }
+  }
+
+  void run(std::size_t self) {
+    Simulated& node = nodes[self];
+    const Mono now = clock.now();
+    for (; !node.entries.empty() && node.entries.front().first <= now; node.entries.pop_front())
+      node.delivered = node.entries.front().second;
+    for (std::size_t from = 0; from < kNodes; ++from) {
+      for (auto& queue = node.reports[from]; !queue.empty() && queue.front().first <= now; queue.pop_front())
+        node.settling->received(name(from), std::get<ProgressReport>(decode(queue.front().second).value().what), now);
+    }
+    node.settling->run(
+        {.delivered = node.delivered, .leader = self == 0 ? NodeId() : name(0), .leads = self == 0, .contact = now},
+        now);
+  }
+
+  // The time from a commit until a client of this node may be told of it.
+  std::chrono::milliseconds time_to_tell(std::size_t node) {
+    const Index index = commit();
+    std::chrono::milliseconds took{};
+    for (; nodes[node].delivered < index; ++took)
+      pass(1ms);
+    bool told = false;
+    nodes[node].settled->when_reached(index, [&] { told = true; });
+    for (; !told; ++took)
+      pass(1ms);
+    return took;
+  }
+
+  ManualClock clock;
+  std::array<Simulated, kNodes> nodes;
+};
+
+TEST_F(TwoSites, WaitsForASlowNodeOfTheSite) {
+  nodes[2].disk = 200ms;
+  EXPECT_GE(time_to_tell(0), 200ms);
+  EXPECT_EQ(nodes[2].delivered, 1U);
+  EXPECT_TRUE(current(2));
+  nodes[4].disk = 200ms;
+  EXPECT_GE(time_to_tell(3), 300ms);
+  EXPECT_EQ(nodes[4].delivered, 2U);
+}
+
+TEST_F(TwoSites, NeverWaitsForAnotherSite) {
+  nodes[3].hangs = true;
+  nodes[4].disk = 300ms;
+  EXPECT_LE(time_to_tell(0), 5ms);
+}
+
+TEST_F(TwoSites, TellsASiteWithoutAskingTheLeader) {
+  nodes[2].hangs = true;
+  EXPECT_LE(time_to_tell(3), 110ms);
+  EXPECT_TRUE(current(3) && current(4));
+}
+
+TEST_F(TwoSites, WaitsOnceForANodeThatHangs) {
+  nodes[2].hangs = true;
+  EXPECT_LE(time_to_tell(0), kPatience + 1ms);
+  EXPECT_FALSE(current(2));
+  EXPECT_TRUE(current(0) && current(1));
+  EXPECT_LE(time_to_tell(0), 5ms);
+
+  nodes[2].hangs = false;
+  pass(200ms);
+  EXPECT_TRUE(current(2));
+  nodes[2].disk = 100ms;
+  EXPECT_GE(time_to_tell(0), 100ms) << "it is waited for again";
+}
+
+TEST_F(TwoSites, DoesNotWaitForAClosedConnection) {
+  nodes[2].hangs = true;
+  pass(5ms);
+  nodes[0].settling->connection_lost(name(2));
+  EXPECT_LE(time_to_tell(0), 5ms);
+}
+
+TEST_F(TwoSites, OnlyTheNodeWithTheSlowLinkIsNotCurrent) {
+  nodes[2].link = 1s;
+  pass(3s);
+  EXPECT_FALSE(current(2));
+  EXPECT_TRUE(current(0) && current(1));
+  EXPECT_FALSE(nodes[2].settling->is_left_behind());
+  pass(5s);
+  EXPECT_TRUE(nodes[2].settling->is_left_behind());
+}
+
+TEST_F(TwoSites, KeepsTheClientsOfASiteThatIsSlowAsAWhole) {
+  nodes[3].disk = nodes[4].disk = 1min;
+  commit();
+  pass(12s);
+  EXPECT_FALSE(current(3) || current(4));
+  EXPECT_FALSE(nodes[3].settling->is_left_behind() || nodes[4].settling->is_left_behind());
+}
+
+TEST_F(TwoSites, ReportsEachDeliveryOnlyToNodesThatWait) {
+  nodes[1].sent = 0;
+  for (int i = 0; i < 1000; ++i) {
+    commit();
+    pass(1ms);
+  }
+  EXPECT_LE(nodes[1].sent, 22U);
+}
+
+TEST_F(TwoSites, EachCurrentNodeHasWhatItsSiteHasTold) {
+  std::mt19937 random(46);      // NOLINT(cert-msc32-c,cert-msc51-cpp): the test must be repeatable
+  std::array<Index, 2> told{};  // by site
+  std::array<Index, kNodes> awaited{};
+  std::size_t lacked = 0;
+  for (int step = 0; step < 20'000; ++step) {
+    if (random() % 400 == 0) {
+      Simulated& node = nodes[1 + random() % (kNodes - 1)];
+      node.hangs = random() % 4 == 0;
+      node.disk = std::chrono::milliseconds(random() % 3 == 0 ? random() % 2000 : 0);
+    }
+    if (random() % 20 == 0) commit();
+    pass(1ms);
+    for (std::size_t node = 0; node < kNodes; ++node) {
+      Index& of_site = told[votes(node) ? 0 : 1];
+      if (const Index index = nodes[node].delivered; std::exchange(awaited[node], index) < index)
+        nodes[node].settled->when_reached(index, [&of_site, index] { of_site = std::max(of_site, index); });
+      if (nodes[node].delivered >= of_site) continue;
+      ++lacked;
+      ASSERT_FALSE(current(node)) << "node " << node << " in step " << step;
+    }
+  }
+  EXPECT_GT(lacked, 0U);
+}
+
+TEST(Settling, CostsASingleNodeNothing) {
+  const auto settled = std::make_shared<SettledIndex>([] { FAIL(); });
+  Settling settling(settled, [](const NodeId&, const ProgressReport&) { FAIL(); });
+  const ManualClock clock;
+  settling.run({.delivered = 7, .leader = {}, .leads = true, .contact = Mono::max()}, clock.now());
+  EXPECT_EQ(settled->get(), SettledIndex::kAll);
+  EXPECT_TRUE(settling.current(clock));
+}
+
+TEST(Leaderless, WaitsForAnElectionOnlyIfItCanSucceed) {
+  Leaderless leaderless(1s);
+  const Mono contact = Mono() + 1h;
+  Mono now = contact;
+  const auto pass = [&](std::chrono::milliseconds time) {
+    for (const Mono end = now + time; now < end; now += 25ms)
+      leaderless.check(contact, now);
+  };
+  pass(900ms);
+  EXPECT_FALSE(leaderless.is_hopeless(false));
+  pass(2s);
+  EXPECT_TRUE(leaderless.is_hopeless(false));
+  EXPECT_FALSE(leaderless.is_hopeless(true));
+  pass(2s);
+  EXPECT_TRUE(leaderless.is_hopeless(true));
+  leaderless.check(now, now);
+  EXPECT_FALSE(leaderless.is_hopeless(false));
+  leaderless.check(now, now + 1min);
+  EXPECT_FALSE(leaderless.is_hopeless(false)) << "this process was stopped";
+}
+
+}  // namespace
+}  // namespace cc::consensus
