@@ -94,9 +94,10 @@ class TwoSites : public testing::Test {
       pass(1ms);
     bool told = false;
     nodes[node].settled->when_reached(index, [&] { told = true; });
-    for (; !told; ++took)
+    const Mono began = clock.now();
+    while (!told)
       pass(1ms);
-    return took;
+    return took + std::chrono::ceil<std::chrono::milliseconds>(clock.now() - began);
   }
 
   ManualClock clock;

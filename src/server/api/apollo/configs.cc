@@ -164,6 +164,8 @@ Task<Result<http::Response>> read(service::Context& context, Selections& selecti
   }
 
   const Selections::Ptr selected = select_namespace(context, selections, call, request);
+  if (!service::is_all_settled(context))
+    co_await service::await_settled_applications(context, environment, {&application, 1});
   const Found found = given_of(selected->published, call.instance);
   if (!found) {
     co_return fail(Code::not_found,

@@ -156,6 +156,13 @@ Task<http::Response> answer(service::Context& context, service::Call call, http:
   return one_answer(context, call, request, show, index);
 }
 
+// Consul's clients expect that no server returns an older value than another one has before.
+Task<http::Response> keep_order(service::Context& context, Task<http::Response> answering, view::Interest read) {
+  http::Response response = co_await std::move(answering);
+  if (response.status == 200 || response.status == 404) co_await service::await_settled_configs(context, {read});
+  co_return response;
+}
+
 // --- blocking queries ---
 
 // A single key is watched alone. For a prefix every change in its environment ends the wait: clients such as Spring
@@ -213,7 +220,12 @@ Task<http::Response> wait_and_answer(service::Context& context, AnsweredQueries&
 
 Task<http::Response> answer_or_wait(service::Context& context, AnsweredQueries& answered, http::Request& request,
                                     service::Call call, Blocking blocking) {
-  if (blocking.index == 0) return answer(context, std::move(call), request, context.view.revision());
+  if (blocking.index == 0) {
+    Task<http::Response> answering = answer(context, std::move(call), request, context.view.revision());
+    if (service::is_all_settled(context)) return answering;
+    return keep_order(context, std::move(answering),
+                      {.text = std::string(key_of(request)), .prefix = show_of(request).many()});
+  }
   if (!show_of(request).many()) {
     if (const auto allowed = may_read(context, call, key_of(request)); !allowed)
       return ready(error_answer(allowed.error()));
@@ -252,8 +264,11 @@ Task<http::Response> read(service::Context& context, AnsweredQueries& answered, 
   const std::string authorization = authorization_of(request);
   const std::string_view path = request.path();
   if (path.size() == request.target.size() && path.starts_with(kStart) && !path.contains('%')) {
-    if (ReleasePtr release = try_fast_read(context, request, path.substr(kStart.size()), authorization, "consul"))
-      return value_answer(context, request, {}, std::move(release));
+    if (ReleasePtr release = try_fast_read(context, request, path.substr(kStart.size()), authorization, "consul")) {
+      Task<http::Response> answering = value_answer(context, request, {}, std::move(release));
+      if (service::is_all_settled(context)) return answering;
+      return keep_order(context, std::move(answering), {.text = std::string(path.substr(kStart.size()))});
+    }
   }
   if (!request.captures.empty()) request.captures.front() = without_empty_parts(key_of(request));
   auto call = call_of(context, request, authorization);

@@ -286,7 +286,7 @@ Task<Result<std::string>> Client::query(const service::Call& call, const json::o
   if (!release) co_return fail(release.error());
   record_client(call, key);
   // The client listens with the MD5 of this text. A node that lacks it would return the client to the older one.
-  if (!service::is_all_settled(all_.context_)) co_await service::await_settled(all_.context_, key);
+  if (!service::is_all_settled(all_.context_)) co_await service::await_settled_config(all_.context_, key);
   const std::string request_id = text(request, "requestId");
   if (!*release) co_return no_config_reply(request_id);
   const Release& config = **release;

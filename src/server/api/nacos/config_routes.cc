@@ -47,7 +47,7 @@ Task<Result<http::Response>> get_config(Exchange& exchange) {
   }
   mark_stale(context, response);
   // The client listens with the MD5 of this text. A node that lacks it would return the client to the older one.
-  if (!service::is_all_settled(context)) co_await service::await_settled(context, key);
+  if (!service::is_all_settled(context)) co_await service::await_settled_config(context, key);
   co_return response;
 }
 

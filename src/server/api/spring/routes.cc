@@ -119,6 +119,8 @@ Task<Result<http::Response>> read_environment(service::Context& context, http::R
   const std::string label = asked.cluster;
   CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
   CO_TRY(const service::SelectedSourcesPtr found, co_await service::find_sources(context, call, asked));
+  if (!service::is_all_settled(context))
+    co_await service::await_settled_applications(context, asked.environment, asked.applications);
   note_readers(context, request, call, found->sources);
   SharedBody body{.key = service::AnswerKey("spring environment"),
                   .maker = call.caller->name,
@@ -156,6 +158,8 @@ Task<Result<http::Response>> read_merged(service::Context& context, http::Reques
                                          std::string_view format) {
   CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
   CO_TRY(const service::SelectedSourcesPtr found, co_await service::find_sources(context, call, asked));
+  if (!service::is_all_settled(context))
+    co_await service::await_settled_applications(context, asked.environment, asked.applications);
   note_readers(context, request, call, found->sources);
   CO_TRY(const bool resolves, resolves_placeholders(request));
   SharedBody body{.key = service::AnswerKey("spring merged"),
@@ -204,6 +208,8 @@ Task<Result<http::Response>> read_file(service::Context& context, http::Request&
   CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
   CO_TRY(const bool resolves, resolves_placeholders(request));
   ReleasePtr release = find_file(context, call, asked, file);
+  if (!service::is_all_settled(context))
+    co_await service::await_settled_applications(context, asked.environment, asked.applications);
   if (!release) {
     co_return fail(Code::not_found,
                    fmt::format("No config {} in {}/{}", file, asked.environment, asked.applications.front()));

@@ -7,6 +7,7 @@
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/deferred.hpp>
 #include <boost/asio/post.hpp>
+#include <fmt/format.h>
 
 #include "server/service/context.h"
 
@@ -65,9 +66,27 @@ void when_settled(Context& context, Revision revision, std::function<void()> the
   pending->timer.async_wait([then = std::move(then)](const boost::system::error_code&) { then(); });
 }
 
-Task<> await_settled(Context& context, const ConfigKey& key) {
-  const view::PackedRelease* const release = context.view.look_up(key.to_string());
-  return await_settled(context, release == nullptr ? 0 : release->changed());
+Task<> await_settled_configs(Context& context, std::vector<view::Interest> read) {
+  static const InstanceIdentity kAnyInstance{.sees = InstanceIdentity::Sees::any};
+  const Revision settled = settled_revision(context), newest = context.view.revision();
+  for (view::Interest& interest : read)
+    interest.after = settled;
+  const auto oldest = context.view.oldest_change(read, {}, kAnyInstance);
+  return await_settled(context, oldest.found || oldest.revision < newest ? newest : settled);
+}
+
+Task<> await_settled_config(Context& context, const ConfigKey& key) {
+  return await_settled_configs(context, {{.text = key.to_string()}});
+}
+
+Task<> await_settled_applications(Context& context, std::string_view environment,
+                                  std::span<const std::string> applications) {
+  const auto all_of = [&](std::string_view application) {
+    return view::Interest{.text = fmt::format("{}/{}/", environment, application), .prefix = true};
+  };
+  std::vector<view::Interest> read{all_of(context.directory->policy().shared_application)};
+  std::ranges::transform(applications, std::back_inserter(read), all_of);
+  return await_settled_configs(context, std::move(read));
 }
 
 }  // namespace cc::service

@@ -7,10 +7,15 @@
 #include <deque>
 #include <functional>
 #include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
 
 #include "base/async/task.h"
 #include "model/types.h"
 #include "server/service/await_log.h"
+#include "store/view/config_view.h"
 
 namespace cc::service {
 
@@ -33,7 +38,13 @@ bool is_all_settled(Context& context);
 Task<> await_settled(Context& context, Revision revision);
 // Runs `then` on this I/O thread, never before it returns.
 void when_settled(Context& context, Revision revision, std::function<void()> then);
-// Waits for the last change of this config, if there is one.
-Task<> await_settled(Context& context, const ConfigKey& key);
+
+// For a client that has read these configs, and cannot ask for a minimum revision next time: it must not find an older
+// value at another node. Waits only if one of them has just changed. Ignores Interest::after.
+Task<> await_settled_configs(Context& context, std::vector<view::Interest> read);
+// The same for one config; for all configs of these applications and of the shared one.
+Task<> await_settled_config(Context& context, const ConfigKey& key);
+Task<> await_settled_applications(Context& context, std::string_view environment,
+                                  std::span<const std::string> applications);
 
 }  // namespace cc::service
