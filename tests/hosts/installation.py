@@ -173,8 +173,8 @@ class Installation:
         for secret in self.secrets():
             assert secret not in text
 
-    def _connect(self):
-        return http.client.HTTPSConnection(VIRTUAL, timeout=30, context=ssl.create_default_context(cafile=self.ca_file))
+    def _connect(self, address=VIRTUAL):
+        return http.client.HTTPSConnection(address, timeout=30, context=ssl.create_default_context(cafile=self.ca_file))
 
     def log_in(self):
         """A token of the administrator."""
@@ -183,9 +183,9 @@ class Installation:
         connection.request("POST", "/v1/login", json.dumps(login), {"Content-Type": "application/json"})
         return json.loads(connection.getresponse().read())["token"]
 
-    def request(self, method, path, body=None, expect=(200, 201), token=None):
+    def request(self, method, path, body=None, expect=(200, 201), token=None, address=VIRTUAL):
         """By the administrator, through the load balancers: (revision, body)."""
-        token, connection = token or self.log_in(), self._connect()
+        token, connection = token or self.log_in(), self._connect(address)
         connection.request(method, path, body, {"Authorization": f"Bearer {token}"})
         answer = connection.getresponse()
         content = answer.read()

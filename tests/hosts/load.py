@@ -10,7 +10,7 @@ PAUSE = 0.15  # seconds between the requests of each of the six clients
 
 
 class Load:
-    def __init__(self, address, password, ca_file=None):
+    def __init__(self, address, password, ca_file=None, methods=("GET", "PUT")):
         """Without `ca_file` by plain HTTP."""
         self._address, self._ca_file = address, ca_file
         connection = self._connect()
@@ -27,7 +27,7 @@ class Load:
         self._stopping, self.failures, self.count, self.longest = threading.Event(), [], 0, 0.0
         self._lock = threading.Lock()
         self._threads = [
-            threading.Thread(target=self._run, args=(number, kind)) for kind in ("GET", "PUT") for number in range(3)
+            threading.Thread(target=self._run, args=(number, kind)) for kind in methods for number in range(3)
         ]
 
     def _connect(self):

@@ -37,8 +37,8 @@ struct Balancing {
   // Whether clients connect directly, without another proxy before it. Then client addresses in request headers are
   // removed, and nodes can trust the header of this proxy even if they only know its address range.
   bool is_first = false;
-  // Whether nodes that run but are not ready get the requests while no node is ready. The observers of a site lose the
-  // leader together, and catch up together; meanwhile they serve what they have.
+  // Whether nodes that run but are not ready get the requests while no node is ready. A site may have only two
+  // observers: the second can begin to stop before the health check has found the first one ready again.
   bool falls_back = false;
 };
 

@@ -1,0 +1,136 @@
+"""A site of two observers with load balancers of its own: it is added, upgraded, cut off, left out, restored and removed,
+and the secrets of the nodes are changed, while clients use it."""
+
+import contextlib
+import pathlib
+import signal
+import time
+
+from installation import VIRTUAL, Installation
+from load import Load
+
+VOTERS, OBSERVERS = ["app1", "app2", "app3"], ["far1", "far2"]
+HOSTS = VOTERS + OBSERVERS
+COMPONENTS = """  load_balancer: {hosts: [app1]}
+  app: {hosts: [app1, app2, app3]}
+  prometheus: {host: app2}
+"""
+SITE = f"""sites:
+  far:
+    observers: [far1, far2]
+    load_balancer: {{hosts: [far1, far2], virtual_address: {VIRTUAL}/24, interface: eth0, router_id: 63}}
+"""
+CONFIG = "/v1/configs/dev/shop/default/a.txt"
+
+
+def eventually(condition, what):
+    deadline = time.monotonic() + 120
+    while not condition():
+        assert time.monotonic() < deadline, what
+        time.sleep(0.5)
+
+
+@contextlib.contextmanager
+def no_failure(shop, address=VIRTUAL, methods=("GET", "PUT")):
+    password = (shop.folder / "secrets/admin").read_text().strip()
+    with Load(address, password, shop.ca_file, methods) as load:
+        yield
+    assert load.failures == []
+
+
+@contextlib.contextmanager
+def link_cut(bed):
+    """The site does not reach the voters. Its clients and the operator still reach the site."""
+
+    def routes(how):
+        return "; ".join(f"ip route {how} blackhole {bed.address(voter)}" for voter in VOTERS)
+
+    with bed.so("far1", routes("add"), routes("del")), bed.so("far2", routes("add"), routes("del")):
+        yield
+
+
+def secrets_on(bed, host):
+    """The secrets that the node is given, by their settings."""
+    names = bed.run(host, r"sed -n 's,.*_file: /etc/config-center/secrets/,,p' /etc/config-center/config.yaml").split()
+    return {name: bed.run(host, f"cat /etc/config-center/secrets/{name}") for name in names}
+
+
+def add_the_site(shop, bed):
+    shop.file.write_text(shop.file.read_text() + SITE)
+    # The voters get certificates, and cannot connect to those without: only reads go on throughout.
+    with no_failure(shop, bed.address("app1"), ["GET"]):
+        assert f"in the site far: --server https://{VIRTUAL}" in shop("deploy")
+    assert shop.to_do() == []
+    shop.request("PUT", CONFIG, b"first")  # with a login, through the site
+    members = shop.request("GET", "/v1/cluster")[1].decode()
+    assert members.count('"membership":"observer"') == members.count('"site":"far"') == 2, members
+    assert {each["host"] for each in shop.json("status", "--site", "far")["services"]} == set(OBSERVERS)
+
+
+def upgrade(shop, packages):
+    with no_failure(shop):
+        shop("deploy", "--package", packages.other)
+
+
+def cut_the_link(shop, bed):
+    token = shop.log_in()
+    with no_failure(shop, methods=["GET"]):
+        with link_cut(bed):
+            eventually(lambda: "cut off" in shop("status", "--site", "far", expect=None), "status tells of the cut")
+            shop("restart", "--site", "far", "--component", "app")
+            shop.request("PUT", CONFIG, b"refused", expect=503, token=token)
+            shop.request("PUT", CONFIG, b"second", token=token, address=bed.address("app1"))
+        eventually(lambda: shop.request("GET", CONFIG, token=token)[1] == b"second", "the site catches up")
+
+
+def roll_back_without_the_site(shop, bed):
+    with bed.cut("far2"):
+        assert "the site far was left out" in shop("deployment", "rollback", "--yes")
+        assert "no secret was changed" in shop("deploy", "--rotate", "raft", expect=None)
+    assert not (shop.folder / "secrets/raft.next").exists()
+    assert {host for host, _ in shop.to_do()} == set(OBSERVERS)
+    eventually(lambda: "not ready" not in shop("status", expect=None), "far2 is back")
+
+
+def rotate_the_secrets(shop, bed):
+    before, token = secrets_on(bed, "far1"), shop.log_in()
+    with no_failure(shop):
+        running = shop.start("deploy", "--rotate", "raft,jwt", "--no-undo")
+        for line in running.stdout:  # until one node uses the new secrets
+            if (shop.folder / "secrets/raft.previous").exists() and "service config-center" in line:
+                running.send_signal(signal.SIGINT)
+                break
+        assert "repeat the command to continue" in running.communicate()[0]
+        assert "nobody is logged out" in shop("deploy")
+    shop.request("GET", CONFIG, token=token)
+    after = secrets_on(bed, "far1")
+    assert after == secrets_on(bed, "app1") and "raft.previous_secret" not in after
+    assert all(after[name] != before[name] for name in ("raft.secret", "security.jwt_secret"))
+
+    shop("deploy", "--end-sessions", "--no-verify")
+    shop.request("GET", CONFIG, token=token, expect=401)
+
+
+def restore(shop):
+    backup = pathlib.Path(shop.json("deployment", "backup", shop.folder)["file"])
+    shop.request("PUT", CONFIG, b"lost")
+    shop("deployment", "restore", backup, "--yes")
+    assert shop.request("GET", CONFIG)[1] == b"second"
+
+
+def remove_an_observer(shop):
+    shop.replace("observers: [far1, far2]", "observers: [far1]")
+    shop("deploy")
+    assert shop.request("GET", "/v1/cluster")[1].count(b'"membership":"observer"') == 1
+
+
+def test_life_of_a_site(bed, packages, tmp_path):
+    shop = Installation(bed, tmp_path, COMPONENTS)
+    shop("deploy", "--package", packages.good, "--no-verify")
+    add_the_site(shop, bed)
+    upgrade(shop, packages)
+    cut_the_link(shop, bed)
+    roll_back_without_the_site(shop, bed)
+    rotate_the_secrets(shop, bed)
+    restore(shop)
+    remove_an_observer(shop)
