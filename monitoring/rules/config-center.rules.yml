@@ -24,7 +24,7 @@ groups:
           runbook_url: /docs/runbooks.html#configcenternotmonitored
 
       - alert: ConfigCenterNoLeader
-        # Observers in sites have ConfigCenterSiteCutOff.
+        # Observers in sites have ConfigCenterSiteCutOff and ConfigCenterPeerUnreachable.
         expr: config_center_raft_has_leader{site=""} == 0
         for: 30s
         labels:
@@ -71,8 +71,8 @@ groups:
           runbook_url: /docs/runbooks.html#configcenterleaderchangesoften
 
       - alert: ConfigCenterStale
-        # A voter without a leader has an alert of its own.
-        expr: config_center_stale == 1 unless config_center_raft_has_leader{site=""} == 0
+        # A node without a leader has an alert of its own.
+        expr: config_center_stale == 1 unless config_center_raft_has_leader == 0
         for: 1m
         labels:
           severity: warning

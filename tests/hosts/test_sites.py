@@ -124,10 +124,18 @@ def remove_an_observer(shop):
     assert shop.request("GET", "/v1/cluster")[1].count(b'"membership":"observer"') == 1
 
 
+def plan_with_a_wrong_password(shop, bed):
+    """Only a change of the members needs the administrator's password."""
+    bed.run("app1", "sed -i s/=/=other/ /etc/config-center/secrets/administrator.env")
+    assert [step for _, step in shop.to_do()] == ["file /etc/config-center/secrets/administrator.env"]
+    bed.run("app1", "sed -i s/=other/=/ /etc/config-center/secrets/administrator.env")
+
+
 def test_life_of_a_site(bed, packages, tmp_path):
     shop = Installation(bed, tmp_path, COMPONENTS)
     shop("deploy", "--package", packages.good, "--no-verify")
     add_the_site(shop, bed)
+    plan_with_a_wrong_password(shop, bed)
     upgrade(shop, packages)
     cut_the_link(shop, bed)
     roll_back_without_the_site(shop, bed)

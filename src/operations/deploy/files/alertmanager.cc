@@ -36,7 +36,7 @@ constexpr std::string_view kInhibitions =
     "  # Send one alert for a site that is cut off, and not one for each of its hosts.\n"
     "  - source_matchers: ['alertname=\"ConfigCenterSiteCutOff\"']\n"
     "    target_matchers: "
-    "['alertname=~\"HostDown|ComponentDown|LoadBalancersDown|ConfigCenter(NodeDown|Stale|SiteBehind)\"']\n"
+    "['alertname=~\"HostDown|ComponentDown|LoadBalancersDown|ConfigCenterNodeDown\"']\n"
     "    equal: [installation, site]\n"
     "  # Send the cause, and not its consequences.\n"
     "  - source_matchers: ['alertname=\"PostgresNoPrimary\"']\n"

@@ -1,6 +1,16 @@
 #!/bin/bash
 # Adds the node with the ID $node to the cluster, or removes it, through the node on this host.
+#
+# That needs the administrator's password, which may have been changed. So the checks also count the members in the
+# metrics, and compare them with the $members nodes of the topology. $added: a file that exists once the node was added.
 source common.sh
+source http.sh
+
+count_members() {
+  : "${metrics_port?}" "${metrics_path?}"
+  http_get 127.0.0.1 "$metrics_port" "$metrics_path" 2>/dev/null |
+    awk '/^config_center_raft_members[{]/ { all += $2 } END { print all + 0 }'
+}
 
 ask_local_node() {
   : "${binary?}" "${port?}"
@@ -17,38 +27,52 @@ log_in_as_administrator() {
   printf %s "$CONFIG_CENTER_ADMIN_PASSWORD" | ask_local_node login --username admin --password-stdin >/dev/null
 }
 
+must_log_in() {
+  log_in_as_administrator || die 'cannot log in as admin; if its password was changed, write it to the file admin in the folder of the secrets'
+}
+
 is_member() {
   : "${node?}"
   ask_local_node cluster status -o json 2>/dev/null | grep -q "^ *\"node\": $node,\$"
 }
 
 check_added() {
+  : "${added?}" "${members?}"
+  if [[ -e "$added" ]] && (($(count_members) >= members)); then return 0; fi
   log_in_as_administrator
   is_member || pending 'will be added to the cluster'
 }
 
 # $observer: yes or no.
 add_node() {
-  : "${node?}" "${raft_address?}" "${observer?}"
+  : "${node?}" "${raft_address?}" "${observer?}" "${added?}"
   local options=(--wait 0s)
   [[ "$observer" == no ]] || options+=(--observer)
-  log_in_as_administrator
+  must_log_in
   ask_local_node cluster add "$node@$raft_address" "${options[@]}" >/dev/null
+  install -d -m 0700 "${added%/*}"
+  touch "$added"
 }
 
 check_removed() {
-  log_in_as_administrator
-  if is_member; then pending 'will be removed'; fi
+  : "${members?}"
+  if log_in_as_administrator; then
+    is_member || return 0
+  else
+    (($(count_members) > members)) || return 0
+  fi
+  pending 'will be removed'
 }
 
 remove_node() {
   : "${node?}"
-  log_in_as_administrator
+  must_log_in
   ask_local_node cluster remove "$node" --yes >/dev/null
 }
 
 remove_node_if_added() {
-  : "${node?}"
-  log_in_as_administrator
+  : "${node?}" "${added?}"
+  rm -f "$added"
+  must_log_in
   if is_member; then ask_local_node cluster remove "$node" --yes >/dev/null; fi
 }

@@ -3,9 +3,11 @@
 #include <fmt/format.h>
 
 #include "base/system/host_port.h"
+#include "operations/deploy/files/monitoring.h"
 #include "operations/deploy/files/node_service.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/topology/node_ids.h"
+#include "operations/deploy/topology/sites.h"
 
 namespace cc::deploy {
 namespace {
@@ -17,8 +19,15 @@ const std::string& contact_node(const NodeService& app) {
   return app.hosts.front();
 }
 
-ShellVariables member_variables(const NodeService& app, std::uint64_t node) {
-  return {{"binary", std::string(kBinary)}, {"port", std::to_string(app.port)}, {"node", std::to_string(node)}};
+ShellVariables member_variables(const Topology& topology, std::uint64_t node) {
+  const NodeService& app = topology.app;
+  return {{"binary", std::string(kBinary)},
+          {"port", std::to_string(app.port)},
+          {"node", std::to_string(node)},
+          {"added", fmt::format("{}/added/{}", kKept, node)},
+          {"members", std::to_string(all_nodes(topology).size())},
+          {"metrics_port", std::to_string(app.metrics_port)},
+          {"metrics_path", metrics_path(app)}};
 }
 
 Stage joining_stage_of(const Topology& topology, std::string name, const std::vector<std::string>& hosts) {
@@ -27,7 +36,7 @@ Stage joining_stage_of(const Topology& topology, std::string name, const std::ve
   for (const std::string& host : hosts) {
     const std::uint64_t number = node_number(topology, host);
     const ShellVariables variables =
-        member_variables(app, number) +
+        member_variables(topology, number) +
         ShellVariables{{"raft_address", host_and_port(topology.host(host).address, app.raft_port)},
                        {"observer", yes_or_no(!is_among(host, app.hosts))}};
     stage.steps.push_back({.host = contact_node(app),
@@ -55,8 +64,8 @@ Stage leaving_stage(const Topology& topology) {
   for (const auto& [host, number] : app.left) {
     stage.steps.push_back({.host = contact_node(app),
                            .name = fmt::format("remove node {} of {} from the cluster", number, host),
-                           .check = host_script("membership", "check_removed", member_variables(app, number)),
-                           .action = host_script("membership", "remove_node", member_variables(app, number)),
+                           .check = host_script("membership", "check_removed", member_variables(topology, number)),
+                           .action = host_script("membership", "remove_node", member_variables(topology, number)),
                            .undo = ""});
   }
   return stage;
