@@ -1,8 +1,13 @@
 """Any node accepts any request. Tests the consistency of reads, also during partitions."""
 
+import contextlib
+import time
+from concurrent.futures import ThreadPoolExecutor
+
 import pytest
 
 from client import Client, config
+from nacos_grpc import NacosGrpc
 from node import wait_until
 from publishing import KEY, publish
 
@@ -137,6 +142,57 @@ def test_without_a_majority_reads_continue_and_are_marked_as_stale(group):
     wait_until(lambda: group[left].metrics()["config_center_stale"] == 0, "the metric no longer says so")
     assert publish(group, left, "after") > revision
     group.wait_one()
+
+
+def test_without_a_majority_no_protocol_waits(make_group):
+    """The timeout of the server is so long that the client would give up first."""
+    group = make_group(server_timeout="10m", protocols_nacos="true", security_anonymous_read="true")
+    key, nacos = "dev/shop/default/application.properties", "/nacos/v1/cs/configs?group=shop&dataId=application.properties"
+    left = next(number for number in group.nodes if number != group.wait_leader())
+    client, application = group.client(left), Client(group[left], checked=False)
+    client.publish(key, b"n=before")
+    for node in group:
+        if node.number != left:
+            node.pause()
+    for refused in (
+        client.put(config(key), b"n=1"),
+        client.get(config(key), query={"consistency": "strong"}),
+        client.put(f"/v1/kv/{key}", b"n=2"),
+        client.get(f"/v1/kv/{key}?consistent"),
+        client.post(f"{nacos}&content=n%3D3&accessToken={group.token}"),
+    ):
+        assert refused.status == 503 and int(refused.headers["Retry-After"]) > 0, refused
+
+    def seconds_to_read(path):
+        began = time.monotonic()
+        assert b"before" in application.get(path, expect=200).body
+        return time.monotonic() - began
+
+    apollo = "/apollo/dev/configs/shop/default/application?releaseKey=r999-0"
+    for path in (config(key), "/spring/dev/shop/default", apollo, nacos, f"/v1/kv/{key}?raw"):
+        wait_until(lambda: seconds_to_read(path) < 0.2, f"{path} is answered at once")
+
+
+def test_slow_node_has_what_another_has_told_of(make_group):
+    """Credentials and Nacos' pushes. tests/linearizability/sites.go checks the reads of the protocols over HTTP."""
+    group = make_group(delayed=True, protocols_nacos="true", raft_election_timeout="10s", raft_heartbeat_interval="100ms")
+    leader = group.wait_leader()
+    slow = group[next(number for number in group.nodes if number != leader)]
+    admin = group.client(leader)
+    admin.publish("dev/shop/default/a.txt", b"old")
+    slow.proxy.delay(150)
+    key = admin.post("/v1/keys", {"application": "shop"}, expect=201).json()["key"]
+    assert Client(slow, key, checked=False).get("/v1/whoami").status == 200
+
+    name = {"tenant": "dev", "group": "shop", "dataId": "a.txt"}
+    first, second = (NacosGrpc(node.host, node.nacos_port, key) for node in (group[leader], slow))
+    with contextlib.closing(first), contextlib.closing(second), ThreadPoolExecutor() as pool:
+        md5 = first.request("ConfigQueryRequest", name)["md5"]
+        first.request("ConfigBatchListenRequest", {"configListenContexts": [name | {"md5": md5}]})
+        published = pool.submit(admin.publish, "dev/shop/default/a.txt", b"new")
+        assert first.push()["dataId"] == "a.txt"
+        assert second.request("ConfigQueryRequest", name)["content"] == "new"
+        published.result()
 
 
 def test_returning_node_is_ready_and_unmarked_only_with_what_it_missed(make_group):

@@ -42,18 +42,19 @@ type node struct {
 }
 
 type group struct {
-	options options
-	folder  string
-	network *network
-	ports   *ports
-	mutex   sync.Mutex
-	nodes   []*node
-	peers   string
-	next    int // number of the next node
-	compact int // raft.snapshot_entries
-	copied  int // raft.copied_state
-	token   string
-	log     func(format string, a ...any)
+	options  options
+	folder   string
+	network  *network
+	ports    *ports
+	mutex    sync.Mutex
+	nodes    []*node
+	peers    string
+	next     int // number of the next node
+	compact  int // raft.snapshot_entries
+	copied   int // raft.copied_state
+	token    string
+	settings []string // further variables for the nodes that start from now on
+	log      func(format string, a ...any)
 }
 
 // spawn is a queue of jobs that run on one thread for as long as this process runs. The kernel kills the nodes when the
@@ -103,6 +104,7 @@ func (g *group) start(n *node) {
 		"CONFIG_CENTER_RAFT_ELECTION_TIMEOUT="+electionTimeout.String(), "CONFIG_CENTER_RAFT_HEARTBEAT_INTERVAL=50ms",
 		fmt.Sprintf("CONFIG_CENTER_RAFT_SNAPSHOT_ENTRIES=%d", g.compact), fmt.Sprintf("CONFIG_CENTER_RAFT_COPIED_STATE=%d", g.copied),
 		"CONFIG_CENTER_ADMIN_PASSWORD="+password)
+	environment = append(environment, g.settings...)
 	switch n.mode {
 	case startJoining:
 		environment = append(environment, "CONFIG_CENTER_RAFT_JOIN=true")
@@ -137,6 +139,19 @@ func (g *group) start(n *node) {
 	g.mutex.Lock()
 	n.available = true
 	g.mutex.Unlock()
+}
+
+// startThree starts the nodes of a new group.
+func (g *group) startThree() {
+	var peers []string
+	for i := 0; i < 3; i++ {
+		n := g.add(startWithPeers)
+		peers = append(peers, fmt.Sprintf("%d@%s", n.id, n.address))
+	}
+	g.peers = strings.Join(peers, ",")
+	for _, n := range g.nodes {
+		g.start(n)
+	}
 }
 
 func (g *group) close() {

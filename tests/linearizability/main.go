@@ -25,6 +25,7 @@ func main() {
 	flag.StringVar(&options.preload, "disk-faults", "", "the library built from disk_faults.cc; without it there are no disk faults")
 	flag.BoolVar(&options.keep, "keep", false, "keep the folder of successful rounds, too")
 	flag.StringVar(&options.only, "only", "", "inject only faults whose name contains this")
+	sites := flag.Bool("sites", true, "first check that a client reads its changes at all nodes of its site")
 	flag.Parse()
 	options.length = time.Duration(*seconds) * time.Second
 	if _, err := os.Stat(options.binary); err != nil {
@@ -34,6 +35,7 @@ func main() {
 	if options.preload == "" {
 		fmt.Println("no disk faults: -disk-faults is not set")
 	}
+	sitesAreWell := !*sites || checkSites(options)
 	total, failed, first := result{}, 0, options.seed
 	for i := 0; i < *rounds && failed < maxFailedRounds; i++ {
 		one := runRound(options)
@@ -46,7 +48,7 @@ func main() {
 	}
 	fmt.Printf("%d rounds (seeds %d to %d), %d faults injected, %d operations checked, %d violations in %d rounds\n",
 		options.seed-first, first, options.seed-1, total.faults(), total.operations, len(total.violations), failed)
-	if failed > 0 {
+	if failed > 0 || !sitesAreWell {
 		os.Exit(1)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"math/rand"
 	"os"
 	"path/filepath"
-	"strings"
 	"sync"
 	"time"
 )
@@ -96,15 +95,7 @@ func (r *round) form(startsAlone bool) error {
 	if startsAlone {
 		g.start(g.add(startAlone))
 	} else {
-		var peers []string
-		for i := 0; i < 3; i++ {
-			n := g.add(startWithPeers)
-			peers = append(peers, fmt.Sprintf("%d@%s", n.id, n.address))
-		}
-		g.peers = strings.Join(peers, ",")
-		for _, n := range g.nodes {
-			g.start(n)
-		}
+		g.startThree()
 	}
 	if !waitFor(recoveryLimit, func() bool { return g.login(r.faults.http) }) {
 		return fmt.Errorf("the group does not form: no node accepts a login")
