@@ -8,7 +8,7 @@ import pytest
 
 from client import Client, config
 from nacos_grpc import NacosGrpc
-from node import wait_until
+from node import free_port, wait_until
 from publishing import KEY, publish
 
 
@@ -147,8 +147,11 @@ def test_without_a_majority_reads_continue_and_are_marked_as_stale(group):
 def test_without_a_majority_no_protocol_waits(make_group):
     """The timeout of the server is so long that the client would give up first."""
     group = make_group(server_timeout="10m", protocols_nacos="true", security_anonymous_read="true")
-    key, nacos = "dev/shop/default/application.properties", "/nacos/v1/cs/configs?group=shop&dataId=application.properties"
-    left = next(number for number in group.nodes if number != group.wait_leader())
+    key, nacos = (
+        "dev/shop/default/application.properties",
+        "/nacos/v1/cs/configs?group=shop&dataId=application.properties",
+    )
+    left = group.wait_leader() % 3 + 1
     client, application = group.client(left), Client(group[left], checked=False)
     client.publish(key, b"n=before")
     for node in group:
@@ -175,8 +178,10 @@ def test_without_a_majority_no_protocol_waits(make_group):
 
 def test_slow_node_has_what_another_has_told_of(make_group):
     """Credentials and Nacos' pushes. tests/linearizability/sites.go checks the reads of the protocols over HTTP."""
-    group = make_group(delayed=True, protocols_nacos="true", raft_election_timeout="10s", raft_heartbeat_interval="100ms")
-    leader = group.wait_leader()
+    group = make_group(start=False, delayed=True, raft_election_timeout="4s", raft_heartbeat_interval="100ms")
+    for node in group:
+        node.settings.update(protocols_nacos="true", protocols_nacos_grpc_port=free_port())
+    leader = group.start().wait_leader()
     slow = group[next(number for number in group.nodes if number != leader)]
     admin = group.client(leader)
     admin.publish("dev/shop/default/a.txt", b"old")
@@ -185,7 +190,9 @@ def test_slow_node_has_what_another_has_told_of(make_group):
     assert Client(slow, key, checked=False).get("/v1/whoami").status == 200
 
     name = {"tenant": "dev", "group": "shop", "dataId": "a.txt"}
-    first, second = (NacosGrpc(node.host, node.nacos_port, key) for node in (group[leader], slow))
+    first, second = (
+        NacosGrpc(node.host, node.settings["protocols_nacos_grpc_port"], key) for node in (group[leader], slow)
+    )
     with contextlib.closing(first), contextlib.closing(second), ThreadPoolExecutor() as pool:
         md5 = first.request("ConfigQueryRequest", name)["md5"]
         first.request("ConfigBatchListenRequest", {"configListenContexts": [name | {"md5": md5}]})
