@@ -34,9 +34,9 @@ contract::Member member_status(const consensus::Status& log, const consensus::St
 
 // Adds what only the leader knows, if it answers.
 Task<> ask_leader_about_members(Context& context, const Call& call, contract::Group& group) {
-  constexpr std::chrono::seconds kPatience{1};
+  constexpr std::chrono::seconds kLongestWaitForLeader{1};
   constexpr std::size_t kMostBytes = 16u << 10;
-  const Mono deadline = std::min(call.deadline, context.clock.now() + kPatience);
+  const Mono deadline = std::min(call.deadline, context.clock.now() + kLongestWaitForLeader);
   const auto answer = co_await await_log(context, deadline, [&](auto patience, consensus::Log::Answer then) {
     context.group->call(
         {.to = group.leader_id, .bytes = question_about(Topic::members).take(), .most_answer_bytes = kMostBytes},
