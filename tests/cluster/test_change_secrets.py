@@ -23,7 +23,8 @@ def settings(used, accepted=(None, None)):
 def proves_that_it_knows(node, token):
     claims, _, signature = token.rpartition(".")
     proof = Client(node).post("/v1/login/proof", {"claims": claims, "challenge": "x"}, expect=200).json()["proof"]
-    expected = hmac.digest(signature.encode(), b"proof of the secret\nx\n", hashlib.sha256)
+    proven = f"proof of the secret\nx\naddress {node.host} {node.port}"
+    expected = hmac.digest(signature.encode(), proven.encode(), hashlib.sha256)
     return proof == base64.urlsafe_b64encode(expected).decode().rstrip("=")
 
 
