@@ -43,7 +43,7 @@ def check_that_nodes_agree(group, one, other):
 
 
 def test_changes_both_secrets_under_load(make_group, seed):
-    group = make_group(server_drain="500ms")
+    group = make_group(server_drain="200ms")
     old_token = group.token
 
     def step(**changed):

@@ -51,6 +51,13 @@ class GroupTrustTest : public GroupTest {
     }
     start_all();
     ASSERT_TRUE(change(wait_for_leader(), {Change::Kind::add_observer, 4, nodes[4].options.address}));
+    expect_all_to_follow();
+  }
+
+  void expect_all_to_follow() {
+    for (auto& [id, node] : nodes) {
+      EXPECT_TRUE(eventually([&] { return !node.log || barrier(id); })) << "node " << id;
+    }
     expect_agreement();
   }
 
@@ -151,7 +158,7 @@ TEST_F(GroupTrustTest, ObserverCannotMakeAVoterDiscardItsState) {
   stop(1);
   nodes[1].machine = std::make_unique<FakeStateMachine>(folder.path() / "1.state");
   nodes[1].log = Log::open(nodes[1].options, *nodes[1].machine, {.outvoted = [&](Index) { outvoted = true; }}).value();
-  expect_agreement();
+  expect_all_to_follow();
   const auto attacker = take_the_observer();
   const HashAt wrong{.index = nodes[1].machine->commands().back().first, .hash = 12345};
   EXPECT_FALSE(attack(*attacker, 1, {encode(HashReport{.applied = wrong, .confirmed = wrong})}));
@@ -172,7 +179,7 @@ TEST_F(GroupTrustTest, VoterFollowsALeaderThatWasPromotedWhileItWasAway) {
   ASSERT_TRUE(eventually([&] { return membership(4, 4) == Membership::voter; }));
   ASSERT_TRUE(eventually([&] { return change(4, {.kind = Change::Kind::transfer, .node = 4}) || leader() == 4; }));
   start(away);
-  expect_agreement();
+  expect_all_to_follow();
   EXPECT_EQ(membership(away, 4), Membership::voter);
 }
 
