@@ -10,7 +10,8 @@
 
 namespace cc::client {
 
-// What an earlier read of the same config has returned. Empty if there was none.
+// What an earlier read of the same config has returned. Empty if there was none, or if it was secret: its hash would be
+// sent for nothing.
 struct KnownContent {
   Version version = 0;
   std::string_view content{};

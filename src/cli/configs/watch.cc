@@ -208,6 +208,7 @@ class Watch {
                                      last != nullptr
                                          ? client::KnownContent{.version = last->version, .content = last->content}
                                          : client::KnownContent{}));
+    if (answer.header("X-Config-Secret") == "true") return answer;
     const Version version = parse_uint(answer.header("X-Config-Version"), "version").value_or(0);
     last_reads_.put(change.key, {.version = version, .content = answer.body}, change.key.size() + answer.body.size());
     return answer;

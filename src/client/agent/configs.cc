@@ -37,7 +37,7 @@ std::uint64_t number_in(const http::ClientResponse& answer, std::string_view hea
 
 client::KnownContent known_content(const Configs& known, const std::string& key) {
   const auto at = known.by_key.find(key);
-  if (at == known.by_key.end()) return {};
+  if (at == known.by_key.end() || at->second.secret) return {};
   return {.version = at->second.version, .content = at->second.content};
 }
 
