@@ -26,6 +26,10 @@ inhibit_rules:
   - source_matchers: ['alertname="HostDown"']
     target_matchers: ['alertname!="HostDown"']
     equal: [installation, host]
+  # Send one alert for a site that is cut off, and not one for each of its hosts.
+  - source_matchers: ['alertname="ConfigCenterSiteCutOff"']
+    target_matchers: ['alertname=~"HostDown|ComponentDown|LoadBalancersDown|ConfigCenterNodeDown"']
+    equal: [installation, site]
   # Send the cause, and not its consequences.
   - source_matchers: ['alertname="PostgresNoPrimary"']
     target_matchers: ['alertname=~"ConfigCenterArchive(Down|Behind)"']

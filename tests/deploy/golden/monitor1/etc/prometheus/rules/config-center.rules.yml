@@ -26,7 +26,8 @@ groups:
           runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#configcenternotmonitored"
 
       - alert: ConfigCenterNoLeader
-        expr: config_center_raft_has_leader == 0
+        # Observers in sites have ConfigCenterSiteCutOff and ConfigCenterPeerUnreachable.
+        expr: config_center_raft_has_leader{site=""} == 0
         for: 30s
         labels:
           severity: critical
@@ -86,6 +87,33 @@ groups:
           description: "It has no contact with a leader, or needs long to fetch what it has missed. Other nodes can have acknowledged newer changes."
           runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterstale"
           runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#configcenterstale"
+
+      - alert: ConfigCenterSiteCutOff
+        # A cut link usually also separates the site from Prometheus, which then has only `up`.
+        expr: >-
+          max by (job, site) (config_center_raft_has_leader{site!=""} or 0 * up{job="config-center", site!=""}) == 0
+            and on (job) config_center_raft_has_leader{site=""} == 1
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "The site {{ $labels.site }} is cut off"
+          description: "None of its observers is known to reach the leader. If they run, they serve the configs that they have, and refuse changes. Check the link, then: config-center status"
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcentersitecutoff"
+          runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#configcentersitecutoff"
+
+      - alert: ConfigCenterSiteBehind
+        expr: >-
+          min by (job, site) (config_center_raft_applied_index{site!=""} and config_center_raft_has_leader == 1)
+            < on (job) group_left max by (job) (config_center_raft_commit_index{site=""} offset 2m)
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The site {{ $labels.site }} is more than two minutes behind"
+          description: "An observer reaches the leader, but its clients get changes late. The link or its disk is too slow, or it is receiving a snapshot."
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcentersitebehind"
+          runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#configcentersitebehind"
 
       - alert: ConfigCenterClockWrong
         expr: config_center_clock_ahead_seconds != 0

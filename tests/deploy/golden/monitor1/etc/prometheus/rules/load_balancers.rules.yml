@@ -4,18 +4,18 @@ groups:
   - name: load-balancers
     rules:
       - alert: LoadBalancersDown
-        expr: max by (job) (up{job="haproxy"}) == 0
+        expr: max by (job, site) (up{job="haproxy"}) == 0
         for: 30s
         labels:
           severity: critical
         annotations:
-          summary: "No load balancer is running"
+          summary: "No load balancer is running{{ with $labels.site }} in the site {{ . }}{{ end }}"
           description: "Clients cannot use the virtual address. On the hosts: journalctl -u haproxy -u keepalived"
           runbook_url: "https://10.0.0.10:443/docs/runbooks.html#loadbalancersdown"
           runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#loadbalancersdown"
 
       - alert: LoadBalancerNoNodes
-        expr: count by (job) (haproxy_backend_active_servers{proxy="nodes"} == 0)
+        expr: count by (job, site) (haproxy_backend_active_servers{proxy="nodes"} == 0)
         for: 30s
         labels:
           severity: critical
@@ -28,7 +28,7 @@ groups:
       - alert: LoadBalancerNodeDown
         # A node that is down has an alert of its own.
         expr: >-
-          count by (job, server) (haproxy_server_status{proxy="nodes", state="DOWN"} == 1)
+          count by (job, server) (haproxy_server_status{proxy="nodes", server!~".*:fallback", state="DOWN"} == 1)
             unless on (server) label_replace(up{job="config-center"} == 0, "server", "$1", "host", "(.*)")
         for: 1m
         labels:
