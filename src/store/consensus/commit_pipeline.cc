@@ -48,6 +48,11 @@ class Pipeline::Deliveries {
       each.then({});
   }
 
+  Index newest() {
+    const std::lock_guard lock(mutex_);
+    return ended_;
+  }
+
  private:
   std::mutex mutex_;
   Index ended_ = 0;                // guarded by mutex_
@@ -190,6 +195,11 @@ Result<> Pipeline::apply() {
   committed_.clear();
   batch_ended_ = std::chrono::steady_clock::now();
   return {};
+}
+
+Index Pipeline::visible() const {
+  const Index ended = deliveries_->newest();
+  return ended >= last_delivery_ ? applied_ : ended;
 }
 
 void Pipeline::when_delivered(Index index, Mono until, Log::Then then) {

@@ -65,6 +65,7 @@ class Pipeline {
   // Longer than the pauses between the batches of a busy group, also when its nodes wait for a processor.
   static constexpr auto kQuiet = std::chrono::milliseconds(50);
   Index applied() const { return applied_; }
+  Index visible() const;  // like applied(), without the deliveries that have not ended
   // Runs `then` once, on any thread, when everything up to `index` has been delivered; with unavailable after `until`.
   void when_delivered(Index index, Mono until, Log::Then then);
   void expire(Mono now);

@@ -221,12 +221,12 @@ void LogThread::find_site() {
   settling_.set_members(others, Settling::lease_for(options.election_timeout, has_voters));
 }
 
-// A delivery counts from its beginning: the machine handles it before any request that arrives later.
 void LogThread::settle() {
   Settling::Situation situation;
   if (phase_ == Phase::open) {
     const bool leads = role_ == Role::leader;
     situation = {.delivered = pipeline.applied(),
+                 .visible = pipeline.visible(),
                  .leader = leads ? NodeId() : raft_->leader(),
                  .leads = leads,
                  .contact = raft_->last_contact()};

@@ -110,8 +110,8 @@ void Settling::renew_lease(const Situation& situation, Mono now) {
     until = std::max(until, situation.contact == Mono::max() ? Mono::max() : situation.contact + lease_);
   for (; !of_leader_.empty(); of_leader_.pop_front()) {
     const auto [index, at] = of_leader_.front();
-    if (index > situation.delivered && now < at + lease_) break;
-    if (index <= situation.delivered) until = std::max(until, at + lease_);
+    if (index > situation.visible && now < at + lease_) break;
+    if (index <= situation.visible) until = std::max(until, at + lease_);
   }
   current_until_.store(links_.empty() ? Mono::max() : until, std::memory_order_relaxed);
 }

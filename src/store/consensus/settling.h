@@ -75,8 +75,9 @@ class Settling {
   void connection_lost(const NodeId& node);
 
   struct Situation {
-    Index delivered = 0;
-    NodeId leader;  // empty: there is none, or this node leads
+    Index delivered = 0;  // requests that arrive from now on see it
+    Index visible = 0;    // so do those that have arrived before
+    NodeId leader;        // empty: there is none, or this node leads
     bool leads = false;
     // RaftNode::last_contact(). It takes the place of the leader's reports where there are none.
     Mono contact{};

@@ -81,9 +81,12 @@ class TwoSites : public testing::Test {
       for (auto& queue = node.reports[from]; !queue.empty() && queue.front().first <= now; queue.pop_front())
         node.settling->received(name(from), std::get<ProgressReport>(decode(queue.front().second).value().what), now);
     }
-    node.settling->run(
-        {.delivered = node.delivered, .leader = self == 0 ? NodeId() : name(0), .leads = self == 0, .contact = now},
-        now);
+    node.settling->run({.delivered = node.delivered,
+                        .visible = node.delivered,
+                        .leader = self == 0 ? NodeId() : name(0),
+                        .leads = self == 0,
+                        .contact = now},
+                       now);
   }
 
   // The time from a commit until a client of this node may be told of it.
@@ -203,7 +206,7 @@ TEST(Settling, CostsASingleNodeNothing) {
   const auto settled = std::make_shared<SettledIndex>([] { FAIL(); });
   Settling settling(settled, [](const NodeId&, const ProgressReport&) { FAIL(); });
   const ManualClock clock;
-  settling.run({.delivered = 7, .leader = {}, .leads = true, .contact = Mono::max()}, clock.now());
+  settling.run({.delivered = 7, .visible = 7, .leader = {}, .leads = true, .contact = Mono::max()}, clock.now());
   EXPECT_EQ(settled->get(), SettledIndex::kAll);
   EXPECT_TRUE(settling.current(clock));
 }
