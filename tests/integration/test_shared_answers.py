@@ -8,7 +8,7 @@ import pytest
 
 from client import Client, config
 from nacos_grpc import NacosGrpc
-from node import Node, wait_until
+from node import Node, free_port, wait_until
 from test_watch import InBackground, wait_for_watchers
 
 FILLER = "".join(f"filler.{n}={n}\n" for n in range(200)) + "copy=${filler.1}\n"  # large enough to be compressed
@@ -48,7 +48,9 @@ instances = itertools.count()
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
-    node = Node(tmp_path_factory.mktemp("answers"), protocols_nacos="true").start()
+    node = Node(
+        tmp_path_factory.mktemp("answers"), protocols_nacos="true", protocols_nacos_grpc_port=free_port()
+    ).start()
     yield node
     node.stop()
     node.check_log()
@@ -200,7 +202,7 @@ def test_each_reveal_from_a_shared_answer_is_audited(admin, app, publish, new_ke
 def test_one_answer_is_made_for_all_woken_clients(node, publish, new_key, ask):
     key = new_key()
     for number in range(20):
-        index = publish("a=old-value", name=f"{number}.properties").json()["revision"]
+        index = publish("a=old-value", name=f"{number}.properties")["revision"]
     waiting = [InBackground(lambda n=n: ask(f"{FOLDER}&index={index}&wait={60 + n}s", key)) for n in range(20)]
     wait_for_watchers(node, len(waiting))
     before = made(node)
