@@ -11,7 +11,7 @@ from node import Node
 from zip_files import zipped
 
 # Nearly all the work of these is the small part that every request has, and that stays on the I/O thread.
-CHEAP = {"instances"}
+CHEAP = {"instances", "Consul, blocking query far behind"}
 # So it is for these, whose answers are made once.
 CHEAP |= {"Consul, a large value", "Consul, all keys", "Consul, all values", "Apollo, a new data center"}
 CHEAP |= {"Spring, repeated names", "Spring, many profiles as YAML", "merged keys"}

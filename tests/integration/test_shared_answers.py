@@ -178,7 +178,7 @@ def test_secrets_reach_only_callers_who_may_see_them_now(node, admin, app, publi
     grants, grant = f"/v1/users/{user.name}/grants", {"role": "admin", "application": app}
     admin.post(grants, grant, expect=200)
     assert sees(user.token) == {True}
-    admin.delete(grants, query=grant, expect=200)
+    admin.send("DELETE", grants, grant, expect=200)
     assert sees(user.token) == {False}
     grpc.close()
 

@@ -252,9 +252,14 @@ Task<http::Response> catch_up_and_answer(service::Context& context, AnsweredQuer
 
 bool is_slow_read(service::Context& context, const AnsweredQueries& answered, const service::Call& call,
                   const http::Request& request, Blocking blocking) {
-  if (!show_of(request).many()) return false;
-  return service::is_slow_to_list(context, call, key_of(request)) ||
-         (blocking.index != 0 && !context.view.finds_changes_quickly(interests_of(answered, request, blocking.index)));
+  const Show show = show_of(request);
+  if (!show.many()) return false;
+  if (service::is_slow_to_list(context, call, key_of(request))) return true;
+  // Each new separator needs the keys to be listed again.
+  constexpr std::size_t kFewKeys = 128;
+  const bool is_usual = show.separator.empty() || show.separator == "/";
+  if (!is_usual && service::find_listing(context, call, key_of(request))->count > kFewKeys) return true;
+  return blocking.index != 0 && !context.view.finds_changes_quickly(interests_of(answered, request, blocking.index));
 }
 
 }  // namespace
