@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <optional>
 #include <utility>
 
 #include "base/clock.h"
@@ -17,7 +18,8 @@ class Leaderless {
   // In each iteration of the loop. `contact`: RaftNode::last_contact().
   void check(Mono contact, Mono now) {
     // While this thread does not run, it reads no messages. That does not show that there is no leader.
-    const Mono::duration passed = std::min<Mono::duration>(now - std::exchange(checked_, now), timeout_ / 4);
+    const Mono::duration passed =
+        std::min<Mono::duration>(now - std::exchange(checked_, now).value_or(now), timeout_ / 4);
     lasted_ = contact > contact_ || contact >= now ? Mono::duration{} : lasted_ + passed;
     contact_ = contact;
   }
@@ -31,7 +33,8 @@ class Leaderless {
   static constexpr int kElection = 4;
 
   const std::chrono::milliseconds timeout_;
-  Mono contact_{}, checked_{};
+  Mono contact_{};
+  std::optional<Mono> checked_;
   Mono::duration lasted_{};
 };
 

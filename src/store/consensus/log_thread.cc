@@ -201,6 +201,7 @@ void LogThread::tick() {
 }
 
 void LogThread::refuse_without_leader(Mono now) {
+  if (raft_->empty()) return;  // the group is being formed
   leaderless_.check(raft_->last_contact(), now);
   if (raft_->stale() && leaderless_.is_hopeless(discovery_.reaches_majority(raft_->members())))
     leader_requests.give_up();

@@ -98,14 +98,13 @@ void Settling::run(const Situation& situation, Mono now) {
     other_is_current = other_is_current || (same_site && is_heard(connection) && connection.heard->current);
   }
   renew_lease(situation, now);
-  behind_for_ = now >= current_until_.load() && other_is_current ? behind_for_ + passed : Mono::duration{};
+  behind_for_ = now >= lease_until_ && other_is_current ? behind_for_ + passed : Mono::duration{};
   settle(situation.delivered, now);
   if (!links_.empty()) report(situation, now);
 }
 
 void Settling::renew_lease(const Situation& situation, Mono now) {
-  Mono until = current_until_.load();
-  if (until == Mono::max()) until = {};
+  Mono until = lease_until_ == Mono::max() ? Mono{} : lease_until_;
   if (situation.leads || (!situation.leader.empty() && !links_.contains(situation.leader)))
     until = std::max(until, situation.contact == Mono::max() ? Mono::max() : situation.contact + lease_);
   for (; !of_leader_.empty(); of_leader_.pop_front()) {
@@ -113,7 +112,11 @@ void Settling::renew_lease(const Situation& situation, Mono now) {
     if (index > situation.visible && now < at + lease_) break;
     if (index <= situation.visible) until = std::max(until, at + lease_);
   }
-  current_until_.store(links_.empty() ? Mono::max() : until, std::memory_order_relaxed);
+  if (links_.empty()) until = Mono::max();
+  // The others may have left this node out. Its next report must reach them first.
+  if (lease_until_ != Mono{} && lease_until_ <= now && now < until) resumes_ = now + interval() / 2;
+  lease_until_ = until;
+  current_until_.store(now < resumes_ ? Mono{} : until, std::memory_order_relaxed);
 }
 
 void Settling::settle(Index delivered, Mono now) {
@@ -138,7 +141,7 @@ void Settling::report(const Situation& situation, Mono now) {
   if (settled_->take_demand(now >= waits_until_)) waits_until_ = now + kDemandLasts;
   const bool has_new_leader = leader_ != situation.leader;
   if (has_new_leader) leader_ = situation.leader;
-  const bool is_current = now < current_until_.load();
+  const bool is_current = now < lease_until_;
   for (auto& [node, link] : links_) {
     if (!link.same_site && !situation.leads && node != leader_) continue;
     auto& [heard, heard_at, silent_for, told] = link.connection;
