@@ -1,5 +1,7 @@
 """An observer as a site: far away, sometimes cut off, and not trusted with the cluster."""
 
+from concurrent.futures import ThreadPoolExecutor
+
 from authority import Authority
 from client import Client, config, log_in
 from node import wait_until
@@ -10,7 +12,7 @@ PASSWORD = "dev/shop/default/password.txt"
 
 
 def add_observer(group, number, **settings):
-    node = group.prepare(number, raft_join="true", **settings)
+    node = group.prepare(number, raft_join="true", raft_site="far", **settings)
     node.start(wait=False)
     member = {"node": number, "address": group.raft_addresses[number], "observer": True}
     group.client(1).post("/v1/cluster/members", member, expect=(200, 201))
@@ -41,8 +43,8 @@ def test_site_that_is_cut_off_serves_and_catches_up(make_group, bed):
     assert group.ask(2)["stale"] and site.metrics()["config_center_stale"] == 1
 
     voter = group.client(1)
-    for number in range(1200):  # more than the log keeps
-        after = voter.publish(KEY, f"after {number}")["revision"]
+    with ThreadPoolExecutor(16) as threads:  # more entries than the log keeps
+        after = max(threads.map(lambda number: voter.publish(KEY, f"after {number}")["revision"], range(1200)))
     with application.events(config(KEY), query={"after": before}) as events:
         bed.heal()
 

@@ -71,7 +71,9 @@ def test_sighup_reloads_the_certificate(group, authority):
 def test_node_with_a_certificate_of_another_name_says_what_to_do(make_group, authority):
     group = make_group(start=False)
     group[1].settings.update(certified(authority, 2))
-    assert "is exactly the raft.node_id: 1" in group[1].refusal()
+    group[1].start(wait=False)
+    assert group[1].wait_end() == 2
+    assert "is exactly the raft.node_id: 1" in group[1].log() + group[1].output()
 
 
 @pytest.mark.parametrize(
