@@ -109,7 +109,7 @@ test("what is secret is found, and not shown", async () => {
 
 test("instances with an old version are marked when a new one is published", async () => {
   const key = "prod/payment/default/application.yaml";
-  await console.node.ask("GET", `configs/${key}`);
+  await console.node.read(key);
   const page = await console.open("/instances?application=payment");
   const row = page.getByRole("row", { name: /application\.yaml/ });
   await row.waitFor();
@@ -117,4 +117,18 @@ test("instances with an old version are marked when a new one is published", asy
   await console.node.publish(key, `${yaml}# new\n`);
   await row.getByText("outdated").waitFor();
   await page.getByText("1 outdated").waitFor();
+});
+
+test("a config says how many instances read it only when the node has answered", async () => {
+  await console.node.publish("dev/shop/default/unread.txt", "1");
+  const page = await console.open("/apps");
+  const asked = new Promise<() => Promise<void>>((resolve) => {
+    void page.route(/instances\/counts/, (route) => resolve(() => route.continue()), { times: 1 });
+  });
+  await page.goto(`${console.url}/console/apps/shop/dev/default/unread.txt`);
+  const answer = await asked;
+  await page.getByText("Version 1").first().waitFor();
+  assert.equal(await page.getByText("No instance reads it.").count(), 0);
+  await answer();
+  await page.getByText("No instance reads it.").waitFor();
 });

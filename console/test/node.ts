@@ -123,6 +123,14 @@ export class Node {
     return ((await answer.json()) as { token: string }).token;
   }
 
+  // As a program that is listed as an instance.
+  async read(key: string): Promise<void> {
+    this.token ||= await this.logIn("admin", this.password);
+    const headers = { Authorization: `Bearer ${this.token}`, "X-Config-Instance": "instance-1" };
+    const answer = await fetch(`${this.url}/v1/configs/${key}`, { headers });
+    if (!answer.ok) throw new Error(`${key}: ${answer.status} ${await answer.text()}`);
+  }
+
   // As the administrator; throws what is refused. `path` begins behind /v1/.
   async ask<T = unknown>(method: string, path: string, body?: string | object, token?: string): Promise<T> {
     // node:test runs all "before" hooks of a file at the same time.

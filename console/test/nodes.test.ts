@@ -24,17 +24,31 @@ test("another node leads, one is lost, and removed", async () => {
   await page.getByText(/3 nodes, leader: Node \d/).waitFor();
   await page.getByText("The cluster tolerates the failure of any one node.").waitFor();
 
-  // The leader knows how the others are: have the node asked lead.
-  if ((await row(1).getByText("leader", { exact: true }).count()) === 0) {
-    await page.getByRole("button", { name: "Actions for Node 1" }).click();
+  // The node that answers is a follower.
+  if ((await row(2).getByText("leader", { exact: true }).count()) === 0) {
+    await page.getByRole("button", { name: "Actions for Node 2" }).click();
     await page.getByRole("menuitem", { name: "Make leader" }).click();
-    await row(1).getByText("leader", { exact: true }).waitFor();
+    await row(2).getByText("leader", { exact: true }).waitFor();
   }
   await row(3).getByText("up to date").waitFor();
 
   await nodes[2]?.stop("SIGKILL");
   await page.getByText("Node 3 does not respond").waitFor();
   await row(3).getByText("no response").waitFor();
+
+  const charts = page.getByRole("region", { name: "The last hour" });
+  const incomplete = charts.getByText("Incomplete: node 3 did not answer.");
+  await charts.getByRole("combobox", { name: "Nodes in the charts" }).click();
+  await page.getByRole("option", { name: "Node 3" }).click();
+  await incomplete.waitFor();
+  await charts.getByRole("combobox", { name: "Nodes in the charts" }).click();
+  await page.getByRole("option", { name: "Node 2" }).click();
+  await incomplete.waitFor({ state: "hidden" });
+
+  const instances = await console.open("/instances");
+  await instances.getByText("Incomplete: node 3 did not answer.").waitFor();
+  assert.equal(await instances.getByText("No instance has read this").count(), 0);
+  await instances.close();
 
   await page.getByRole("button", { name: "Actions for Node 3" }).click();
   await page.getByRole("menuitem", { name: "Remove" }).click();

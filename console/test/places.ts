@@ -73,7 +73,7 @@ export async function fill(node: Node) {
     await node.publish(`${place}/passwords.yaml`, "p: 1\n", "secret=true");
   }
   const one = "prod/shop/default/application.yaml";
-  await node.ask("GET", `configs/${one}`); // an instance that will be outdated
+  await node.read(one); // an instance that will be outdated
   await node.publish(one, "server:\n  port: 81\n", "comment=c1");
   await node.ask("PUT", `drafts/${one}`, "server:\n  port: 82\n");
   await node.ask("PUT", `gray/${one}?gray=canary`, { content: "server:\n  port: 83\n", percent: 50 });

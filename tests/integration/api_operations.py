@@ -334,7 +334,7 @@ DOES = {
     ),
     ("GET", "/v1/audit"): Operation("/v1/audit"),
     ("GET", "/v1/cluster"): Operation("/v1/cluster"),
-    ("GET", "/v1/metrics/recent"): Operation("/v1/metrics/recent"),
+    ("GET", "/v1/metrics/recent"): Operation("/v1/metrics/recent", absent={"query": {"node": "absent"}}),
     ("GET", "/v1/backups"): Operation("/v1/backups"),
     ("GET", "/v1/encryption"): Operation("/v1/encryption"),
     ("POST", "/v1/encryption/rotate"): Operation("/v1/encryption/rotate", b""),

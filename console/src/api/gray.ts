@@ -12,6 +12,8 @@ const path = "/v1/gray/{env}/{app}/{cluster}/{name}";
 export const grayQuery = (key: ConfigKey) => ({
   queryKey: ["gray", formatKey(key)],
   queryFn: async () => (await ask(api.GET("/v1/gray", { params: { query: { key: formatKey(key) } } }))).items,
+  // Their instances change without a commit.
+  refetchInterval: ({ state }: { state: { data?: Gray[] | undefined } }) => (state.data?.length ? 10_000 : false),
 });
 
 // Its text; what is encrypted in it stays so.

@@ -1,15 +1,16 @@
 import { useMemo } from "react";
-import { Badge, Box, EmptyState, Group, Loader, Text } from "@mantine/core";
+import { Alert, Badge, Box, EmptyState, Group, Loader, Text } from "@mantine/core";
 import { useMediaQuery } from "@mantine/hooks";
 import { IconPlugConnected } from "@tabler/icons-react";
 
-import { isQuiet, useInstances, type Instance, type Readers } from "../api/instances";
+import { isComplete, isQuiet, useInstances, type Instance, type Instances, type Readers } from "../api/instances";
 import { parseKey } from "../api/keys";
 import { defineTexts, useTexts } from "../i18n";
 import { DataTable, type Column } from "./DataTable";
 import { EnvironmentBadge } from "./EnvironmentBadge";
 import { Failure } from "./Failure";
 import { ButtonLink, ConfigLink } from "./links";
+import { MissingNodes } from "./MissingNodes";
 import { Time } from "./Time";
 
 const texts = defineTexts("instances-table", {
@@ -19,6 +20,8 @@ const texts = defineTexts("instances-table", {
     address: "Address",
     client: "Client",
     protocol: "Protocol",
+    node: "Node",
+    cut: "Only the first {{number}} are shown. The command “config-center instances” lists all.",
     version: "Version",
     seen: "Last seen",
     outdated: "outdated",
@@ -33,6 +36,8 @@ const texts = defineTexts("instances-table", {
     address: "地址",
     client: "客户端",
     protocol: "协议",
+    node: "节点",
+    cut: "仅显示前 {{number}} 条。可用命令“config-center instances”列出全部。",
     version: "版本",
     seen: "最近活跃",
     outdated: "旧版本",
@@ -44,6 +49,8 @@ const texts = defineTexts("instances-table", {
 });
 
 const protocols: Record<string, string> = { apollo: "Apollo", consul: "Consul", nacos: "Nacos", spring: "Spring" };
+
+const nodeOf = ({ node, site }: Instance) => [site, node].filter(Boolean).join(" / ");
 
 function useColumns(ofOneConfig: boolean): Column<Instance>[] {
   const t = useTexts(texts);
@@ -99,7 +106,7 @@ function useColumns(ofOneConfig: boolean): Column<Instance>[] {
       {
         id: "address",
         title: t("address"),
-        width: 140,
+        width: 130,
         wide: !ofOneConfig,
         sort: (one) => one.address,
         cell: (one) => (
@@ -112,7 +119,7 @@ function useColumns(ofOneConfig: boolean): Column<Instance>[] {
         id: "client",
         title: t("client"),
         wide: true,
-        width: ofOneConfig ? undefined : 150,
+        width: ofOneConfig ? undefined : 110,
         sort: (one) => one.client,
         cell: (one) => <span title={one.client}>{one.client}</span>,
       },
@@ -120,15 +127,23 @@ function useColumns(ofOneConfig: boolean): Column<Instance>[] {
         id: "protocol",
         title: t("protocol"),
         wide: true,
-        width: 125,
+        width: 120,
         sort: (one) => one.protocol,
         cell: (one) => protocols[one.protocol] ?? one.protocol,
+      },
+      {
+        id: "node",
+        title: t("node"),
+        wide: true,
+        width: ofOneConfig ? 180 : 90,
+        sort: nodeOf,
+        cell: (one) => <span title={nodeOf(one)}>{nodeOf(one)}</span>,
       },
       {
         id: "seen",
         title: t("seen"),
         wide: !ofOneConfig,
-        width: 150,
+        width: 135,
         sort: (one) => one.seen,
         cell: (one) => <Time at={one.seen} />,
       },
@@ -155,6 +170,19 @@ export function InstanceRows({
       fade={isQuiet}
       rowHeight={isPhone && !ofOneConfig ? 62 : 41}
     />
+  );
+}
+
+// Says what a list lacks, if anything.
+export function Gaps({ instances }: { instances: Instances }) {
+  const t = useTexts(texts);
+  return (
+    <>
+      <MissingNodes nodes={instances.missing} />
+      {instances.isCut && (
+        <Alert color="gray" title={t("cut", { number: instances.items.length })} role="status" mb="md" />
+      )}
+    </>
   );
 }
 
@@ -186,6 +214,12 @@ export function InstanceTable(readers: Readers) {
   const { data, error, refetch } = useInstances(readers);
   if (error && !data) return <Failure error={error} retry={() => void refetch()} />;
   if (!data) return <Loader m="md" />;
-  if (data.length === 0) return <NoInstances application={readers.config?.app ?? readers.application} />;
-  return <InstanceRows instances={data} ofOneConfig={readers.config !== undefined} />;
+  if (data.items.length === 0 && isComplete(data))
+    return <NoInstances application={readers.config?.app ?? readers.application} />;
+  return (
+    <>
+      <Gaps instances={data} />
+      {data.items.length > 0 && <InstanceRows instances={data.items} ofOneConfig={readers.config !== undefined} />}
+    </>
+  );
 }

@@ -74,7 +74,7 @@ function Published({
   close: () => void;
 }) {
   const t = useTexts(texts);
-  const { all, current } = useQuickReaders(configKey, now.version);
+  const { all, current, incomplete } = useQuickReaders(configKey, now.version);
   const hiddenByGray = useHiddenByGray(configKey);
   const { setPanel } = panels;
   return (
@@ -85,6 +85,7 @@ function Published({
     >
       {t("is_live", { version: now.version, env: configKey.env })}
       {all > 0 && ` ${t("readers", { current, count: all })}`}
+      {incomplete && ` · ${incomplete}`}
       {hiddenByGray && ` ${hiddenByGray}`}
     </Notice>
   );

@@ -18,7 +18,7 @@ import { discardDraft, publishDraft, publishText, type PublishedNow } from "./ch
 import { noteDraft, type Release } from "./data";
 import { PanelFrame } from "./PanelFrame";
 import { Problems } from "./Problems";
-import { useReaders } from "./Readers";
+import { useReadBy } from "./Readers";
 import { texts } from "./texts";
 import type { Sheet } from "./useSheet";
 import { useWays } from "./useWays";
@@ -59,7 +59,7 @@ export function PublishPanel({
   const [error, setError] = useState<unknown>();
   const [stop, setStop] = useState<AbortController>();
   const form = useRef<HTMLFormElement>(null);
-  const { all } = useReaders(configKey, 0);
+  const readBy = useReadBy(configKey);
   const { way, choose, notes, others } = useWays(configKey, mayPublish, save !== undefined);
   const { origin, draft } = sheet;
   const { env } = configKey;
@@ -167,7 +167,7 @@ export function PublishPanel({
       <Group gap="xs">
         <EnvironmentBadge name={env} />
         <Text size="sm" c="dimmed">
-          {all === 0 ? t("no_readers") : t("read_by", { count: all })}
+          {readBy}
         </Text>
         <Group gap="md" ml="auto">
           {way === "publish" && origin.exists && !isSame && (

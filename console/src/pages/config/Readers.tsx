@@ -2,27 +2,45 @@ import { useEffect } from "react";
 import { Text } from "@mantine/core";
 import { useQueryClient } from "@tanstack/react-query";
 
-import { isQuiet, useInstances } from "../../api/instances";
+import { sumActive, useInstanceCounts } from "../../api/instances";
 import type { ConfigKey } from "../../api/keys";
 import { ConfigLink } from "../../components/links";
+import { useMissingNodes } from "../../components/MissingNodes";
 import { useTexts } from "../../i18n";
 import { texts } from "./texts";
 
-// How many programs read a config now, and how many of them have this version of it.
-export function useReaders(configKey: ConfigKey, version: number) {
-  const active = useInstances({ config: configKey }).data?.filter((one) => !isQuiet(one)) ?? [];
-  return { all: active.length, current: active.filter((one) => one.version >= version).length };
+// How many programs read a config now, and how many of them have this version of it. `incomplete` is a sentence if
+// nodes are missing. Without an answer, `isKnown` is false and the numbers are 0.
+function useReaders(configKey: ConfigKey, version: number) {
+  const { data, error } = useInstanceCounts(configKey);
+  const counts = error ? undefined : data;
+  const items = counts?.items ?? [];
+  return {
+    isKnown: counts !== undefined,
+    incomplete: useMissingNodes(counts?.missing_nodes),
+    all: sumActive(items),
+    current: sumActive(items.filter((one) => one.version >= version)),
+  };
+}
+
+// "3 instances read it."; empty while that is unknown.
+export function useReadBy(configKey: ConfigKey): string {
+  const t = useTexts(texts);
+  const { isKnown, incomplete, all } = useReaders(configKey, 0);
+  if (all > 0) return `${t("read_by", { count: all })} ${incomplete}`.trim();
+  return isKnown ? incomplete || t("no_readers") : "";
 }
 
 // "3 of 3 instances have it"
 export function Readers({ configKey, version }: { configKey: ConfigKey; version: number }) {
   const t = useTexts(texts);
-  const { all, current } = useReaders(configKey, version);
-  if (all === 0) return <span>{t("no_readers")}</span>;
+  const { isKnown, incomplete, all, current } = useReaders(configKey, version);
+  if (!isKnown) return null;
+  if (all === 0 && !incomplete) return <span>{t("no_readers")}</span>;
   return (
     <ConfigLink to={configKey} tab="instances">
-      <Text span size="sm" c={current < all ? "orange" : "teal"}>
-        {t("readers", { current, count: all })}
+      <Text span size="sm" c={current < all || incomplete ? "orange" : "teal"}>
+        {[all > 0 && t("readers", { current, count: all }), incomplete].filter(Boolean).join(" · ")}
       </Text>
     </ConfigLink>
   );
@@ -35,7 +53,10 @@ export function useQuickReaders(configKey: ConfigKey, version: number) {
   const isComplete = readers.all > 0 && readers.current === readers.all;
   useEffect(() => {
     if (isComplete) return;
-    const timer = setInterval(() => void client.invalidateQueries({ queryKey: ["instances"] }), 1000);
+    const timer = setInterval(
+      () => void client.invalidateQueries({ queryKey: ["instances"] }, { cancelRefetch: false }),
+      1000,
+    );
     const end = setTimeout(() => clearInterval(timer), 20_000);
     return () => {
       clearInterval(timer);

@@ -2,10 +2,10 @@ import { Badge, Button, Checkbox, EmptyState, Group, Loader, Select } from "@man
 import { IconCircleCheck } from "@tabler/icons-react";
 import { getRouteApi } from "@tanstack/react-router";
 
-import { countPrograms, useInstances, type Instance } from "../../api/instances";
+import { countPrograms, isComplete, useInstances, type Instance } from "../../api/instances";
 import { parseKey } from "../../api/keys";
 import { Failure } from "../../components/Failure";
-import { InstanceRows, NoInstances } from "../../components/InstanceTable";
+import { Gaps, InstanceRows, NoInstances } from "../../components/InstanceTable";
 import { Page } from "../../components/Page";
 import { PlaceFilter } from "../../components/PlaceFilter";
 import { useTexts } from "../../i18n";
@@ -15,15 +15,14 @@ const route = getRouteApi("/instances");
 
 const nameOf = ({ key }: Instance) => parseKey(key).name;
 
-function Summary({ instances }: { instances: readonly Instance[] }) {
+function Summary({ instances, isAll }: { instances: readonly Instance[]; isAll: boolean }) {
   const t = useTexts(texts);
   const outdated = countPrograms(instances.filter(({ behind }) => behind));
   return (
     <Group gap="xs" role="status">
       {t("count", { count: countPrograms(instances) })}
-      <Badge color={outdated > 0 ? "orange" : "teal"}>
-        {outdated > 0 ? t("outdated", { number: outdated }) : t("all_newest")}
-      </Badge>
+      {outdated > 0 && <Badge color="orange">{t("outdated", { number: outdated })}</Badge>}
+      {outdated === 0 && isAll && <Badge color="teal">{t("all_newest")}</Badge>}
     </Group>
   );
 }
@@ -35,12 +34,17 @@ export default function InstancesPage() {
   const filter = (change: object) => void navigate({ search: (now) => ({ ...now, ...change }), replace: true });
   const { data, error, refetch } = useInstances({ environment, application });
 
-  const ofConfig = (data ?? []).filter((one) => !config || nameOf(one) === config);
+  const ofConfig = (data?.items ?? []).filter((one) => !config || nameOf(one) === config);
+  const isAll = data !== undefined && !error && isComplete(data);
   const shown = only ? ofConfig.filter(({ behind }) => behind) : ofConfig;
-  const names = [...new Set([...(data ?? []).map(nameOf), ...(config ? [config] : [])])].sort();
+  const names = [...new Set([...(data?.items ?? []).map(nameOf), ...(config ? [config] : [])])].sort();
 
   return (
-    <Page title={t("title")} name={t("title")} note={ofConfig.length > 0 && <Summary instances={ofConfig} />}>
+    <Page
+      title={t("title")}
+      name={t("title")}
+      note={ofConfig.length > 0 && <Summary instances={ofConfig} isAll={isAll} />}
+    >
       <Group gap="sm" mb="md">
         <PlaceFilter environment={environment} application={application} onChange={filter} />
         <Select
@@ -62,8 +66,9 @@ export default function InstancesPage() {
       </Group>
       {error && <Failure error={error} retry={() => void refetch()} mb="md" />}
       {!data && !error && <Loader />}
-      {data && ofConfig.length === 0 && <NoInstances application={application} />}
-      {ofConfig.length > 0 && shown.length === 0 && (
+      {data && <Gaps instances={data} />}
+      {isAll && ofConfig.length === 0 && <NoInstances application={application} />}
+      {isAll && ofConfig.length > 0 && shown.length === 0 && (
         <EmptyState mt="xl" icon={<IconCircleCheck size={36} stroke={1.5} />} title={t("none_outdated")}>
           <Button mt="md" variant="light" onClick={() => filter({ only: undefined })}>
             {t("show_all")}

@@ -1,12 +1,13 @@
 import { lazy, Suspense, useMemo, useState } from "react";
-import { Group, SegmentedControl, SimpleGrid, Skeleton, Table, Text, Title } from "@mantine/core";
+import { Group, SegmentedControl, Select, SimpleGrid, Skeleton, Table, Text, Title } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
 import { Failure } from "../../components/Failure";
+import { MissingNodes } from "../../components/MissingNodes";
 import { useTexts } from "../../i18n";
 import { clock, figures, formatFigure, summarise, timesOf, type Recent } from "./figures";
 import { nodeName } from "./group";
-import { metricsQuery } from "./queries";
+import { metricsQuery, type Member } from "./queries";
 import { texts } from "./texts";
 
 const Chart = lazy(() => import("./Chart"));
@@ -49,23 +50,34 @@ function Figures({ recent, times }: { recent: Recent; times: number[] }) {
   );
 }
 
-export function LastHour() {
+export function LastHour({ members }: { members: Member[] }) {
   const t = useTexts(texts);
-  const { data: recent, error, refetch } = useQuery(metricsQuery);
+  const nodes = members.map(({ node, site }) => ({
+    value: String(node),
+    label: [site, nodeName(t, node)].filter(Boolean).join(" / "),
+  }));
+  const [chosen, setChosen] = useState<string | null>(null);
+  const node = nodes.find(({ value }) => value === chosen)?.value; // it may have been removed
+  const { data: recent, error, refetch } = useQuery(metricsQuery(node));
   const times = useMemo(() => (recent ? timesOf(recent) : []), [recent]);
   const [view, setView] = useState("charts");
-  if (error) return <Failure error={error} retry={() => void refetch()} />;
   return (
     <section aria-label={t("hour")}>
       <Group justify="space-between" mt="lg" mb="xs">
-        <Title order={2}>
-          {t("hour")}{" "}
-          {recent && (
-            <Text span c="dimmed" size="sm" fw={400}>
-              {t("hour_of", { node: nodeName(t, recent.node_id) })}
-            </Text>
+        <Group gap="sm">
+          <Title order={2}>{t("hour")}</Title>
+          {nodes.length > 1 && (
+            <Select
+              size="xs"
+              w={180}
+              aria-label={t("hour_of")}
+              data={[{ value: "", label: t("all_nodes") }, ...nodes]}
+              value={node ?? ""}
+              onChange={setChosen}
+              allowDeselect={false}
+            />
           )}
-        </Title>
+        </Group>
         <SegmentedControl
           size="xs"
           aria-label={t("view")}
@@ -77,12 +89,22 @@ export function LastHour() {
           onChange={setView}
         />
       </Group>
-      {!recent ? (
+      <MissingNodes nodes={recent?.missing_nodes} />
+      {nodes.length > 1 && !node && (
+        <Text size="sm" c="dimmed" mb="xs">
+          {t("combined")}
+        </Text>
+      )}
+      {error ? (
+        <Failure error={error} retry={() => void refetch()} />
+      ) : !recent ? (
         <Skeleton h={390} />
       ) : times.length === 0 ? (
-        <Text size="sm" c="dimmed">
-          {t("gathering")}
-        </Text>
+        recent.nodes && (
+          <Text size="sm" c="dimmed">
+            {t("gathering")}
+          </Text>
+        )
       ) : view === "table" ? (
         <Figures recent={recent} times={times} />
       ) : (

@@ -66,10 +66,10 @@ function Actions({ status, member }: { status: NodeStatus; member: Member }) {
   );
 }
 
-function State({ member }: { member: Member }) {
+function State({ member, isStale }: { member: Member; isStale: boolean }) {
   const t = useTexts(texts);
   if (member.reachable === false) return <Badge color="red">{t("unreachable")}</Badge>;
-  if (member.behind === undefined) {
+  if (member.behind === undefined || isStale) {
     return (
       <Text size="sm" c="dimmed">
         {t("unknown")}
@@ -81,7 +81,12 @@ function State({ member }: { member: Member }) {
 
 export function Members({ status }: { status: NodeStatus }) {
   const t = useTexts(texts);
+  // Without the leader, a node does not even know how far it is behind itself.
+  const isStale = groupOf(status).unknown.length > 0;
+  const members = [...status.members].sort((a, b) => (a.site ?? "").localeCompare(b.site ?? ""));
+  const site: Column<Member> = { id: "site", title: t("site"), cell: (member) => member.site ?? t("default_site") };
   const columns: Column<Member>[] = [
+    ...(members.some((member) => member.site) ? [site] : []),
     { id: "name", title: t("name"), cell: (member) => <b>{nodeName(t, member.node)}</b> },
     { id: "address", title: t("address"), wide: true, cell: ({ address }) => <span className="mono">{address}</span> },
     {
@@ -89,7 +94,7 @@ export function Members({ status }: { status: NodeStatus }) {
       title: t("part"),
       cell: ({ leads, membership }) => <Badge color={leads ? "blue" : "gray"}>{t(leads ? "leads" : membership)}</Badge>,
     },
-    { id: "state", title: t("state"), cell: (member) => <State member={member} /> },
+    { id: "state", title: t("state"), cell: (member) => <State member={member} isStale={isStale} /> },
   ];
   const actions: Column<Member> = {
     id: "actions",
@@ -102,7 +107,7 @@ export function Members({ status }: { status: NodeStatus }) {
     <DataTable
       label={t("members")}
       columns={status.members.length > 1 ? [...columns, actions] : columns}
-      rows={status.members}
+      rows={members}
       id={(member) => String(member.node)}
     />
   );

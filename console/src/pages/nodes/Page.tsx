@@ -49,9 +49,9 @@ function Nodes() {
       {!status && !error && <Skeleton h={320} />}
       {status && (
         <>
-          <Summary status={status} openHow={() => setAdds(true)} />
+          {!error && <Summary status={status} openHow={() => setAdds(true)} />}
           <Members status={status} />
-          <LastHour />
+          <LastHour members={status.members} />
           <Copies />
         </>
       )}

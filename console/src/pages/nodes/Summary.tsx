@@ -3,7 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { IconAlertTriangle, IconCircleCheck, IconCircleX, IconInfoCircle } from "@tabler/icons-react";
 
 import { language, useTexts } from "../../i18n";
-import { groupOf, nodeName } from "./group";
+import { groupOf, nodeName, votes } from "./group";
 import classes from "./Nodes.module.css";
 import { healthQuery, type NodeStatus } from "./queries";
 import { texts } from "./texts";
@@ -50,14 +50,22 @@ function useSentence(status: NodeStatus) {
   }
   if (group.members.length === 1)
     return { color: "blue", icon: <IconInfoCircle />, title: t("one"), text: t("one_why") };
+  if (group.unknown.length > 0) {
+    return {
+      color: "orange",
+      icon: <IconAlertTriangle />,
+      title: t("not_known"),
+      text: t("not_known_why", { leader: nodeName(t, status.leader_id), node: nodeName(t, status.node_id) }),
+    };
+  }
   if (group.lost.length > 0) {
     const names = group.lost.map((member) => nodeName(t, member.node));
     const nodes = new Intl.ListFormat(language()).format(names);
     return {
       color: "orange",
       icon: <IconAlertTriangle />,
-      title: t("lost", { nodes }),
-      text: t(group.spare > 0 ? "lost_why" : "lost_last"),
+      title: t("lost", { nodes, count: names.length }),
+      text: t(group.spare > 0 || !group.lost.some(votes) ? "lost_why" : "lost_last"),
     };
   }
   return {

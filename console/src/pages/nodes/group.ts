@@ -3,19 +3,26 @@ import type { Member, NodeStatus } from "./queries";
 
 export const majority = (voters: number) => Math.floor(voters / 2) + 1;
 
-const votes = (member: Member) => member.membership === "voter";
+export const votes = (member: Member) => member.membership === "voter";
 
 export interface Group {
   members: Member[];
   voters: number;
-  lost: Member[]; // that vote and do not answer, as far as the node asked knows
+  lost: Member[]; // that do not answer the leader, observers too
+  unknown: Member[]; // about which there is no answer from the leader
   spare: number; // how many more voters may be lost before changes stop
 }
 
 export function groupOf({ members }: NodeStatus): Group {
   const voters = members.filter(votes);
-  const lost = voters.filter((member) => member.reachable === false);
-  return { members, voters: voters.length, lost, spare: voters.length - lost.length - majority(voters.length) };
+  const lost = members.filter((member) => member.reachable === false);
+  return {
+    members,
+    voters: voters.length,
+    lost,
+    unknown: members.filter((member) => member.reachable === undefined),
+    spare: voters.length - lost.filter(votes).length - majority(voters.length),
+  };
 }
 
 // Nodes have names, or numbers if no name is configured.

@@ -44,9 +44,10 @@ export const backupsQuery = {
   meta: { live: false },
 };
 
-export const metricsQuery = {
-  queryKey: ["metrics"],
-  queryFn: () => ask(api.GET("/v1/metrics/recent")),
+// Of one node, or of all.
+export const metricsQuery = (node: string | undefined) => ({
+  queryKey: ["metrics", node],
+  queryFn: () => ask(api.GET("/v1/metrics/recent", { params: { query: { node } } })),
   refetchInterval: 10_000,
   meta: { live: false },
-};
+});

@@ -1,22 +1,24 @@
 import { Alert, Loader, Text } from "@mantine/core";
 import { IconCircleCheck } from "@tabler/icons-react";
 
-import { isQuiet, useInstances } from "../../../api/instances";
+import { countPrograms, isQuiet, useInstances } from "../../../api/instances";
 import { parseKey } from "../../../api/keys";
+import { useMissingNodes } from "../../../components/MissingNodes";
 import { useTexts } from "../../../i18n";
 import { texts } from "./texts";
 
 // Whether the lines work is seen here, not in the program's log.
 export function FirstRequest({ app, environment }: { app: string; environment: string }) {
   const t = useTexts(texts);
-  const { data } = useInstances({ application: app });
+  const { data } = useInstances({ application: app, environment });
+  const incomplete = useMissingNodes(data?.missing);
   if (!data) return null;
-  const found = data.filter((one) => parseKey(one.key).env === environment && !isQuiet(one));
+  const found = data.items.filter((one) => !isQuiet(one));
   const last = found.reduce((a, b) => (a && a.seen > b.seen ? a : b), found[0]);
   if (!last) {
     return (
       <Alert color="gray" icon={<Loader size={18} color="gray" />} title={t("waiting")} role="status">
-        {t("waiting_advice", { app, environment })}
+        {t("waiting_advice", { app, environment })} {incomplete}
       </Alert>
     );
   }
@@ -24,11 +26,11 @@ export function FirstRequest({ app, environment }: { app: string; environment: s
     <Alert
       color="teal"
       icon={<IconCircleCheck />}
-      title={t("connected", { count: new Set(found.map((one) => one.address)).size })}
+      title={t("connected", { count: countPrograms(found) })}
       role="status"
     >
       <Text size="sm">
-        {t("last", { address: last.address, name: parseKey(last.key).name, version: last.version })}
+        {t("last", { address: last.address, name: parseKey(last.key).name, version: last.version })} {incomplete}
       </Text>
     </Alert>
   );

@@ -7,6 +7,7 @@ import { parseKey } from "../../../api/keys";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
 import { Failure } from "../../../components/Failure";
 import { ConfigLink } from "../../../components/links";
+import { MissingNodes } from "../../../components/MissingNodes";
 import { notifyDone, notifyFailed } from "../../../components/notify";
 import { exactTime, Time } from "../../../components/Time";
 import { Difference } from "../../../editor/Difference";
@@ -107,6 +108,7 @@ export function GrayCard({ gray, newest, mayChange }: { gray: Gray; newest: Rele
               </ConfigLink>
             </Text>
           </Group>
+          <MissingNodes nodes={gray.missing_nodes} />
           <Rule {...gray} />
           <Progress {...gray} />
           {gray.together_with && <Text size="sm">{t("together", { keys: gray.together_with.join(", ") })}</Text>}
