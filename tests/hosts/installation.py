@@ -163,7 +163,7 @@ class Installation:
 
     def secrets(self):
         folder = self.folder / "secrets"
-        return [file.read_text().strip() for file in folder.iterdir() if file.is_file()] if folder.exists() else []
+        return [file.read_text().strip() for file in folder.glob("*") if file.is_file() and file.suffix != ".until"]
 
     @property
     def ca_file(self):
