@@ -132,7 +132,7 @@ def plan_with_a_wrong_password(shop, bed):
 
 
 def test_life_of_a_site(bed, packages, tmp_path):
-    shop = Installation(bed, tmp_path, COMPONENTS)
+    shop = Installation(bed, tmp_path, COMPONENTS, more="backup: {priority: normal}\n")
     shop("deploy", "--package", packages.good, "--no-verify")
     add_the_site(shop, bed)
     plan_with_a_wrong_password(shop, bed)
