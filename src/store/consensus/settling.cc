@@ -113,10 +113,11 @@ void Settling::renew_lease(const Situation& situation, Mono now) {
     if (index <= situation.visible) until = std::max(until, at + lease_);
   }
   if (links_.empty()) until = Mono::max();
-  // The others may have left this node out. Its next report must reach them first.
-  if (lease_until_ != Mono{} && lease_until_ <= now && now < until) resumes_ = now + interval() / 2;
+  // The others may have settled entries without this node, until its next report reaches them. It needs those, too.
+  const bool was_left_out = lease_until_ == Mono{} ? !of_leader_.empty() : lease_until_ <= now;
+  if (was_left_out && now < until) resumes_ = now + interval() / 2;
   lease_until_ = until;
-  current_until_.store(now < resumes_ ? Mono{} : until, std::memory_order_relaxed);
+  current_until_.store(until - lease_ < resumes_ ? Mono{} : until, std::memory_order_relaxed);
 }
 
 void Settling::settle(Index delivered, Mono now) {

@@ -126,7 +126,7 @@ class Settling {
   NodeId leader_;
   std::deque<Reached> of_leader_;  // what the leader had and this node lacks, oldest first
   Mono lease_until_{};
-  Mono resumes_{};  // after a lease has run out, the next one counts from this time
+  Mono resumes_{};  // leases that begin earlier do not make this node current
   std::atomic<Mono> current_until_ = Mono::max();
   Mono::duration behind_for_{};  // while another node of the site was current
 
