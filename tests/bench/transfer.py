@@ -52,8 +52,7 @@ def bytes_to_apollo(proxy, admin, token, before, after):
 def bytes_to_agent(proxy, admin, token, before, after, folder):
     admin.publish(KEY, before)
     command, file = Command(folder, proxy, CONFIG_CENTER_TOKEN=token), folder / "application.properties"
-    (folder / "agent.yaml").write_text(json.dumps({"files": [{"key": KEY, "path": str(file)}]}))
-    with command.start("agent", "--config", folder / "agent.yaml") as agent:
+    with command.start("agent", "--file", f"{KEY}={file}") as agent:
         try:
             wait_until(lambda: file.exists() and file.read_text() == before, "the agent has the first content")
             proxy.take()
