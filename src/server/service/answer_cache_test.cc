@@ -117,7 +117,9 @@ TEST_F(AnswerCacheTest, RequestsOfAllThreadsWaitForOneMakerAndBlockNoThread) {
   node.settle();
 
   asio::io_context io;
-  Context other{node.context(), node.context(), io, node.view(), node.context().directory};
+  const ServiceSettings& settings = node.context();
+  const SharedParts& parts = node.context();
+  Context other{settings, parts, io, node.view(), node.context().directory};
   auto third = asio::co_spawn(io, ask(other, "cat", AnswerKey("a"), kLargeResponse, slowly()), asio::use_future);
   io.poll();  // returns although the request waits
   EXPECT_FALSE(second->done());
