@@ -127,7 +127,7 @@ def test_topology_is_created_and_checked(command, tmp_path):
     assert (tmp_path / "secrets" / "raft").read_text() == first
     text = file.read_text()
     file.write_text(
-        text.replace("interface: eth0\n", "interface: eth0\n    prot: 81\n").replace(
+        text.replace("interface: eth0\n", "interface: eth0\n    prot: 81\n", 1).replace(
             "[app1, app2, app3]", "[app1, app2, app4]"
         )
     )
