@@ -131,15 +131,6 @@ CREATE TABLE release (
 ) STRICT;
 CREATE INDEX release_of_config ON release (config, version);
 
--- The larger contents of releases that are not secret: src/store/state/apply/compressed_contents.h. Only the ids are
--- equal on all nodes.
-CREATE TABLE compressed_content (
-  id INTEGER PRIMARY KEY,       -- release.id
-  base INTEGER NOT NULL,        -- the next release of the config, whose content is the prefix of the frame; 0: none
-  dependents INTEGER NOT NULL,  -- at most so many older contents are read through this one
-  frame BLOB NOT NULL           -- zstd
-) STRICT;
-
 -- The release that the last import from another product has made, or has found equal. The next such import compares with
 -- it, to tell changes that were made here from changes in the source.
 CREATE TABLE imported (

@@ -40,7 +40,9 @@ SharedContent SharedContent::of(const ReleasePtr& release, std::string_view fram
   const bool is_large = content.size() > kLargestCompressed;
   std::shared_ptr<const std::string> bytes = in_use.find(release->sha256);
   // The bytes are compared: a wrong checksum must not give one config the content of another.
-  if (!bytes || (is_large ? *bytes != content : zstd_decompress(*bytes, content.size()) != content)) {
+  const bool is_equal =
+      bytes && (is_large ? *bytes == content : *bytes == frame || zstd_decompress(*bytes, content.size()) == content);
+  if (!is_equal) {
     if (is_large) {
       bytes = {release, &content};
     } else {

@@ -85,11 +85,6 @@ void delete_compressed_content(Database& db, std::uint64_t id) {
   delete_content_row(db, id);
 }
 
-std::string frame_of_content(Database& db, std::uint64_t id) {
-  auto row = find_content_row(db, id);
-  return row && row->base == 0 ? std::move(row->frame) : std::string();
-}
-
 const std::string* CompressedContents::read(std::uint64_t id) {
   std::vector<std::string> frames;
   std::uint64_t next = id;
@@ -101,10 +96,12 @@ const std::string* CompressedContents::read(std::uint64_t id) {
   }
   if (next == 0) last_.emplace();
   last_id_ = id;
+  last_frame_.clear();
   for (const std::string& frame : frames | std::views::reverse) {
     last_ = zstd_decompress(frame, kLargestDecompressed, *last_);
     if (!last_) return nullptr;
   }
+  if (next == 0 && frames.size() == 1) last_frame_ = std::move(frames.front());
   return &*last_;
 }
 

@@ -1,7 +1,7 @@
 // The table `compressed_content`: the larger contents of releases (decision 0044). The newest content of a config is
 // compressed alone, an older one as its difference from the next.
 //
-// Which releases have a row is the same on all nodes. The rows are not: they depend on the version of zstd.
+// The rows are not the same on all nodes: they depend on the version of zstd, and on when a node got this table.
 #pragma once
 
 #include <cstdint>
@@ -21,16 +21,14 @@ constexpr std::uint64_t kMostDifferences = 31;
 bool is_stored_compressed(std::uint64_t size, bool secret);
 
 // Adds the content of the release `id`.
-// `previous`: the release before it in the same config, if that has a row. It becomes a difference if that is smaller.
+// `previous`: the release before it in the same config, if that may have a row. It becomes a difference if that is
+// smaller.
 void add_compressed_content(Database& db, std::uint64_t id, std::string_view content,
                             std::optional<std::uint64_t> previous);
 
 // Deletes the content of the release `id`, if it has a row. All other contents stay readable.
 // requires: the release is still in its table
 void delete_compressed_content(Database& db, std::uint64_t id);
-
-// The frame of a content that is compressed alone, else "".
-std::string frame_of_content(Database& db, std::uint64_t id);
 
 // Remembers the last content, so that going through the versions of a config from the newest takes one step each.
 // Use it within one transaction.
@@ -41,11 +39,14 @@ class CompressedContents {
   // Null if a row is missing or cannot be decompressed. Damage can also give wrong bytes: compare them with the
   // checksum of the release. Valid until the next call.
   const std::string* read(std::uint64_t id);
+  // The frame of that content, if it has just been read and is compressed alone; else empty.
+  std::string_view frame_of(std::uint64_t id) const { return id == last_id_ ? last_frame_ : std::string_view(); }
 
  private:
   Database& db_;
   std::uint64_t last_id_ = 0;
   std::optional<std::string> last_;
+  std::string last_frame_;
 };
 
 }  // namespace cc::state

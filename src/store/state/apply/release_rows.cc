@@ -85,7 +85,7 @@ void read_release(CompressedContents& contents, const Rows& rows, std::string_vi
   release.key_text = key;
   kReleaseTable.read(rows, release);
   release.content = rows.view(kReleaseTable.kColumns);
-  if (is_stored_compressed(release.size, release.secret)) {
+  if (release.content.empty() && release.size != 0) {
     if (const std::string* const content = contents.read(rows.number(kReleaseIdColumn))) release.content = *content;
   }
   release.etag = fmt::format(FMT_COMPILE("\"{}\""), release.revision);

@@ -36,7 +36,7 @@ std::string replicated_rows_of(Database& database, const std::string& table) {
   for (Rows rows = database.query("SELECT name, pk FROM pragma_table_info(?) ORDER BY pk, cid", table); rows.next();) {
     const std::string name = rows.text(0);
     if (name == "message" || (table == "answered" && name == "outcome")) continue;
-    if (table == "compressed_content" && name != "id") continue;
+    if (table == "release" && name == "content") continue;
     columns.push_back(fmt::format("[{}]", name));
     if (rows.flag(1)) key.push_back(columns.back());
   }
@@ -66,14 +66,13 @@ void add_outcomes(Digest& digest, Database& database) {
   }
 }
 
-// The contents themselves: their compressed bytes depend on the version of zstd.
-void add_compressed_contents(Digest& digest, Database& database) {
+// The contents of releases, wherever and however this node has stored them.
+void add_contents(Digest& digest, Database& database) {
   CompressedContents contents(database);
-  Rows rows = database.query(
-      "SELECT id FROM release CROSS JOIN compressed_content USING (id) ORDER BY config DESC, version DESC");
+  Rows rows = database.query("SELECT id, content FROM release ORDER BY config DESC, version DESC, id DESC");
   while (rows.next()) {
-    const std::string* const content = contents.read(rows.number(0));
-    digest.add(content != nullptr ? std::string_view(*content) : "");
+    const std::string* const compressed = rows.view(1).empty() ? contents.read(rows.number(0)) : nullptr;
+    digest.add(compressed != nullptr ? *compressed : rows.view(1));
   }
 }
 
@@ -82,12 +81,13 @@ void add_compressed_contents(Digest& digest, Database& database) {
 std::string checksum_of(Database& database) {
   Digest digest;
   // SQLite's own tables have statistics, which each node collects by itself.
-  for (Rows tables = database.query(
-           "SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT GLOB 'sqlite_*' ORDER BY name");
+  for (Rows tables =
+           database.query("SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT GLOB 'sqlite_*' AND "
+                          "name <> 'compressed_content' ORDER BY name");
        tables.next();)
     add_table(digest, database, tables.text(0));
   add_outcomes(digest, database);
-  add_compressed_contents(digest, database);
+  add_contents(digest, database);
   return digest.hex();
 }
 

@@ -34,6 +34,7 @@ TEST_F(ComparedState, HasAChecksumOfEveryTable) {
   for (Rows rows = database.query("SELECT name FROM sqlite_master WHERE type = 'table'"); rows.next();)
     tables.push_back(rows.text(0));
   ASSERT_THAT(tables, testing::Contains("elapsed"));
+  std::erase(tables, "compressed_content");  // counts as the contents of releases: compressed_contents_test.cc
   std::string before = checksum_of(database);
   for (const std::string& table : tables) {
     std::vector<std::string> values;

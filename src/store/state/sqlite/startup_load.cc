@@ -101,8 +101,7 @@ Result<> load_part(const Path& file, const Part& part, std::size_t number, const
       release.created = rows.number(kReleaseColumns + 1);
       release.flags = rows.number(kReleaseColumns + 2);
       release.gray = any_gray ? load_gray_releases(*database, release) : nullptr;
-      const bool compressed = is_stored_compressed(release.size, release.secret);
-      TRYV(each(number, release, compressed ? frame_of_content(*database, rows.number(kReleaseIdColumn)) : ""));
+      TRYV(each(number, release, contents.frame_of(rows.number(kReleaseIdColumn))));
     }
     return {};
   });
