@@ -28,7 +28,7 @@ void save(const Path& path, X509* certificate, EVP_PKEY* key) {
 }  // namespace
 
 TestAuthority::TestAuthority(Path directory) : directory_(std::move(directory)), key_(EVP_EC_gen("P-256")) {
-  certificate_ = make("Test CA", key_, key_, nullptr, "", 3600);
+  certificate_ = make("Test CA", key_, key_, nullptr, "", 3600, "");
   save(directory_ / "ca.pem", certificate_, nullptr);
 }
 
@@ -37,9 +37,9 @@ TestAuthority::~TestAuthority() {
   EVP_PKEY_free(key_);
 }
 
-void TestAuthority::issue(const std::string& name, const std::string& names, long seconds) {
+void TestAuthority::issue(const std::string& name, const std::string& names, long seconds, const std::string& unit) {
   EVP_PKEY* key = EVP_EC_gen("P-256");
-  X509* certificate = make(name, key, key_, certificate_, names, seconds);
+  X509* certificate = make(name, key, key_, certificate_, names, seconds, unit);
   save(certificate_file(name), certificate, nullptr);
   save(key_file(name), nullptr, key);
   X509_free(certificate);
@@ -47,7 +47,7 @@ void TestAuthority::issue(const std::string& name, const std::string& names, lon
 }
 
 X509* TestAuthority::make(const std::string& name, EVP_PKEY* key, EVP_PKEY* signer, X509* issuer,
-                          const std::string& names, long seconds) {
+                          const std::string& names, long seconds, const std::string& unit) {
   X509* certificate = X509_new();
   X509_set_version(certificate, X509_VERSION_3);
   ASN1_INTEGER_set(X509_get_serialNumber(certificate), ++serial_);
@@ -55,8 +55,12 @@ X509* TestAuthority::make(const std::string& name, EVP_PKEY* key, EVP_PKEY* sign
   X509_gmtime_adj(X509_getm_notAfter(certificate), seconds);
   X509_set_pubkey(certificate, key);
   X509_NAME* subject = X509_get_subject_name(certificate);
-  X509_NAME_add_entry_by_txt(subject, "CN", MBSTRING_UTF8, reinterpret_cast<const unsigned char*>(name.c_str()), -1, -1,
-                             0);
+  const auto add = [&](const char* field, const std::string& value) {
+    X509_NAME_add_entry_by_txt(subject, field, MBSTRING_UTF8, reinterpret_cast<const unsigned char*>(value.c_str()), -1,
+                               -1, 0);
+  };
+  if (!unit.empty()) add("OU", unit);
+  add("CN", name);
   X509_set_issuer_name(certificate, issuer == nullptr ? subject : X509_get_subject_name(issuer));
   extend(certificate, issuer == nullptr ? certificate : issuer, NID_basic_constraints,
          issuer == nullptr ? "critical,CA:TRUE" : "CA:FALSE");

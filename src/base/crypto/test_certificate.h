@@ -19,14 +19,15 @@ class TestAuthority {
 
   std::string ca_file() const { return (directory_ / "ca.pem").string(); }
   // Writes <name>.pem and <name>.key for 127.0.0.1 and localhost, replacing existing files. Valid from an hour ago
-  // until in `seconds`.
+  // until in `seconds`. `unit`: the OU of the subject.
   std::string certificate_file(const std::string& name) const { return (directory_ / (name + ".pem")).string(); }
   std::string key_file(const std::string& name) const { return (directory_ / (name + ".key")).string(); }
-  void issue(const std::string& name, const std::string& names = "IP:127.0.0.1,DNS:localhost", long seconds = 3600);
+  void issue(const std::string& name, const std::string& names = "IP:127.0.0.1,DNS:localhost", long seconds = 3600,
+             const std::string& unit = "");
 
  private:
   x509_st* make(const std::string& name, evp_pkey_st* key, evp_pkey_st* signer, x509_st* issuer,
-                const std::string& names, long seconds);
+                const std::string& names, long seconds, const std::string& unit);
 
   Path directory_;
   evp_pkey_st* key_;

@@ -112,6 +112,8 @@ class GroupTrustTest : public GroupTest {
     return outcome.value_or("");
   }
 
+  void forbid_a_vote_of_the_observer() { authority_.issue("4", "IP:127.0.0.1", 3600, "observer"); }
+
  private:
   TempDirectory certificates_;
   TestAuthority authority_{certificates_.path()};
@@ -151,6 +153,26 @@ TEST_F(GroupTrustTest, ObserverCannotTakeTheMemberIdOfAVoter) {
   (*attacker)->set_info(claimed);
   EXPECT_THAT(attacker->refusal().second.message, testing::HasSubstr("that of another node"));
   expect_agreement();
+}
+
+TEST_F(GroupTrustTest, CertificateForbidsAVoteAlsoAfterARefusedHello) {
+  forbid_a_vote_of_the_observer();
+  const auto attacker = take_the_observer();
+  NodeInfo claimed = attacker->info;
+  claimed.restored = 1;
+  (*attacker)->set_info(claimed);
+  for (Number voter = 1; voter <= 3; ++voter)
+    EXPECT_FALSE(attack(*attacker, voter, {}));
+  claimed.restored = 2;  // a node cannot come from two restores
+  (*attacker)->set_info(claimed);
+  ASSERT_TRUE(attacker->until([&] {
+    return std::ranges::all_of(nodes[1].options.peers, [&](const Peer& voter) {
+      return std::ranges::any_of(attacker->refusals, [&](const auto& each) { return each.first.id == voter.id; });
+    });
+  }));
+  const auto promoted = change(wait_for_leader(), {.kind = Change::Kind::promote, .node = 4});
+  ASSERT_FALSE(promoted);
+  EXPECT_THAT(promoted.error().message, testing::HasSubstr("OU=observer"));
 }
 
 TEST_F(GroupTrustTest, ObserverCannotMakeAVoterDiscardItsState) {

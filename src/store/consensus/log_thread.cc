@@ -377,6 +377,7 @@ void LogThread::handle_message(NodeId from, std::string bytes) {
 }
 
 void LogThread::handle_hello(const NodeInfo& info) {
+  trust_.certificate_seen(info.node, info.observer_only);  // first: a node can provoke the refusal of its hello
   if (claims_id_of_another(info)) {
     if (network_) network_->refuse(info.node, errors::MemberIdOfAnotherNode{.node = info.node.text()});
     return;

@@ -30,13 +30,12 @@ NodeId LogThread::node_of(MemberId member) const {
 // --- only voters act as voters ---
 
 bool LogThread::may_vote(const NodeId& node) const {
-  const NodeInfo* const info = discovery_.info_of(node);
-  return info == nullptr || !info->observer_only;
+  return trust_.may_vote(node);
 }
 
 bool LogThread::is_trusted(const NodeId& node) const {
   if (!has_certificates()) return true;
-  return raft_ && may_vote(node) && trust_.is_voter(node, raft_->members(), raft_->members_index());
+  return raft_ && trust_.is_voter(node, raft_->members(), raft_->members_index());
 }
 
 Result<> LogThread::limit_request(Request& request, std::shared_ptr<const std::string>& bytes) const {

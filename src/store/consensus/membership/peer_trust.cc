@@ -12,7 +12,16 @@ VoterList voters_of(const Members& members, Index index) {
   return list;
 }
 
+void PeerTrust::certificate_seen(const NodeId& node, bool observer_only) {
+  if (observer_only) {
+    observers_only_.insert(node);
+  } else {
+    observers_only_.erase(node);
+  }
+}
+
 bool PeerTrust::is_known_voter(const NodeId& node, const Members& members) const {
+  if (!may_vote(node)) return false;
   if (members.find(self_) == nullptr)
     return options_.peers.size() <= 1 || std::ranges::count(options_.peers, node, &Peer::id) > 0;
   // A joining member may be a voter already: a node can learn late that an entry was committed.
@@ -21,6 +30,7 @@ bool PeerTrust::is_known_voter(const NodeId& node, const Members& members) const
 }
 
 bool PeerTrust::is_voter(const NodeId& node, const Members& members, Index index) const {
+  if (!may_vote(node)) return false;
   if (is_known_voter(node, members)) return true;
   if (members.find(self_) == nullptr) index = 0;
   return std::ranges::any_of(reported_, [&](const auto& report) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <vector>
 
 #include "store/consensus/log.h"
@@ -22,6 +23,10 @@ class PeerTrust {
   // `options` must stay valid. `self`: the id of this node's folder.
   PeerTrust(const Options& options, MemberId self) : options_(options), self_(self) {}
 
+  // `observer_only`: the certificate forbids a vote. This holds until the node shows another one.
+  void certificate_seen(const NodeId& node, bool observer_only);
+  bool may_vote(const NodeId& node) const { return !observers_only_.contains(node); }
+
   void received(const NodeId& from, VoterList list) { reported_[from] = std::move(list); }
 
   // `members`, `index`: the list that this node has applied. It may be old, so a newer list of one of its voters also
@@ -34,6 +39,7 @@ class PeerTrust {
   const Options& options_;
   const MemberId self_;
   std::map<NodeId, VoterList> reported_;
+  std::set<NodeId> observers_only_;
 };
 
 }  // namespace cc::consensus

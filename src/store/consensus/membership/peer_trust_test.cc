@@ -31,6 +31,16 @@ TEST_F(PeerTrustTest, TakesANewerListOfAVoter) {
   EXPECT_FALSE(trust.is_voter(4, members, 9));
 }
 
+TEST_F(PeerTrustTest, NeverTrustsTheCertificateOfAnObserver) {
+  trust.certificate_seen(3, true);
+  trust.received(2, {.index = 8, .nodes = {2, 3}});
+  trust.received(3, {.index = 8, .nodes = {4}});
+  EXPECT_FALSE(trust.is_voter(3, members, 7)) << "it was promoted before it connected";
+  EXPECT_FALSE(trust.is_voter(4, members, 7)) << "it cannot vouch for another observer";
+  trust.certificate_seen(3, false);
+  EXPECT_TRUE(trust.is_voter(3, members, 7));
+}
+
 TEST_F(PeerTrustTest, NewNodeTrustsItsPeersAndTheVotersThatTheyName) {
   EXPECT_TRUE(trust.is_voter(4, {}, 0)) << "without raft.peers";
   options.peers = {{.id = 1}, {.id = 2}};
