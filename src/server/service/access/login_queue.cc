@@ -25,7 +25,7 @@ void LoginQueue::add(Login login) {
     waiting_.emplace(sequence_, Waiting{.login = std::move(login), .line = &line});
     while (bytes_ > most_bytes_)
       displaced.push_back(take(by_bytes_.rbegin()->second->logins.back()));
-    if (turns_ < threads_ && !ready_.empty()) {
+    if (turns_ < threads_ && has_ready()) {
       ++turns_;
       boost::asio::post(workers_, [this] { run_turn(); });
     }
@@ -38,11 +38,13 @@ void LoginQueue::add(Login login) {
 void LoginQueue::run_turn() {
   expire();
   std::unique_lock lock(mutex_);
-  if (ready_.empty()) {
+  if (!has_ready()) {
     --turns_;
     return;
   }
-  Line& line = *ready_.extract(ready_.begin()).mapped();
+  known_had_turn_ = ready_new_.empty() || (!ready_known_.empty() && !known_had_turn_);
+  auto& ready = known_had_turn_ ? ready_known_ : ready_new_;
+  Line& line = *ready.extract(ready.begin()).mapped();
   line.has_turn = true;
   bool hashed = false;
   for (int count = 0; !hashed && count < kMostLoginsInATurn && !line.logins.empty(); ++count) {
@@ -92,7 +94,7 @@ void LoginQueue::make_ready(Line& line) {
   resize(line, 0);  // by_bytes_ has the rank in its keys
   const std::size_t neighbours = line.wide_network.empty() ? 0 : lines_in_wide_network_.at(line.wide_network);
   line.rank = {lockout_.failures_in_network(line.address) + neighbours, ++sequence_};
-  ready_.emplace(line.rank, &line);
+  ready_like(line).emplace(line.rank, &line);
   resize(line, bytes);
 }
 
@@ -114,7 +116,7 @@ LoginQueue::Login LoginQueue::take(std::uint64_t number) {
 }
 
 void LoginQueue::remove(Line& line) {
-  ready_.erase(line.rank);
+  ready_like(line).erase(line.rank);
   if (!line.wide_network.empty() && --lines_in_wide_network_.at(line.wide_network) == 0)
     lines_in_wide_network_.erase(line.wide_network);
   lines_.erase(lines_.find(line.name));

@@ -1,10 +1,10 @@
 // The order in which passwords are checked. Logins wait here for a worker thread.
 //
 // Each network has a line, and a second one for users who have logged in there before. A line uses one thread at a
-// time. Its turn ends with the first hash, so remembered passwords pass quickly. The next turn goes to the least
-// suspicious line, and among equal ones to the line that has waited longest. A line is suspicious for recent failures
-// in its network; a line of new users also for other lines from neighbouring networks. So the right password works
-// during an attack from many addresses.
+// time. Its turn ends with the first hash, so remembered passwords pass quickly. Known and new users alternate, so
+// neither can starve the others. Among them, the turn goes to the least suspicious line, and among equal ones to the
+// line that has waited longest. A line is suspicious for recent failures in its network; a line of new users also for
+// other lines from neighbouring networks. So the right password works during an attack from many addresses.
 //
 // When the memory is used up, the largest line loses its newest login. Thread-safe.
 #pragma once
@@ -66,6 +66,8 @@ class LoginQueue {
 
   // These require the lock.
   Line& line_of(const Login& login);
+  std::map<Rank, Line*>& ready_like(const Line& line) { return line.wide_network.empty() ? ready_known_ : ready_new_; }
+  bool has_ready() const { return !ready_known_.empty() || !ready_new_.empty(); }
   void make_ready(Line& line);
   void resize(Line& line, std::size_t bytes);
   Login take(std::uint64_t number);
@@ -80,9 +82,10 @@ class LoginQueue {
   std::map<std::uint64_t, Waiting> waiting_;  // the oldest first
   std::map<std::string, Line> lines_;         // those with logins or a running turn
   std::map<std::string, std::size_t> lines_in_wide_network_;
-  std::map<Rank, Line*> ready_;                             // lines that wait for a turn
+  std::map<Rank, Line*> ready_known_, ready_new_;           // lines that wait for a turn
   std::map<std::pair<std::size_t, Rank>, Line*> by_bytes_;  // lines with logins
   std::size_t bytes_ = 0, turns_ = 0;                       // turns that are posted or run
+  bool known_had_turn_ = false;
 };
 
 }  // namespace cc::service

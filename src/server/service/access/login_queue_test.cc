@@ -63,6 +63,26 @@ TEST_F(LoginQueueTest, PrefersKnownUsersAndNetworksWithoutFailuresOrBusyNeighbou
   EXPECT_THAT(checked, ElementsAre("known", "first of its provider", "alone", "second of its provider", "has failed"));
 }
 
+// Failures with a device token count for the device, so they do not make a network suspicious.
+TEST_F(LoginQueueTest, ServesNewUsersDuringGuessesOfKnownOnes) {
+  for (int i = 0; i < 4; ++i)
+    add("guess", "10.0.0." + std::to_string(i % 2), true);
+  add("new", "20.0.0.1");
+  workers.run();
+  EXPECT_THAT(checked, ElementsAre("guess", "new", "guess", "guess", "guess"));
+}
+
+TEST_F(LoginQueueTest, ServesKnownUsersWithFailuresDuringGuessesFromFreshAddresses) {
+  for (int i = 0; i < 3; ++i)
+    lockout.failed("a colleague", "30.0.0.1");
+  add("guess", "10.0.0.1");
+  add("known", "30.0.0.1", true);
+  add("guess", "20.0.0.1");
+  add("known", "30.0.0.1", true);
+  workers.run();
+  EXPECT_THAT(checked, ElementsAre("known", "guess", "known", "guess"));
+}
+
 TEST_F(LoginQueueTest, TakesThePlaceOfANewLoginFromTheLargestLine) {
   for (std::size_t i = 1; i <= kPlaces + 1; ++i)
     add("a" + std::to_string(i), "10.0.0.1");
