@@ -91,6 +91,8 @@ Result<> Listener::open(const std::string& host, std::uint16_t port, std::string
   acceptor_.set_option(tcp::acceptor::reuse_address(true), error);
   ::setsockopt(socket, SOL_SOCKET, SO_REUSEPORT, &on, sizeof on);
   acceptor_.set_option(tcp::no_delay(true), error);  // accepted sockets inherit it
+  // Without it, Asio's accept() blocks after an aborted connection, also on a non-blocking socket.
+  acceptor_.set_option(asio::socket_base::enable_connection_aborted(true), error);
   acceptor_.bind(wanted, error);
   if (error) return refused();
   acceptor_.listen(std::numeric_limits<int>::max(), error);  // the kernel reduces it to net.core.somaxconn
