@@ -285,6 +285,19 @@ def test_apollo_lists_added_modified_and_deleted_keys(admin, application, key):
     application.get(one.path, query={"releaseKey": one.release_key}, expect=304)
 
 
+def test_apollo_changes_are_made_and_compressed_once_however_the_base_is_spelled(admin, application, key, node):
+    one, added = Apollo(application, key), "\n".join(f"added.{number}=1" for number in range(20))
+    admin.publish(key, document("a=1"))
+    one.read()
+    admin.publish(key, document(added))
+    before = node.metrics()["config_center_answer_cache_misses_total"]
+    for number in range(5):
+        query = {"releaseKey": f"r{number}-{one.release_key.partition('-')[2]}"}
+        answer = application.get(one.path, query=query, headers={"Accept-Encoding": "gzip"}, expect=200)
+        assert answer.headers["Content-Encoding"] == "gzip" and len(answer.json()["configurationChanges"]) == 21
+    assert node.metrics()["config_center_answer_cache_misses_total"] == before + 2  # the changes, and the body
+
+
 def test_apollo_sends_all_keys_at_the_usual_address(admin, application, key):
     old, new = Apollo(application, key, base="/apollo/dev"), Apollo(application, key)
     admin.publish(key, document("a=1"))

@@ -132,20 +132,6 @@ std::string body_of(const BodyParts& parts, const std::vector<service::FlatConfi
                      parts.release_key);
 }
 
-// Sets the body to the changes since the client's release key. False if it must get all keys.
-Task<bool> try_incremental_body(service::Context& context, const service::Call& call, const http::Request& request,
-                                const BodyParts& parts, http::Response& response) {
-  const std::string known = request.query("releaseKey").value_or("");
-  const std::string members = fmt::format(R"({},"releaseKey":"{}")", namespace_members(parts), parts.release_key);
-  service::AnswerPtr changes = co_await incremental_body(
-      context, parts.given,
-      {.caller = call.caller->name, .who = call.instance, .release_key = known, .members = members});
-  if (!changes) co_return false;
-  const std::string_view bytes = changes->bytes;
-  response.shared_body(std::move(changes), bytes);
-  co_return true;
-}
-
 // --- a read ---
 
 bool must_catch_up(const service::Context& context, const http::Request& request) {
@@ -195,7 +181,12 @@ Task<Result<http::Response>> read(service::Context& context, Selections& selecti
   mark_user_content(response, media_type(form == Form::properties ? Format::text : Format::json));
   mark_stale(context, response);
   if (form == Form::incremental && !parts.is_text) {
-    if (co_await try_incremental_body(context, call, request, parts, response)) co_return response;
+    const std::string known = request.query("releaseKey").value_or("");
+    const std::string members = fmt::format(R"({},"releaseKey":"{}")", namespace_members(parts), release_key);
+    std::optional<SharedBody> changes = co_await incremental_body(
+        context, parts.given,
+        {.caller = call.caller->name, .who = call.instance, .release_key = known, .members = members});
+    if (changes) co_return co_await shared_response(context, request, std::move(response), *std::move(changes));
   }
   service::AnswerKey key = answer_key_of(parts);
   if (try_shared_body(context, request, key, response)) co_return response;

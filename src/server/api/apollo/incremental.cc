@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 #include <ranges>
+#include <set>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -37,6 +38,7 @@ std::string content_fingerprint(const Release& release) {
 // One part of the client's release key, if it is a release of one of the configs that the client gets now.
 struct BaseCandidate {
   std::size_t part = 0;
+  std::string_view fingerprint;
   service::WantedBase wanted;
   ReleasePtr in_view = nullptr;
 };
@@ -56,20 +58,43 @@ std::vector<BaseCandidate> base_candidates(const std::vector<std::string_view>& 
     };
     // A single part can be of either config: the other one has been published since.
     for (std::size_t config = part; config <= part + given.size() - parts.size(); ++config)
-      candidates.push_back(
-          {.part = part, .wanted = {.key = given[config]->key, .version = *version, .matches = matches}});
+      candidates.push_back({.part = part,
+                            .fingerprint = fields[2],
+                            .wanted = {.key = given[config]->key, .version = *version, .matches = matches}});
   }
   return candidates;
+}
+
+// Looks in the view. A part that is found there has no other candidate in the result.
+std::vector<BaseCandidate> with_bases_in_view(const service::Context& context, const InstanceIdentity& who,
+                                              std::vector<BaseCandidate> candidates) {
+  std::set<std::size_t> found;
+  for (BaseCandidate& each : candidates) {
+    each.in_view = service::find_base_in_view(context, who, each.wanted);
+    if (each.in_view) found.insert(each.part);
+  }
+  std::erase_if(candidates, [&](const BaseCandidate& each) { return !each.in_view && found.contains(each.part); });
+  return candidates;
+}
+
+// Has no text that a client could vary without losing its base: comparing is expensive.
+service::AnswerKey key_of_comparison(const std::vector<BaseCandidate>& candidates, const Found& given) {
+  service::AnswerKey key("apollo comparison");
+  key.add_source(given.own.get()).add_source(given.shared.get());
+  // A base in the view can be a gray release, which other instances must not find.
+  for (const BaseCandidate& each : candidates)
+    key.add(std::to_string(each.part))
+        .add(each.fingerprint)
+        .add(each.in_view ? "" : std::to_string(each.wanted.version));
+  return key;
 }
 
 // The release of each part; null where none is found. Blocks.
 std::vector<ReleasePtr> find_bases(const service::SharedParts& node, const std::vector<BaseCandidate>& candidates) {
   std::vector<ReleasePtr> bases(candidates.back().part + 1);
   for (const BaseCandidate& each : candidates) {
-    if (each.in_view) bases[each.part] = each.in_view;
-  }
-  for (const BaseCandidate& each : candidates) {
-    if (!bases[each.part]) bases[each.part] = service::find_base_in_history(node, each.wanted);
+    if (!bases[each.part])
+      bases[each.part] = each.in_view ? each.in_view : service::find_base_in_history(node, each.wanted);
   }
   return bases;
 }
@@ -101,18 +126,17 @@ boost::json::array configuration_changes(const FlatKeys& before, const FlatKeys&
   return changes;
 }
 
-// Empty if the changes do not pay.
-Result<service::MadeAnswer> make_incremental_body(const std::vector<ReleasePtr>& bases,
-                                                  const std::vector<ReleasePtr>& given, std::string_view members) {
+// The list of changes as JSON; empty if they do not pay.
+Result<service::MadeAnswer> compare_namespaces(const std::vector<ReleasePtr>& bases,
+                                               const std::vector<ReleasePtr>& given) {
   TRY(const FlatKeys before, keys_of_namespace(bases));
   TRY(const FlatKeys after, keys_of_namespace(given));
-  const std::string changes = boost::json::serialize(configuration_changes(before, after));
+  std::string changes = boost::json::serialize(configuration_changes(before, after));
   std::size_t whole = 0;
   for (const FlatKey& each : after)
     whole += each.key.size() + each.value.size();
   if (!service::difference_pays(changes.size(), whole)) return service::MadeAnswer{};
-  return service::MadeAnswer{
-      .bytes = fmt::format(R"({{{},"configSyncType":"IncrementalSync","configurationChanges":{}}})", members, changes)};
+  return service::MadeAnswer{.bytes = std::move(changes)};
 }
 
 }  // namespace
@@ -128,31 +152,37 @@ std::string incremental_release_key(const Found& given) {
   return key;
 }
 
-Task<service::AnswerPtr> incremental_body(service::Context& context, const Found& given,
-                                          const IncrementalRequest& request) {
+Task<std::optional<SharedBody>> incremental_body(service::Context& context, const Found& given,
+                                                 const IncrementalRequest& request) {
   const std::vector<ReleasePtr> releases = releases_of(given);
   std::size_t size = 0;
   for (const ReleasePtr& release : releases) {
-    if (!service::allows_difference(context, *release)) co_return nullptr;
+    if (!service::allows_difference(context, *release)) co_return std::nullopt;
     size += release->content.size();
   }
-  if (size < service::kSmallestForDifference || request.release_key.size() > kLongestReleaseKey) co_return nullptr;
-  std::vector<BaseCandidate> candidates = base_candidates(split(request.release_key, '+'), releases);
-  if (candidates.empty()) co_return nullptr;
+  if (size < service::kSmallestForDifference || request.release_key.size() > kLongestReleaseKey) co_return std::nullopt;
+  const std::vector<BaseCandidate> candidates =
+      with_bases_in_view(context, request.who, base_candidates(split(request.release_key, '+'), releases));
+  if (candidates.empty()) co_return std::nullopt;
 
-  service::AnswerKey key("apollo changes");
-  key.add(request.release_key).add(request.members).add_source(given.own.get()).add_source(given.shared.get());
-  for (BaseCandidate& each : candidates) {
-    each.in_view = service::find_base_in_view(context, request.who, each.wanted);
-    key.add(each.in_view ? "in view" : "");  // it can be a gray release, which other instances must not find
-  }
+  const service::AnswerKey key = key_of_comparison(candidates, given);
   const service::MakeAnswer make = [&]() -> Result<service::MadeAnswer> {
     const std::vector<ReleasePtr> bases = find_bases(context, candidates);
     if (std::ranges::any_of(bases, std::logical_not())) return service::MadeAnswer{};
-    return make_incremental_body(bases, releases, request.members);
+    return compare_namespaces(bases, releases);
   };
   const auto answer = co_await service::shared_answer(context, request.caller, key, service::kLargeResponse, make);
-  co_return answer && !(*answer)->bytes.empty() ? *answer : nullptr;
+  if (!answer || (*answer)->bytes.empty()) co_return std::nullopt;
+
+  SharedBody body{.key = service::AnswerKey("apollo changes"),
+                  .maker = request.caller,
+                  .work = (*answer)->bytes.size(),
+                  .make = [members = std::string(request.members), changes = *answer] {
+                    return fmt::format(R"({{{},"configSyncType":"IncrementalSync","configurationChanges":{}}})",
+                                       members, changes->bytes);
+                  }};
+  body.key.add(request.members).add_sources(key);
+  co_return body;
 }
 
 }  // namespace cc::api::apollo

@@ -1,12 +1,13 @@
 // Incremental responses for apollo-client 2.5: the changed keys since the releases that its release key names.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "base/async/task.h"
 #include "server/api/apollo/namespace.h"
-#include "server/service/answer_cache.h"
+#include "server/api/shared_response.h"
 #include "server/service/context.h"
 
 namespace cc::api::apollo {
@@ -23,9 +24,10 @@ struct IncrementalRequest {
   std::string_view members;      // those that the response has in any case, as JSON: "appId":"shop",…
 };
 
-// The body with the changes that lead to `given`. Null if the base is unknown or they do not pay: then send all keys.
-// requires: the caller may read `given`, and the namespace has keys, not a text.
-Task<service::AnswerPtr> incremental_body(service::Context& context, const Found& given,
-                                          const IncrementalRequest& request);
+// The body with the changes that lead to `given`. Nothing if the base is unknown or they do not pay: then send all
+// keys. requires: the caller may read `given`, and the namespace has keys, not a text. The result refers to
+// `request.caller`.
+Task<std::optional<SharedBody>> incremental_body(service::Context& context, const Found& given,
+                                                 const IncrementalRequest& request);
 
 }  // namespace cc::api::apollo
