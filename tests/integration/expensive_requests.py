@@ -43,8 +43,8 @@ def expensive_requests():
         "Consul, all values": ("GET", "/v1/kv/?recurse", None),
         "Spring, repeated names": ("GET", "/spring/dev/costly,costly,costly/eu,eu,eu", None),
         "Spring, past the cache": ("GET", "/spring/dev/costly/eu,p{n}", None),
-        "Spring, many profiles as YAML": ("GET", f"/spring/dev/costly-{names},eu.yml", None),
-        "merged keys": ("GET", f"/v1/merged/dev/costly/default?resolve=true&profiles={names},eu", None),
+        "Spring, many profiles as YAML": ("GET", f"/spring/dev/costly-{names},p{{n}},eu.yml", None),
+        "merged keys": ("GET", f"/v1/merged/dev/costly/default?resolve=true&profiles={names},p{{n}},eu", None),
         "Apollo, a new data center": ("GET", "/apollo/dev/configs/costly/default/large?dataCenter=d{n}", None),
         "Apollo, 200 unknown namespaces": (
             "GET",

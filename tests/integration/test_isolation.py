@@ -10,11 +10,11 @@ from expensive_requests import FOLDER, create_application, expensive_requests, r
 from node import Node
 from zip_files import zipped
 
-# Nearly all the work of these is the small part that every request has, and that stays on the I/O thread.
+# These need little work, so much of it is the small part that every request has, and that stays on the I/O thread.
 CHEAP = {"instances", "Consul, blocking query far behind"}
 # So it is for these, whose answers are made once.
-CHEAP |= {"Consul, a large value", "Consul, all keys", "Consul, all values", "Apollo, a new data center"}
-CHEAP |= {"Spring, repeated names", "Spring, many profiles as YAML", "merged keys"}
+CHEAP |= {"Consul, a large value", "Consul, all keys", "Consul, all values"}
+CHEAP |= {"Apollo, a new data center", "Spring, repeated names"}
 
 
 @pytest.fixture(scope="module")
@@ -46,6 +46,23 @@ def test_io_thread_does_little_of_the_work(node, access_key, name):
     while (used := processor_time(node) - before).total() < 50e6:
         next(responses)
     assert 0 < used["cc-io"] < used.total() / 3, used
+
+
+def time_of_io_thread(node, access_key, request):
+    """Nanoseconds for one repetition of the request: the least of several, because other work only adds to it."""
+    responses, times = responses_to(request, node.port, access_key), []
+    for _ in range(8):
+        before = processor_time(node)
+        for _ in range(5):
+            next(responses)
+        times.append((processor_time(node) - before)["cc-io"] / 5)
+    return min(times)
+
+
+@pytest.mark.parametrize("name", sorted(CHEAP))
+def test_cheap_request_takes_the_time_of_a_few_small_reads(node, access_key, name):
+    small = time_of_io_thread(node, access_key, ("GET", f"/v1/kv/{FOLDER}small.yaml", None))
+    assert time_of_io_thread(node, access_key, expensive_requests()[name]) < 20 * small
 
 
 def test_request_that_moves_to_a_background_thread_counts_once_for_the_rate_limit(make_node):

@@ -117,6 +117,7 @@ std::string environment_json(std::string_view applications, std::string_view pro
 Task<Result<http::Response>> read_environment(service::Context& context, http::Request& request, SourcesRequest asked) {
   const std::string &applications = request.captures.at(1), &profiles = request.captures.at(2);
   const std::string label = asked.cluster;
+  if (service::is_slow_to_select(asked) && request.defer()) co_return http::Response();
   CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
   CO_TRY(const service::SelectedSourcesPtr found, co_await service::find_sources(context, call, asked));
   if (!service::is_all_settled(context))
@@ -156,6 +157,7 @@ Result<std::string> merged_file(const PropertySources& sources, std::string_view
 
 Task<Result<http::Response>> read_merged(service::Context& context, http::Request& request, SourcesRequest asked,
                                          std::string_view format) {
+  if (service::is_slow_to_select(asked) && request.defer()) co_return http::Response();
   CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
   CO_TRY(const service::SelectedSourcesPtr found, co_await service::find_sources(context, call, asked));
   if (!service::is_all_settled(context))
@@ -205,6 +207,7 @@ ReleasePtr find_file(const service::Context& context, const service::Call& call,
 
 Task<Result<http::Response>> read_file(service::Context& context, http::Request& request, SourcesRequest asked,
                                        std::string_view file) {
+  if (service::is_slow_to_select(asked) && request.defer()) co_return http::Response();
   CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
   CO_TRY(const bool resolves, resolves_placeholders(request));
   ReleasePtr release = find_file(context, call, asked, file);

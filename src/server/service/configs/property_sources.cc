@@ -22,6 +22,11 @@ namespace {
 
 constexpr std::size_t kMostNames = 100;         // maximum number of applications, profiles and configs in one request
 constexpr std::size_t kMostCombinations = 250;  // of these names; each is looked up in all formats
+constexpr std::size_t kMostQuickCombinations = 32;  // more than applications use; less than a millisecond
+
+std::size_t combinations_of(const SourcesRequest& request) {
+  return request.applications.size() * request.profiles.size() * request.configs.size();
+}
 
 // "" if there is none, or if the caller may not read it.
 std::string_view readable_shared_application(const Context& context, const Call& call, std::string_view environment) {
@@ -172,12 +177,16 @@ std::vector<std::string> source_names_in(std::string_view list) {
   return names;
 }
 
+bool is_slow_to_select(const SourcesRequest& request) {
+  return combinations_of(request) > kMostQuickCombinations;
+}
+
 Result<> authorise_sources(Context& context, const Call& call, const SourcesRequest& request) {
   if (request.applications.empty() || request.profiles.empty() || request.configs.empty() ||
       request.applications.size() + request.profiles.size() + request.configs.size() > kMostNames) {
     return fail(errors::MergeNamesOutOfRange{.limit = kMostNames});
   }
-  const std::size_t combinations = request.applications.size() * request.profiles.size() * request.configs.size();
+  const std::size_t combinations = combinations_of(request);
   if (combinations > kMostCombinations) {
     return fail(errors::MergeTooManyCombinations{.count = combinations, .limit = kMostCombinations});
   }

@@ -42,6 +42,9 @@ struct PropertySource {
 };
 using PropertySources = std::vector<PropertySource>;  // the first wins
 
+// Whether find_sources() could search too long for an I/O thread: see http::Request::defer().
+bool is_slow_to_select(const SourcesRequest& request);
+
 // Requires the permission to read all of the applications; a refusal is audited. Also refuses invalid names, and more
 // names than allowed in one request.
 Result<> authorise_sources(Context& context, const Call& call, const SourcesRequest& request);
