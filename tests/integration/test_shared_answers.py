@@ -117,6 +117,17 @@ def test_all_clients_share_an_answer_until_a_source_changes(node, admin, app, pu
         assert made(node) == before + len(MADE) + 1
 
 
+def test_read_of_an_old_version_does_not_replace_the_published_answer(node, publish, new_key, ask):
+    key = new_key()
+    publish("a=old-value")
+    publish("a=new-value")
+    ask(RAW[0], key)
+    assert "old-value" in text_of(ask(RAW[0] + "?version=1", key))
+    before = made(node)
+    assert "new-value" in text_of(ask(RAW[0], key))
+    assert made(node) == before
+
+
 def test_source_that_appears_or_is_deleted_changes_the_answer(admin, app, publish, new_key, ask):
     key = new_key()
     publish("spring.config.import=optional:more.properties")
@@ -183,8 +194,12 @@ def test_secrets_reach_only_callers_who_may_see_them_now(node, admin, app, publi
     grpc.close()
 
 
-def test_each_reveal_from_a_shared_answer_is_audited(admin, app, publish, new_key, make_user, ask):
-    publish("password=hunter2", secret="true")
+@pytest.mark.parametrize("sealed", [False, True], ids=["secret config", "sealed value"])
+def test_each_reveal_from_a_shared_answer_is_audited(admin, app, publish, new_key, make_user, ask, sealed):
+    if sealed:
+        publish("password=" + admin.post(f"/v1/seal/dev/{app}", b"hunter2", expect=200).json()["sealed"])
+    else:
+        publish("password=hunter2", secret="true")
     user, key = make_user("admin", application=app), new_key()
     requests = set()
     for path in MADE:

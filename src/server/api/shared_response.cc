@@ -10,28 +10,28 @@ namespace {
 
 // Compressing a text takes about as long as making one of this many times its size.
 constexpr std::uint64_t kWorkOfCompression = 2;
+constexpr std::string_view kMadeForHistory = "/history";  // not the name of a caller
 
 http::Coding coding_of_body(const http::Request& request, const service::AnswerKey& key) {
   return key.has_secrets() ? http::Coding::identity : request.coding;
 }
 
-void set_shared_body(const service::Context& context, http::Response& response, http::Coding coding,
-                     service::AnswerPtr answer) {
-  if (answer->compressed) response.header("Content-Encoding", http::to_string(coding));
+void set_made_body(const service::Context& context, const http::Request& request, const service::AnswerKey& key,
+                   http::Response& response, service::AnswerPtr answer) {
+  if (key.has_secrets()) response.header("Cache-Control", "no-transform");
+  if (answer->compressed)
+    response.header("Vary", "Accept-Encoding").header("Content-Encoding", http::to_string(request.coding));
+  set_shared_body(context, response, std::move(answer));
+}
+
+}  // namespace
+
+void set_shared_body(const service::Context& context, http::Response& response, service::AnswerPtr answer) {
   // The server counts the memory of a body that no other response has.
   if (context.answer_cache.has_too_many_dropped()) answer = std::make_shared<const service::MadeAnswer>(*answer);
   const std::string_view bytes = answer->bytes;
   response.shared_body(std::move(answer), bytes);
 }
-
-void set_made_body(const service::Context& context, const http::Request& request, const service::AnswerKey& key,
-                   http::Response& response, service::AnswerPtr answer) {
-  if (key.has_secrets()) response.header("Cache-Control", "no-transform");
-  if (answer->compressed) response.header("Vary", "Accept-Encoding");
-  set_shared_body(context, response, request.coding, std::move(answer));
-}
-
-}  // namespace
 
 bool try_shared_body(service::Context& context, const http::Request& request, service::AnswerKey& key,
                      http::Response& response) {
@@ -64,6 +64,10 @@ Task<> compress_content(service::Context& context, const http::Request& request,
   service::AnswerKey key("content");
   key.add_source(&release).set_encoding(std::to_underlying(request.coding));
   if (key.has_secrets()) co_return;
+  // Reads of the history must not replace the answers for published releases, or wait in the same queue.
+  const bool is_from_history = release.created == 0;
+  if (is_from_history) key.add(release.etag);
+  const std::string_view maker = is_from_history ? kMadeForHistory : service::kMadeForAll;
   service::AnswerPtr answer = service::find_answer(context, key);
   if (!answer) {
     const service::MakeAnswer make = [&]() -> Result<service::MadeAnswer> {
@@ -72,9 +76,11 @@ Task<> compress_content(service::Context& context, const http::Request& request,
       return service::MadeAnswer{.bytes = std::move(bytes), .compressed = compressed};
     };
     const std::uint64_t work = response.bytes().size() * kWorkOfCompression;
-    answer = (co_await service::shared_answer(context, service::kMadeForAll, key, work, make)).value_or(nullptr);
+    answer = (co_await service::shared_answer(context, maker, key, work, make)).value_or(nullptr);
   }
-  if (answer && answer->compressed) set_shared_body(context, response, request.coding, std::move(answer));
+  if (!answer || !answer->compressed) co_return;
+  response.header("Content-Encoding", http::to_string(request.coding));
+  set_shared_body(context, response, std::move(answer));
 }
 
 }  // namespace cc::api

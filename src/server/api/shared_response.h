@@ -32,6 +32,9 @@ Task<Result<http::Response>> shared_response(service::Context& context, http::Re
 bool try_shared_body(service::Context& context, const http::Request& request, service::AnswerKey& key,
                      http::Response& response);
 
+// Sets only the body, for an answer with its own encoding. Limits the memory of answers that the cache has dropped.
+void set_shared_body(const service::Context& context, http::Response& response, service::AnswerPtr answer);
+
 // For http::Server::Options::compress_content.
 Task<> compress_content(service::Context& context, const http::Request& request, http::Response& response);
 

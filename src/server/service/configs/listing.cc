@@ -73,7 +73,6 @@ ListingPtr make_listing(const Context& context, const Call& call, std::string_vi
   listing->key = name_of_listing(context, *call.caller, prefix);
   listing->key.add_sources(variant).add_version(context.view.loads()).add_version(newest).add_version(all.size());
 
-  bool has_secrets = false;
   for (const view::PackedPtr& release : listed_for_caller(context, call, std::move(all))) {
     ++listing->count;
     listing->content_bytes += release->content_size();
@@ -82,10 +81,9 @@ ListingPtr make_listing(const Context& context, const Call& call, std::string_vi
     auto counted = listing->by_environment.find(environment);
     if (counted == listing->by_environment.end()) counted = listing->by_environment.emplace(environment, 0).first;
     ++counted->second;
-    if (release->secret()) listing->secrets.emplace_back(release->key());
-    has_secrets = has_secrets || release->secret() || release->shows_values();
+    if (release->secret() || release->shows_values()) listing->secrets.emplace_back(release->key());
   }
-  if (has_secrets) listing->key.mark_secret();
+  if (!listing->secrets.empty()) listing->key.mark_secret();
   // Also if there are no other configs: it must not tell whether they exist.
   listing->filtered = listing->count != published || !may_read_all_below(*call.caller, prefix);
   return listing;

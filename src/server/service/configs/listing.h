@@ -27,7 +27,7 @@ struct Listing {
   bool too_many = false;                // the search was not finished, and no other member is set
   std::vector<std::string> gray;        // the keys of the configs with gray releases
   std::vector<ConfigKey> with_secrets;  // a key of each application that has secrets
-  std::vector<std::string> secrets;     // the keys of the listed secret configs
+  std::vector<std::string> secrets;     // the keys of the listed configs that are secret or decrypted
   std::map<std::string, std::uint64_t, std::less<>> by_environment;  // numbers of listed configs
   std::string variant;                         // what the caller gets of `gray` and `with_secrets`
   mutable ListedReleases::weak_type releases;  // exist while a request needs them

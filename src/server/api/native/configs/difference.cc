@@ -6,7 +6,7 @@
 #include "base/text/text.h"
 #include "net/http/message/compression.h"
 #include "net/http/message/dictionary.h"
-#include "server/service/answer_cache.h"
+#include "server/api/shared_response.h"
 #include "server/service/configs/base_release.h"
 
 namespace cc::api::native {
@@ -62,10 +62,8 @@ Task<http::Response> as_difference(service::Context& context, std::string caller
     co_return response;
   service::AnswerPtr difference = co_await difference_for(context, caller, who, dictionary, *release);
   if (!difference) co_return response;
-  const std::string_view bytes = difference->bytes;
-  response.header("Content-Encoding", http::kDcz)
-      .header("Vary", "Accept-Encoding, Available-Dictionary")
-      .shared_body(std::move(difference), bytes);
+  response.header("Content-Encoding", http::kDcz).header("Vary", "Accept-Encoding, Available-Dictionary");
+  set_shared_body(context, response, std::move(difference));
   co_return response;
 }
 
