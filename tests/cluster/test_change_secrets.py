@@ -7,6 +7,7 @@ import hmac
 from client import Client, config, log_in
 from group import SECRETS
 from nemesis import judge, wait_for_changes
+from node import ADMIN_PASSWORD
 from test_encryption_key import restart
 from workload import Workload
 
@@ -28,9 +29,15 @@ def proves_that_it_knows(node, token):
     return proof == base64.urlsafe_b64encode(expected).decode().rstrip("=")
 
 
+def accepts_probes(node, secret):
+    signature = hmac.digest(secret.encode(), b"probe one", hashlib.sha256).hex()
+    return Client(node, checked=False).get("/probes/one", headers={"X-Config-Probe-Signature": signature}).status == 200
+
+
 def check_that_nodes_agree(group, one, other):
-    """Each takes the tokens of the other, and recognises a retry of its requests."""
+    """Each takes the tokens and probes of the other, and recognises a retry of its requests."""
     for first, second in ((one, other), (other, one)):
+        assert accepts_probes(group[second], group[first].settings["security_jwt_secret"])
         token = log_in(group[first]).token
         assert proves_that_it_knows(group[second], token)
         key = {"Idempotency-Key": token[-20:]}
@@ -66,3 +73,26 @@ def test_changes_both_secrets_under_load(make_group, seed):
     group.wait_one()
     for node in group:
         Client(node, old_token).get("/v1/whoami", expect=401)
+        assert not accepts_probes(node, OLD[1]) and not accepts_probes(node, "")
+
+
+def test_known_device_stays_known_with_the_previous_secret(make_group):
+    node = make_group(1)[1]
+
+    def log_in_with(cookie, password=ADMIN_PASSWORD):
+        return Client(node).post("/v1/session", {"username": "admin", "password": password}, headers={"Cookie": cookie})
+
+    def device_cookie(login):
+        assert login.status == 200
+        return next(each for each in login.headers.get_all("Set-Cookie") if "-device=" in each).partition(";")[0]
+
+    def lock_the_address():
+        assert 429 in (log_in_with("", "a wrong password").status for _ in range(10))
+
+    old = device_cookie(log_in_with(""))
+    restart(node, **settings(NEW, accepted=OLD))
+    lock_the_address()
+    new = device_cookie(log_in_with(old))
+    restart(node, **settings(NEW))
+    lock_the_address()
+    assert (log_in_with(old).status, log_in_with(new).status) == (429, 200)

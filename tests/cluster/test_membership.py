@@ -114,9 +114,9 @@ def test_observer_that_never_started_is_not_reported_as_caught_up(make_group, cl
     group = make_group(raft_election_timeout="5s")  # so that the leader stays
     leader = group.wait_leader()
     follower = next(number for number in group.nodes if number != leader)
-    added = cluster(group, follower, "add", f"4@{group.place.host(1)}:1", "--observer", "--wait", "5s")
+    added = cluster(group, follower, "add", f"4@{group.place.host(1)}:1", "--observer", "--wait", "1s", expect=1)
     assert "added node 4" in added.stdout and "has caught up\n" not in added.stdout
-    assert f"the leader, node {leader}" in added.stderr
+    assert "is it running?" in added.stderr
     again = cluster(group, leader, "add", f"4@{group.place.host(1)}:1", "--observer", "--wait", "1s", expect=1)
     assert "is already in the cluster" in again.stdout and "is it running?" in again.stderr
     assert "is now joining" in cluster(group, follower, "promote", 4).stdout

@@ -205,6 +205,27 @@ def test_login_redirects_only_to_the_console(node, provider):
         assert Browser().sign_on(node, "li", urllib.parse.quote(page))[0] == f"http://127.0.0.1:{node.port}/console/"
 
 
+def test_login_survives_a_change_of_the_secret(node, provider):
+    def restart(**settings):
+        node.stop()
+        node.settings.update(settings)
+        node.start()
+
+    def finish(browser, asked):
+        consent = browser.submit(asked, login="li", password="any")
+        return browser.submit(consent)[0]
+
+    old, new = "signs the first tokens of a node, in tests", "signs the next tokens of a node, in tests"
+    restart(security_jwt_secret=old)
+    in_time, late = Browser(), Browser()
+    asked = {each: each.open(f"http://127.0.0.1:{node.port}/v1/sso/login") for each in (in_time, late)}
+    restart(security_jwt_secret=new, security_previous_jwt_secret=old)
+    finish(in_time, asked[in_time])
+    assert in_time.user(node)["name"] == "li"
+    restart(security_previous_jwt_secret="")
+    assert "login=expired" in finish(late, asked[late])
+
+
 def test_users_with_a_password_can_log_in_without_the_provider(tmp_path):
     node = Node(tmp_path, sso_issuer=f"http://127.0.0.1:{free_port()}").start()
     assert "login=unavailable" in Browser().open(f"http://127.0.0.1:{node.port}/v1/sso/login")[0]
