@@ -61,6 +61,7 @@ Task<Channel> Dialer::try_to(DialTarget& whom, Purpose purpose, Hello self) {
   whom.node_socket = node_socket.get();
   node_socket->limit(Mono::clock::now() + timeout_);
   CO_TRYV(co_await node_socket->connect(to));
+  whom.in_handshake = true;
   node_socket->set_tcp_timeout(purpose == Purpose::file ? 4 * timeout_ : timeout_);
   node_socket->limit(Mono::clock::now() + kHandshake + 2 * timeout_);
   auto channel = co_await SecureChannel::dial(std::move(node_socket), secret_, purpose, std::move(self));
@@ -74,6 +75,7 @@ Task<Channel> Dialer::try_to(DialTarget& whom, Purpose purpose, Hello self) {
 Task<Channel> Dialer::dial(DialTarget& whom, Purpose purpose, Hello self) {
   auto channel = co_await try_to(whom, purpose, std::move(self));
   whom.node_socket = nullptr;
+  whom.in_handshake = false;
   if (!channel) co_return fail(std::move(channel).error().with_context(phrase_of(whom.peer)));
   co_return channel;
 }

@@ -25,6 +25,7 @@ struct DialTarget {
   std::shared_ptr<asio::ip::tcp::resolver> looking_up;
   std::optional<asio::ip::address> instead;  // the next attempt uses this address instead of the host name
   NodeSocket* node_socket = nullptr;
+  bool in_handshake = false;  // the running dial() has its TCP connection
 };
 
 class Dialer {

@@ -183,6 +183,29 @@ TEST_F(NetworkTest, DoesNotReportANodeThatReconnectsImmediately) {
   EXPECT_EQ(two->look([&] { return two->ends[1]; }), 0);
 }
 
+// Between distant nodes, a handshake takes several round trips.
+TEST_F(NetworkTest, FinishesASlowHandshakeWhenTheOtherNodeConnects) {
+  NetworkOptions patient = options();
+  patient.timeout = std::chrono::minutes(10);
+  const auto one = node(1, patient), two = node(2, patient);
+  std::atomic<int> handshakes = 0;
+  const std::string to_two = free_address();
+  one->start();
+  two->start();
+  const Proxy slow(to_two, two->peer().address, [&](bool from_dialer, std::string& bytes) {
+    const bool is_client_hello = from_dialer && bytes.starts_with("\x16\x03\x01");
+    if (is_client_hello && ++handshakes == 1) {
+      std::this_thread::sleep_for(milliseconds(150));  // longer than an attempt may take to connect
+      (*two)->connect_to({one->peer()});
+      one->until([&] { return one->mets[2] > 0; });
+    }
+    return true;
+  });
+  (*one)->connect_to({{2, to_two}});
+  ASSERT_TRUE(connected(*one, *two));
+  EXPECT_EQ(handshakes, 1);
+}
+
 TEST_F(NetworkTest, ReachesAMovedNodeAtItsNewAddress) {
   const auto one = node(1), two = node(2), moved = std::make_unique<TestNode>(2, free_address(), options());
   one->start();

@@ -17,7 +17,7 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr milliseconds kFirstRedial{50}, kLastRedial{1000}, kDelayWhenRefused{5000};
-constexpr milliseconds kDialTimeout{100};  // after which a new attempt replaces the running one
+constexpr milliseconds kDialTimeout{100};  // after which a new attempt replaces one without a TCP connection
 constexpr std::chrono::seconds kLongestCloseTimeout{2};
 constexpr std::chrono::minutes kComplaint{1};
 constexpr int kRedialTime = 8;  // part of the timeout in which a running node accepts a new connection
@@ -157,7 +157,8 @@ void PeerConnections::redial_now(const NodeId& node) {
   out.at_once = true;
   out.delay = kFirstRedial;
   out.pause.cancel();
-  if (mono_now() - out.began > kDialTimeout) out.dialed.cancel_dial();
+  // Two distant nodes that dial each other at the same time would otherwise cancel their handshakes again and again.
+  if (!out.dialed.in_handshake && mono_now() - out.began > kDialTimeout) out.dialed.cancel_dial();
 }
 
 // --- identity ---
