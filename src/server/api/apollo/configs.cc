@@ -139,9 +139,10 @@ bool must_catch_up(const service::Context& context, const http::Request& request
 }
 
 // Captures: environment, application, cluster, namespace.
-Task<Result<http::Response>> read(service::Context& context, Selections& selections, http::Request& request, Form form,
-                                  service::SessionPtr session) {
+Task<Result<http::Response>> read(service::Context& context, Selections& selections, http::Request& request,
+                                  Form form) {
   const std::string &environment = request.captures.at(0), &application = request.captures.at(1);
+  CO_TRY(const service::SessionPtr session, session_of_client(context, request, environment, application));
   CO_TRY(service::Call call, call_of_client(context, request, session, environment, application));
   // A client that was notified at another site and then receives the old content asks again only after minutes.
   if (must_catch_up(context, request)) {
@@ -179,7 +180,6 @@ Task<Result<http::Response>> read(service::Context& context, Selections& selecti
                         .release_key = release_key};
   http::Response response(200);
   mark_user_content(response, media_type(form == Form::properties ? Format::text : Format::json));
-  mark_stale(context, response);
   if (form == Form::incremental && !parts.is_text) {
     const std::string known = request.query("releaseKey").value_or("");
     const std::string members = fmt::format(R"({},"releaseKey":"{}")", namespace_members(parts), release_key);
@@ -204,10 +204,9 @@ Task<Result<http::Response>> read(service::Context& context, Selections& selecti
 
 Task<http::Response> answer_client(service::Context& context, Selections& selections, http::Request& request,
                                    Form form) {
-  auto session = session_of_client(context, request, request.captures.at(0), request.captures.at(1));
-  if (!session) co_return spring_error(context, session.error(), request);
-  auto response = co_await read(context, selections, request, form, *std::move(session));
-  if (!response) co_return spring_error(context, response.error(), request);
+  auto response = co_await read(context, selections, request, form);
+  if (!response) response = spring_error(context, response.error(), request);
+  mark_stale(context, *response);
   co_return *std::move(response);
 }
 

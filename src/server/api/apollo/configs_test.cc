@@ -29,6 +29,21 @@ TEST(ApolloConfigs, AreReadByInstancesWithTheAddressThatTheySend) {
   EXPECT_THAT(addresses, ElementsAre("10.0.0.5", "10.0.0.6", "10.0.0.7"));
 }
 
+// Also "not modified" and "not found" can be out of date.
+TEST(ApolloConfigs, AreMarkedInEachFormIfTheyMayBeStale) {
+  native::TestApi api{add_routes_of_both};
+  ASSERT_LT(api.put("/v1/configs/dev/shop/default/application.yaml", "a: 1\n").status, 300u);
+  const std::string target = "/apollo/dev/configs/shop/default/application";
+  const std::string key(native::json_of(api.get(target)).at("releaseKey").as_string());
+  const std::vector<std::string> targets{target, target + "?releaseKey=" + key, target + "-missing",
+                                         "/apollo/dev/configfiles/raw/shop/default/application.yaml"};
+  for (const bool stale : {false, true}) {
+    api.node.group().without_leader = stale;
+    for (const std::string& each : targets)
+      EXPECT_EQ(api.get(each).header("X-Config-Stale"), stale ? "true" : "") << each;
+  }
+}
+
 TEST(ApolloConfigs, AreSentAgainWhenADeletionMakesAnotherOneOfTheSameRevisionEffective) {
   native::TestApi api{add_routes_of_both};
   const auto published = api.post("/v1/configs", R"({"configs": [

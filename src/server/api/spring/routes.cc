@@ -264,7 +264,7 @@ Task<Result<http::Response>> read_path(service::Context& context, http::Request&
 
 Task<http::Response> answer_client(service::Context& context, http::Request& request) {
   auto response = co_await read_path(context, request);
-  if (!response) co_return spring_error(context, response.error(), request);
+  if (!response) response = spring_error(context, response.error(), request);
   mark_stale(context, *response);
   co_return *std::move(response);
 }
