@@ -105,6 +105,7 @@ Task<Result<contract::NodeStatus>> node_status(Context& context, const Call& cal
                                          .users = counts.users,
                                          .keys = counts.keys,
                                          .audit_records = counts.audit_records}};
+  status.group.stale = context.group->stale();  // as responses are marked: the status of the log ignores the lease
   if (!log.leader_id.empty() && log.leader_id != log.node_id)
     co_await ask_leader_about_members(context, call, status.group);
   for (const contract::Member& member : status.group.members) {
