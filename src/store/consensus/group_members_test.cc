@@ -1,5 +1,6 @@
 // Changes of the members and of the leader of a group.
 #include <algorithm>
+#include <limits>
 
 #include <fmt/format.h>
 
@@ -52,6 +53,26 @@ TEST_F(GroupTest, SingleNodeKeepsFewEntriesInMemoryAndCanStillBeJoined) {
   ASSERT_TRUE(change(1, {.kind = Change::Kind::add, .node = 2, .address = address}));
   EXPECT_TRUE(eventually([&] { return membership(1, 2) == Membership::voter; }));
   expect_agreement();
+}
+
+TEST_F(GroupTest, VotersWaitForAnObserverOnlyIfBothNameTheSameSite) {
+  constexpr Index kWaitsForNobody = std::numeric_limits<Index>::max();
+  found(1);
+  start(1);
+  prepare(2, free_address()).join = true;
+  start(2);
+  ASSERT_TRUE(change(1, {.kind = Change::Kind::add_observer, .node = 2, .address = nodes[2].options.address}));
+  // The observer is current only after the two have exchanged reports.
+  ASSERT_TRUE(eventually([&] { return log(2).status().servers.size() == 2 && !log(2).stale(); }));
+  expect_agreement();
+  EXPECT_EQ(log(1).settled(), kWaitsForNobody);
+
+  for (const Number id : {1, 2}) {
+    stop(id);
+    nodes[id].options.site = "here";
+  }
+  start_all();
+  EXPECT_TRUE(eventually([&] { return log(1).settled() != kWaitsForNobody; }));
 }
 
 TEST_F(GroupTest, FollowerRemovesTheLeader) {

@@ -202,24 +202,28 @@ void LogThread::tick() {
 
 void LogThread::refuse_without_leader(Mono now) {
   if (raft_->empty()) return;  // the group is being formed
-  leaderless_.check(raft_->last_contact(), now);
-  if (raft_->stale() && leaderless_.is_hopeless(discovery_.reaches_majority(raft_->members())))
-    leader_requests.give_up();
+  const bool has_no_leader = raft_->stale();
+  leaderless_.check(raft_->last_contact(), !has_no_leader || discovery_.reaches_majority(raft_->members()), now);
+  if (has_no_leader && leaderless_.is_hopeless()) leader_requests.give_up();
 }
 
-// What a node says of itself is newer than the log.
+// What a node says of itself is newer than the log. Observers that name no site may be far away, so they form a site of
+// their own. Thus no observer can make voters wait for it, unless these name a site.
 void LogThread::find_site() {
+  const bool observes = raft_->observes();
   std::vector<Settling::Other> others;
   bool has_voters = false;
   for (const Member& member : raft_->members().all) {
     const bool self = member.node == options.node_id;
     const NodeInfo* const info = discovery_.info_of(member.node);
-    const bool same_site = self || (info != nullptr ? info->site : member.site) == options.site;
+    const bool same_name = (info != nullptr ? info->site : member.site) == options.site;
+    const bool same_kind = (member.membership == Membership::observer) == observes;
+    const bool same_site = self || (same_name && (same_kind || !options.site.empty()));
     has_voters = has_voters || (same_site && member.membership == Membership::voter);
     if (!self && (info == nullptr || info->reports_progress))
       others.push_back({.node = member.node, .same_site = same_site});
   }
-  settling_.set_members(others, Settling::lease_for(options.election_timeout, has_voters));
+  settling_.set_members(others, Settling::lease_for(options, has_voters));
 }
 
 void LogThread::settle() {

@@ -9,6 +9,10 @@ namespace {
 
 // With less, nodes on a busy machine would often not be current.
 constexpr std::chrono::milliseconds kShortestLease{500};
+// A node that hangs delays changes by a lease, which must not exceed the patience of clients.
+constexpr std::chrono::milliseconds kLongestLease{2000};
+// The leader's own lease is renewed by the responses to its heartbeats.
+constexpr int kHeartbeatsInALease = 3;
 constexpr int kReportsInALease = 5;
 constexpr int kLeasesUntilLeftBehind = 10;
 // After a client had to wait, more are likely to follow. They need not ask for reports first.
@@ -53,8 +57,9 @@ bool SettledIndex::take_demand(bool wake_for_next) {
 
 // --- Settling ---
 
-Mono::duration Settling::lease_for(std::chrono::milliseconds election_timeout, bool site_has_voters) {
-  return std::max(kShortestLease, election_timeout / 2) * (site_has_voters ? 1 : 2);
+Mono::duration Settling::lease_for(const Options& options, bool site_has_voters) {
+  const auto usual = std::clamp(options.election_timeout / 2, kShortestLease, kLongestLease);
+  return std::max(usual, kHeartbeatsInALease * options.heartbeat_interval) * (site_has_voters ? 1 : 2);
 }
 
 Mono::duration Settling::interval() const {

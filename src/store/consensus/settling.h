@@ -63,7 +63,7 @@ class Settling {
   Settling(std::shared_ptr<SettledIndex> settled, Send send) : settled_(std::move(settled)), send_(std::move(send)) {}
 
   // A site without voters is further from the leader, so its lease is longer.
-  static Mono::duration lease_for(std::chrono::milliseconds election_timeout, bool site_has_voters);
+  static Mono::duration lease_for(const Options& options, bool site_has_voters);
 
   struct Other {
     NodeId node;

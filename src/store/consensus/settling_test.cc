@@ -44,7 +44,7 @@ class TwoSites : public testing::Test {
       for (std::size_t other = 0; other < kNodes; ++other) {
         if (other != self) others.push_back({.node = name(other), .same_site = votes(other) == votes(self)});
       }
-      nodes[self].settling->set_members(others, Settling::lease_for(1s, votes(self)));
+      nodes[self].settling->set_members(others, Settling::lease_for(Options(), votes(self)));
     }
     pass(1s);
   }
@@ -211,25 +211,35 @@ TEST(Settling, CostsASingleNodeNothing) {
   EXPECT_TRUE(settling.current(clock));
 }
 
+TEST(Settling, LeaseSpansSeveralHeartbeatsAndIsShortDespiteALongElectionTimeout) {
+  const auto lease = [](std::chrono::milliseconds election_timeout, std::chrono::milliseconds heartbeat_interval) {
+    Options options;
+    options.election_timeout = election_timeout;
+    options.heartbeat_interval = heartbeat_interval;
+    return Settling::lease_for(options, true);
+  };
+  EXPECT_EQ(lease(1s, 100ms), 500ms);
+  EXPECT_EQ(lease(1s, 500ms), 1500ms);
+  EXPECT_EQ(lease(1min, 100ms), 2s);
+}
+
 TEST(Leaderless, WaitsForAnElectionOnlyIfItCanSucceed) {
   Leaderless leaderless(1s);
   const Mono contact = Mono() + 1h;
   Mono now = contact;
-  const auto pass = [&](std::chrono::milliseconds time) {
+  const auto is_hopeless_after = [&](std::chrono::milliseconds time, bool reaches_majority) {
     for (const Mono end = now + time; now < end; now += 25ms)
-      leaderless.check(contact, now);
+      leaderless.check(contact, reaches_majority, now);
+    return leaderless.is_hopeless();
   };
-  pass(900ms);
-  EXPECT_FALSE(leaderless.is_hopeless(false));
-  pass(2s);
-  EXPECT_TRUE(leaderless.is_hopeless(false));
-  EXPECT_FALSE(leaderless.is_hopeless(true));
-  pass(2s);
-  EXPECT_TRUE(leaderless.is_hopeless(true));
-  leaderless.check(now, now);
-  EXPECT_FALSE(leaderless.is_hopeless(false));
-  leaderless.check(now, now + 1min);
-  EXPECT_FALSE(leaderless.is_hopeless(false)) << "this process was stopped";
+  EXPECT_FALSE(is_hopeless_after(900ms, false));
+  EXPECT_TRUE(is_hopeless_after(1min, false));
+  EXPECT_FALSE(is_hopeless_after(3s, true)) << "the other nodes are back, and elect a leader";
+  EXPECT_TRUE(is_hopeless_after(2s, true));
+  leaderless.check(now, false, now);
+  EXPECT_FALSE(leaderless.is_hopeless());
+  leaderless.check(now, false, now + 1min);
+  EXPECT_FALSE(leaderless.is_hopeless()) << "this process was stopped";
 }
 
 }  // namespace

@@ -188,8 +188,8 @@ std::vector<Setting> make_table() {
 
       plain("raft.node_id", "1", "name of this node in its cluster, such as node-a, or a number", AT(raft.node_id)),
       checked(plain("raft.site", "",
-                    "name of the site in which this node runs, such as frankfurt; empty: the default site, usually "
-                    "that of the voters",
+                    "name of the site in which this node runs, such as frankfurt; empty: the voters are one site, "
+                    "and the observers another",
                     AT(raft.site)),
               check_site_name),
       checked(plain("raft.address", "127.0.0.1:7848",
