@@ -65,9 +65,11 @@ TEST_F(StoredHistory, KeepsAContentWholeThatHasNothingInCommonWithTheNext) {
 
 TEST_F(StoredHistory, FindsADamagedDifference) {
   publish_versions(3);
-  // A valid frame with another content.
+  // A valid frame with another content. In the middle, which the older version copies.
+  std::string other = content_of(2);
+  other[other.size() / 2] = '#';
   edit(fmt::format("UPDATE compressed_content SET frame = x'{}' WHERE id = 2",
-                   to_hex(zstd_compress("S" + content_of(2).substr(1), content_of(3)))));
+                   to_hex(zstd_compress(other, content_of(3)))));
   EXPECT_EQ(read(3), content_of(3));
   EXPECT_EQ(read(2), damaged);
   EXPECT_EQ(read(1), damaged);
