@@ -10,6 +10,7 @@ from client import Client, config
 from nacos_grpc import NacosGrpc
 from node import free_port, wait_until
 from publishing import KEY, publish
+from receivers import Hook
 
 
 @pytest.fixture
@@ -177,10 +178,11 @@ def test_without_a_majority_no_protocol_waits(make_group):
 
 
 def test_slow_node_has_what_another_has_told_of(make_group):
-    """Credentials and Nacos' pushes. tests/linearizability/sites.go checks the reads of the protocols over HTTP."""
+    """Credentials, pushes, events and webhooks. tests/linearizability/sites.go checks the reads over HTTP."""
     group = make_group(start=False, delayed=True, raft_election_timeout="4s", raft_heartbeat_interval="100ms")
     for node in group:
         node.settings.update(protocols_nacos="true", protocols_nacos_grpc_port=free_port())
+        node.settings.update(notifications_receivers="any")
     leader = group.start().wait_leader()
     slow = group[next(number for number in group.nodes if number != leader)]
     admin = group.client(leader)
@@ -200,6 +202,28 @@ def test_slow_node_has_what_another_has_told_of(make_group):
         assert first.push()["dataId"] == "a.txt"
         assert second.request("ConfigQueryRequest", name)["content"] == "new"
         published.result()
+
+    created = "dev/shop/default/b.txt"
+
+    def is_read_after(wait):
+        assert wait()
+        answer = Client(slow, key, checked=False).get(config(created))
+        return answer.status == 200 or "X-Config-Stale" in answer.headers
+
+    nacos = NacosGrpc(group[leader].host, group[leader].settings["protocols_nacos_grpc_port"], key)
+    with contextlib.closing(nacos), contextlib.closing(Hook()) as hook, ThreadPoolExecutor() as pool:
+        admin.put("/v1/applications/shop", {}, expect=(200, 201))
+        admin.put("/v1/notifications/subscriptions/shop", {"application": "shop", "address": hook.at("/")}, expect=201)
+        admin.publish("dev/shop/default/a.txt", b"the first webhook is late, because the sender starts")
+        hook.wait_for_count(1)
+        fuzzy = {"groupKeyPattern": "dev>>shop>>b*", "watchType": "WATCH"}
+        assert nacos.request("ConfigFuzzyWatchRequest", fuzzy)["success"]
+        with admin.events(config(created)) as events:
+            slow.proxy.delay(500)
+            waits = {"event": events.next, "fuzzy watch": nacos.push, "webhook": lambda: hook.wait_for_count(2)}
+            reads = {way: pool.submit(is_read_after, wait) for way, wait in waits.items()}
+            admin.publish(created, b"new")
+            assert [way for way, read in reads.items() if not read.result()] == []
 
 
 def test_returning_node_is_ready_and_unmarked_only_with_what_it_missed(make_group):
