@@ -42,6 +42,7 @@ def processor_time(node):
 @pytest.mark.parametrize("name", sorted(expensive_requests().keys() - CHEAP))
 def test_io_thread_does_little_of_the_work(node, access_key, name):
     responses = responses_to(expensive_requests()[name], node.port, access_key)
+    next(responses)  # may make an answer once, which would hide the work of each further request
     before = processor_time(node)
     while (used := processor_time(node) - before).total() < 50e6:
         next(responses)
