@@ -31,7 +31,7 @@ CONTENT = b"x" * (SIZE - 1) + b"\n"
 
 
 class Bar:
-    """One line of the table: the results of both servers (or only of ours), and the target."""
+    """One line of the table: the results of both servers (or only of ours), and the target, if there is one."""
 
     def __init__(self, what, ours, theirs, figure, least=None, most=None, unit=""):
         self.what, self.ours, self.theirs, self.figure = what, ours, theirs, figure
@@ -40,7 +40,7 @@ class Bar:
 
     @property
     def met(self):
-        return self.figure >= self.least if self.least is not None else self.figure <= self.most
+        return (self.least is None or self.figure >= self.least) and (self.most is None or self.figure <= self.most)
 
     def _with_unit(self, figure):
         text = (
@@ -50,15 +50,16 @@ class Bar:
 
     def cells(self):
         """{title: text}"""
-        bar = f"≥ {self.least:g}" if self.least is not None else f"≤ {self.most:g}"
+        limits = (("≥", self.least), ("≤", self.most))
+        bar = ", ".join(f"{sign} {limit:g} {self.unit}".strip() for sign, limit in limits if limit is not None)
         return {
             "what": self.what,
             "here": self.ours,
             "there": self.theirs,
             "before": "" if self.before is None else self._with_unit(self.before),
             "figure": self._with_unit(self.figure),
-            "bar": f"{bar} {self.unit}".strip(),
-            "": "met" if self.met else "MISSED",
+            "bar": bar,
+            "": bar and ("met" if self.met else "MISSED"),
         }
 
 
@@ -235,6 +236,12 @@ def subprocess_of_etcd(folder, name, port, peer, cluster):
 
 
 # --- loads ---
+
+
+def build_go(name, folder):
+    """Builds the program in tests/bench/`name` into this folder, and returns its path."""
+    subprocess.run(["go", "build", "-buildvcs=false", "-o", folder / name], cwd=ROOT / "tests/bench" / name, check=True)
+    return folder / name
 
 
 def wrk_report(url, seconds, headers, threads=2, connections=CLIENTS):

@@ -11,19 +11,13 @@ import json
 import random
 import subprocess
 
-from harness import ROOT, Bar, processor_seconds, program, say
+from harness import Bar, build_go, processor_seconds, program, say
 from authority import Authority
 from client import log_in
 from node import ADMIN_PASSWORD
 from worst_minute import fill_shop, start_with_nacos
 
 CLIENTS = 15_000
-
-
-def build_load(folder):
-    load = folder / "reconnect_load"
-    subprocess.run(["go", "build", "-buildvcs=false", "-o", load], cwd=ROOT / "tests/bench/reconnect_load", check=True)
-    return load
 
 
 def reconnect(folder, load, clients, with_logins):
@@ -58,7 +52,7 @@ def shown(report):
 
 def measure_reconnect(folder, options):
     """With options.against, also the time against that program."""
-    load, clients, bars = build_load(folder), 2_000 if options.quick else CLIENTS, []
+    load, clients, bars = build_go("reconnect_load", folder), 2_000 if options.quick else CLIENTS, []
     for with_logins, name, how in ((True, "logins", "those of Nacos log in"), (False, "tokens", "all have a token")):
         what = f"{clients:,} clients of all protocols reconnect over TLS, {how}"
         ours = reconnect(folder / f"reconnect-{name}", load, clients, with_logins)

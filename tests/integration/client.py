@@ -89,8 +89,9 @@ class Client:
     def _connection(self):
         connection = getattr(self._local, "connection", None)
         if connection is not None and connection.port == self.node.port and connection.sock is not None:
-            readable, _, _ = select.select([connection.sock], [], [], 0)
-            if not readable:
+            readable = select.poll()  # select() fails with more than 1,024 open files
+            readable.register(connection.sock, select.POLLIN)
+            if not readable.poll(0):
                 return connection
             connection.close()  # the server has closed it
         connection = http.client.HTTPConnection(self.node.host, self.node.port, timeout=self.timeout)

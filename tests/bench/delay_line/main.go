@@ -1,0 +1,81 @@
+// Delays IP packets, also on kernels without netem: each packet that is routed to a TUN device comes out of it again after
+// a fixed time. TCP sees the real round trip, with its effects on windows and retransmissions.
+//
+//	delay_line DEVICE DELAY
+//
+// Creates the device, prints "ready", and runs until its standard input is closed.
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"log"
+	"os"
+	"runtime"
+	"syscall"
+	"time"
+	"unsafe"
+)
+
+type packet struct {
+	due  time.Time
+	data []byte
+}
+
+func check(err error) {
+	if err != nil {
+		log.Fatal(err)
+	}
+}
+
+func ioctl(descriptor int, request, argument uintptr) {
+	if _, _, errno := syscall.Syscall(syscall.SYS_IOCTL, uintptr(descriptor), request, argument); errno != 0 {
+		log.Fatal(errno)
+	}
+}
+
+var request struct { // struct ifreq
+	name  [16]byte
+	flags uint16
+	_     [22]byte
+}
+
+// With offloads, the kernel passes up to 64 KiB of a TCP stream at once. That saves most of the processor time.
+func open(name string) *os.File {
+	const checksums, segmentation = 1, 2 // TUN_F_CSUM, TUN_F_TSO4
+	descriptor, err := syscall.Open("/dev/net/tun", syscall.O_RDWR|syscall.O_NONBLOCK, 0)
+	check(err)
+	copy(request.name[:], name)
+	request.flags = syscall.IFF_TUN | syscall.IFF_NO_PI | syscall.IFF_VNET_HDR
+	ioctl(descriptor, syscall.TUNSETIFF, uintptr(unsafe.Pointer(&request)))
+	ioctl(descriptor, syscall.TUNSETOFFLOAD, checksums|segmentation)
+	return os.NewFile(uintptr(descriptor), name)
+}
+
+func main() {
+	if len(os.Args) != 3 {
+		log.Fatal("usage: delay_line DEVICE DELAY")
+	}
+	runtime.GOMAXPROCS(1)
+	delay, err := time.ParseDuration(os.Args[2])
+	check(err)
+	device, packets := open(os.Args[1]), make(chan packet, 1<<16)
+	go func() {
+		buffer := make([]byte, 1<<17)
+		for {
+			size, err := device.Read(buffer)
+			check(err)
+			packets <- packet{time.Now().Add(delay), bytes.Clone(buffer[:size])}
+		}
+	}()
+	go func() {
+		for each := range packets {
+			time.Sleep(time.Until(each.due))
+			_, err := device.Write(each.data)
+			check(err)
+		}
+	}()
+	fmt.Println("ready")
+	io.Copy(io.Discard, os.Stdin)
+}
