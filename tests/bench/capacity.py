@@ -86,7 +86,7 @@ def idle_and_publishes(cluster, options):
             seconds, sent = ((each - rate * took) / count for each, rate in zip(both, idle[role]))
             remark = f"sends {sent:,.0f} B; {count:,.0f} publishes"
             bars.append(figure(f"{size} nodes, a publish {how}: {role}", seconds * 1e6, "µs", remark))
-    assert cluster.wait_leader() == leader.number, "the leader has changed: the machine is too busy"
+    assert cluster.leader() == leader.number, "the leader has changed: the machine is too busy"
     return bars
 
 
