@@ -104,7 +104,7 @@ def compare_reads(far, near, options):
 def compare_publishes(far, near, options):
     """Many short rounds, because single ones differ much. The sites catch up between them."""
     rates, load = {far: [], near: []}, ["--connections", CLIENTS, "--size", SIZE, "--keep", "--warmup", "500ms"]
-    for number in range(options.rounds * 3):
+    for number in range(options.rounds * 2):
         for side in (far, near) if number % 2 else (near, far):
             leader, before = side[side.wait_leader()], processor_seconds(side.delay_line.pid)
             report = own_load(leader, side.token, "publish", *load, "--duration", f"{options.seconds * 300}ms")
