@@ -80,7 +80,7 @@ def test_clients_never_see_an_old_value_after_a_new_one(make_group, seed, protoc
     group, dice = make_group(security_anonymous_read="true", protocols_nacos="true"), random.Random(seed)
     admin = Client(group[1], group.token, checked=False)
     admin.publish(APP, b"n=0\n")
-    group.wait_caught_up()
+    group.wait_one()  # it is in the state of each node, so even a stale response has the config
     seen, wrong, stopping = [0], [], threading.Event()
 
     def ask(path, form=None, headers=None, **query):

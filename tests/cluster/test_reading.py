@@ -113,6 +113,23 @@ def test_strong_reads_work_in_a_slow_network(make_group):
         assert group.client(number).read(KEY, consistency="strong").revision == revision
 
 
+def test_node_that_returns_lets_clients_wait_for_what_it_has_missed(make_group):
+    group = make_group(delayed=True, raft_election_timeout="2s", raft_heartbeat_interval="100ms")
+    leader = group.wait_leader()
+    away = group[next(number for number in group.nodes if number != leader)]
+    publish(group, leader, "old")
+    group.wait_one()
+    away.kill()
+    publish(group, leader, "new")
+    for node in group:
+        node.proxy.delay(50)
+    began = time.monotonic()
+    away.start(wait=False)
+    wait_until(lambda: away.probe("/livez"), "it accepts connections")
+    first = Client(away, group.token, checked=False).read(KEY)
+    assert first.text == "new" or time.monotonic() - began >= 2  # on a busy machine, it gives up waiting
+
+
 def test_without_a_majority_reads_continue_and_are_marked_as_stale(group):
     leader = group.wait_leader()
     revision = publish(group, leader, "before")

@@ -5,6 +5,9 @@
 #include <algorithm>
 #include <utility>
 
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/deferred.hpp>
+
 #include "base/system/memory_size.h"
 #include "server/api/apollo/open_api.h"
 #include "server/api/apollo/routes.h"
@@ -255,11 +258,26 @@ void IoThread::check_gray_step(std::string key, std::string name, std::function<
   });
 }
 
-void IoThread::run() {
+// A node that returns lacks what it has missed, and after a crash also its own last changes. Clients that are not
+// behind a load balancer do not look at /readyz, and most ignore X-Config-Stale. So their connections wait in the
+// kernel.
+Task<> IoThread::accept_when_caught_up() {
+  constexpr std::chrono::milliseconds kLongestWait{2000}, kInterval{10};
+  const Mono until = shared_.clock.now() + kLongestWait;
+  asio::steady_timer timer(io_);
+  while (serving_ && context_.group->status().catching_up && shared_.clock.now() < until) {
+    timer.expires_after(kInterval);
+    co_await timer.async_wait(asio::as_tuple(asio::deferred));
+    if (stopping_) co_return;
+  }
   for (http::Server* server : api_servers())
     server->start();
-  if (metrics_server_) metrics_server_->start();
   if (nacos_server_) nacos_server_->start();
+}
+
+void IoThread::run() {
+  if (metrics_server_) metrics_server_->start();
+  asio::post(io_, [this] { run_task("accept clients", accept_when_caught_up()); });  // after the first message
   thread_ = std::thread([this] {
     ::pthread_setname_np(::pthread_self(), server_->port() == 0 ? "cc-background" : "cc-io");
     io_.run();

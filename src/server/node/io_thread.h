@@ -116,6 +116,7 @@ class IoThread {
   Result<std::unique_ptr<http::Server>> create_api_server(std::uint16_t port, std::string_view port_setting,
                                                           bool listens);
   std::vector<http::Server*> api_servers() const;
+  Task<> accept_when_caught_up();
   void handle_message(const Message& message, Mono committed);
   Result<> admit(const http::Request& request);
 
