@@ -120,14 +120,14 @@ def test_node_that_returns_lets_clients_wait_for_what_it_has_missed(make_group):
     publish(group, leader, "old")
     group.wait_one()
     away.kill()
-    publish(group, leader, "new")
+    missed = publish(group, leader, "new")
     for node in group:
         node.proxy.delay(50)
     began = time.monotonic()
     away.start(wait=False)
     wait_until(lambda: away.probe("/livez"), "it accepts connections")
     first = Client(away, group.token, checked=False).read(KEY)
-    assert first.text == "new" or time.monotonic() - began >= 2  # on a busy machine, it gives up waiting
+    assert first.revision == missed or time.monotonic() - began >= 2  # on a busy machine, it gives up waiting
 
 
 def test_without_a_majority_reads_continue_and_are_marked_as_stale(group):
