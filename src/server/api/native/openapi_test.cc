@@ -291,10 +291,13 @@ TEST(OpenApi, NamesEveryCode) {
 
 TEST(OpenApi, IsCompressedOnce) {
   TestApi api;
-  http::EncodingCache encodings;
   std::vector<http::Response> sent;
   for (int i = 0; i < 2; ++i) {
-    encodings.apply(sent.emplace_back(api.get("/openapi.json")), http::Coding::zstd);
+    http::Request request;
+    request.method = http::Method::get;
+    request.target = "/openapi.json";
+    request.coding = http::Coding::zstd;
+    sent.push_back(api.start(request)->value());
     EXPECT_EQ(sent.back().header("Content-Encoding"), "zstd");
   }
   EXPECT_EQ(sent[0].bytes().data(), sent[1].bytes().data());
