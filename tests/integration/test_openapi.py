@@ -231,6 +231,7 @@ class Sweep:
         admin = log_in(node, checked=False)
         revision = admin.get("/v1/revisions", expect=200).json()["revision"]
         admin.close()
+        wait_until(lambda: node.metrics()["config_center_http_connections"] == 0, "the connection is free")
         waits = request("GET", f"/v1/revisions?after={revision}&wait=5m", token=admin.token)
         with Raw(node).send(waits):
             wait_until(lambda: node.metrics()["config_center_watchers"] == 1, "the only connection is busy")
