@@ -40,7 +40,9 @@ class Member(Node):
         return self.process is not None
 
     def pause(self):
+        """Returns when all threads have stopped: on a busy machine, some go on for a while after the signal."""
         self.signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, self.process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
         self.paused = True
 
     def resume(self):

@@ -136,19 +136,18 @@ def test_without_a_majority_reads_continue_and_are_marked_as_stale(group):
     for number in group.nodes:
         group.client(number).read(KEY, min_revision=revision)
         wait_until(lambda: "X-Config-Stale" not in group.client(number).read(KEY).headers, "reads are not marked")
-    left = next(number for number in group.nodes if number != leader)
-    for node in group:
-        if node.number != left:
-            node.kill()
+    left, other = (number for number in group.nodes if number != leader)
+    group[other].kill()  # first, or the two would elect another leader
+    group[leader].kill()
     client = group.client(left)
+    wait_until(lambda: client.get("/readyz", query={"for": "writes"}).status == 503, "it knows that it cannot write")
     wait_until(lambda: "X-Config-Stale" in client.read(KEY).headers, "reads say that they may be stale")
     assert client.read(KEY).revision == revision
     assert client.get(config(KEY), query={"after": revision}, expect=304).headers["X-Config-Stale"]
     health = client.get("/healthz", expect=200).json()
     assert health["status"] == "degraded" and any(check["status"] != "ok" for check in health["checks"]), health
-    assert group[left].metrics()["config_center_stale"] == 1
+    wait_until(lambda: group[left].metrics()["config_center_stale"] == 1, "the metric says so")
     assert client.get("/readyz").status == 200
-    assert client.get("/readyz", query={"for": "writes"}).status == 503
     for refused in (client.put(config(KEY), b"x"), client.get(config(KEY), query={"consistency": "strong"})):
         assert (
             refused.status == 503 and refused.error[0] == "unavailable" and int(refused.headers["Retry-After"]) > 0
