@@ -1,0 +1,49 @@
+"""Fixtures for the tests on a real Kubernetes: script/test --kubernetes.
+
+To keep the cluster between runs: `testkube up`, then `testkube exec python3 -m pytest tests/kubernetes/test_x.py`."""
+
+import contextlib
+import os
+import pathlib
+import sys
+
+sys.path.append(str(pathlib.Path(__file__).parent.parent / "integration"))
+sys.path.append(str(pathlib.Path(__file__).parent.parent / "cluster"))
+
+import pytest
+
+from images import load_images
+from kube import Namespace
+from node import BINARY
+
+
+@pytest.fixture(scope="session", autouse=True)
+def in_the_test_bed():
+    """These tests delete pods and volumes, so they must never reach another cluster."""
+    if not os.environ.get("TK_INSIDE"):
+        pytest.exit("these tests run in the network of testkube: script/test --kubernetes", 2)
+
+
+@pytest.fixture(scope="session")
+def images(tmp_path_factory):
+    return load_images(BINARY, tmp_path_factory.mktemp("package"))
+
+
+@pytest.fixture(scope="module")
+def make_namespace(tmp_path_factory):
+    """make_namespace() → a namespace that is deleted after the last test of the file."""
+    with contextlib.ExitStack() as stack:
+        yield lambda: stack.enter_context(contextlib.closing(Namespace(tmp_path_factory.mktemp("namespace"))))
+
+
+@pytest.fixture
+def namespace(tmp_path):
+    with contextlib.closing(Namespace(tmp_path)) as made:
+        yield made
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport():
+    report = (yield).get_result()
+    if report.failed:
+        report.sections += [(f"namespace {each.name}", each.report()) for each in Namespace.existing]
