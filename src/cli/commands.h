@@ -55,6 +55,7 @@ void add_audit(CLI::App& root, Session& session);
 void add_cluster(CLI::App& root, Session& session);
 void add_cluster_status(CLI::App& group, Session& session);
 void add_cluster_changes(CLI::App& group, Session& session);
+void add_cluster_members(CLI::App& group, Session& session);
 void add_cluster_recover(CLI::App& group, Session& session);
 void add_encryption(CLI::App& root, Session& session);
 void add_seal(CLI::App& root, Session& session);

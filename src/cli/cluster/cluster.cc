@@ -14,6 +14,7 @@ void add_cluster(CLI::App& root, Session& session) {
                           "config-center cluster transfer 2"}));
   add_cluster_status(*group, session);
   add_cluster_changes(*group, session);
+  add_cluster_members(*group, session);
   add_cluster_recover(*group, session);
 }
 

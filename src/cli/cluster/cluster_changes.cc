@@ -4,8 +4,8 @@
 
 #include <CLI/CLI.hpp>
 
-#include "base/system/host_port.h"
 #include "base/text/text.h"
+#include "cli/cluster/member_plan.h"
 #include "cli/commands.h"
 #include "cli/option_checks.h"
 #include "cli/session.h"
@@ -26,20 +26,6 @@ struct ClusterChangesOptions {
   std::string member, node, wait = "10m";
   bool observer = false;
 };
-
-// node-d@10.0.0.4:7848
-Result<NewMember> parse_member(const std::string& text) {
-  const std::size_t at = text.find('@');
-  const auto node = NodeId::parse(std::string_view(text).substr(0, at), "the node");
-  const auto address = parse_host_and_port(at == std::string::npos ? "" : std::string_view(text).substr(at + 1));
-  if (!node || !address || address->port == 0) {
-    return wrong_usage(
-        translated("\"{}\" is not NODE@HOST:PORT: give raft.node_id and raft.address of the new node, for example "
-                   "node-d@10.0.0.4:7848",
-                   text));
-  }
-  return NewMember{.node = *node, .address = text.substr(at + 1)};
-}
 
 // Checks that the value is a valid node ID.
 Check node_id() {
@@ -136,12 +122,14 @@ Result<> add_member(Session& session, const ClusterChangesOptions& options) {
 
 Result<> remove_member(Session& session, const ClusterChangesOptions& options) {
   const std::string what = translated("permanently remove node {} from the cluster", options.node);
-  if (session.dry_run) {
-    TRYV(must_be_member(session, options.node));
-    return session.print_dry_run(what);
-  }
   TRYV(session.confirm(what));
-  TRYV(must_be_member(session, options.node));
+  TRY(const auto before, session.call(contract::kReadCluster));
+  // A node without a leader may not know the member: the request tells.
+  if (find_member(before.group, options.node) == nullptr && !before.group.stale) {
+    return session.print(before.json,
+                         [&] { return translated("node {} is not in the cluster; nothing to do\n", options.node); });
+  }
+  if (session.dry_run) return session.print_dry_run(what);
   TRY(const NodeId node, NodeId::parse(options.node, "the node"));
   TRY(const auto removed, session.find(contract::kRemoveNode, {node}));
   boost::json::value group;

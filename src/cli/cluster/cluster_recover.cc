@@ -34,12 +34,15 @@ json::object json_of_end(const node::Settings& settings, const consensus::Log::L
 
 Result<> look(Session& session, const node::Settings& settings, const std::string& what) {
   TRY(const auto end, node::end_of_log(settings));
+  TRY(const std::string code, node::recovery_code(settings));
   json::object out = json_of_end(settings, end);
+  out["recovery_code"] = code;
   out["dry_run"] = true;
   out["would"] = what;
   return session.print(out, [&] {
     return translated("the log of node {} ends with entry {} of term {}\nwould {}; nothing was changed\n",
-                      settings.raft.node_id, end.index, end.term, what);
+                      settings.raft.node_id, end.index, end.term, what) +
+           translated("to do it at the next start instead, set raft.recover to {}\n", code);
   });
 }
 

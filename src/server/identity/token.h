@@ -13,6 +13,10 @@
 
 namespace cc::identity {
 
+// The subject of a token that a holder of the secret signs for itself. It is no valid name of a user, and has the role
+// `operator`.
+inline constexpr std::string_view kHolderOfSecret = "cluster:secret";
+
 struct Claims {
   std::string user;
   std::string token_id;

@@ -1,7 +1,10 @@
 // Recovery of a group whose majority of voters is permanently lost. The node must be stopped.
 #pragma once
 
+#include <string>
+
 #include "base/result.h"
+#include "server/node/data_folder.h"
 #include "server/node/settings/settings.h"
 #include "store/consensus/log.h"
 
@@ -11,6 +14,13 @@ namespace cc::node {
 // conflict   a process uses the data folder, or it belongs to another node
 // not_found  the folder contains no log
 Result<consensus::Log::LastEntry> end_of_log(const Settings& settings);
+
+// The value of raft.recover that recovers this node in its present state. Same errors as end_of_log().
+Result<std::string> recovery_code(const Settings& settings);
+
+// At the start, before the log is opened: recovers the node if raft.recover is its recovery_code(). Returns whether it
+// did. Recovering changes the code, in the same write.
+Result<bool> recover_if_set(const Settings& settings, const DataFolder& folder);
 
 // Makes the node the only member of a new group: see consensus::Log::recover. Same errors as end_of_log().
 Result<consensus::Log::LastEntry> recover_group(const Settings& settings);

@@ -22,6 +22,7 @@
 #include "net/http/transport/plain_http.h"
 #include "server/archive/archive.h"
 #include "server/identity/password_checker.h"
+#include "server/node/admission.h"
 #include "server/node/backup/backup_list.h"
 #include "server/node/backup/postgres_history_backup.h"
 #include "server/node/backup/restore.h"
@@ -36,6 +37,7 @@
 #include "server/node/leader/leader_jobs.h"
 #include "server/node/leader/notification_job.h"
 #include "server/node/logger.h"
+#include "server/node/lost_majority.h"
 #include "server/node/maintenance.h"
 #include "server/node/monitoring/alert_sender.h"
 #include "server/node/monitoring/metrics.h"
@@ -78,6 +80,11 @@ identity::Lockout::Options lockout_options(const Settings& settings) {
           .lock = settings.security.login_lock};
 }
 
+std::optional<consensus::Membership> join_as(const Settings& settings) {
+  if (settings.raft.join_as == "none") return std::nullopt;
+  return settings.raft.join_as == "voter" ? consensus::Membership::voter : consensus::Membership::observer;
+}
+
 // requires: the settings are valid.
 std::unique_ptr<api::sso::SingleSignOn> make_sso(const Settings& settings, const Clock& clock) {
   const auto& sso = settings.sso;
@@ -111,6 +118,7 @@ struct Node::Impl {
     stop();
     local_socket.reset();
     maintenance_thread = std::jthread();  // stops it and waits for it: it uses the log
+    admission_thread = std::jthread();
     jobs.stop();
     workers.join();
     // The log sends commits to the I/O threads and answers on them, so they are destroyed last.
@@ -181,11 +189,13 @@ struct Node::Impl {
   std::string cluster;  // its id, after the I/O threads have received it; guarded by cluster_mutex
   bool stopped = false;
   std::jthread maintenance_thread;              // ends before the objects that it uses
+  std::jthread admission_thread;                // likewise
   std::unique_ptr<ControlSocket> local_socket;  // likewise; null if it could not be created
 };
 
 Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
   TRYV(finish_restore(folder));
+  TRY(const bool recovered, recover_if_set(settings, folder));
   TRY(auto peers, parse_peers(settings.raft.peers, settings.raft.node_id));
   const Path state_file = folder.path() / "state.db";
   TRY(state, state::State::open(state_file, {.known_version = known_version()}, stop));
@@ -197,6 +207,8 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
                                  .site = settings.raft.site,
                                  .peers = std::move(peers),
                                  .join = settings.raft.join,
+                                 .join_as = join_as(settings),
+                                 .restore = !settings.backup.restore_from.empty(),
                                  .fetch_state = fetch_state,
                                  .listen = settings.raft.listen,
                                  .secret = settings.raft.secret,
@@ -230,10 +242,19 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
                                  .written = [this](auto took) { counters.write.add(took); },
                                  .leads = [this](bool leads, consensus::Term term) { jobs.lead(leads, term); },
                                  .refused = [this](const Error& why) { events.failed(why); },
-                                 .outvoted = [this](auto index) { outvoted(index); }}));
+                                 .outvoted = [this](auto index) { outvoted(index); },
+                                 .may_restore = events.may_restore}));
   queries = std::make_unique<state::Queries>(state_file, service::Workers::kQueries + service::Workers::kScans,
                                              [this](auto patience) { return log->flush(patience); });
   audit = std::make_unique<service::AuditWriter>(*log, clock);
+  if (recovered) {
+    audit->record({.time = clock.wall(),
+                   .actor = "system",
+                   .request_id = random_id(),
+                   .action = "cluster.recover",
+                   .target = settings.raft.recover,
+                   .outcome = "done"});
+  }
   if (!settings.database.host.empty()) {
     TRY(archive, archive::Archive::open(archive_options(settings), state_file, committed, clock));
   }
@@ -261,27 +282,28 @@ Result<> Node::Impl::listen() {
   metrics_usage.most_connections = 32;  // scrapes are rare, and their connections are counted separately
   backup_list.emplace(settings, backups.get(), clock.own());
   sso = make_sso(settings, clock);
-  shared.emplace(Shared{.settings = settings,
-                        .clock = clock,
-                        .log = *log,
-                        .queries = *queries,
-                        .workers = workers,
-                        .answer_cache = answer_cache,
-                        .lockout = lockout,
-                        .passwords = passwords,
-                        .logins = login_queue,
-                        .audit = *audit,
-                        .archive = archive.get(),
-                        .usage = usage,
-                        .tls = std::move(tls),
-                        .waits_for = [this] { return node::waits_for(log->status(), settings.raft.join); },
-                        .edge = edge.get(),
-                        .rates = rates,
-                        .instances = instances,
-                        .recent_metrics = recent_metrics,
-                        .backups = *backup_list,
-                        .sso = sso.get(),
-                        .notifications = notifications->options()});
+  shared.emplace(
+      Shared{.settings = settings,
+             .clock = clock,
+             .log = *log,
+             .queries = *queries,
+             .workers = workers,
+             .answer_cache = answer_cache,
+             .lockout = lockout,
+             .passwords = passwords,
+             .logins = login_queue,
+             .audit = *audit,
+             .archive = archive.get(),
+             .usage = usage,
+             .tls = std::move(tls),
+             .waits_for = [this] { return node::waits_for(log->status(), settings.raft.join && !join_as(settings)); },
+             .edge = edge.get(),
+             .rates = rates,
+             .instances = instances,
+             .recent_metrics = recent_metrics,
+             .backups = *backup_list,
+             .sso = sso.get(),
+             .notifications = notifications->options()});
   const unsigned in_background = std::max(settings.server.workers / kThreadsForOneBackground, 1u);
   for (unsigned i = 0; i < in_background; ++i)
     TRYV(threads.emplace_back(std::make_unique<IoThread>(*shared))
@@ -483,6 +505,12 @@ Result<std::unique_ptr<Node>> Node::start(Settings settings, DataFolder folder, 
     impl->maintenance_thread = std::jthread([maintenance = &*impl->maintenance](const std::stop_token& stop) {
       set_background_priority();
       maintenance->run(stop);
+    });
+  }
+  if (const auto& raft = impl->settings.raft; !raft.admit_voters.empty() || !raft.admit_observers.empty()) {
+    impl->admission_thread = std::jthread([node = impl.get(), &raft](const std::stop_token& stop) {
+      admit_nodes({.voters = raft.admit_voters, .observers = raft.admit_observers}, *node->log, *node->audit,
+                  node->clock, stop);
     });
   }
   if (auto socket = ControlSocket::open(impl->folder.path(), *impl->log, impl->clock)) {

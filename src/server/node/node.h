@@ -29,6 +29,8 @@ class Node {
     // The state is damaged, or differs from that of the majority: the node must be stopped at once, and must not use
     // this state again. May be called repeatedly, also while the node starts or stops.
     std::function<void(const std::string& why)> state_is_wrong = [](const std::string&) {};
+    // With backup.restore_from, at most once: no node has data, and this one is to restore (backup/first_restore.h).
+    std::function<void()> may_restore = [] {};
   };
 
   // Opens the state and the log, and listens. The node is ready as soon as its state belongs to a cluster: after a

@@ -11,6 +11,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <thread>
 #include <utility>
 
 #include <boost/asio/io_context.hpp>
@@ -22,6 +23,7 @@
 #include <sched.h>
 
 #include "base/system/code_pages.h"
+#include "server/node/backup/first_restore.h"
 #include "server/node/damaged_state.h"
 #include "server/node/disk_reserve.h"
 #include "server/node/errors.h"
@@ -79,7 +81,7 @@ void set_logging(const Settings& settings) {
 // Three of four nodes are needed for a majority, so the fourth one does not increase the tolerance.
 void warn_of_even_group(const Settings& settings) {
   const auto peers = parse_peers(settings.raft.peers, settings.raft.node_id);
-  if (!peers || peers->empty() || peers->size() % 2 != 0) return;
+  if (settings.raft.join || !peers || peers->empty() || peers->size() % 2 != 0) return;
   kLog.warn("a cluster with an even number of nodes tolerates no more failures than with one node less; use 3, 5 or 7",
             {{"nodes", peers->size()}});
 }
@@ -148,6 +150,8 @@ class NodeRunner {
  private:
   Result<> start(DataFolder folder, bool fetch_state);
   void serve();  // until the node has stopped
+  void begin_restore();
+  Result<> start_restored();
   std::optional<std::string> take_wrong_state();
   Result<> set_state_aside(const std::string& why);
   Result<> start_without_state();
@@ -174,6 +178,8 @@ class NodeRunner {
   bool waited_ = false;   // for other nodes
   bool leaving_ = false;  // a signal requested the stop
   Result<> outcome_;
+  bool restored_ = false;   // the node was stopped because a restore is prepared
+  std::jthread restoring_;  // uses the members above
 };
 
 // A node with a wrong state is stopped, which closes all its ports, and started again without that state.
@@ -182,6 +188,10 @@ Result<> NodeRunner::run(DataFolder folder) {
   Result<> started = start(std::move(folder), false);
   for (;;) {
     if (started) serve();
+    if (std::exchange(restored_, false) && !leaving_) {
+      TRYV(start_restored());
+      continue;
+    }
     const std::optional<std::string> why = take_wrong_state();
     if (!why) return started ? outcome_ : fail(give_up(started.error(), errors::NodeStateDamaged{}));
     TRYV(set_state_aside(*why));
@@ -213,7 +223,8 @@ Result<> NodeRunner::start(DataFolder folder, bool fetch_state) {
                                 const std::lock_guard lock(wrong_state_mutex_);
                                 if (!wrong_state_) wrong_state_ = why;
                                 io_.stop();
-                              }},
+                              },
+                          .may_restore = [=, this] { here([this] { begin_restore(); }); }},
                          {}, fetch_state));
   return {};
 }
@@ -225,8 +236,27 @@ void NodeRunner::serve() {
   if (node_->cluster_id().empty()) log_missing_nodes();
   io_.run();
   if (leaving_) std::signal(SIGINT, SIG_DFL);
+  restoring_ = std::jthread();
   node_->stop();
   node_.reset();
+}
+
+// The empty node runs meanwhile, so that probes and the other nodes get answers.
+void NodeRunner::begin_restore() {
+  restoring_ = std::jthread([this, number = starts_](const std::stop_token& stop) {
+    boost::asio::post(io_, [this, number, prepared = prepare_first_restore(settings_, clock_, stop)] {
+      if (number != starts_) return;
+      restored_ = prepared.has_value();
+      if (!prepared && outcome_ && !leaving_) outcome_ = prepared;
+      io_.stop();
+    });
+  });
+}
+
+Result<> NodeRunner::start_restored() {
+  TRY(DataFolder folder, DataFolder::open(settings_.data_dir));
+  TRYV(use_first_restore(settings_, folder));
+  return start(std::move(folder), false);
 }
 
 std::optional<std::string> NodeRunner::take_wrong_state() {
@@ -304,7 +334,7 @@ void NodeRunner::serving(Revision revision) {
   waiting_.cancel();
   if (leaving_) return;
   forget_other_password(settings_.data_dir, node_->cluster_id());
-  if (waited_ && !password_to_show(settings_.data_dir)) {
+  if (waited_ && !password_to_show(settings_.data_dir) && settings_.backup.restore_from.empty()) {
     kLog.info(
         "the leader has created the cluster. The administrator's password is CONFIG_CENTER_ADMIN_PASSWORD of that "
         "node, or in the file admin-password in its data folder",

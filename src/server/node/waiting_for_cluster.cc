@@ -12,6 +12,7 @@ Task<http::Response> answered(http::Response response) {
 }  // namespace
 
 Phrase waits_for(const consensus::Status& log, bool joins) {
+  if (log.majority_lost) return errors::WaitsForRecovery{.cause = *log.majority_lost};
   if (!log.trouble.empty()) return errors::WaitsForWritableLog{.cause = log.trouble};
   if (log.servers.empty()) {
     if (!joins) return errors::WaitsForPeers{.what = log.waits_for};

@@ -11,7 +11,7 @@
 
 namespace cc::node {
 
-// Why the node has no cluster yet, as text. `joins`: the setting raft.join.
+// Why the node has no cluster yet, as text. `joins`: it waits to be added by an operator.
 Phrase waits_for(const consensus::Status& log, bool joins);
 
 Error not_serving(const Phrase& waits_for);

@@ -43,8 +43,11 @@ class LeaderRequests {
   void run(RaftNode& raft, bool may_append, Mono now);
   // Answers requests whose deadline has passed.
   void expire(Mono now);
-  // Answers all requests as if their deadlines had passed.
-  void give_up() { expire(Mono::max()); }
+  // Answers all requests as if their deadlines had passed. `why`: the reason that there is no leader, if it is known.
+  void give_up(const std::optional<Error>& why = {}) {
+    if (why) why_not_ = why;
+    expire(Mono::max());
+  }
   // This node no longer leads, or the group is closed. `commit`: the commit index at that time.
   void stopped_leading(const Error& why, Index commit);
   // The group is closed: answers all pending requests with `why`.

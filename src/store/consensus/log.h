@@ -107,6 +107,11 @@ struct Peer {
   friend bool operator==(const Peer&, const Peer&) = default;
 };
 
+// The role of a member in the group. All members replicate the log and serve clients. A joining member becomes a voter
+// automatically as soon as it has caught up.
+enum class Membership { voter, observer, joining };
+std::string_view to_string(Membership membership) noexcept;
+
 struct Options {
   Path directory;  // created when absent; used by this process only
   NodeId node_id = 1;
@@ -114,6 +119,10 @@ struct Options {
   std::string site{};       // name of the place where this node runs; empty: the default site
   std::vector<Peer> peers;  // members of a new group, this node included; empty: a group of one
   bool join = false;        // with an empty folder, wait until a group adds this node; do not form one
+  // With an empty folder, ask the group to add this node as a voter or an observer: Status::applicants.
+  std::optional<Membership> join_as{};
+  // A new group begins with a backup, and is not formed empty: Observer::may_restore. The same on all `peers`.
+  bool restore = false;
   // If the machine is empty, its state is fetched from another node, and not rebuilt from this node's snapshot, which
   // may be wrong. The only voter then fails to open, with `corruption`.
   bool fetch_state = false;
@@ -147,11 +156,6 @@ struct Options {
 
 enum class Role { unavailable, follower, candidate, leader };
 std::string_view to_string(Role role) noexcept;
-
-// The role of a member in the group. All members replicate the log and serve clients. A joining member becomes a voter
-// automatically as soon as it has caught up.
-enum class Membership { voter, observer, joining };
-std::string_view to_string(Membership membership) noexcept;
 
 // A change of the members or of the leader.
 struct Change {
@@ -211,6 +215,18 @@ struct Status {
   bool catching_up = false;
   // The leader has reported that this node is no longer a member: its data is not updated any more.
   bool removed = false;
+  // Connected nodes without a log that are no members, and ask to be added: by Log::change(), if the caller agrees.
+  struct Applicant {
+    NodeId id;
+    std::string address;
+    Membership membership = Membership::voter;
+    bool may_vote = true;  // false: its certificate is that of an observer
+    friend bool operator==(const Applicant&, const Applicant&) = default;
+  };
+  std::vector<Applicant> applicants{};
+  // Set while so many voters have returned with empty folders that no leader can be elected. It names the
+  // Log::recovery_code() of the node with which to continue. Its sentence is also in `trouble`.
+  std::optional<Error> majority_lost{};
 };
 
 // Details of an error from propose(): the command is not in the log, and never will be.
@@ -232,6 +248,9 @@ struct Observer {
   // At this entry, the majority of the voters has another running hash: the node must stop serving its state. Repeated
   // until the log is closed.
   std::function<void(Index)> outvoted = [](auto) {};
+  // With Options::restore, once: all initial members are connected and have no log, and this node is the first of them.
+  // The others wait until it returns with a log from create_from_snapshot().
+  std::function<void()> may_restore = [] {};
 };
 
 // A question to another member: Log::call().
@@ -330,9 +349,13 @@ class Log {
   // returns the last entry of its log. Entries that only the lost nodes had are lost. The other nodes must be wiped and
   // join again. Fails like last_entry_on_disk().
   static Result<LastEntry> recover(const Options& options);
+  // For a stopped node: a text that names the node, its folder and its last entry. No other folder has the same, and
+  // neither has this one after recover() or any other entry. Fails like last_entry_on_disk().
+  static Result<std::string> recovery_code(const Options& options);
   // For a stopped node without a log, when all nodes form a new group from the same backup: creates a log that begins
   // with a snapshot, as if entry `end` had been applied last. `snapshot` is a file written by the machine, and is
-  // moved. already_exists when there is a log.
+  // moved. already_exists when there is a log. With Options::restore only this node restores: it is the only voter
+  // until the other initial members have caught up.
   static Result<> create_from_snapshot(const Options& options, const Path& snapshot, const LastEntry& end);
 
  private:

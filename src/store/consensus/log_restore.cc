@@ -28,15 +28,25 @@ class Written final : public StateMachine::Snapshot {
 }  // namespace
 
 Result<> Log::create_from_snapshot(const Options& options, const Path& snapshot, const LastEntry& end) {
-  const Members founders = initial_members_from_backup(options, end);
+  Members founders = initial_members_from_backup(options, end);
   if (founders.empty()) return fail(errors::RestoreOnJoiningNode{});
-  const Member* const self = founders.find_node(options.node_id);
+  const Member* const self = options.restore ? nullptr : founders.find_node(options.node_id);
   TRY(const LogFolder folder, LogFolder::open(options.directory, options.node_id, self == nullptr ? 0 : self->id));
   TRY(const bool exists, folder.prepare());
   if (exists) {
     return fail(errors::RestoreOverExistingLog{.folder = folder.path().string()});
   }
-  TRYV(DuplicateRestores(folder.path()).begin(folder.member()));
+  if (options.restore) {
+    for (Member& member : founders.all) {
+      if (member.node == options.node_id) {
+        member.id = folder.member();
+      } else {
+        member.membership = Membership::joining;
+      }
+    }
+  } else {
+    TRYV(DuplicateRestores(folder.path()).begin(folder.member()));
+  }
   const SnapshotFiles snapshots(folder.path(), 0, options.stop);
   TRYV(snapshots.prepare());
   Written written(snapshot, end.index);

@@ -194,6 +194,7 @@ void LogThread::tick() {
   if (!network_) return;
   discovery_.refuse_replaced(*network_, *raft_);
   discovery_.refuse_removed(*network_, *raft_);
+  discovery_.check_majority(*raft_);
   discovery_.connect(*network_, *raft_);
   find_site();
   compare_states(now);
@@ -204,7 +205,7 @@ void LogThread::refuse_without_leader(Mono now) {
   if (raft_->empty()) return;  // the group is being formed
   const bool has_no_leader = raft_->stale();
   leaderless_.check(raft_->last_contact(), !has_no_leader || discovery_.reaches_majority(raft_->members()), now);
-  if (has_no_leader && leaderless_.is_hopeless()) leader_requests.give_up();
+  if (has_no_leader && leaderless_.is_hopeless()) leader_requests.give_up(discovery_.majority_lost());
 }
 
 // What a node says of itself is newer than the log. Observers that name no site may be far away, so they form a site of
@@ -250,7 +251,7 @@ Result<> LogThread::open_raft() {
   files_ = std::make_unique<LogFiles>(loop_, folder);
   raft_ = std::make_unique<RaftNode>(clock_, *files_, snapshots, options, *this);
   TRYV(raft_->open(pipeline.applied()));
-  if (raft_->empty() && options.secret.empty() && !options.join) {
+  if (raft_->empty() && options.secret.empty() && !options.join && !options.restore) {
     TRYV(raft_->form(check_bootstrap(options, folder.member(), {}).members));
   }
   if (!raft_->empty()) TRYV(pipeline.belongs_to_log(raft_->snapshot(), raft_->last(), raft_->only_voter()));
@@ -399,6 +400,7 @@ void LogThread::handle_hello(const NodeInfo& info) {
 void LogThread::form_or_join() {
   if (!raft_->empty()) return;
   if (auto outcome = discovery_.form_or_join(*raft_); !outcome) failed(std::move(outcome).error());
+  if (discovery_.may_restore() && !std::exchange(restoring_, true)) observer.may_restore();
 }
 
 void LogThread::refused_by(const Peer& by, const Error& why) {
@@ -556,6 +558,7 @@ void LogThread::publish() {
     status.versions = machine.versions();
     status.version_known_by_all = discovery_.version_known_by_all(raft_->members(), status.versions.known);
     status.other_settings = discovery_.other_settings(raft_->members());
+    status.applicants = discovery_.applicants(raft_->members());
   } else {
     status.role = Role::unavailable;
     status.leader_id = 0;
@@ -572,8 +575,9 @@ void LogThread::publish() {
   status.snapshot_bytes = snapshot_bytes_;
   status.elections = elections_;
   status.snapshots_taken = snapshots_taken_;
-  const std::string_view trouble =
-      trouble_.message.empty() && phase_ == Phase::open ? raft_->trouble() : trouble_.message;
+  status.majority_lost = discovery_.majority_lost();
+  std::string_view trouble = trouble_.message.empty() && phase_ == Phase::open ? raft_->trouble() : trouble_.message;
+  if (status.majority_lost) trouble = status.majority_lost->message;
   if (status.trouble != trouble) status.trouble = trouble;
 }
 

@@ -198,6 +198,7 @@ class LogThread final : public RaftNode::Owner, public Network::Receiver {
   Role role_ = Role::unavailable;
   bool only_voter_ = false;      // this node was the only voter when the group was last open
   Index published_members_ = 0;  // log index of the members in `status`
+  bool restoring_ = false;       // Observer::may_restore was called
   bool disk_full_ = false;
   bool refuses_ = false;             // proposals are refused because the disk is full
   bool takes_essential_ = false;     // except essential ones

@@ -5,6 +5,7 @@
 #include "store/consensus/errors.h"
 #include "store/consensus/log.h"
 #include "store/consensus/membership/member_list.h"
+#include "store/consensus/membership/survivors.h"
 #include "store/consensus/storage/log_folder.h"
 #include "store/consensus/storage/offline_storage.h"
 
@@ -31,6 +32,12 @@ Result<Log::LastEntry> Log::last_entry_on_disk(const Options& options) {
   TRYV(storage.open(folder));
   TRY(const auto loaded, (*storage).load());
   return end_of(loaded.stored);
+}
+
+Result<std::string> Log::recovery_code(const Options& options) {
+  TRY(const LastEntry end, last_entry_on_disk(options));
+  TRY(const LogFolder folder, LogFolder::open(options.directory, options.node_id));
+  return recovery_code_of(options.node_id, folder.member(), end);
 }
 
 Result<Log::LastEntry> Log::recover(const Options& options) {

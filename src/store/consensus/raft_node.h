@@ -143,6 +143,7 @@ class RaftNode final : LogStorage::Owner, SnapshotTaker::Owner {
   Term term() const { return status_.term; }
   Index first() const { return status_.first; }
   Index last() const { return status_.last; }
+  Term last_term() const { return last_term_; }
   Index commit() const { return status_.commit; }
   Index applied() const { return lacks_state_ ? 0 : applied_.index; }                   // passed to the owner
   Index snapshot() const { return taker_.has_snapshot() ? taker_.newest().index : 0; }  // the newest snapshot

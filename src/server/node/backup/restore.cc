@@ -198,6 +198,7 @@ Result<Restored> build(const Settings& settings, const Restore& how, const Path&
                                              .address = settings.raft.address,
                                              .peers = std::move(peers),
                                              .join = settings.raft.join,
+                                             .restore = how.others_join,
                                              .stop = how.stop},
                                             state, {.term = index, .index = index}));
   return out;
@@ -280,11 +281,17 @@ Result<Restored> restore_data(const Settings& settings, const Restore& how, cons
   TRYV(must_be_owner_of(settings.data_dir));
   TRY(const DataFolder folder, DataFolder::open(settings.data_dir));
   TRYV(finish_restore(folder));
-  const bool replaces = has_data(folder.path());
-  if (replaces && !how.replace) {
+  if (has_data(folder.path()) && !how.replace) {
     return fail(errors::RestoreOverExistingData{.folder = folder.path().string()});
   }
-  const Path building = folder.path() / "restoring";
+  TRY(Restored restored, prepare_restore(settings, how, clock, progress));
+  TRY(restored.aside, commit_restore(settings, folder));
+  return restored;
+}
+
+Result<Restored> prepare_restore(const Settings& settings, const Restore& how, const Clock& clock,
+                                 const backup::Progress& progress) {
+  const Path building = settings.data_dir / "restoring";
   const auto build_all = [&]() -> Result<Restored> {
     if (how.with_archive) {
       TRY(const std::string key, key_of_backup(settings, how.backup));
@@ -298,16 +305,17 @@ Result<Restored> restore_data(const Settings& settings, const Restore& how, cons
     return all;
   };
   auto built = build_all();
-  if (!built) {
-    TRYV(remove_tree(building));
-    return built;
-  }
+  if (!built) TRYV(remove_tree(building));
+  return built;
+}
+
+Result<Path> commit_restore(const Settings& settings, const DataFolder& folder) {
+  const bool replaces = has_data(folder.path());
   TRYV(keep_key(settings));
   const std::string aside = std::string(kSetAside) + random_id();
-  if (replaces) built->aside = folder.path() / aside;
-  TRYV(write_file(building / "ready", aside + "\n"));
+  TRYV(write_file(folder.path() / "restoring" / "ready", aside + "\n"));
   TRYV(finish_restore(folder));
-  return built;
+  return replaces ? folder.path() / aside : Path();
 }
 
 Result<> finish_restore(const DataFolder& folder) {

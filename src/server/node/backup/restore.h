@@ -54,6 +54,7 @@ struct Restore {
   bool replace = false;            // moves existing data in the data folder and in the archive aside instead of failing
   // Also restores the history of the backup into the archive of the settings. Set it on one of the nodes only.
   bool with_archive = false;
+  bool others_join = false;   // only this node restores; the others of raft.peers get the state from it
   std::stop_token stop = {};  // once it is requested, copying ends early, with `unavailable`, and nothing has changed
 };
 struct Restored {
@@ -81,6 +82,12 @@ KnownToRestore known_to_restore(const Settings& settings, const Restore& how, co
 // The archive is restored before that last step, in one transaction. If that fails, nothing has changed.
 Result<Restored> restore_data(const Settings& settings, const Restore& how, const Clock& clock,
                               const backup::Progress& progress = {});
+
+// The two halves of restore_data(). The first only writes a folder of its own, so a node without data may be running.
+// The second replaces the data, and returns where the previous ones are; empty if there were none.
+Result<Restored> prepare_restore(const Settings& settings, const Restore& how, const Clock& clock,
+                                 const backup::Progress& progress = {});
+Result<Path> commit_restore(const Settings& settings, const DataFolder& folder);
 
 // Completes a restore that had reached its last step, and discards any other. Call it before anything in the folder
 // is read.

@@ -60,11 +60,12 @@ Result<std::shared_ptr<backup::Storage>> open_storage(const Settings& settings, 
   return backup::open_storage(options, clock, stop);
 }
 
-Result<backup::File> find_backup(const Settings& settings, const std::string& name, const Clock& clock) {
+Result<backup::File> find_backup(const Settings& settings, const std::string& name, const Clock& clock,
+                                 const std::stop_token& stop) {
   std::error_code error;
   const bool is_file = std::filesystem::exists(name, error);
   if (is_file) return backup::file_at(name);
-  TRY(auto storage, open_storage(settings, clock));
+  TRY(auto storage, open_storage(settings, clock, stop));
   std::string_view rest = name;
   if (const std::string above = storage->where(""); rest.starts_with(above)) rest.remove_prefix(above.size());
   if (rest.contains('/')) return backup::file_at(name);

@@ -23,7 +23,8 @@ namespace cc::node {
 Result<std::shared_ptr<backup::Storage>> open_storage(const Settings& settings, const Clock& clock,
                                                       const std::stop_token& stop = {});
 // Finds a backup by the path of a file, by its name in the storage, or by the name that `backup list` shows.
-Result<backup::File> find_backup(const Settings& settings, const std::string& name, const Clock& clock);
+Result<backup::File> find_backup(const Settings& settings, const std::string& name, const Clock& clock,
+                                 const std::stop_token& stop = {});
 // The backups in the storage of the cluster whose state is in the file `state`, and unreadable ones.
 Result<std::vector<backup::StoredBackup>> own_backups(const std::shared_ptr<backup::Storage>& storage,
                                                       const std::string& key, const Path& state, Wall now);

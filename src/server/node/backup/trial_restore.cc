@@ -35,6 +35,8 @@ Result<Settings> settings_of_scratch(const Settings& settings, const Path& folde
   out.raft.peers = out.raft.secret = out.raft.listen = "";
   out.raft.tls_certificate_file = out.raft.tls_key_file = out.raft.tls_ca_file = "";
   out.raft.join = false;
+  out.raft.join_as = "none";
+  out.raft.recover = out.backup.restore_from = "";
   out.database.host = out.cache.host = out.cache.sentinels = "";
   out.monitoring.enabled = out.backup.enabled = false;
   // Clients use the additional ports of the running node. In the same process, both nodes would share them.

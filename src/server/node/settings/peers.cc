@@ -1,6 +1,9 @@
 #include "server/node/settings/peers.h"
 
 #include <algorithm>
+#include <string>
+
+#include <fnmatch.h>
 
 #include "base/system/host_port.h"
 #include "base/text/text.h"
@@ -38,6 +41,12 @@ Result<std::vector<consensus::Peer>> parse_peers(std::string_view text, const No
     return fail(errors::RaftPeersLackThisNode{.node = self.text()});
   }
   return peers;
+}
+
+bool matches_node(std::string_view patterns, const NodeId& node) {
+  return std::ranges::any_of(split(patterns, ','), [&](std::string_view pattern) {
+    return ::fnmatch(std::string(trim(pattern)).c_str(), node.text().c_str(), 0) == 0;
+  });
 }
 
 }  // namespace cc::node

@@ -15,4 +15,7 @@ Result<> check_address(std::string_view text);
 // invalid_argument, with the wrong member, for invalid text or if `self` is missing. "" is an empty list.
 Result<std::vector<consensus::Peer>> parse_peers(std::string_view text, const NodeId& self);
 
+// Whether one of the comma-separated shell patterns, such as "node-[0-9],paris-*", matches the whole ID.
+bool matches_node(std::string_view patterns, const NodeId& node);
+
 }  // namespace cc::node

@@ -16,6 +16,7 @@
 #include "server/node/settings/errors.h"
 #include "server/node/settings/peers.h"
 #include "server/node/settings/secret_strength.h"
+#include "store/consensus/errors.h"
 
 namespace cc::node {
 namespace {
@@ -218,6 +219,21 @@ void take_address_from_peers(Settings& settings) {
   settings.origin["raft.address"] = fmt::format("raft.peers, {}", settings.origin.at("raft.peers"));
 }
 
+// Only the voters that raft.peers names may form a cluster. For any other node raft.join_as implies raft.join.
+Result<> complete_join_as(Settings& settings) {
+  auto& raft = settings.raft;
+  if (raft.join_as == "none") return {};
+  if (trim(raft.peers).empty()) return fail(errors::RaftJoinAsNeedsPeers{});
+  const auto peers = parse_peers(raft.peers, raft.node_id);
+  const bool is_named = peers || !peers.error().is<errors::RaftPeersLackThisNode>();
+  if (!is_named) raft.peers += fmt::format(",{}@{}", raft.node_id, raft.address);
+  if (!raft.join && (!is_named || raft.join_as == "observer")) {
+    raft.join = true;
+    settings.origin["raft.join"] = fmt::format("raft.join_as, {}", settings.origin.at("raft.join_as"));
+  }
+  return {};
+}
+
 // Generates the secret once and keeps it. Only the owner can read the folder.
 Result<std::string> kept_secret(const Path& folder, const std::string& name) {
   const Path file = folder / name;
@@ -295,6 +311,7 @@ Result<Settings> load_settings(const SettingSources& sources) {
   }
   if (settings.temp_dir.empty()) settings.temp_dir = settings.data_dir / "tmp";
   take_address_from_peers(settings);
+  TRYV(complete_join_as(settings));
   TRYV(check_together(settings));
   return settings;
 }

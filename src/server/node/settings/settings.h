@@ -58,6 +58,8 @@ struct Settings {
     NodeId node_id;
     std::string site, address, listen, peers, secret, previous_secret;
     bool join;
+    std::string join_as;  // none, voter, observer
+    std::string admit_voters, admit_observers, recover;
     std::string tls_certificate_file, tls_key_file, tls_ca_file;
     std::chrono::milliseconds election_timeout, heartbeat_interval;
     unsigned snapshot_entries;
@@ -109,6 +111,7 @@ struct Settings {
   struct {
     std::string cron;
     bool enabled;
+    std::string restore_from;
     std::chrono::milliseconds restored_every;  // 0 for never
     unsigned max_backups;
     std::chrono::milliseconds max_age;

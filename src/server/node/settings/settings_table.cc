@@ -36,6 +36,11 @@ Result<> check_mappings(std::string_view text) {
   return {};
 }
 
+Result<> check_recovery_code(std::string_view text) {
+  if (text.empty() || std::ranges::count(text, ':') == 3) return {};
+  return fail(errors::SettingNotARecoveryCode{});
+}
+
 Result<> check_mail_server(std::string_view text) {
   if (text.empty() || text.starts_with("smtp://") || text.starts_with("smtps://")) return {};
   return fail(errors::SettingNotAMailServer{});
@@ -205,6 +210,21 @@ std::vector<Setting> make_table() {
             AT(raft.peers)),
       plain("raft.join", "false", "a new node waits until it is added to a running cluster, instead of creating one",
             AT(raft.join)),
+      one_of("raft.join_as", "none",
+             "a node without data asks the cluster of raft.peers to add it as a voter or an observer; raft.peers need "
+             "not name the node itself",
+             AT(raft.join_as), {"none", "voter", "observer"}),
+      plain("raft.admit_voters", "",
+            "nodes that are added as voters when they ask: patterns of their raft.node_id, such as node-[0-9], "
+            "comma-separated; empty: none",
+            AT(raft.admit_voters)),
+      plain("raft.admit_observers", "", "nodes that are added as observers when they ask; patterns as for voters",
+            AT(raft.admit_observers)),
+      checked(plain("raft.recover", "",
+                    "after the majority is lost: the value that the nodes log. The node that it names continues alone "
+                    "at its next start; afterwards the value has no effect",
+                    AT(raft.recover)),
+              check_recovery_code),
       secret("raft.secret",
              "authenticates the nodes of a cluster to each other; the same on all nodes, at least 32 bytes",
              AT(raft.secret)),
@@ -396,6 +416,10 @@ std::vector<Setting> make_table() {
              "history in the archive: referenced, backups only contain its location and position; included, backups "
              "contain all its rows",
              AT(backup.archive), {"referenced", "included"}),
+      plain("backup.restore_from", "",
+            "a new cluster begins with this backup: latest, a name in backup.storage, or a file. It has no effect if "
+            "any node of raft.peers has data",
+            AT(backup.restore_from)),
       plain("backup.verify.restored_every", "0s",
             "interval between trial restores on the leader, each of which starts a temporary node from a backup: 7d "
             "for weekly. Needs three times the size of the state in temp_dir, and memory for another copy; 0s: never",

@@ -6,13 +6,15 @@
 
 #include "base/text/unicode.h"
 #include "model/name_check.h"
+#include "server/identity/token.h"
 #include "server/service/access/errors.h"
 #include "server/service/checks/content_check.h"
 
 namespace cc::service {
 namespace {
 
-constexpr std::array<std::string_view, 3> kReservedUserNames{"anonymous", "system", "restore"};
+constexpr std::array<std::string_view, 4> kReservedUserNames{"anonymous", "system", "restore",
+                                                             identity::kHolderOfSecret};
 constexpr std::string_view kReservedUserPrefix = "key:";
 
 bool looks_reserved(std::string_view name) {

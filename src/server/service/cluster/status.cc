@@ -135,9 +135,10 @@ Health health(const Context& context) {
         : log.removed ? "this node was removed from the cluster and receives no more changes: stop it"
                       : "this node does not have the latest changes of the cluster yet: use another one until then");
   // The health check is public: details require a login.
-  const std::string why = !log.trouble.empty() ? "the log cannot be written (reason: \"trouble\" of GET /v1/cluster)"
-                          : log.catching_up    ? "this node does not have the latest changes yet"
-                                               : "there is no leader";
+  const std::string why = log.majority_lost ? "most voters have lost their data (see \"trouble\" of GET /v1/cluster)"
+                          : !log.trouble.empty() ? "the log cannot be written (reason: \"trouble\" of GET /v1/cluster)"
+                          : log.catching_up      ? "this node does not have the latest changes yet"
+                                                 : "there is no leader";
   check("writes", takes_changes(log), "there is a leader, and changes are accepted",
         why + "; reads are served, changes are rejected until this is resolved");
   check("freshness", !context.group->stale(), "connected to the leader",

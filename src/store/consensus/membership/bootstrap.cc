@@ -56,20 +56,30 @@ Bootstrap check_bootstrap(const Options& options, MemberId self, const std::map<
     const auto found = met.find(member.node);
     std::string_view why;
     if (found != met.end()) {
-      if (found->second.founders == names && found->second.founder_ids == ids) continue;
-      why = found->second.founders != names ? ", which has other raft.peers than this node"
-                                            : ", which is not connected to all other nodes yet";
+      const NodeInfo& other = found->second;
+      why = other.founders != names             ? ", which has other raft.peers than this node"
+            : other.restores != options.restore ? ", which differs from this node in backup.restore_from"
+            : other.founder_ids != ids          ? ", which is not connected to all other nodes yet"
+                                                : "";
+      if (why.empty()) continue;
     }
     missing += fmt::format("{}node {} at {}{}", missing.empty() ? "" : ", ", member.node, member.address, why);
   }
   out.can_form = !out.exists && missing.empty();
-  if (out.exists) {
+  if (out.exists && options.join_as) {
+    out.waits_for = fmt::format(
+        "the leader of the existing cluster, to join the cluster; if node {} is not a member, raft.admit_{}s of the "
+        "voters must allow it",
+        options.node_id, to_string(*options.join_as));
+  } else if (out.exists) {
     out.waits_for = fmt::format(
         "the leader of the existing cluster, to join the cluster; if node {} is not a member, add it: config-center "
         "cluster add",
         options.node_id);
   } else if (!out.can_form) {
     out.waits_for = "all nodes of raft.peers, to form the cluster; not ready yet: " + missing;
+  } else if (options.restore) {
+    out.waits_for = fmt::format("node {}, to restore the backup", founders.front().id);
   }
   return out;
 }

@@ -21,8 +21,10 @@ constexpr Index kCaughtUp = 1024;  // maximum number of missing entries of a nod
 
 Result<> PeerDiscovery::form_or_join(RaftNode& raft) {
   const Bootstrap bootstrap = check_bootstrap(options_, self_, met_);
-  const bool alone = options_.peers.size() <= 1;
-  if (bootstrap.can_form && (!alone || std::chrono::steady_clock::now() - began_ >= kUntilOthersCall)) {
+  const bool at_once = options_.peers.size() > 1 && !options_.restore;
+  const bool is_new = bootstrap.can_form && (at_once || std::chrono::steady_clock::now() - began_ >= kUntilOthersCall);
+  may_restore_ = is_new && options_.restore && bootstrap.members.all.front().node == options_.node_id;
+  if (is_new && !options_.restore) {
     TRYV(raft.form(bootstrap.members));
     log.info("forming a cluster", {{"nodes", bootstrap.members.all.size()}});
     return {};
@@ -32,6 +34,15 @@ Result<> PeerDiscovery::form_or_join(RaftNode& raft) {
     log.info("waiting", {{"for", waits_for_}});
   }
   return {};
+}
+
+std::vector<Status::Applicant> PeerDiscovery::applicants(const Members& members) const {
+  std::vector<Status::Applicant> all;
+  for (const auto& [node, info] : met_) {
+    if (!info.join_as || info.formed || lost_.contains(node) || members.find_node(node) != nullptr) continue;
+    all.push_back({.id = node, .address = info.address, .membership = *info.join_as, .may_vote = !info.observer_only});
+  }
+  return all;
 }
 
 // Adds listed members that raft-rs does not know yet, and promotes joining members that have caught up.

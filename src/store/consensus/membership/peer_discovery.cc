@@ -8,6 +8,7 @@
 #include "store/consensus/logger.h"
 #include "store/consensus/membership/bootstrap.h"
 #include "store/consensus/membership/errors.h"
+#include "store/consensus/membership/survivors.h"
 
 namespace cc::consensus {
 
@@ -113,11 +114,38 @@ void PeerDiscovery::refuse_removed(Network& network, const RaftNode& raft) {
   }
 }
 
+// Nodes without a log do not know the members, so the survivors tell them.
+void PeerDiscovery::check_majority(const RaftNode& raft) {
+  constexpr std::chrono::minutes kLogAgain{1};
+  survivor_.reset();
+  removed_ = removed_ && raft.stale();  // it may have been added again
+  if (!raft.stale() || removed_) return majority_lost_.reset();
+  std::vector<NodeInfo> survivors;
+  if (raft.formed() && has_lost_majority(raft.members(), met_)) {
+    survivor_ = Survivor{.votes = raft.members().votes(self_), .end = {.term = raft.last_term(), .index = raft.last()}};
+    survivors.push_back(info(&raft));
+  }
+  for (const auto& [node, info] : met_) {
+    if (info.survivor && !lost_.contains(node)) survivors.push_back(info);
+  }
+  if (survivors.empty()) return majority_lost_.reset();
+  const NodeInfo& best = best_survivor(survivors);
+  Error why = errors::MajorityLostData{
+      .node = best.node.text(),
+      .code = recovery_code_of(best.node, best.member, best.survivor.value_or(Survivor{}).end)};
+  const Mono now = std::chrono::steady_clock::now();
+  if (!majority_lost_ || majority_lost_->message != why.message || now - majority_lost_logged_ >= kLogAgain) {
+    log.error("the cluster has lost its majority", {{"reason", why}});
+    majority_lost_logged_ = now;
+  }
+  majority_lost_ = std::move(why);
+}
+
 void PeerDiscovery::connect(Network& network, const RaftNode& raft) {
   NodeInfo now = info(&raft);
   if (now.formed != sent_info_.formed || now.group != sent_info_.group || now.founder_ids != sent_info_.founder_ids ||
       now.versions != sent_info_.versions || now.lacks_state != sent_info_.lacks_state ||
-      now.first_entry != sent_info_.first_entry) {
+      now.first_entry != sent_info_.first_entry || now.survivor != sent_info_.survivor) {
     sent_info_ = now;
     network.set_info(std::move(now));
   }
@@ -145,8 +173,10 @@ const NodeInfo* PeerDiscovery::info_of(const NodeId& node) const {
 
 bool PeerDiscovery::reaches_majority(const Members& members) const {
   const auto counts = [this](const Member& member) {
-    return member.membership == Membership::voter &&
-           (member.id == self_ || (met_.contains(member.node) && !lost_.contains(member.node)));
+    if (member.membership != Membership::voter) return false;
+    if (member.id == self_) return true;
+    const NodeInfo* const info = info_of(member.node);
+    return info != nullptr && info->member == member.id && !lost_.contains(member.node);
   };
   return std::cmp_greater_equal(std::ranges::count_if(members.all, counts), members.majority());
 }
@@ -198,7 +228,10 @@ NodeInfo PeerDiscovery::info(const RaftNode* raft) {
   out.lacks_state = raft != nullptr && raft->lacks_state();
   if (out.lacks_state) out.first_entry = raft->first();
   out.formed = raft != nullptr && raft->formed();
+  out.survivor = survivor_;
   if (out.formed) return out;
+  out.join_as = options_.join_as;
+  out.restores = options_.restore;
   const Members founders = check_bootstrap(options_, self_, met_).members;
   out.founders = names_of(founders);
   out.founder_ids = ids_of(founders);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -39,6 +40,8 @@ class PeerDiscovery {
   void refuse_replaced(Network& network, const RaftNode& raft);
   // On the leader: tells removed nodes that they were removed.
   void refuse_removed(Network& network, const RaftNode& raft);
+  // Updates majority_lost(), and logs it.
+  void check_majority(const RaftNode& raft);
   // Keeps connections to all members, and reports this node's state to them.
   void connect(Network& network, const RaftNode& raft);
 
@@ -52,9 +55,12 @@ class PeerDiscovery {
   bool reaches_voter(const Members& members) const;  // whether another voter is connected
   // Status::version_known_by_all. `own`: the newest version that this node knows.
   std::uint64_t version_known_by_all(const Members& members, std::uint64_t own) const;
-  std::vector<NodeId> other_settings(const Members& members) const;  // Status::other_settings
-  const std::string& waits_for() const { return waits_for_; }        // Status::waits_for
-  bool removed() const { return removed_; }                          // Status::removed
+  std::vector<NodeId> other_settings(const Members& members) const;             // Status::other_settings
+  const std::string& waits_for() const { return waits_for_; }                   // Status::waits_for
+  bool removed() const { return removed_; }                                     // Status::removed
+  std::vector<Status::Applicant> applicants(const Members& members) const;      // Status::applicants
+  const std::optional<Error>& majority_lost() const { return majority_lost_; }  // Status::majority_lost
+  bool may_restore() const { return may_restore_; }  // Observer::may_restore, as of the last form_or_join()
   void clear_waits_for() { waits_for_.clear(); }
 
  private:
@@ -75,6 +81,10 @@ class PeerDiscovery {
   std::vector<Peer> connected_to_;
   std::string waits_for_;
   bool removed_ = false;
+  bool may_restore_ = false;
+  std::optional<Survivor> survivor_;  // NodeInfo::survivor of this node
+  std::optional<Error> majority_lost_;
+  Mono majority_lost_logged_{};
   std::map<NodeId, Mono> tell_removed_;  // when removed nodes are informed next
 };
 

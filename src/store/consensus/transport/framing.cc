@@ -104,6 +104,10 @@ std::string encode(const Hello& hello) {
                       {"wanted", hello.wanted}};
   if (info.reports_progress) object["site"] = info.site;
   if (info.restored != 0) object["restored"] = info.restored;
+  if (info.join_as) object["join_as"] = to_string(*info.join_as);
+  if (info.restores) object["restores"] = true;
+  if (const auto& left = info.survivor)
+    object["survivor"] = json::object{{"votes", left->votes}, {"term", left->end.term}, {"index", left->end.index}};
   if (hello.refusal) object["refusal"] = to_json(*hello.refusal);
   return json::serialize(object);
 }
@@ -134,6 +138,14 @@ Result<Hello> decode_hello(std::string_view text) try {
   }
   if (const auto* restored = value.as_object().if_contains("restored"))
     info.restored = restored->to_number<std::uint64_t>();
+  if (const auto* as = value.as_object().if_contains("join_as"))
+    info.join_as = as->as_string() == to_string(Membership::voter) ? Membership::voter : Membership::observer;
+  info.restores = value.as_object().contains("restores");
+  if (const auto* left = value.as_object().if_contains("survivor")) {
+    info.survivor =
+        Survivor{.votes = left->at("votes").as_bool(),
+                 .end = {.term = left->at("term").to_number<Term>(), .index = left->at("index").to_number<Index>()}};
+  }
   if (const auto* refusal = value.as_object().if_contains("refusal")) hello.refusal = error_from(*refusal);
   return hello;
 } catch (const std::exception&) {

@@ -31,6 +31,13 @@
 
 namespace cc::consensus {
 
+// What a member has left after most voters have lost their data folders.
+struct Survivor {
+  bool votes = false;
+  Log::LastEntry end;
+  friend auto operator<=>(const Survivor&, const Survivor&) = default;
+};
+
 // The data that a node reports about itself on each connection.
 struct NodeInfo {
   NodeId node;
@@ -46,10 +53,13 @@ struct NodeInfo {
   std::string founders;
   std::vector<MemberId> founder_ids;
   StateMachine::Versions versions;
-  std::string settings_id;     // Options::settings_id
-  bool lacks_state = false;    // RaftNode::lacks_state()
-  Index first_entry = 0;       // of its log, while it lacks the state; otherwise 0
-  bool observer_only = false;  // its certificate has OU=observer. Set by the receiver, not sent
+  std::string settings_id;              // Options::settings_id
+  bool lacks_state = false;             // RaftNode::lacks_state()
+  Index first_entry = 0;                // of its log, while it lacks the state; otherwise 0
+  std::optional<Membership> join_as{};  // Options::join_as, until it has the log of a group
+  bool restores = false;                // Options::restore, likewise
+  std::optional<Survivor> survivor{};   // set while it sees that the majority is lost
+  bool observer_only = false;           // its certificate has OU=observer. Set by the receiver, not sent
 };
 
 class Network {

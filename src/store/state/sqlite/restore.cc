@@ -20,9 +20,7 @@
 namespace cc::state {
 namespace {
 
-// No client has seen numbers in this distance, except after an earlier restore of the same backup.
-constexpr std::uint64_t kFarAbove = 1'000'000'000;
-// The same for versions and change requests, whose numbers people read and type.
+// As kFarAbove, for versions and change requests, whose numbers people read and type.
 constexpr std::uint64_t kVersionsFarAbove = 1'000'000;
 // Refused requests and logins have audit records, but no revision. So many of them can follow a comparison, and the
 // archive has them: their ids must not be reused.

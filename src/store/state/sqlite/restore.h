@@ -14,6 +14,10 @@
 
 namespace cc::state {
 
+// What a restore skips if it does not know the later changes. No client has seen numbers in this distance, except
+// after an earlier restore of the same backup.
+inline constexpr std::uint64_t kFarAbove = 1'000'000'000;
+
 // The changes in a later state of the same cluster, compared with an earlier state.
 struct ChangesSince {
   std::string cluster_id;

@@ -1,0 +1,30 @@
+// backup.restore_from: a new cluster begins with a backup (decision 0049). The log decides whether the cluster is new,
+// and which node restores: consensus::Observer::may_restore.
+#pragma once
+
+#include <stop_token>
+#include <vector>
+
+#include "base/clock.h"
+#include "base/result.h"
+#include "server/backup/backup_catalog.h"
+#include "server/node/data_folder.h"
+#include "server/node/settings/settings.h"
+
+namespace cc::node {
+
+// The backup that `latest` means. Fails if there is none, and if that is in doubt: a later file cannot be read, or
+// there are backups of several clusters. `all`: from backup::list().
+Result<backup::File> latest_backup(const std::vector<backup::StoredBackup>& all);
+
+// Fails if `all` has a backup that was made after a restore, and the wanted one is from before it. Then the setting is
+// probably left from that restore, and would discard all that has happened since.
+Result<> check_not_restored_since(const backup::Manifest& wanted, const std::vector<backup::StoredBackup>& all);
+
+// Restores the backup into a folder of its own, while the node runs without data. It may take long.
+Result<> prepare_first_restore(const Settings& settings, const Clock& clock, const std::stop_token& stop);
+
+// After the node has stopped: makes the prepared data those of the node, unless it has got a log in the meantime.
+Result<> use_first_restore(const Settings& settings, const DataFolder& folder);
+
+}  // namespace cc::node
