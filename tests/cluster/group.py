@@ -118,17 +118,17 @@ class Group:
         }
         if size > 1:
             self._settings = {"server_drain": "0s", **self._settings}
-        else:
+        elif "raft_secret" not in settings:
             self._settings.pop("raft_secret")
         self._disks_mounted = contextlib.ExitStack()
         self.raft_addresses, self.nodes = {}, {}
         self.token = None
         for number in range(1, size + 1):
-            self._address(number)
+            self.address(number)
         for number in range(1, size + 1):
             self.prepare(number, raft_peers=self.peers() if size > 1 else None)
 
-    def _address(self, number):
+    def address(self, number):
         return self.raft_addresses.setdefault(number, f"{self.place.host(number)}:{self.place.port(number, 'raft')}")
 
     def peers(self):
@@ -136,7 +136,7 @@ class Group:
 
     def prepare(self, number, folder=None, **settings):
         """Creates another node without starting it. `raft_peers` or `raft_join` determines how it joins the cluster."""
-        host, address = self.place.host(number), self._address(number)
+        host, address = self.place.host(number), self.address(number)
         settings = {
             name: value
             for name, value in {**self._settings, "raft_address": address, **settings}.items()

@@ -126,7 +126,6 @@ def test_rejects_invalid_changes(make_group, cluster):
     group = make_group()
     for arguments in (
         ["add", f"2@{group.place.host(1)}:1"],
-        ["remove", "9", "--yes"],
         ["promote", "9"],
         ["demote", "9"],
         ["transfer", "9"],
@@ -139,6 +138,7 @@ def test_rejects_invalid_changes(make_group, cluster):
 def test_last_voter_cannot_be_removed(make_group, cluster):
     group = make_group(2)
     cluster(group, 1, "remove", 2, "--yes")
+    assert "is not in the cluster" in cluster(group, 1, "remove", 2, "--yes").stdout
     group.nodes[2].kill()
     group.forget(2)
     publish(group, 1, "alone")

@@ -65,7 +65,7 @@ def test_observer_with_certificates_has_no_say_about_the_cluster(make_group, tmp
     for node in group:
         node.settings.update(certified(authority, node.number))
     group.start()
-    add_observer(group, 3, raft_peers=f"{group.peers()},3@{group._address(3)}", **certified(authority, 3, "observer"))
+    add_observer(group, 3, raft_peers=f"{group.peers()},3@{group.address(3)}", **certified(authority, 3, "observer"))
     publish(group, 3, "through the observer")
 
     for refused in (

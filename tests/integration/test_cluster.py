@@ -163,12 +163,13 @@ def test_changes_of_members_show_their_effect_and_ask(cli):
     cli("cluster", "add", "1@10.0.0.4:7848", "--dry-run", expect=1)
     for wrong in ("4", "4@host", "4@host:0", "4@host:99999", "x y@host:1", "0@host:1", "host:1"):
         assert "node-d@10.0.0.4:7848" in cli("cluster", "add", wrong, expect=2).stderr
-    for command in (("cluster", "remove"), ("cluster", "promote"), ("cluster", "demote"), ("cluster", "transfer")):
+    for command in (("cluster", "promote"), ("cluster", "demote"), ("cluster", "transfer")):
         assert "cluster status" in cli(*command, 9, "--dry-run", expect=1).stderr
         assert "nothing was changed" in cli(*command, 1, "--dry-run").stdout
         cli(*command, "x y", expect=2)
     assert "--yes" in cli("cluster", "remove", 9, expect=2).stderr
-    cli("cluster", "remove", 9, "--yes", expect=1)
+    assert "nothing was changed" in cli("cluster", "remove", 1, "--dry-run").stdout
+    assert "node 9 is not in the cluster" in cli("cluster", "remove", 9, "--yes").stdout
 
 
 def test_recover_needs_a_stopped_node(cli, node, tmp_path):

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -19,7 +21,7 @@ namespace {
 
 constexpr std::size_t kMostAdmittedMembers = 256;
 constexpr std::chrono::milliseconds kLookForApplicants{250};
-constexpr std::chrono::seconds kAdmissionTimeout{5}, kWarnOfApplicantsAgain{30};
+constexpr std::chrono::seconds kAdmissionTimeout{5};
 
 bool may_admit(const consensus::Status& status) {
   const auto self = std::ranges::find(status.servers, status.node_id, &consensus::Status::Server::id);
@@ -54,12 +56,14 @@ Result<consensus::Change> admit(const AdmissionRules& rules, const consensus::St
 
 void admit_nodes(const AdmissionRules& rules, consensus::Log& log, service::AuditWriter& audit, const Clock& clock,
                  const std::stop_token& stop) {
-  Mono next_warning{};
+  std::map<NodeId, std::string> refused;  // the reason that was logged last, for the nodes that still ask
   while (!stop.stop_requested()) {
     interruptible_sleep(kLookForApplicants, stop);
     const consensus::Status status = log.status();
-    if (status.applicants.empty() || !may_admit(status)) continue;
-    const bool warns = clock.now() >= next_warning;
+    std::erase_if(refused, [&](const auto& each) {
+      return std::ranges::count(status.applicants, each.first, &consensus::Status::Applicant::id) == 0;
+    });
+    if (!may_admit(status)) continue;
     for (const auto& applicant : status.applicants) {
       const std::string_view as = to_string(applicant.membership);
       const Result<> added = add_applicant(rules, applicant, log, stop);
@@ -75,9 +79,9 @@ void admit_nodes(const AdmissionRules& rules, consensus::Log& log, service::Audi
         break;  // the list is old now
       }
       // Another voter may have been faster.
-      if (!warns || added.error().is<errors::NodeAlreadyInCluster>() || stop.stop_requested()) continue;
+      if (added.error().is<errors::NodeAlreadyInCluster>() || stop.stop_requested()) continue;
+      if (std::exchange(refused[applicant.id], added.error().message) == added.error().message) continue;
       kLog.warn("a node asks to be added, but is not", {{"node", applicant.id.text()}, {"reason", added.error()}});
-      next_warning = clock.now() + kWarnOfApplicantsAgain;
     }
   }
 }

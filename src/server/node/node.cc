@@ -251,7 +251,7 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
     audit->record({.time = clock.wall(),
                    .actor = "system",
                    .request_id = random_id(),
-                   .action = "cluster.recover",
+                   .action = "node.recover",
                    .target = settings.raft.recover,
                    .outcome = "done"});
   }

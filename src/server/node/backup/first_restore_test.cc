@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "server/backup/local_storage.h"
 #include "store/state/sqlite/restore.h"
 
 namespace cc::node {

@@ -1,0 +1,218 @@
+"""Nodes that all have the same settings, as in a StatefulSet, and the jobs that run before and after they change."""
+
+import contextlib
+
+import pytest
+
+from authority import Authority
+from client import Client, config, log_in
+from command import Command
+from group import SECRETS
+from nemesis import judge, wait_for_changes
+from node import wait_until
+from object_stores import BUCKET, Azure
+from publishing import KEY, publish
+from test_membership import memberships
+from test_tls import certified
+from workload import Workload
+
+ALIKE = {"raft_join_as": "voter", "raft_admit_voters": "[1-5]", "raft_admit_observers": "[6-9]"}
+
+
+@pytest.fixture
+def job(tmp_path):
+    """job(group, "check", …): `config-center cluster check --as-cluster …` at node 1, without a login."""
+
+    def run(group, *arguments, secret=SECRETS["security_jwt_secret"], **more):
+        command = Command(tmp_path / "job", group[1], CONFIG_CENTER_SECURITY_JWT_SECRET=secret)
+        return command("cluster", *arguments, "--as-cluster", **more)
+
+    return run
+
+
+def listed(group, count):
+    return ",".join(f"{number}@{group.address(number)}" for number in range(1, count + 1))
+
+
+def set_members(job, group, count, *flags, **more):
+    return job(group, "set-members", "--voters", listed(group, count), "--only", "[1-5]", "--yes", *flags, **more)
+
+
+def start_pods(group, numbers, count):
+    """Nodes that existed before get their old folders. The running ones keep their old raft.peers."""
+    for number in numbers:
+        group.prepare(number, raft_peers=listed(group, count)).start(wait=False)
+
+
+def wait_voters(group, count):
+    wanted = dict.fromkeys(range(1, count + 1), "voter")
+    wait_until(lambda: all(memberships(group, number) == wanted for number in wanted), f"{count} nodes vote", 60)
+
+
+def audited(group, action):
+    return [each for each in group.client(1).items("/v1/audit", limit=1000) if each["action"] == action]
+
+
+def lose_folders(group, *numbers):
+    for number in numbers:
+        group[number].kill()
+        group[number].wipe()
+    for number in numbers:
+        group[number].start(wait=False)
+
+
+def readiness(node):
+    with contextlib.suppress(OSError):
+        return Client(node, checked=False).get("/readyz").text
+    return ""
+
+
+def test_scales_up_and_down_under_load(make_group, job, seed):
+    group = make_group(1, start=False, raft_secret=SECRETS["raft_secret"], **ALIKE)
+    group.prepare(1, raft_peers=listed(group, 1))
+    group.start()
+    workload = Workload(group, seed, writers=2, readers=1, watchers=1, streamers=1).start()
+
+    def scale(before, count):
+        job(group, "check", "--voters", listed(group, count))
+        set_members(job, group, count, "--prepare")
+        wait_for_changes(workload)
+        start_pods(group, range(before + 1, count + 1), count)
+        for number in range(count + 1, before + 1):
+            group[number].kill()
+            group.forget(number)
+        wait_for_changes(workload)
+        set_members(job, group, count)
+        wait_voters(group, count)
+
+    try:
+        start_pods(group, [2, 3], 3)  # without a job
+        wait_voters(group, 3)
+        scale(3, 5)
+        group.client(1).post("/v1/cluster/transfer", {"to": 5}, expect=200)
+        scale(5, 1)
+        scale(1, 3)  # over the kept folders
+        assert set_members(job, group, 3).stdout == "the members are as listed\n"
+    finally:
+        workload.stopping.set()
+    workload.stop()
+    judge(group, workload)
+    assert {each["actor"] for each in audited(group, "node.add")} == {"system", "cluster:secret"}
+
+
+def test_keeps_the_majority_and_a_removed_node_stays_out(make_group, job):
+    group = make_group(**ALIKE)
+    job(group, "check", secret="not the secret of this cluster, but as long", expect=1)
+    group[2].kill()
+    group.wait_leader(other_than=2)
+    wait_until(lambda: group.ask(1)["members"][1].get("reachable") is False, "the leader misses node 2")
+    assert "node 2 at" in job(group, "check", "--wait", "1s", expect=1).stderr
+    assert "must keep its vote" in set_members(job, group, 2, "--wait", "1s", expect=1).stderr
+    group[2].start()
+    set_members(job, group, 2)
+    group[3].kill()
+    group[3].start(wait=False)
+    wait_until(lambda: "removed from the cluster" in readiness(group[3]), "it was told")
+    assert memberships(group, 1) == {1: "voter", 2: "voter"}
+
+
+def test_an_observer_joins_through_any_voter_and_its_keys_get_no_vote(make_group, tmp_path):
+    authority = Authority(tmp_path / "authority")
+    group = make_group(start=False, **ALIKE)
+    for node in group:
+        node.settings.update(certified(authority, node.number))
+    group.start()
+    leader = group.wait_leader()
+    follower = next(node for node in group if node.number != leader)
+    peers = f"{follower.number}@{group.address(follower.number)}"
+    for number, kind, unit in ((6, "observer", "observer"), (4, "voter", "observer"), (7, "voter", None)):
+        group.prepare(number, raft_peers=peers, raft_join_as=kind, **certified(authority, number, unit))
+    group[4].start(wait=False)
+    wait_until(lambda: "its certificate has OU=observer" in follower.log(), "node 4 is refused")
+    group[7].start(wait=False)
+    wait_until(lambda: "raft.admit_voters does not allow node 7" in follower.log(), "node 7 is refused")
+    group[6].start()
+    assert memberships(group, 6) == {1: "voter", 2: "voter", 3: "voter", 6: "observer"}
+    publish(group, 6, "through the observer")
+
+
+def test_recovers_once_after_two_of_three_folders_are_lost(make_group):
+    group = make_group(**ALIKE)
+    before = publish(group, 1, "before")
+    group.wait_one()
+    lose_folders(group, 1, 2)
+    told = wait_until(lambda: "raft.recover" in (text := readiness(group[1])) and text, "the cause is named")
+    code = told.split("set raft.recover to ")[1].split()[0]
+    assert code.startswith("3:")
+    wait_until(lambda: all(code in node.log() for node in group), "all nodes log the way out")
+    assert code in group.client(3).put(config(KEY), b"refused").text
+    assert group[3].probe("/readyz") == 200 and group.client(3).read(KEY).revision == before
+
+    for node in group:
+        node.kill()
+        node.settings["raft_recover"] = code
+    group.start()
+    wait_voters(group, 3)
+    wait_until(lambda: [each["target"] for each in audited(group, "node.recover")] == [code], "it is audited")
+    group[3].kill()
+    after = publish(group, 1, "while the recovered node is away")
+    group[3].start()
+    assert group.wait_one() == after > before
+    lose_folders(group, 3)
+    assert group.wait_one() == after
+
+
+@pytest.fixture
+def store():
+    with contextlib.closing(Azure()) as store:
+        yield store
+
+
+def test_restores_once_when_no_node_has_data(make_group, store, tmp_path):
+    storage = {
+        f"backup_storage_{name}": value for name, value in {**store.settings(store.port), "path": BUCKET}.items()
+    }
+    group = make_group(**storage)
+    variables = {f"CONFIG_CENTER_{name.upper()}": str(value) for name, value in {**storage, **SECRETS}.items()}
+    command = Command(tmp_path / "home", **variables)
+
+    def back_up(content):
+        log_in(group[1]).publish(KEY, content)
+        return command.json("backup", "create", "--data-dir", group[1].data)["name"]
+
+    def lose_all(restore_from):
+        for node in group:
+            if node.running:
+                node.kill()
+            node.wipe()
+            node.settings["backup_restore_from"] = restore_from
+        group.token = None
+
+    def contents():
+        group.start()
+        wait_voters(group, 3)
+        group.wait_one()
+        return {group.client(number).read(KEY).body for number in group.nodes}
+
+    first = back_up(b"first")
+    back_up(b"second")
+    lose_all(first)
+    group[1].start(wait=False)
+    group[2].start(wait=False)
+    wait_until(lambda: "node 3 at" in readiness(group[1]), "it waits for the node that may have data")
+    group[3].start(wait=False)
+    wait_until(lambda: "restoring a backup" in group[1].log_since_start(), "the first node restores")
+    group[1].kill()
+    assert contents() == {b"first"}
+
+    back_up(b"after the restore")
+    log_in(group[1]).publish(KEY, b"in no backup")
+    lose_folders(group, 1)
+    assert contents() == {b"in no backup"}
+
+    lose_all(first)
+    group[2].start(wait=False)
+    group[3].start(wait=False)
+    assert "was restored after" in group[1].refusal()
+    lose_all("latest")
+    assert contents() == {b"after the restore"}
