@@ -121,7 +121,8 @@ void PeerDiscovery::check_majority(const RaftNode& raft) {
   removed_ = removed_ && raft.stale();  // it may have been added again
   if (!raft.stale() || removed_) return majority_lost_.reset();
   std::vector<NodeInfo> survivors;
-  if (raft.formed() && has_lost_majority(raft.members(), met_)) {
+  if (raft.formed()) {
+    if (!has_lost_majority(raft.members(), met_)) return majority_lost_.reset();  // whatever others claim
     survivor_ = Survivor{.votes = raft.members().votes(self_), .end = {.term = raft.last_term(), .index = raft.last()}};
     survivors.push_back(info(&raft));
   }
