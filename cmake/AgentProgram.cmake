@@ -11,7 +11,8 @@ set(names_documents formats/format_check formats/format_yaml formats/yaml_cpp_wo
   keys/document_tree keys/merged_document keys/source_selection)
 set(names_contract common configs/configs configs/published configs/watch operation record type)
 set(names_client call difference)
-set(names_agent action atomic_file config_watcher configs environment_variables managed_files merged_configs
+set(names_agent action agent atomic_file config_watcher configs content environment_variables kubernetes/api
+  kubernetes/managed_objects kubernetes/object_data kubernetes/resource managed_files merged_configs named_processes
   process_group program server_pool settings template)
 set(names_http beast_impl client/client client/url message/dictionary message/request_response message/response_head
   transport/channel_binding transport/static_build)

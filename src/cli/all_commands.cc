@@ -67,6 +67,7 @@ constexpr Command kCommands[] = {
     {"exec diagnose destroy", add_hosts},
     {"deployment", add_deployment},
     {"container", add_container},
+    {"kubernetes", add_kubernetes},
     {"monitoring", add_monitoring},
     {"completion", add_completion},
     {"bench", add_bench},

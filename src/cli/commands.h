@@ -34,6 +34,7 @@ void add_rollback(CLI::App& root, Session& session);
 void add_watch(CLI::App& root, Session& session);
 void add_run(CLI::App& root, Session& session);
 void add_agent(CLI::App& root, Session& session);
+void add_kubernetes(CLI::App& root, Session& session);
 void add_list(CLI::App& root, Session& session);
 void add_search(CLI::App& root, Session& session);
 void add_delete(CLI::App& root, Session& session);

@@ -1,3 +1,5 @@
+#include "client/agent/agent.h"
+
 #include <unistd.h>
 
 #include <cstdlib>
@@ -14,7 +16,6 @@
 #include "cli/session.h"
 #include "cli/signals.h"
 #include "cli/translated.h"
-#include "client/agent/managed_files.h"
 
 namespace cc::cli {
 namespace {
@@ -25,12 +26,30 @@ struct FileAgentOptions {
   AgentOptions agent;
   std::string config;
   std::vector<std::string> files;  // KEY=PATH
-  std::string check, command;
+  std::string mode, check, command, signal, process, url;
+  std::string ready_file, is_ready;
   bool once = false;
 };
 
-// The settings from --file, --check and --command.
+// What the options say for each --file.
+Result<agent::FileSettings> common_file_settings(const FileAgentOptions& options) {
+  agent::FileSettings file;
+  if (!options.mode.empty()) {
+    TRY(file.access.mode, agent::parse_mode(options.mode));
+  }
+  if (!options.check.empty()) file.check.command = agent::shell_command(options.check);
+  if (!options.command.empty()) file.on_change.command = agent::shell_command(options.command);
+  if (!options.signal.empty()) {
+    TRY(file.on_change.signal, agent::parse_signal(options.signal));
+  }
+  file.on_change.process = options.process;
+  file.on_change.url = options.url;
+  return file;
+}
+
 Result<agent::AgentSettings> settings_of_options(const FileAgentOptions& options) {
+  const auto common = common_file_settings(options);
+  if (!common) return wrong_usage(common.error());
   agent::AgentSettings settings;
   for (const std::string& each : options.files) {
     const std::size_t equals = each.find('=');
@@ -38,11 +57,9 @@ Result<agent::AgentSettings> settings_of_options(const FileAgentOptions& options
       return wrong_usage(
           translated("\"{}\" is not KEY=PATH, for example dev/shop/default/nginx.conf=/etc/nginx/nginx.conf", each));
     }
-    agent::FileSettings& file = settings.files.emplace_back();
+    agent::FileSettings& file = settings.files.emplace_back(*common);
     file.configs = {each.substr(0, equals)};
     file.path = std::filesystem::absolute(each.substr(equals + 1));
-    if (!options.check.empty()) file.check.command = agent::shell_command(options.check);
-    if (!options.command.empty()) file.on_change.command = agent::shell_command(options.command);
     if (auto right = check_file(file); !right) return wrong_usage(std::move(right).error());
     if (auto right = check_last_path(settings.files); !right) return wrong_usage(std::move(right).error());
   }
@@ -65,6 +82,7 @@ struct PreparedAgent {
 
 Result<PreparedAgent> prepare_agent(Session& session, const FileAgentOptions& options) {
   TRY(agent::AgentSettings settings, agent_settings(options));
+  if (!options.ready_file.empty()) settings.ready_file = options.ready_file;
   AgentOptions shared = options.agent;
   TRYV(use_agent_options(shared, settings.start_timeout));
   if (shared.copies.empty()) shared.copies = settings.copies;
@@ -147,6 +165,29 @@ void add_agent(CLI::App& root, Session& session) {
   command->add_option("--command", options->command, "With --file: a command, run with sh once after changes of files")
       ->excludes(config)
       ->type_name("COMMAND");
+  command->add_option("--mode", options->mode, "With --file: the mode of the files, such as 0640")
+      ->excludes(config)
+      ->type_name("MODE");
+  CLI::Option* process =
+      command->add_option("--process", options->process, "With --signal: the name of the process")->type_name("NAME");
+  CLI::Option* signal =
+      command->add_option("--signal", options->signal, "With --file: a signal for --process after changes of files")
+          ->excludes(config)
+          ->needs(process)
+          ->type_name("SIGNAL");
+  process->needs(signal);
+  command->add_option("--url", options->url, "With --file: send a POST request to this URL after changes of files")
+      ->excludes(config)
+      ->type_name("URL");
+  command
+      ->add_option("--ready-file", options->ready_file,
+                   "Create this file when all files are written. Until it exists, no program is notified")
+      ->type_name("FILE");
+  command
+      ->add_option("--is-ready", options->is_ready,
+                   "Only check whether this ready file exists, for a startup probe; exit status 1 if not")
+      ->excludes(config)
+      ->type_name("FILE");
   command->add_flag("--once", options->once, "Exit after one update; exit status 1 if a file is not up to date");
   add_agent_options(*command, options->agent);
   command->footer(examples({
@@ -156,6 +197,11 @@ void add_agent(CLI::App& root, Session& session) {
       "config-center agent --once --file dev/shop/default/application.yaml=application.yaml",
   }));
   on_run(*command, session, [&session, options]() -> Result<int> {
+    if (!options->is_ready.empty()) {
+      if (agent::is_ready(options->is_ready)) return 0;
+      return fail(Code::unavailable,
+                  translated("not ready: {} does not exist yet; the log of the agent says why", options->is_ready));
+    }
     if (options->config.empty() && options->files.empty())
       return wrong_usage(translated("give the files to update: --config FILE, or --file KEY=PATH"));
     return keep_files(session, *options);

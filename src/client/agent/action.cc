@@ -20,6 +20,9 @@
 #include "base/system/exec_arguments.h"
 #include "base/text/text.h"
 #include "client/agent/errors.h"
+#include "client/agent/named_processes.h"
+#include "net/http/client/client.h"
+#include "net/http/client/url.h"
 
 namespace cc::agent {
 namespace {
@@ -27,16 +30,59 @@ namespace {
 constexpr std::size_t kMostOutput = 2000;  // maximum length of a command's output in a message
 constexpr int kMostSignals = 64;
 constexpr std::chrono::milliseconds kBetweenLooks{10};  // interval for checking whether a command has exited
+constexpr std::size_t kLargestActionResponse = 1u << 20;
 
-Result<> send_signal(const Action& action) {
-  auto text = read_file(action.pid_file);
-  if (!text) return fail(std::move(text).error());
-  const auto process = parse_uint(trim(*text), "process");
+Result<> signal_process(pid_t process, int signal) {
+  if (::kill(process, signal) == 0) return {};
+  const int number = errno;
+  Error error = errors::SignalNotSent{.process = process, .cause = std::system_category().message(number)};
+  if (number == EPERM) return fail(std::move(error).with_advice(errors::SignalNeedsSameUser{}));
+  return fail(std::move(error));
+}
+
+Result<> signal_by_pid_file(const Action& action) {
+  TRY(const std::string text, read_file(action.pid_file));
+  const auto process = parse_uint(trim(text), "process");
   if (!process || *process <= 1) {
     return fail(errors::PidFileInvalid{.file = action.pid_file.string()});
   }
-  if (::kill(static_cast<pid_t>(*process), action.signal) == 0) return {};
-  return fail(errors::SignalNotSent{.process = *process, .cause = std::system_category().message(errno)});
+  return signal_process(static_cast<pid_t>(*process), action.signal);
+}
+
+// One delivered signal is a success: any other user can start a process with this name.
+Result<> signal_by_name(const Action& action) {
+  Result<> result = fail(errors::AgentProcessNotFound{.name = action.process});
+  for (const pid_t process : main_processes_named(action.process)) {
+    Result<> sent = signal_process(process, action.signal);
+    if (!result) result = std::move(sent);
+  }
+  return result;
+}
+
+struct ActionUrl {
+  std::string server, target;
+};
+
+Result<ActionUrl> parse_action_url(const std::string& url) {
+  const std::size_t slashes = url.find("//");
+  const std::size_t path = slashes == std::string::npos ? slashes : url.find('/', slashes + 2);
+  ActionUrl parts{.server = url.substr(0, path), .target = path == std::string::npos ? "/" : url.substr(path)};
+  const bool is_encoded = std::ranges::all_of(parts.target, [](char c) { return c > ' ' && c <= '~' && c != '#'; });
+  if (!is_encoded || !http::parse_server_url(parts.server)) return fail(errors::AgentUrlInvalid{});
+  return parts;
+}
+
+std::string method_of(const Action& action) {
+  return action.method.empty() ? "POST" : action.method;
+}
+
+Result<> send_action_request(const Action& action, std::chrono::milliseconds at_most) {
+  TRY(const ActionUrl url, parse_action_url(action.url));
+  TRY(http::Client client,
+      http::Client::make({.url = url.server, .timeout = at_most, .most_body = kLargestActionResponse}));
+  TRY(const http::ClientResponse response, client.send({.method = method_of(action), .target = url.target}));
+  if (response.status / 100 == 2) return {};
+  return fail(errors::AgentRequestFailed{.status = response.status, .body = printable(response.body, kMostOutput)});
 }
 
 // Captures the output of a command in a memory file. A pipe would stay open if the command starts a service.
@@ -105,14 +151,30 @@ Result<int> parse_signal(std::string_view name) {
   return fail(errors::UnknownSignal{.name = name});
 }
 
+Result<> check_action(const Action& action) {
+  const int kinds = int{!action.command.empty()} + int{action.signal != 0} + int{!action.url.empty()};
+  if (kinds > 1) return fail(errors::AgentSeveralActions{});
+  const int receivers = int{!action.pid_file.empty()} + int{!action.process.empty()};
+  if (receivers != (action.signal != 0 ? 1 : 0)) return fail(errors::AgentSignalReceiver{});
+  if (!action.method.empty()) {
+    const bool is_known = action.method == "GET" || action.method == "POST" || action.method == "PUT";
+    if (!is_known || action.url.empty()) return fail(errors::AgentMethodInvalid{});
+  }
+  if (!action.url.empty()) TRYV(parse_action_url(action.url));
+  return {};
+}
+
 std::string Action::text() const {
+  if (!url.empty()) return fmt::format("{} {}", method_of(*this), url.substr(0, url.find('?')));
+  if (!process.empty()) return fmt::format("{} to {}", signal_name(signal), process);
   if (signal != 0) return fmt::format("{} to the process in {}", signal_name(signal), pid_file.string());
   const bool is_shell = command.size() == 3 && command[0] == "/bin/sh" && command[1] == "-c";
   return is_shell ? command[2] : fmt::format("{}", fmt::join(command, " "));
 }
 
 Result<> carry_out(const Action& action, std::chrono::milliseconds at_most, const ProcessVariables& variables) {
-  if (action.signal != 0) return send_signal(action);
+  if (!action.url.empty()) return send_action_request(action, at_most);
+  if (action.signal != 0) return action.process.empty() ? signal_by_pid_file(action) : signal_by_name(action);
   const CapturedOutput output;
   TRY(const pid_t child, start_command(action.command, variables, output.fd()));
   const Mono until = mono_now() + at_most;

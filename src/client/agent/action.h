@@ -1,4 +1,4 @@
-// What to do after a file has changed: run a command, or send a signal to a process.
+// What to do after a file has changed: run a command, send a signal to a process, or send an HTTP request.
 #pragma once
 
 #include <chrono>
@@ -11,15 +11,22 @@
 
 namespace cc::agent {
 
+// At most one of `command`, `signal` and `url` is set: see check_action().
 struct Action {
   std::vector<std::string> command;  // a program and its arguments; see shell_command()
-  int signal = 0;                    // alternative to a command: sent to the process whose ID is in this file
+  int signal = 0;                    // sent to the process whose ID is in `pid_file`, or whose name is `process`
   Path pid_file;
+  std::string process;
+  std::string url;
+  std::string method;  // empty: POST
 
-  bool is_none() const { return command.empty() && signal == 0; }
-  std::string text() const;  // for messages
+  bool is_none() const { return command.empty() && signal == 0 && url.empty(); }
+  std::string text() const;  // for messages; without the query of a URL, which can contain a token
   bool operator==(const Action&) const = default;
 };
+
+// Returns invalid_argument if members are missing or exclude each other.
+Result<> check_action(const Action& action);
 
 // Runs a command line with sh.
 std::vector<std::string> shell_command(std::string line);
@@ -28,7 +35,7 @@ Result<int> parse_signal(std::string_view name);
 std::string signal_name(int signal);  // "SIGHUP"
 
 // Runs the action and waits for its end. An error contains the output of the command. timeout: it was killed after
-// `at_most`.
+// `at_most`. errors::AgentProcessNotFound: no process has the name.
 Result<> carry_out(const Action& action, std::chrono::milliseconds at_most, const ProcessVariables& variables = {});
 
 }  // namespace cc::agent

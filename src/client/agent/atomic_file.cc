@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <charconv>
 
 #include <grp.h>
 #include <pwd.h>
@@ -44,31 +45,39 @@ Result<> write_all(int fd, std::string_view content, const Path& path) {
   return {};
 }
 
-struct WantedAccess {
-  unsigned mode;
-  uid_t user;
-  gid_t group;
-};
-
-WantedAccess wanted_access(const Path& target, const Access& access) {
+// Fills in what `access` does not set from the file `target`, if it exists. The mode of the result is set.
+Access wanted_access(const Path& target, Access access) {
   struct stat there{};
-  const bool exists = ::stat(target.c_str(), &there) == 0;
-  return {.mode = access.mode.value_or(exists ? there.st_mode & kModeBits : access.new_mode),
-          .user = access.user.value_or(exists ? there.st_uid : ::geteuid()),
-          .group = access.group.value_or(exists ? there.st_gid : ::getegid())};
+  if (::stat(target.c_str(), &there) != 0) {
+    access.mode = access.mode.value_or(access.new_mode);
+    return access;
+  }
+  return {.mode = access.mode.value_or(there.st_mode & kModeBits),
+          .user = access.user.value_or(there.st_uid),
+          .group = access.group.value_or(there.st_gid)};
 }
 
-Result<> give_access(int fd, const WantedAccess& wanted, const Path& path) {
+Result<> give_access(int fd, const Access& wanted, const Path& path) {
   struct stat made{};
   if (::fstat(fd, &made) != 0) return failed(errors::AgentFileRead{}, path, errno);
-  if ((made.st_uid != wanted.user || made.st_gid != wanted.group) && ::fchown(fd, wanted.user, wanted.group) != 0) {
-    return failed(errors::AgentFileOwner{.user = wanted.user, .group = wanted.group}, path, errno);
+  const uid_t user = wanted.user.value_or(made.st_uid);
+  const gid_t group = wanted.group.value_or(made.st_gid);
+  if ((made.st_uid != user || made.st_gid != group) && ::fchown(fd, user, group) != 0) {
+    return failed(errors::AgentFileOwner{.user = user, .group = group}, path, errno);
   }
-  if (::fchmod(fd, wanted.mode) != 0) return failed(errors::AgentFileMode{}, path, errno);
+  if (::fchmod(fd, *wanted.mode) != 0) return failed(errors::AgentFileMode{}, path, errno);
   return {};
 }
 
 }  // namespace
+
+Result<unsigned> parse_mode(std::string_view text) {
+  unsigned mode = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), mode, 8);
+  if (error != std::errc() || end != text.data() + text.size() || mode > kModeBits)
+    return fail(errors::AgentSettingNotMode{.text = text});
+  return mode;
+}
 
 Result<> parse_owner(std::string_view text, Access& access) {
   const std::size_t colon = text.find(':');
@@ -128,8 +137,7 @@ Result<FileBackup> FileBackup::read(const Path& path) {
   std::error_code error;
   if (!std::filesystem::exists(backup.target_, error)) return backup;
   TRY(backup.content_, read_file(backup.target_));
-  const WantedAccess now = wanted_access(backup.target_, {});
-  backup.access_ = {.mode = now.mode, .user = now.user, .group = now.group};
+  backup.access_ = wanted_access(backup.target_, {});
   return backup;
 }
 

@@ -13,8 +13,8 @@
 
 namespace cc::agent {
 
-// Mode and owner of a file. Values that are not set stay unchanged. A new file gets `new_mode` and belongs to the user
-// of this process.
+// Mode and owner of a file. Values that are not set stay unchanged. A new file gets `new_mode`, and the owner that the
+// system gives it: in a set-group-ID folder, the group of the folder.
 struct Access {
   std::optional<unsigned> mode;
   std::optional<uid_t> user;
@@ -22,6 +22,8 @@ struct Access {
   unsigned new_mode = 0644;
 };
 
+// Parses an octal mode: "0640".
+Result<unsigned> parse_mode(std::string_view text);
 // Parses "www-data", "root:www-data" or ":www-data", also with numeric IDs.
 Result<> parse_owner(std::string_view text, Access& access);
 

@@ -9,36 +9,20 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
-#include "client/agent/config_watcher.h"
+#include "client/agent/content.h"
 #include "client/agent/environment_variables.h"
 #include "client/agent/errors.h"
 #include "client/agent/logger.h"
-#include "client/agent/merged_configs.h"
-#include "client/agent/template.h"
-#include "documents/keys/properties_text.h"
 
 namespace cc::agent {
 namespace {
 
-using std::chrono::milliseconds;
-
-constexpr milliseconds kFirstRetry{1'000};
-constexpr milliseconds kLastRetry{60'000};
-constexpr milliseconds kNoTimeout{-1};
 constexpr std::string_view kNotUpdated = "cannot update the file";
 
 unsigned mode_of_new_files() {
   const mode_t mask = ::umask(0);
   ::umask(mask);
   return 0666 & ~mask;
-}
-
-Result<> find_missing(const FileSettings& file, const Configs& configs) {
-  for (const std::string& name : file.configs) {
-    if (!is_prefix(name) && !configs.by_key.contains(name)) return fail(errors::AgentConfigNotFound{.name = name});
-  }
-  if (select(configs, file.configs).empty()) return fail(errors::AgentPrefixesEmpty{.prefixes = file.configs});
-  return {};
 }
 
 bool belong_together(const FileSettings& one, const FileSettings& other, const Configs& configs) {
@@ -54,38 +38,6 @@ bool belong_together(const FileSettings& one, const FileSettings& other, const C
 
 }  // namespace
 
-Result<std::string> content_of(const FileSettings& file, const Configs& configs,
-                               const std::vector<std::string>& profiles) {
-  TRYV(find_missing(file, configs));
-  if (file.make == Make::copy) return select(configs, file.configs).front()->content;
-  std::vector<std::string> names = file.configs;
-  if (file.make == Make::from_template) {  // it can insert the whole content of a config without keys
-    std::erase_if(names, [&](const std::string& name) {
-      return !is_prefix(name) && !has_flat_keys(configs.by_key.at(name).format);
-    });
-  }
-  TRY(const MergedConfigs merged, merge_configs(configs, names, profiles));
-  for (const std::string& warning : merged.warnings)
-    log.warn(warning, {{"file", file.path.string()}});
-  TRY(const FlatKeys keys, resolve_with_variables(merged.keys, {}));
-  if (file.make == Make::from_template) {
-    TRY(const std::string text, read_file(file.template_file));
-    std::map<std::string, std::string_view> contents;
-    for (const Config* config : select(configs, file.configs))
-      contents.emplace(config->key, config->content);
-    auto rendered = render_template(text, keys, contents);
-    if (!rendered) return fail(std::move(rendered).error().with_context(file.template_file.string()));
-    return rendered;
-  }
-  if (file.make == Make::json) return merged_document(merged.documents, Format::json, merged.keys, keys);
-  if (file.make == Make::yaml) return merged_document(merged.documents, Format::yaml, merged.keys, keys);
-  if (file.make == Make::properties) return properties_text(keys);
-  const Variables variables = variables_for_file(keys);
-  for (const std::string& warning : variables.warnings)
-    log.warn(warning, {{"file", file.path.string()}});
-  return variables_file(variables);
-}
-
 ManagedFiles::ManagedFiles(const AgentSettings& settings, Path marks)
     : settings_(settings), marks_(std::move(marks)), usual_mode_(mode_of_new_files()) {
   if (marks_.empty()) return;
@@ -97,17 +49,6 @@ ManagedFiles::ManagedFiles(const AgentSettings& settings, Path marks)
 // The name depends only on the path, so that the mark stays valid when the settings change.
 Path ManagedFiles::mark_of(const FileSettings& file) const {
   return marks_ / fmt::format("{}.owed", sha256_hex(file.path.string()).substr(0, 32));
-}
-
-void ManagedFiles::problem(std::string_view sentence, const std::string& about, const std::string& message) {
-  std::string& known = problems_[about];
-  if (known == message) return;
-  known = message;
-  log.error(sentence, {{"what", about}, {"reason", message}});
-}
-
-void ManagedFiles::no_problem(const std::string& about) {
-  if (problems_.erase(about) != 0) log.info("succeeded now", {{"what", about}});
 }
 
 void ManagedFiles::save_pending_commands() const {
@@ -126,7 +67,11 @@ void ManagedFiles::save_pending_commands() const {
 
 // Returns nullopt if the file is up to date.
 std::optional<ManagedFiles::Change> ManagedFiles::prepare(const FileSettings& file, const Configs& configs) const {
-  auto content = content_of(file, configs, settings_.profiles);
+  const ContentRules rules{
+      .profiles = settings_.profiles,
+      .resolve = [](const FlatKeys& keys) { return resolve_with_variables(keys, {}); },
+      .warn = [&](const std::string& warning) { log.warn(warning, {{"file", file.path.string()}}); }};
+  auto content = content_of(file, configs, rules);
   if (!content) return Change{&file, fail(std::move(content).error())};
   Access access = file.access;
   const auto used = select(configs, file.configs);
@@ -152,7 +97,7 @@ void ManagedFiles::report_failure(const std::vector<Change>& changes) {
   for (const Change& change : changes)
     reasons.emplace(change.file->path.string(), waits);
   for (const auto& [path, reason] : reasons)
-    problem(kNotUpdated, path, reason);
+    problems_.failed(kNotUpdated, path, reason);
 }
 
 bool ManagedFiles::replace_together(std::vector<Change> changes, Revision revision) {
@@ -192,7 +137,7 @@ bool ManagedFiles::replace_together(std::vector<Change> changes, Revision revisi
   }
   for (const Path& path : replaced) {
     log.info("file replaced", {{"file", path.string()}, {"revision", revision}});
-    no_problem(path.string());
+    problems_.succeeded(path.string());
     not_replaceable_.erase(path);
   }
   return true;
@@ -209,13 +154,17 @@ bool ManagedFiles::run_pending_commands() {
     if (before == tried.end()) {
       const std::string about = action.text();
       const auto carried_out = carry_out(action, settings_.command_timeout);
+      // Not repeated: a process that starts later reads the new files, and a signal could end it before it is set up.
+      const bool is_not_running = !carried_out && carried_out.error().is<errors::AgentProcessNotFound>();
       if (carried_out) {
         log.info("command succeeded after a change", {{"command", about}});
-        no_problem(about);
+        problems_.succeeded(about);
+      } else if (is_not_running) {
+        log.warn("no signal was sent after a change", {{"reason", carried_out.error()}});
       } else {
-        problem("command failed; retrying later", about, carried_out.error().message);
+        problems_.failed("command failed; retrying later", about, carried_out.error().message);
       }
-      before = tried.emplace(tried.end(), &action, carried_out.has_value());
+      before = tried.emplace(tried.end(), &action, carried_out.has_value() || is_not_running);
     }
     if (before->second) continue;
     left.insert(file.path.string());
@@ -228,13 +177,18 @@ bool ManagedFiles::run_pending_commands() {
   return good;
 }
 
+void ManagedFiles::cancel_pending_commands() {
+  pending_.clear();
+  save_pending_commands();
+}
+
 bool ManagedFiles::update(const Configs& configs) {
   std::list<Change> left;
   for (const FileSettings& file : settings_.files) {
     if (auto change = prepare(file, configs)) {
       left.push_back(*std::move(change));
     } else {
-      no_problem(file.path.string());
+      problems_.succeeded(file.path.string());
     }
   }
   bool good = true;
@@ -251,39 +205,7 @@ bool ManagedFiles::update(const Configs& configs) {
     }
     good &= replace_together(std::move(together), configs.revision);
   }
-  return run_pending_commands() && good;
-}
-
-Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const LastCopy& copy, bool once, int stop) {
-  const std::vector<std::string> names = settings.all_configs();
-  auto first = first_configs(servers, names, copy, settings.start_timeout, stop);
-  while (!first && !once && is_temporary(first.error()) && !is_readable(stop)) {
-    log.error("no server responds; files are not updated", {{"reason", first.error()}});
-    first = first_configs(servers, names, copy, kLastRetry, stop);
-  }
-  if (!first) {
-    if (is_readable(stop)) return true;
-    return fail(std::move(first).error());
-  }
-  ManagedFiles files(settings, copy.file().parent_path());
-  Configs configs = first->configs;
-  bool good = files.update(configs);
-  if (once) return good;
-
-  ConfigWatcher follower(servers, names, copy, *std::move(first));
-  milliseconds retry = kFirstRetry;
-  while (!is_readable(stop)) {
-    wait_readable({stop, follower.readable_when_changed()}, good ? kNoTimeout : retry);
-    if (is_readable(stop)) break;
-    if (auto newest = follower.take()) {
-      configs = *std::move(newest);
-      retry = kFirstRetry;
-    } else {
-      retry = std::min(retry * 2, kLastRetry);
-    }
-    good = files.update(configs);
-  }
-  return true;
+  return good;
 }
 
 }  // namespace cc::agent

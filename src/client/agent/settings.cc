@@ -1,7 +1,6 @@
 #include "client/agent/settings.h"
 
 #include <algorithm>
-#include <charconv>
 #include <functional>
 #include <map>
 #include <set>
@@ -17,7 +16,7 @@
 namespace cc::agent {
 namespace {
 
-constexpr unsigned kLargestMode = 07777;
+constexpr std::chrono::milliseconds kShortestResync{10}, kLongestResync = std::chrono::hours(24);
 
 Result<std::vector<std::string>> texts_of(const YAML::Node& node) {
   if (node.IsScalar()) return std::vector<std::string>{node.Scalar()};
@@ -48,13 +47,9 @@ Result<std::vector<std::string>> command_in(const YAML::Node& node) {
   return node.IsScalar() ? shell_command(words.front()) : words;
 }
 
-Result<unsigned> mode_in(const YAML::Node& node) {
+Result<std::chrono::milliseconds> duration_in(const YAML::Node& node) {
   TRY(const std::string text, text_in(node));
-  unsigned mode = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), mode, 8);
-  if (error != std::errc() || end != text.data() + text.size() || mode > kLargestMode)
-    return fail(errors::AgentSettingNotMode{.text = text});
-  return mode;
+  return parse_duration(text);
 }
 
 Result<Make> make_in(const YAML::Node& node) {
@@ -109,65 +104,147 @@ class SettingsReader {
   Result<> verdict_;
 };
 
-void read_file_settings(SettingsReader& reader, const YAML::Node& node, FileSettings& file) {
-  const auto text_to = [](auto& into) {
-    return [&into](const YAML::Node& value) -> Result<> {
-      TRY(into, text_in(value));
-      return {};
-    };
+template <class Text>
+SettingsReader::Read text_to(Text& into) {
+  return [&into](const YAML::Node& value) -> Result<> {
+    TRY(into, text_in(value));
+    return {};
   };
-  const auto configs = [&](const YAML::Node& value) { return put(file.configs, texts_of(value)); };
-  reader.read(node,
-              {{"path", text_to(file.path)},
-               {"config", configs},
-               {"configs", configs},
-               {"format", [&](const YAML::Node& value) { return put(file.make, make_in(value)); }},
-               {"template",
-                [&](const YAML::Node& value) {
-                  file.make = Make::from_template;
-                  return text_to(file.template_file)(value);
-                }},
-               {"mode",
-                [&](const YAML::Node& value) -> Result<> {
-                  TRY(file.access.mode, mode_in(value));
-                  return {};
-                }},
-               {"owner",
-                [&](const YAML::Node& value) -> Result<> {
-                  TRY(const std::string text, text_in(value));
-                  return parse_owner(text, file.access);
-                }},
-               {"check", [&](const YAML::Node& value) { return put(file.check.command, command_in(value)); }},
-               {"command", [&](const YAML::Node& value) { return put(file.on_change.command, command_in(value)); }},
-               {"signal",
-                [&](const YAML::Node& value) -> Result<> {
-                  TRY(const std::string text, text_in(value));
-                  return put(file.on_change.signal, parse_signal(text));
-                }},
-               {"pid_file", text_to(file.on_change.pid_file)}});
-  if (const auto right = check_file(file); !right) reader.add(node, right.error());
+}
+
+SettingsReader::Read texts_to(std::vector<std::string>& into) {
+  return [&into](const YAML::Node& value) { return put(into, texts_of(value)); };
+}
+
+SettingsReader::Read duration_to(std::chrono::milliseconds& into) {
+  return [&into](const YAML::Node& value) { return put(into, duration_in(value)); };
+}
+
+// Reads a list. An error of an item is reported with the line of that item.
+SettingsReader::Read each_item(SettingsReader& reader, SettingsReader::Read read_item) {
+  return [&reader, read_item = std::move(read_item)](const YAML::Node& list) -> Result<> {
+    if (!list.IsSequence()) return fail(errors::AgentSettingNotList{});
+    for (const YAML::Node& item : list)
+      if (const auto right = read_item(item); !right) reader.add(item, right.error());
+    return {};
+  };
+}
+
+// Adds the members that say what a file contains.
+SettingsReader::Members with_content(ContentSettings& content, SettingsReader::Members members) {
+  members["config"] = members["configs"] = texts_to(content.configs);
+  members["format"] = [&content](const YAML::Node& value) { return put(content.make, make_in(value)); };
+  members["template"] = [&content](const YAML::Node& value) {
+    content.make = Make::from_template;
+    return text_to(content.template_file)(value);
+  };
+  return members;
+}
+
+Result<> check_content_settings(const ContentSettings& content) {
+  if (content.configs.empty()) return fail(errors::AgentConfigMissing{});
+  for (const std::string& name : content.configs)
+    TRYV(check_name_of_configs(name));
+  if (content.make == Make::copy && (content.configs.size() != 1 || is_prefix(content.configs.front())))
+    return fail(errors::AgentSeveralConfigs{});
+  return {};
+}
+
+Result<> add_file_settings(SettingsReader& reader, const YAML::Node& node, std::vector<FileSettings>& files) {
+  FileSettings& file = files.emplace_back();
+  const auto mode = [&](const YAML::Node& value) -> Result<> {
+    TRY(const std::string text, text_in(value));
+    TRY(file.access.mode, parse_mode(text));
+    return {};
+  };
+  const auto owner = [&](const YAML::Node& value) -> Result<> {
+    TRY(const std::string text, text_in(value));
+    return parse_owner(text, file.access);
+  };
+  const auto signal = [&](const YAML::Node& value) -> Result<> {
+    TRY(const std::string text, text_in(value));
+    return put(file.on_change.signal, parse_signal(text));
+  };
+  const auto command_to = [](Action& action) {
+    return [&action](const YAML::Node& value) { return put(action.command, command_in(value)); };
+  };
+  reader.read(node, with_content(file, {{"path", text_to(file.path)},
+                                        {"mode", mode},
+                                        {"owner", owner},
+                                        {"check", command_to(file.check)},
+                                        {"command", command_to(file.on_change)},
+                                        {"signal", signal},
+                                        {"pid_file", text_to(file.on_change.pid_file)},
+                                        {"process", text_to(file.on_change.process)},
+                                        {"url", text_to(file.on_change.url)},
+                                        {"method", text_to(file.on_change.method)}}));
+  TRYV(check_file(file));
+  return check_last_path(files);
+}
+
+// A config key or prefix, or a mapping with a key and its content.
+Result<> read_object_file(SettingsReader& reader, const YAML::Node& node, ObjectFile& file) {
+  if (node.IsScalar()) {
+    file.configs = {node.Scalar()};
+    return check_name_of_configs(node.Scalar());
+  }
+  reader.read(node, with_content(file, {{"key", text_to(file.key)}}));
+  if (file.key.empty()) return fail(errors::AgentObjectKeyMissing{});
+  TRYV(check_data_key(file.key));
+  return check_content_settings(file);
+}
+
+Result<> add_object_settings(SettingsReader& reader, const YAML::Node& node, std::vector<ObjectSettings>& objects) {
+  ObjectSettings& object = objects.emplace_back();
+  std::string config_map, secret;
+  std::vector<std::string> workloads;
+  const auto file = [&](const YAML::Node& item) { return read_object_file(reader, item, object.files.emplace_back()); };
+  reader.read(node, {{"config_map", text_to(config_map)},
+                     {"secret", text_to(secret)},
+                     {"variables", texts_to(object.variables)},
+                     {"variable_prefix", text_to(object.variable_prefix)},
+                     {"files", each_item(reader, file)},
+                     {"restart", texts_to(workloads)}});
+  if (config_map.empty() == secret.empty()) return fail(errors::AgentObjectName{});
+  object.resource =
+      secret.empty() ? Resource{ResourceKind::config_map, config_map} : Resource{ResourceKind::secret, secret};
+  TRYV(check_resource_name(object.resource.name));
+  if (std::ranges::count(objects, object.resource, &ObjectSettings::resource) > 1)
+    return fail(errors::AgentObjectTwice{.object = object.resource.text()});
+  if (object.variables.empty() && object.files.empty()) return fail(errors::AgentObjectEmpty{});
+  for (const std::string& name : object.variables)
+    TRYV(check_name_of_configs(name));
+  for (const std::string& text : workloads) {
+    TRY(Resource workload, parse_workload(text));
+    object.restart.push_back(std::move(workload));
+  }
+  return {};
 }
 
 }  // namespace
+
+std::vector<std::string> ObjectSettings::all_configs() const {
+  std::vector<std::string> all = variables;
+  for (const ObjectFile& file : files)
+    all.insert(all.end(), file.configs.begin(), file.configs.end());
+  return all;
+}
 
 std::vector<std::string> AgentSettings::all_configs() const {
   std::set<std::string> all;
   for (const FileSettings& file : files)
     all.insert(file.configs.begin(), file.configs.end());
+  for (const ObjectSettings& object : objects)
+    for (std::string& name : object.all_configs())
+      all.insert(std::move(name));
   return {all.begin(), all.end()};
 }
 
 Result<> check_file(const FileSettings& file) {
   if (file.path.empty()) return fail(errors::AgentPathMissing{});
   if (!file.path.is_absolute()) return fail(errors::AgentPathRelative{.path = file.path.string()});
-  if (file.configs.empty()) return fail(errors::AgentConfigMissing{});
-  for (const std::string& name : file.configs)
-    TRYV(check_name_of_configs(name));
-  if (file.make == Make::copy && (file.configs.size() != 1 || is_prefix(file.configs.front())))
-    return fail(errors::AgentSeveralConfigs{});
-  if (file.on_change.signal != 0 && file.on_change.pid_file.empty()) return fail(errors::AgentSignalWithoutPidFile{});
-  if (file.on_change.signal != 0 && !file.on_change.command.empty()) return fail(errors::AgentCommandAndSignal{});
-  return {};
+  TRYV(check_content_settings(file));
+  return check_action(file.on_change);
 }
 
 Result<> check_last_path(const std::vector<FileSettings>& files) {
@@ -182,39 +259,29 @@ Result<> check_last_path(const std::vector<FileSettings>& files) {
 Result<AgentSettings> parse_agent_settings(const std::string& text, const std::string& file_name) {
   AgentSettings settings;
   SettingsReader reader(file_name);
-  const auto duration_to = [](std::chrono::milliseconds& into) {
-    return [&into](const YAML::Node& value) -> Result<> {
-      TRY(const std::string duration, text_in(value));
-      return put(into, parse_duration(duration));
-    };
+  const auto resync_interval = [&](const YAML::Node& value) -> Result<> {
+    TRY(settings.resync_interval, duration_in(value));
+    if (settings.resync_interval >= kShortestResync && settings.resync_interval <= kLongestResync) return {};
+    return fail(errors::AgentIntervalInvalid{});
   };
-  const auto text_to = [](auto& into) {
-    return [&into](const YAML::Node& value) -> Result<> {
-      TRY(into, text_in(value));
-      return {};
-    };
-  };
+  const auto file = [&](const YAML::Node& item) { return add_file_settings(reader, item, settings.files); };
+  const auto object = [&](const YAML::Node& item) { return add_object_settings(reader, item, settings.objects); };
   try {
     const YAML::Node root = YAML::Load(text);
-    reader.read(root, {{"servers", [&](const YAML::Node& value) { return put(settings.servers, texts_of(value)); }},
+    reader.read(root, {{"servers", texts_to(settings.servers)},
                        {"ca_file", text_to(settings.ca_file)},
                        {"cert_file", text_to(settings.cert_file)},
                        {"key_file", text_to(settings.key_file)},
                        {"token_file", text_to(settings.token_file)},
                        {"copies", text_to(settings.copies)},
+                       {"ready_file", text_to(settings.ready_file)},
                        {"start_timeout", duration_to(settings.start_timeout)},
                        {"command_timeout", duration_to(settings.command_timeout)},
-                       {"profiles", [&](const YAML::Node& value) { return put(settings.profiles, texts_of(value)); }},
-                       {"files", [&](const YAML::Node& value) -> Result<> {
-                          if (!value.IsSequence()) return fail(errors::AgentSettingNotList{});
-                          for (const YAML::Node& each : value) {
-                            read_file_settings(reader, each, settings.files.emplace_back());
-                            if (const auto right = check_last_path(settings.files); !right)
-                              reader.add(each, right.error());
-                          }
-                          return {};
-                        }}});
-    if (settings.files.empty()) reader.add(root, errors::AgentFilesMissing{});
+                       {"resync_interval", resync_interval},
+                       {"profiles", texts_to(settings.profiles)},
+                       {"files", each_item(reader, file)},
+                       {"objects", each_item(reader, object)}});
+    if (settings.files.empty() && settings.objects.empty()) reader.add(root, errors::AgentFilesMissing{});
   } catch (const YAML::Exception& e) {
     reader.add_line(e.mark.line, e.msg);
   }

@@ -10,19 +10,38 @@
 #include "base/system/file.h"
 #include "client/agent/action.h"
 #include "client/agent/atomic_file.h"
+#include "client/agent/kubernetes/resource.h"
 
 namespace cc::agent {
 
 enum class Make { copy, from_template, variables, properties, json, yaml };
 
-struct FileSettings {
-  Path path;
+struct ContentSettings {
   std::vector<std::string> configs;  // config keys or prefixes; a later one wins
   Make make = Make::copy;            // copy: the unchanged content of a single config
   Path template_file;
+};
+
+struct FileSettings : ContentSettings {
+  Path path;
   Access access;
   Action check;      // must succeed before the file is replaced
   Action on_change;  // after the file was replaced
+};
+
+struct ObjectFile : ContentSettings {
+  std::string key;  // empty: one key for each config, the last part of its name, with its unchanged content
+};
+
+// A ConfigMap or Secret in the namespace of the pod.
+struct ObjectSettings {
+  Resource resource;
+  std::vector<std::string> variables;  // config keys or prefixes, which are merged: one key for each variable
+  std::string variable_prefix;
+  std::vector<ObjectFile> files;
+  std::vector<Resource> restart;  // workloads
+
+  std::vector<std::string> all_configs() const;
 };
 
 struct AgentSettings {
@@ -34,8 +53,13 @@ struct AgentSettings {
   std::chrono::milliseconds command_timeout{60'000};
   std::vector<std::string> profiles;  // of Spring: they select configs below a prefix, and documents
   std::vector<FileSettings> files;
+  std::vector<ObjectSettings> objects;
+  std::chrono::milliseconds resync_interval{30'000};  // for finding objects that were edited or deleted
+  // Created when all files and objects are up to date, and never deleted. Until it exists, `on_change` is skipped.
+  // Empty: none.
+  Path ready_file;
 
-  std::vector<std::string> all_configs() const;  // configs of all files, without duplicates
+  std::vector<std::string> all_configs() const;  // configs of all files and objects, without duplicates
 };
 
 // Returns invalid_argument with the line of each error.

@@ -78,5 +78,33 @@ TEST(AgentSettings, RejectsFilesThatCannotBeWritten) {
   EXPECT_THAT(mistake("path: /a, config: dev/shop/default/a, signal: HUPP, pid_file: /b"), HasSubstr("not a signal"));
 }
 
+TEST(AgentSettings, AFileHasOneCompleteAction) {
+  const auto mistake = [](const std::string& action) {
+    return mistakes_in("files:\n- {path: /a, config: dev/shop/default/a, " + action + "}\n");
+  };
+  EXPECT_EQ(mistake("signal: HUP, process: nginx"), "");
+  EXPECT_EQ(mistake("url: 'http://[::1]:9090/-/reload?a=b', method: PUT"), "");
+  EXPECT_THAT(mistake("process: nginx"), HasSubstr("signal belongs together"));
+  EXPECT_THAT(mistake("signal: HUP, process: nginx, pid_file: /b"), HasSubstr("signal belongs together"));
+  EXPECT_THAT(mistake("command: x, url: 'http://a'"), HasSubstr("only one of"));
+  EXPECT_THAT(mistake("url: /reload"), HasSubstr("url must be like"));
+  EXPECT_THAT(mistake("url: 'http://a/b c'"), HasSubstr("url must be like"));
+  EXPECT_THAT(mistake("method: GET"), HasSubstr("method requires url"));
+}
+
+TEST(AgentSettings, RejectsObjectsThatCannotBeWritten) {
+  const auto mistake = [](const std::string& objects) { return mistakes_in("objects: [" + objects + "]\n"); };
+  EXPECT_EQ(mistake("{secret: a.b-c, variables: dev/, restart: [Deployment/a, statefulset/b, daemonset/c]}"), "");
+  EXPECT_EQ(mistake("{secret: a, variables: dev/}, {config_map: a, variables: dev/}"), "");
+  EXPECT_THAT(mistake("{secret: a, variables: dev/}, {secret: a, files: [dev/]}"),
+              HasSubstr("secret/a is there twice"));
+  EXPECT_THAT(mistake("{secret: a, config_map: a, variables: dev/}"), HasSubstr("either config_map or secret"));
+  EXPECT_THAT(mistake("{secret: ../a, variables: dev/}"), HasSubstr("not a name of a Kubernetes object"));
+  EXPECT_THAT(mistake("{secret: a}"), HasSubstr("needs variables or files"));
+  EXPECT_THAT(mistake("{secret: a, files: [{config: dev/shop/default/a}]}"), HasSubstr("key is missing"));
+  EXPECT_THAT(mistake("{secret: a, files: [{key: ..a, config: dev/shop/default/a}]}"), HasSubstr("cannot be a key"));
+  EXPECT_THAT(mistake("{secret: a, variables: dev/, restart: deployment}"), HasSubstr("is not deployment/NAME"));
+}
+
 }  // namespace
 }  // namespace cc::agent

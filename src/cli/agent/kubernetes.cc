@@ -1,0 +1,64 @@
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <CLI/CLI.hpp>
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "cli/commands.h"
+#include "cli/session.h"
+#include "cli/translated.h"
+#include "client/agent/kubernetes/random_secret.h"
+
+namespace cc::cli {
+namespace {
+
+struct RandomSecretOptions {
+  std::string name, namespace_name;
+  std::vector<std::string> keys;
+  std::vector<std::string> labels;  // NAME=VALUE
+};
+
+Result<> make_random_secret(Session& session, const RandomSecretOptions& options) {
+  if (auto right = agent::check_resource_name(options.name); !right) return wrong_usage(std::move(right).error());
+  for (const std::string& key : options.keys)
+    if (auto right = agent::check_data_key(key); !right) return wrong_usage(std::move(right).error());
+  std::map<std::string, std::string> labels;
+  for (const std::string& label : options.labels) {
+    const std::size_t equals = label.find('=');
+    if (equals == std::string::npos) return wrong_usage(translated("the label \"{}\" is not NAME=VALUE", label));
+    labels[label.substr(0, equals)] = label.substr(equals + 1);
+  }
+  TRY(agent::KubernetesApi api, agent::KubernetesApi::of_pod(options.namespace_name));
+  TRY(const std::vector<std::string> added, agent::add_random_keys(api, options.name, options.keys, labels));
+  return session.print({{"secret", options.name}, {"added", boost::json::value_from(added)}}, [&] {
+    if (added.empty()) return translated("the Secret {} already has all keys\n", options.name);
+    return translated("added to the Secret {}: {}\n", options.name, fmt::format("{}", fmt::join(added, ", ")));
+  });
+}
+
+}  // namespace
+
+void add_kubernetes(CLI::App& root, Session& session) {
+  CLI::App* group = add_command(root, "kubernetes", "Commands for a Job in Kubernetes")->require_subcommand(1);
+  auto options = std::make_shared<RandomSecretOptions>();
+  CLI::App* secret =
+      add_command(*group, "secret", "Create a Secret with random values, or add missing keys; never change a value");
+  secret->add_option("name", options->name, "Name of the Secret")->required()->type_name("NAME");
+  secret->add_option("--key", options->keys, "Key that gets 64 random hexadecimal digits; may be repeated")
+      ->required()
+      ->allow_extra_args(false)
+      ->type_name("KEY");
+  secret->add_option("--label", options->labels, "Label of a new Secret; may be repeated")
+      ->allow_extra_args(false)
+      ->type_name("NAME=VALUE");
+  secret->add_option("--namespace", options->namespace_name, "Kubernetes namespace (default: that of the pod)")
+      ->type_name("NAME");
+  secret->footer(examples({"config-center kubernetes secret config-center --key jwt_secret --key encryption_key"}));
+  on_run(*secret, session, [&session, options] { return make_random_secret(session, *options); });
+}
+
+}  // namespace cc::cli

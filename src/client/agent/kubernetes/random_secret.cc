@@ -1,0 +1,52 @@
+#include "client/agent/kubernetes/random_secret.h"
+
+#include <utility>
+
+#include <boost/json.hpp>
+
+#include "base/crypto/crypto.h"
+
+namespace cc::agent {
+namespace {
+
+namespace json = boost::json;
+
+constexpr std::size_t kRandomValueBytes = 32;
+constexpr int kMostSecretAttempts = 5;
+
+// Returns already_exists if the Secret was created or changed meanwhile.
+Result<std::vector<std::string>> try_to_add_keys(KubernetesApi& api, const Resource& secret,
+                                                 const std::vector<std::string>& keys,
+                                                 const std::map<std::string, std::string>& labels) {
+  const auto live = api.get(secret);
+  if (!live && live.error().code != Code::not_found) return fail(live.error());
+  std::vector<std::string> added;
+  json::object data, metadata;
+  for (const std::string& key : keys) {
+    if (data.contains(key) || (live && member_at(*live, {"data", key}) != nullptr)) continue;
+    data[key] = to_base64(to_hex(random_bytes(kRandomValueBytes)));
+    added.push_back(key);
+  }
+  if (added.empty()) return added;
+  if (live) {
+    metadata["resourceVersion"] = text_at(*live, {"metadata", "resourceVersion"});
+  } else {
+    metadata["labels"] = json::value_from(labels);
+  }
+  const json::object object{{"metadata", std::move(metadata)}, {"data", std::move(data)}};
+  TRYV(live ? api.patch(secret, object) : api.create(secret, object));
+  return added;
+}
+
+}  // namespace
+
+Result<std::vector<std::string>> add_random_keys(KubernetesApi& api, const std::string& name,
+                                                 const std::vector<std::string>& keys,
+                                                 const std::map<std::string, std::string>& labels) {
+  for (int attempt = 1;; ++attempt) {
+    auto added = try_to_add_keys(api, {.kind = ResourceKind::secret, .name = name}, keys, labels);
+    if (added || added.error().code != Code::already_exists || attempt == kMostSecretAttempts) return added;
+  }
+}
+
+}  // namespace cc::agent

@@ -1,0 +1,70 @@
+#include "client/agent/kubernetes/resource.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "client/agent/kubernetes/errors.h"
+
+namespace cc::agent {
+namespace {
+
+constexpr std::size_t kLongestResourceName = 253;  // also of a key
+
+constexpr bool is_lower_or_digit(char c) {
+  return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9');
+}
+
+}  // namespace
+
+std::string_view Resource::kind_name() const {
+  switch (kind) {
+    case ResourceKind::config_map:
+      return "configmap";
+    case ResourceKind::secret:
+      return "secret";
+    case ResourceKind::deployment:
+      return "deployment";
+    case ResourceKind::stateful_set:
+      return "statefulset";
+    case ResourceKind::daemon_set:
+      return "daemonset";
+  }
+  std::unreachable();
+}
+
+std::string Resource::text() const {
+  return fmt::format("{}/{}", kind_name(), name);
+}
+
+Result<> check_resource_name(std::string_view name) {
+  const auto is_label = [](std::string_view label) {
+    return !label.empty() && label.front() != '-' && label.back() != '-' &&
+           std::ranges::all_of(label, [](char c) { return is_lower_or_digit(c) || c == '-'; });
+  };
+  if (!name.empty() && name.size() <= kLongestResourceName && std::ranges::all_of(split(name, '.'), is_label))
+    return {};
+  return fail(errors::KubernetesNameInvalid{.name = name});
+}
+
+Result<> check_data_key(std::string_view key) {
+  const auto is_allowed = [](char c) { return is_lower_or_digit(lower(c)) || c == '-' || c == '_' || c == '.'; };
+  const bool is_reserved = key.empty() || key == "." || key.starts_with("..");
+  if (!is_reserved && key.size() <= kLongestResourceName && std::ranges::all_of(key, is_allowed)) return {};
+  return fail(errors::KubernetesKeyInvalid{.key = key});
+}
+
+Result<Resource> parse_workload(std::string_view text) {
+  const std::size_t slash = text.find('/');
+  for (const ResourceKind kind : {ResourceKind::deployment, ResourceKind::stateful_set, ResourceKind::daemon_set}) {
+    Resource workload{.kind = kind, .name = std::string(text.substr(slash + 1))};
+    if (slash == std::string_view::npos || !equal_ignoring_case(text.substr(0, slash), workload.kind_name())) continue;
+    TRYV(check_resource_name(workload.name));
+    return workload;
+  }
+  return fail(errors::KubernetesWorkloadInvalid{.text = text});
+}
+
+}  // namespace cc::agent

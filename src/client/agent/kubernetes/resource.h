@@ -1,0 +1,33 @@
+// Names of objects in a Kubernetes namespace.
+#pragma once
+
+#include <compare>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+
+namespace cc::agent {
+
+enum class ResourceKind { config_map, secret, deployment, stateful_set, daemon_set };
+
+struct Resource {
+  ResourceKind kind = ResourceKind::config_map;
+  std::string name;  // has passed check_resource_name()
+
+  std::string_view kind_name() const;  // as in kubectl: "configmap"
+  std::string text() const;            // "configmap/shop"
+  auto operator<=>(const Resource&) const = default;
+};
+
+// The keys and values of a ConfigMap or Secret, not encoded.
+using ObjectData = std::map<std::string, std::string>;
+
+// These return invalid_argument for what Kubernetes does not accept.
+Result<> check_resource_name(std::string_view name);
+Result<> check_data_key(std::string_view key);
+// Parses "deployment/shop", "statefulset/shop" or "daemonset/shop".
+Result<Resource> parse_workload(std::string_view text);
+
+}  // namespace cc::agent
