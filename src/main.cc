@@ -1,4 +1,12 @@
+#include <sys/prctl.h>
+#include <unistd.h>
+
+#include <cstdlib>
+#include <string>
+
+#include "base/system/portable.h"
 #include "cli/cli.h"
+#include "net/http/transport/static_build.h"
 
 // Options of jemalloc. By default a thread returns unused memory only after ten seconds, and only while it allocates:
 // an idle node would keep all that its last import has needed. Memory that is soon used again is not returned.
@@ -6,6 +14,21 @@ extern "C" {
 const char* malloc_conf = "background_thread:true,max_background_threads:1,dirty_decay_ms:300";
 }
 
+namespace {
+
+// The time zones and the CA certificates of the system are preferred: they get its updates.
+void prepare_portable_program(const cc::Path& folder) {
+  ::prctl(PR_SET_NAME, "config-center");  // for ps and pgrep, which would show the loader
+  cc::http::prepare_static_binary();
+  cc::utf8_locale();
+  if (::access("/usr/share/zoneinfo/Europe", R_OK) != 0) ::setenv("TZDIR", (folder / "zoneinfo").c_str(), 0);
+  if (const std::string file = cc::http::other_ca_file(folder / "ca-certificates.crt"); !file.empty())
+    ::setenv("SSL_CERT_FILE", file.c_str(), 0);
+}
+
+}  // namespace
+
 int main(int argc, char** argv) {
+  if (const auto folder = cc::portable_folder()) prepare_portable_program(*folder);
   return cc::cli::run(argc, argv);
 }

@@ -9,6 +9,7 @@
 #include <locale.h>
 
 #include "base/system/errors.h"
+#include "base/system/portable.h"
 #include "base/text/text.h"
 
 namespace cc {
@@ -20,16 +21,13 @@ using Entry = std::unique_ptr<archive_entry, decltype(&archive_entry_free)>;
 // libarchive converts names by the locale of the thread, which is "C" in a server.
 class Utf8Locale {
  public:
-  Utf8Locale() : mine_(::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr)), before_(::uselocale(mine_)) {}
-  ~Utf8Locale() {
-    ::uselocale(before_);
-    ::freelocale(mine_);
-  }
+  Utf8Locale() : before_(::uselocale(utf8_locale())) {}
+  ~Utf8Locale() { ::uselocale(before_); }
   Utf8Locale(const Utf8Locale&) = delete;
   Utf8Locale& operator=(const Utf8Locale&) = delete;
 
  private:
-  locale_t mine_, before_;
+  locale_t before_;
 };
 
 std::unexpected<Error> bad_zip(const ErrorValue& reason) {

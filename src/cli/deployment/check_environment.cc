@@ -5,6 +5,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "base/system/portable.h"
 #include "cli/commands.h"
 #include "cli/deployment/installation.h"
 #include "cli/deployment/topology_file.h"
@@ -116,7 +117,7 @@ std::vector<deploy::CheckResult> check_all(const deploy::Topology& topology, con
     network = deploy::measure_network(hosts, found);
   }
   std::error_code unknown;  // without the program, the logins are reported as not tested
-  const Path own_program = std::filesystem::read_symlink("/proc/self/exe", unknown);
+  const Path program = own_program(unknown);
   std::vector<deploy::CheckResult> all;
   for (std::size_t i = 0; i < facts.size(); ++i) {
     const deploy::Host& host = topology.hosts[i];
@@ -131,7 +132,7 @@ std::vector<deploy::CheckResult> check_all(const deploy::Topology& topology, con
     std::ranges::move(deploy::check_system(topology, host, found, release), std::back_inserter(all));
     std::ranges::move(deploy::check_host(topology, host, *facts[i]), std::back_inserter(all));
     std::ranges::move(deploy::check_network(topology, host, network), std::back_inserter(all));
-    std::ranges::move(deploy::check_external(hosts, host, local, own_program), std::back_inserter(all));
+    std::ranges::move(deploy::check_external(hosts, host, local, program), std::back_inserter(all));
     if (topology.grafana && topology.grafana->host == host.name && facts[i]->root)
       std::ranges::move(check_grafana_source(hosts), std::back_inserter(all));
   }

@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/system/portable.h"
 #include "base/text/text.h"
 #include "cli/cluster/node_settings.h"
 #include "cli/commands.h"
@@ -177,7 +178,7 @@ Result<> maintenance_schedule(Session& session, const MaintenanceOptions& option
   TRY(const deploy::Topology topology, read_topology_file(options.file));
   std::error_code error;
   const Path file = std::filesystem::absolute(options.file, error);
-  const Path program = std::filesystem::read_symlink("/proc/self/exe", error);
+  const Path program = own_program(error);
   const std::string unit = fmt::format("config-center-maintenance-{}", topology.name);
   const std::string service = fmt::format(
       "[Unit]\nDescription=Maintenance of the config-center installation {}\n\n"

@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "base/system/portable.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
@@ -62,7 +63,7 @@ Result<pg::Site> playground_site(const PlaygroundOptions& options, const pg::Fol
                                                   {"localhost", "127.0.0.1", "::1"}, SystemClock().wall()));
   }
   std::error_code error;
-  const Path binary = std::filesystem::read_symlink("/proc/self/exe", error);
+  const Path binary = own_program(error);
   if (error) return fail(Code::internal, translated("cannot find the path of this program: {}", error.message()));
   return pg::Site{.folder = folder.path(),
                   .layout = std::move(layout),

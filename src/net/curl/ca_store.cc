@@ -7,7 +7,6 @@
 #include <mutex>
 #include <utility>
 
-#include <curl/curl.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509_vfy.h>
@@ -27,13 +26,10 @@ struct LoadedCaStore {
 
 bool load_cas(X509_STORE* store, const std::string& file, Trust trust) {
   if (!file.empty() && X509_STORE_load_file(store, file.c_str()) != 1) return false;
-  if (trust == Trust::file_and_system) {
-    const curl_version_info_data* const system = curl_version_info(CURLVERSION_NOW);
-    if (file.empty() && system->cainfo != nullptr && X509_STORE_load_file(store, system->cainfo) != 1) return false;
-    return system->capath == nullptr || X509_STORE_load_path(store, system->capath) == 1;
+  if (trust == Trust::file_or_machine) {
+    if (!file.empty()) return true;
+    if (::access(kInstalledCaFile, R_OK) == 0) X509_STORE_load_file(store, kInstalledCaFile);
   }
-  if (!file.empty()) return true;
-  if (::access(kInstalledCaFile, R_OK) == 0) X509_STORE_load_file(store, kInstalledCaFile);
   return X509_STORE_set_default_paths(store) == 1;
 }
 

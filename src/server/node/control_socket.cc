@@ -38,11 +38,11 @@ std::unexpected<Error> socket_failure(const Phrase& doing, const Path& data_dir)
       .operation = doing, .path = (data_dir / kSocketName).string(), .cause = std::system_category().message(errno)});
 }
 
-// A socket address has room for 107 bytes, which is too short for some paths. So the address refers to the open
-// folder through /proc.
-sockaddr_un address_in(const Descriptor& folder) {
+// A socket address has room for 107 bytes. For a longer path, it refers to the open folder through /proc.
+sockaddr_un address_in(const Path& data_dir, const Descriptor& folder) {
   sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
-  const std::string path = fmt::format("/proc/self/fd/{}/{}", folder.get(), kSocketName);
+  std::string path = data_dir / kSocketName;
+  if (path.size() >= sizeof address.sun_path) path = fmt::format("/proc/self/fd/{}/{}", folder.get(), kSocketName);
   path.copy(address.sun_path, sizeof address.sun_path - 1);
   return address;
 }
@@ -101,7 +101,7 @@ Result<std::unique_ptr<ControlSocket>> ControlSocket::open(const Path& data_dir,
   // A killed node may have left its socket.
   ::unlinkat(folder.get(), std::string(kSocketName).c_str(), 0);
   Descriptor socket(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0));
-  const sockaddr_un address = address_in(folder);
+  const sockaddr_un address = address_in(data_dir, folder);
   if (socket.get() < 0 || ::fchmod(socket.get(), 0600) != 0 ||
       ::bind(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 ||
       ::listen(socket.get(), 4) != 0) {
@@ -154,7 +154,7 @@ Result<> ask_node(const Path& data_dir, const std::string& request) {
         errors::DataFolderOpenFailed{.folder = data_dir.string(), .cause = std::system_category().message(errno)});
   }
   const Descriptor socket(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0));
-  const sockaddr_un address = address_in(folder);
+  const sockaddr_un address = address_in(data_dir, folder);
   if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
     if (errno == ECONNREFUSED || errno == ENOENT) {
       return fail(errors::NoNodeOnDataFolder{.folder = data_dir.string()});

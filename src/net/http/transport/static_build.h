@@ -1,4 +1,4 @@
-// For a statically linked program that runs on any Linux.
+// For a program that runs on any Linux: it is linked statically, or brings its libraries.
 #pragma once
 
 #include <string>
@@ -6,10 +6,11 @@
 namespace cc::http {
 
 // Call it first. Resolves hosts and users by files and DNS only, and makes OpenSSL ignore its configuration file:
-// system settings may require shared libraries, which a static program cannot load.
+// system settings may require shared libraries, which do not fit the program.
 void prepare_static_binary();
 
-// The system's CA certificates, if OpenSSL does not find them by default; otherwise empty.
-std::string other_ca_file();
+// The system's CA certificates, if OpenSSL does not find them by default; otherwise empty. `last_resort` is
+// for a system without any.
+std::string other_ca_file(const std::string& last_resort = "");
 
 }  // namespace cc::http
