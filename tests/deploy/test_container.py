@@ -134,33 +134,29 @@ def test_secrets_are_files_created_as_env_describes(folder, compose, tmp_path):
 # --- the image ---
 
 
-def instructions(folder):
-    text = re.sub(r"\\\n", " ", re.sub(r"^#.*\n", "", (folder / "Dockerfile").read_text(), flags=re.M))
+def instructions():
+    """tests/containers builds and runs the images."""
+    text = re.sub(r"\\\n", " ", re.sub(r"^#.*\n", "", (HERE.parent.parent / "Dockerfile").read_text(), flags=re.M))
     return [tuple(line.split(None, 1)) for line in text.splitlines() if line.strip()]
 
 
-def test_image_is_built_with_only_the_required_files(folder):
-    lines = instructions(folder)
-    stages = [rest for name, rest in lines if name == "FROM"]
-    assert len(stages) == 2 and stages[0] == stages[1] + " AS build"
-    runtime = lines[[name for name, _ in lines].index("FROM", 1) :]
-    assert not [rest for name, rest in runtime if name == "COPY" and rest.startswith(". ")]
-
-
-def test_image_runs_as_a_numeric_user_and_has_a_health_check(folder, services):
-    last = dict(instructions(folder))
-    assert re.fullmatch(r"[1-9]\d*:[1-9]\d*", last["USER"])
-    assert last["ENTRYPOINT"] == '["/app/config-center"]' and last["CMD"] == '["serve"]'
-    assert last["STOPSIGNAL"] == "SIGTERM"
-    assert "CMD [" in last["HEALTHCHECK"] and "health" in last["HEALTHCHECK"]
+def test_image_has_the_user_and_the_data_folder_of_the_compose_file(services):
+    last = dict(instructions())
     (data,) = json.loads(last["VOLUME"])
     node = next(service for name, service in services.items() if name.startswith("config-center"))
     assert node["user"] == last["USER"]
     assert data in [mount["target"] for mount in node["volumes"]]
 
 
-def test_image_contains_no_secret(folder):
-    for name, rest in instructions(folder):
+def test_nodes_need_no_shell(services):
+    for name, service in services.items():
+        if name.startswith("config-center"):
+            assert service["healthcheck"]["test"][:2] == ["CMD", "/app/config-center"]
+            assert not {"entrypoint", "command"} & service.keys()
+
+
+def test_image_contains_no_secret():
+    for name, rest in instructions():
         if name in ("ARG", "ENV"):
             assert not re.search("(?i)secret|password|token", rest), rest
 

@@ -1,17 +1,22 @@
 """script/package: the content of the packages, and that the same commit gives the same bytes."""
 
+import gzip
 import hashlib
 import json
 import os
 import pathlib
 import re
+import shlex
 import shutil
 import subprocess
 import tarfile
+import urllib.parse
+import zipfile
 
 import pytest
 
-from node import BINARY, SANITIZER
+from machine import cannot
+from node import ADMIN_PASSWORD, BINARY, SANITIZER, Node
 
 ROOT = pathlib.Path(__file__).parent.parent.parent
 VERSION = (ROOT / "VERSION").read_text().split()[0]
@@ -96,8 +101,11 @@ def installed(debian, tmp_path_factory):
 def test_builds_are_reproducible(outputs, architecture):
     names = [
         "SHA256SUMS",
+        f"config-center-{VERSION}-{architecture}.cdx.json",
         f"config-center-{VERSION}-{architecture}.tar.gz",
         f"config-center-agent-{VERSION}-{architecture}",
+        f"config-center-agent-{VERSION}-{architecture}.cdx.json",
+        f"config-center-images-{VERSION}-{architecture}.tgz",
         f"config-center_{VERSION}_{architecture}.deb",
     ]
     for folder in outputs:
@@ -110,7 +118,7 @@ def test_builds_are_reproducible(outputs, architecture):
 def test_program_contains_no_path_of_the_build_folder(unpacked):
     # A path would make the program differ between folders. Its build ID also depends on the symbols, which are not
     # packaged.
-    assert str(ROOT).encode() not in (unpacked / "bin/config-center").read_bytes()
+    assert str(ROOT).encode() not in (unpacked / "libexec/config-center").read_bytes()
     assert str(ROOT).encode() not in AGENT.read_bytes()
     if pathlib.Path(BINARY).parent.name == "release":  # see cmake/Paths.cmake
         assert f"{ROOT}/".encode() not in pathlib.Path(BINARY).read_bytes()
@@ -139,6 +147,7 @@ def test_manifest_lists_every_file(unpacked, architecture):
         "share/bash-completion/completions/config-center",
         "share/zsh/site-functions/_config-center",
         "share/doc/config-center/LICENSE",
+        "share/doc/config-center/third-party.txt.gz",
         "share/doc/config-center/README.md",
         "share/doc/config-center/CHANGELOG.md",
     } <= found.keys()
@@ -153,23 +162,109 @@ def test_archive_members_belong_to_root_and_have_the_time_of_the_commit(outputs,
 
 
 def test_both_packages_contain_the_same_working_program(unpacked, installed):
-    assert (unpacked / "bin/config-center").read_bytes() == (installed / PROGRAM).read_bytes()
+    assert (unpacked / "libexec/config-center").read_bytes() == (installed / PROGRAM).read_bytes()
     assert run(installed / PROGRAM, "version") == f"config-center {VERSION}\n"
     assert ".debug_info" not in run("readelf", "-S", installed / PROGRAM)
 
 
-def test_program_needs_only_libraries_that_debian_12_and_13_both_have(unpacked, installed, debian):
+def components_in(file):
+    return {each["name"]: each for each in json.loads(file.read_text())["components"]}
+
+
+def test_debian_package_needs_only_libraries_that_debian_12_and_13_both_have(installed, debian):
     """tests/hosts runs it on both."""
-    manifest = json.loads((unpacked / "manifest.json").read_text())
-    for root in (unpacked, installed / "usr"):
-        loaded = dict(re.findall(r"(\S+?)[-.0-9]*\.so\S* => (\S+)", run("ldd", root / "bin/config-center")))
-        packed = {name for name, file in loaded.items() if file.startswith(str(root))}
-        assert {"libicuuc", "libicudata", "libyaml-cpp", "libfmt", "libpqxx"} <= packed
-        assert not {"libc", "libssl", "libcurl", "libpq"} & packed, "they get the security updates of the host"
-        for name in manifest["libraries"]:
-            assert (root / f"share/doc/config-center/libraries/{name}.copyright").exists()
+    loaded = dict(re.findall(r"(\S+?)[-.0-9]*\.so\S* => (\S+)", run("ldd", installed / PROGRAM)))
+    packed = {name for name, file in loaded.items() if file.startswith(str(installed))}
+    assert {"libyaml-cpp", "libfmt", "libpqxx"} <= packed and "libicudata" not in packed
+    assert not {"libc", "libssl", "libcurl", "libpq"} & packed, "they get the security updates of the host"
     required = set(re.findall(r"lib[^ ,]+", run("dpkg-deb", "--field", debian, "Depends")))
-    assert "libpq5" in required and not required & manifest["libraries"].keys()
+    listed = components_in(installed / "usr/share/doc/config-center/sbom.cdx.json")
+    assert "libpq5" in required and not required & listed.keys()
+
+
+# --- on any Linux ---
+
+
+@pytest.fixture
+def empty_root(unpacked, tmp_path):
+    """The words that run the program in a root file system with nothing but the package, and a link to it."""
+    root = tmp_path / "root"
+    shutil.copytree(unpacked, root / "a b:c", ignore=shutil.ignore_patterns("share"), copy_function=os.link)
+    (root / "links").mkdir()
+    (root / "links/cc").symlink_to("../a b:c/bin/config-center")
+    unshare = [shutil.which("unshare"), *([] if os.geteuid() == 0 else ["--map-root-user"])]
+    if subprocess.run([*unshare, "--root=/", "true"], capture_output=True).returncode != 0:
+        cannot("this machine does not permit another root folder")
+    return ["env", "PATH=/links", *unshare, f"--root={root}", "cc"]
+
+
+def test_node_and_command_line_run_in_an_empty_root(empty_root, tmp_path):
+    root, key = tmp_path / "root", "dev/shop/default/配置.txt"
+    node = Node(tmp_path / "node", variables={"DATA_DIR": "/data"})
+    node.start(wrapper=["sh", "-c", f'exec {shlex.join(empty_root)} "$2"', "sh"])  # instead of the usual program
+
+    def cli(*arguments):
+        return run(*empty_root, *arguments, env={"CONFIG_CENTER_SERVER": node.url, "HOME": "/", "DATA_DIR": "/data"})
+
+    try:
+        assert pathlib.Path(f"/proc/{node.process.pid}/comm").read_text() == "config-center\n"
+        (root / "text").write_text(ADMIN_PASSWORD)
+        cli("login", "--username", "admin", "--password-file", "text")
+        cli("app", "add", "shop")
+        cli("publish", key, "--file", "text")
+        cli("export", "dev/shop", "shop.zip")  # the locale
+        assert "default/配置.txt" in zipfile.ZipFile(root / "shop.zip").namelist()
+        cli("import", "test/shop", "shop.zip")
+        assert cli("get", key.replace("dev", "test")) == ADMIN_PASSWORD
+        cli("env", "set", "prod", "--freeze", "Fri 16:00-Mon 08:00 Europe/Berlin")  # time zones
+        cli("user", "reset-password", "admin", "--password-file", "text")  # the socket, without /proc
+        cli("backup", "create", "/backups")  # without /tmp
+        cli("topology", "init", "--template", "single", "-t", "topology.yaml")
+        assert "ExecStart=/a b:c/bin/config-center " in cli("maintenance", "schedule", "-t", "topology.yaml")
+        node.stop()
+    finally:
+        node.close()
+
+
+def test_programs_that_it_starts_get_nothing_of_its_libraries(unpacked, cli):
+    cli("app", "add", "shop")
+    cli("publish", key := "dev/shop/default/a.properties", "--file", "-", input="a=1")
+    shown = run(unpacked / "bin/config-center", "run", "--key", key, "--", "env", env=cli.environment())
+    assert "A=1" in shown and str(unpacked) not in shown
+
+
+def test_has_the_public_certificate_authorities_and_none_of_this_machine(unpacked):
+    def certificates(*files):
+        return {each for file in files for each in re.findall(r"(?s)BEGIN.*?END", file.read_text())}
+
+    packed = certificates(unpacked / "lib/config-center/ca-certificates.crt")
+    assert len(packed) > 100 and packed == certificates(*pathlib.Path("/usr/share/ca-certificates/mozilla").iterdir())
+
+
+def test_launcher_says_what_is_missing(unpacked, tmp_path):
+    done = subprocess.run([shutil.copy(unpacked / "bin/config-center", tmp_path)], capture_output=True, text=True)
+    assert done.returncode == 127 and "Unpack the whole package" in done.stderr
+
+
+def test_components_are_listed_with_their_licenses(outputs, unpacked, architecture):
+    """tests/containers validates the format."""
+    server = components_in(outputs[0] / f"config-center-{VERSION}-{architecture}.cdx.json")
+    assert {"libc6", "libpq5", "libicu-dev", "tzdata", "raft", "rust-std", "react"} <= server.keys()
+    assert not [name for name in server if re.search("gnutls|ldap|krb5|libxml2|vitest", name)]
+    # A library that is added to the build must be found, or added to packaging/components.py.
+    building = (ROOT / "script/bootstrap").read_text().partition("\npackages=(")[2].partition("\n)")[0]
+    headers = re.findall(r" ([a-z][\w+.-]*-dev)\b", building)
+    sources = set(run("dpkg-query", "--show", "--showformat=${source:Package}\n", *headers).split())
+    listed = {urllib.parse.unquote(each.get("purl", "")).partition("upstream=")[2] for each in server.values()}
+    assert len(sources) > 20 and sources <= listed
+    agent = components_in(outputs[0] / f"config-center-agent-{VERSION}-{architecture}.cdx.json")
+    assert {"libc6-dev", "libssl-dev"} <= agent.keys() and "react" not in agent
+    notices = gzip.decompress((unpacked / "share/doc/config-center/third-party.txt.gz").read_bytes()).decode()
+    assert all(each["purl"] in notices for each in server.values() if "purl" in each)
+    assert "GNU LESSER GENERAL PUBLIC LICENSE" in notices
+
+
+# --- the Debian package ---
 
 
 def test_installed_settings_are_valid(installed, tmp_path):

@@ -7,6 +7,7 @@ file(GLOB dashboards CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/monitoring/dashboar
 cc_embed(cc_deploy dashboards ${dashboards})
 file(GLOB scripts CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/scripts/*.sh)
 cc_embed(cc_deploy host_scripts ${scripts})
+cc_embed(cc_deploy dockerfile ${PROJECT_SOURCE_DIR}/Dockerfile)
 if(BUILD_TESTING)
   target_compile_definitions(cc_deploy_testing PRIVATE CC_GOLDEN_FOLDER="${PROJECT_SOURCE_DIR}/tests/deploy/golden")
   target_compile_definitions(deploy_test PRIVATE CC_SOURCE_DIR="${PROJECT_SOURCE_DIR}")

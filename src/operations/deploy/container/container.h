@@ -10,7 +10,7 @@
 
 namespace cc::deploy {
 
-// Builds the image. The build context is a copy of the source tree.
+// The Dockerfile of the repository, with the base image and the data folder of the topology.
 std::string dockerfile(const Topology& topology);
 
 // All components of the topology on one network, with one service for each host of a component. Components listen on

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/system/file.h"
 #include "operations/deploy/container/container_services.h"
 #include "operations/deploy/test_installation.h"
 
@@ -44,6 +45,7 @@ Topology everything() {
 
 void expect_files(const std::string& folder, const Topology& topology) {
   for (const RenderedFile& file : container_files(topology, "1.2.3")) {
+    if (file.path == "Dockerfile") continue;  // that of the repository
     SCOPED_TRACE(file.path);
     expect_golden("container/" + folder + "/" + file.path, file.content);
   }
@@ -64,17 +66,27 @@ TEST(Container, UsesHealthCheckAndBaseImageOfTheTopology) {
                                      .interval = std::chrono::seconds(10),
                                      .timeout = std::chrono::milliseconds(1'500),
                                      .retries = 2};
-  const std::string file = dockerfile(topology);
-  EXPECT_THAT(file, HasSubstr("FROM debian:trixie-slim AS build"));
-  EXPECT_THAT(file, HasSubstr("HEALTHCHECK --interval=10s --timeout=1500ms --start-period=20s --retries=2 \\\n"
-                              "  CMD [\"/app/config-center\", \"health\"]"));
+  EXPECT_THAT(dockerfile(topology), HasSubstr("\nARG BASE_IMAGE=debian:trixie-slim\n"));
+  EXPECT_THAT(compose_file(topology), HasSubstr("interval: 10s\n    timeout: 1500ms\n    retries: 2\n"));
   EXPECT_THAT(compose_file(topology), HasSubstr("test: [\"CMD\", \"/app/config-center\", \"health\"]"));
+}
+
+TEST(Container, HasTheDockerfileOfTheRepository) {
+  EXPECT_EQ(dockerfile(one_node()),
+            "# Made by: config-center container dockerfile\n" + read_file(CC_SOURCE_DIR "/Dockerfile").value());
+}
+
+TEST(Container, AddsAnotherDataFolderToTheImage) {
+  Topology topology = one_node();
+  topology.app.data_dir = "/srv/data";
+  EXPECT_THAT(dockerfile(topology),
+              testing::EndsWith("--chown=10001:10001 [\"/images/server/var/lib/config-center\", \"/srv/data\"]\n"
+                                "ENV DATA_DIR=\"/srv/data\"\n"));
 }
 
 TEST(Container, RunsAHealthCheckWithShellSyntaxInAShell) {
   Topology topology = one_node();
   topology.container.health_check.command = {"test \"$(date +%u)\" = 7 || /app/config-center health"};
-  EXPECT_THAT(dockerfile(topology), HasSubstr("\n  CMD test \"$(date +%u)\" = 7 || /app/config-center health\n"));
   EXPECT_THAT(compose_file(topology),
               HasSubstr(R"(test: ["CMD-SHELL", "test \"$$(date +%u)\" = 7 || /app/config-center health"])"));
 }
@@ -82,7 +94,6 @@ TEST(Container, RunsAHealthCheckWithShellSyntaxInAShell) {
 TEST(Container, RunsAHealthCheckThatIsAListWithoutAShell) {
   Topology topology = one_node();
   topology.container.health_check.command = {"/app/check", "two words", "$HOME"};
-  EXPECT_THAT(dockerfile(topology), HasSubstr(R"(CMD ["/app/check", "two words", "$HOME"])"));
   EXPECT_THAT(compose_file(topology), HasSubstr(R"(test: ["CMD", "/app/check", "two words", "$$HOME"])"));
 }
 
