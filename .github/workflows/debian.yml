@@ -12,6 +12,10 @@ on:
         description: Shell command, run as root in the clone
         type: string
         required: true
+      keep:
+        description: Folder that becomes the artifact "kept"
+        type: string
+        default: ""
 
 permissions:
   contents: read
@@ -55,6 +59,13 @@ jobs:
         env:
           COMMAND: ${{ inputs.command }}
         run: bash -c "$COMMAND"
+
+      - if: ${{ inputs.keep }}
+        uses: actions/upload-artifact@v5
+        with:
+          name: kept
+          path: ${{ inputs.keep }}
+          if-no-files-found: error
 
       - name: Save the compiler's cache
         if: ${{ !cancelled() && github.event_name == 'push' && github.ref_type == 'branch' }}

@@ -1,0 +1,41 @@
+"""Fixtures for the tests with real containers: script/test --containers."""
+
+import contextlib
+import os
+import pathlib
+import subprocess
+import sys
+
+sys.path.append(str(pathlib.Path(__file__).parent.parent / "integration"))
+
+import pytest
+
+from docker_bed import Docker
+from node import BINARY
+
+ROOT = pathlib.Path(__file__).parent.parent.parent
+
+
+def pytest_addoption(parser):
+    parser.addoption("--from-source", action="store_true", help="also compile the program in a container")
+
+
+@pytest.fixture(scope="session")
+def packages(tmp_path_factory):
+    """The folder with the output of script/package."""
+    if given := os.environ.get("CONFIG_CENTER_TEST_PACKAGES"):
+        return pathlib.Path(given).resolve()
+    folder, agent = tmp_path_factory.mktemp("packages"), pathlib.Path(BINARY).with_name("config-center-agent")
+    subprocess.run([ROOT / "script/package", "--binary", BINARY, "--agent", agent, "--output", folder], check=True)
+    return folder
+
+
+@pytest.fixture(scope="session")
+def docker(packages, tmp_path_factory):
+    """A daemon with the images config-center and config-center-agent, which are built from the package."""
+    [archive] = packages.glob("config-center-images-*.tgz")
+    with contextlib.closing(Docker(tmp_path_factory.mktemp("docker"))) as docker:
+        for arguments in (["-t", "config-center"], ["-t", "config-center-agent", "--target", "agent"]):
+            with archive.open("rb") as context:
+                docker("build", *arguments, "-", stdin=context)
+        yield docker
