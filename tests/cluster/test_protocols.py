@@ -1,9 +1,7 @@
 """Clients of Consul, Apollo, Spring Cloud Config and Nacos that use one node after the other while nodes fail: none
 gets an old value after a new one, and each gets the last change."""
 
-import hashlib
 import http.client
-import json
 import random
 import threading
 import time
@@ -12,67 +10,10 @@ import urllib.parse
 import pytest
 
 from client import Client
+from followers import APP, Apollo, Consul, Nacos, Spring
 from node import PATIENCE, wait_until
 
-APP = "dev/shop/default/application.properties"
 CHANGES = 60
-
-
-def number_in(text):
-    return int(text.strip().removeprefix("n="))
-
-
-class Consul:
-    """Waits with the last index, and then reads from another node."""
-
-    def __init__(self):
-        self.index = 0
-
-    def read(self, ask):
-        waited = ask(f"/v1/kv/{APP}", raw="", index=self.index, wait="1s")
-        self.index = int(waited.headers["X-Consul-Index"])
-        yield waited.headers["X-Consul-KnownLeader"] == "true", number_in(waited.body.decode())
-        again = ask(f"/v1/kv/{APP}", raw="")
-        yield again.headers["X-Consul-KnownLeader"] == "true", number_in(again.body.decode())
-
-
-class Apollo:
-    """Waits for a notification, and then reads the config from another node."""
-
-    def __init__(self):
-        self.id, self.messages = -1, None
-
-    def read(self, ask):
-        followed = json.dumps([{"namespaceName": "application", "notificationId": self.id}])
-        news = ask("/apollo/dev/notifications/v2", appId="shop", cluster="default", notifications=followed)
-        if news.status == 304:
-            return
-        self.id, self.messages = news.json()[0]["notificationId"], news.json()[0]["messages"]
-        read = ask("/apollo/dev/configs/shop/default/application", messages=json.dumps(self.messages))
-        yield "X-Config-Stale" not in read.headers, int(read.json()["configurations"]["n"])
-
-
-class Spring:
-    """Reads everything, as an application does at its start and at each refresh."""
-
-    def read(self, ask):
-        read = ask("/spring/dev/shop/default")
-        yield "X-Config-Stale" not in read.headers, int(read.json()["propertySources"][0]["source"]["n"])
-
-
-class Nacos:
-    """Waits with the MD5 of its text, and then reads again, elsewhere."""
-
-    def __init__(self):
-        self.text = ""
-
-    def read(self, ask):
-        md5 = hashlib.md5(self.text.encode()).hexdigest() if self.text else ""
-        listened = urllib.parse.urlencode({"Listening-Configs": f"application.properties\2shop\2{md5}\1"}).encode()
-        if ask("/nacos/v1/cs/configs/listener", listened, headers={"Long-Pulling-Timeout": "1"}).body:
-            read = ask("/nacos/v1/cs/configs", dataId="application.properties", group="shop")
-            self.text = read.body.decode()
-            yield "X-Config-Stale" not in read.headers, number_in(self.text)
 
 
 @pytest.mark.parametrize("protocol", [Consul, Apollo, Spring, Nacos])

@@ -7,6 +7,7 @@ import pathlib
 import secrets
 import subprocess
 import time
+import types
 
 import yaml
 
@@ -42,16 +43,6 @@ def eventually(true, what):
                 return result
         assert time.monotonic() < end, f"{what}: not within {TIMEOUT} s"
         time.sleep(1)
-
-
-def merged(base, changes):
-    """As Helm merges values."""
-    both = {
-        name: merged(base[name], value)
-        for name, value in changes.items()
-        if isinstance(value, dict) and isinstance(base.get(name), dict)
-    }
-    return {**base, **changes, **both}
 
 
 class Namespace:
@@ -102,8 +93,9 @@ class Namespace:
         return self.kubectl("exec", pod, *(["-c", container] if container else []), "--", *command)
 
     def install(self, image, values=None):
-        release = Release(self, image, values or {})
-        release.helm("install")
+        release = Release(self)
+        # The test bed has few processors for many pods.
+        release.helm("install", values, "--set=resources.requests.cpu=10m", *image_options(image))
         release.wait_writable()
         return release
 
@@ -117,31 +109,25 @@ class Namespace:
 
 
 class Release:
-    """The release config-center of the chart. With `host` and `port` it is a node for client.Client."""
+    """A release of the chart. With `host` and `port` it is a node for client.Client."""
 
-    name, port = "config-center", 8848
+    port = 8848
 
-    def __init__(self, namespace, image, values):
-        self.namespace, self.host = namespace, f"{self.name}.{namespace.name}.svc"
+    def __init__(self, namespace, name="config-center"):
+        self.namespace, self.name, self.host = namespace, name, f"{name}.{namespace.name}.svc"
         self.url = f"http://{self.host}:{self.port}"
-        # The test bed has few processors for many pods.
-        self.values = merged({**image_values(image), "resources": {"requests": {"cpu": "10m"}}}, values)
 
-    def helm(self, verb, values=None, check=True):
-        """Installs or upgrades with the values so far and these. They are kept if it succeeds."""
-        values = merged(self.values, values or {})
-        done = run(
+    def helm(self, verb, values, *options, check=True):
+        return run(
             *("helm", verb, self.name, CHART, "--namespace", self.namespace.name),
-            *("--values", "-", "--wait", f"--timeout={TIMEOUT}s"),
-            input=json.dumps(values),
+            *("--values", "-", f"--timeout={TIMEOUT}s", *options),
+            input=json.dumps(values or {}),
             check=check,
         )
-        if done.returncode == 0:
-            self.values = values
-        return done
 
-    def upgrade(self, values):
-        self.helm("upgrade", values)
+    def upgrade(self, values, *options):
+        """Changes these values, and keeps the others."""
+        self.helm("upgrade", values, "--reuse-values", *options)
         self.wait_rolled_out()
 
     def wait_rolled_out(self):
@@ -155,7 +141,17 @@ class Release:
 
     @property
     def pods(self):
-        return [f"{self.name}-{number}" for number in range(self.values.get("replicas", 3))]
+        replicas = self.namespace.get("statefulset", self.name)["spec"]["replicas"]
+        return [f"{self.name}-{number}" for number in range(replicas)]
+
+    def node(self, pod):
+        """One pod, as a node for client.Client."""
+        return types.SimpleNamespace(host=self.namespace.get("pod", pod)["status"]["podIP"], port=self.port)
+
+    def members(self):
+        """Name → voter, observer or another membership."""
+        members = self.admin.get("/v1/cluster", expect=200).json()["members"]
+        return {member["node"]: member["membership"] for member in members}
 
     def secret(self, key):
         template = f'go-template={{{{index .data "{key}" | base64decode}}}}'
@@ -180,6 +176,6 @@ class Release:
         return run(BINARY, *arguments, env=variables, **more)
 
 
-def image_values(image):
+def image_options(image):
     repository, _, tag = image.rpartition(":")
-    return {"image": {"repository": repository, "tag": tag}}
+    return [f"--set=image.repository={repository}", f"--set-string=image.tag={tag}"]

@@ -1,0 +1,171 @@
+{{/* The name of the StatefulSet and the Service, and the start of all other names. */}}
+{{- define "config-center.name" -}}
+{{- .Values.fullnameOverride | default (contains .Chart.Name .Release.Name | ternary .Release.Name (printf "%s-%s" .Release.Name .Chart.Name)) -}}
+{{- end }}
+
+{{- define "config-center.releaseLabels" -}}
+app.kubernetes.io/name: config-center
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{/* Selectors and the labels of claims cannot be changed, so they contain no version. */}}
+{{- define "config-center.nodeLabels" -}}
+{{ include "config-center.releaseLabels" . }}
+app.kubernetes.io/component: node
+{{- end }}
+
+{{/* Name, namespace and labels of an object. Argument: (list $ SUFFIX [LABELS]). */}}
+{{- define "config-center.metadata" -}}
+{{- $ := first . -}}
+name: {{ include "config-center.name" $ }}{{ index . 1 }}
+namespace: {{ $.Release.Namespace | quote }}
+labels:
+  {{- include "config-center.releaseLabels" $ | nindent 2 }}
+  app.kubernetes.io/version: {{ $.Chart.AppVersion | quote }}
+  app.kubernetes.io/managed-by: {{ $.Release.Service }}
+  helm.sh/chart: {{ printf "%s-%s" $.Chart.Name $.Chart.Version | replace "+" "_" }}
+  {{- range slice . 2 }}{{ with . }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}{{ end }}
+{{- end }}
+
+{{/* What the containers of the nodes and of the Jobs have in common. */}}
+{{- define "config-center.container" -}}
+{{- with .Values.image -}}
+{{- $version := .digest | empty | ternary (printf ":%s" (.tag | default $.Chart.AppVersion)) (printf "@%s" .digest) -}}
+image: {{ print (list .registry .repository | compact | join "/") $version | quote }}
+imagePullPolicy: {{ .pullPolicy }}
+{{- end }}
+securityContext: {{ toJson .Values.securityContext }}
+terminationMessagePolicy: FallbackToLogsOnError
+{{- end }}
+
+{{/* The same for their pods. */}}
+{{- define "config-center.pod" -}}
+enableServiceLinks: false
+securityContext: {{ .Values.openshift | ternary (omit .Values.podSecurityContext "runAsUser" "runAsGroup" "fsGroup") .Values.podSecurityContext | toJson }}
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ quote . }}
+  {{- end }}
+{{- end }}
+{{- range $field, $value := pick .Values "nodeSelector" "tolerations" "priorityClassName" }}{{ if $value }}
+{{ $field }}: {{ toJson $value }}
+{{- end }}{{ end }}
+{{- end }}
+
+{{/* HOST:PORT at which the other nodes reach a node, with {pod} for the name of its pod. */}}
+{{- define "config-center.address" -}}
+{{- .Values.peers.address | default (printf "{pod}.%s-nodes.%s.svc.%s:7848" (include "config-center.name" .) .Release.Namespace .Values.clusterDomain) -}}
+{{- end }}
+
+{{/* NODE@HOST:PORT of all pods, comma-separated. */}}
+{{- define "config-center.nodes" -}}
+{{- range until (int .Values.replicas) }}
+{{- $pod := printf "%s-%d" (include "config-center.name" $) . }}
+{{- if . }},{{ end }}{{ $pod }}@{{ include "config-center.address" $ | replace "{pod}" $pod }}
+{{- end }}
+{{- end }}
+
+{{/* Matches the voters of this release at any size, and no observer of another release. */}}
+{{- define "config-center.voterPattern" -}}
+{{ include "config-center.name" . }}-[0-9]
+{{- end }}
+
+{{- define "config-center.site" -}}
+{{ dig "raft" "site" (include "config-center.name" .) .Values.settings }}
+{{- end }}
+
+{{/* The Secret with the certificate; empty without TLS. */}}
+{{- define "config-center.tlsSecret" -}}
+{{- if .Values.tls.certManager.issuerRef }}{{ include "config-center.name" . }}-tls{{ else }}{{ .Values.tls.existingSecret }}{{ end -}}
+{{- end }}
+
+{{- define "config-center.scheme" -}}
+http{{ if include "config-center.tlsSecret" . }}s{{ end }}
+{{- end }}
+
+{{/* The URL of the nodes inside Kubernetes. */}}
+{{- define "config-center.url" -}}
+{{- $host := .Values.tls.host | default (printf "%s.%s.svc" (include "config-center.name" .) .Release.Namespace) -}}
+{{ include "config-center.scheme" . }}://{{ $host }}:{{ .Values.service.port }}
+{{- end }}
+
+{{/* How a Job reaches the nodes, as JSON. */}}
+{{- define "config-center.connection" -}}
+{{- $needsCertificate := dig "server" "tls" "client_ca_file" "" .Values.settings | empty | not -}}
+{{ dict "url" (include "config-center.url" .) "tlsSecret" (include "config-center.tlsSecret" .) "caKey" .Values.tls.caKey "needsCertificate" $needsCertificate | toJson }}
+{{- end }}
+
+{{/* The ports for clients, as YAML: name → {container, service, node}. */}}
+{{- define "config-center.ports" -}}
+{{- $service := .Values.service -}}
+http: {container: 8848, service: {{ $service.port }}, node: {{ $service.nodePort }}}
+{{- if dig "protocols" "nacos" true .Values.settings }}
+nacos-grpc: {container: 9848, service: {{ add $service.port 1000 }}, node: {{ if $service.nodePort }}{{ add $service.nodePort 1000 }}{{ else }}0{{ end }}}
+{{- end }}
+{{- range $protocol := list "apollo" "spring" }}
+{{- with dig "protocols" (print $protocol "_port") 0 $.Values.settings | int }}
+{{ $protocol }}: {container: {{ . }}, service: {{ . }}, node: 0}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* All secret settings, as YAML: name → {secret, key}. `generated` marks those that the chart creates. */}}
+{{- define "config-center.secrets" -}}
+{{- $all := dict -}}
+{{- $needed := list "raft_secret" "security_jwt_secret" "security_encryption_key" -}}
+{{- range .Values.observer.enabled | ternary $needed (append $needed "admin_password") }}
+{{- $_ := set $all . (dict "secret" ($.Values.existingSecret | default (include "config-center.name" $)) "key" . "generated" (not $.Values.existingSecret)) -}}
+{{- end }}
+{{- range $name, $source := .Values.secrets }}
+{{- $_ := set $all $name (dict "secret" $source.existingSecret "key" ($source.key | default $name)) -}}
+{{- end }}
+{{- toYaml $all -}}
+{{- end }}
+
+{{/* The variables for such a map of secrets, and the volume with their files. */}}
+{{- define "config-center.secretVariables" -}}
+{{- range $name, $_ := . }}
+- {name: CONFIG_CENTER_{{ upper $name }}_FILE, value: /secrets/{{ $name }}}
+{{- end }}
+{{- end }}
+
+{{- define "config-center.secretVolume" -}}
+- name: secrets
+  projected:
+    defaultMode: 288 # 0440
+    sources:
+      {{- range $name, $source := . }}
+      - secret: {name: {{ quote $source.secret }}, items: [{key: {{ quote $source.key }}, path: {{ $name }}}]}
+      {{- end }}
+{{- end }}
+
+{{/* The settings file: the value `settings` with the chart's additions. */}}
+{{- define "config-center.settings" -}}
+{{- $name := include "config-center.name" . -}}
+{{- $given := .Values.settings -}}
+{{- $own := dict "raft" (dict "listen" "0.0.0.0:7848" "site" (include "config-center.site" .)) -}}
+{{- if .Values.observer.enabled }}
+  {{- $_ := set $own.raft "join_as" "observer" -}}
+{{- else }}
+  {{- $_ := merge $own.raft (dict "join_as" "voter" "admit_voters" (include "config-center.voterPattern" .)) -}}
+{{- end }}
+{{- if include "config-center.tlsSecret" . }}
+  {{- $_ := set $own "server" (dict "tls" (dict "certificate_file" "/tls/tls.crt" "key_file" "/tls/tls.key")) -}}
+{{- end }}
+{{- if dig "security" "anonymous_read" false $given }}
+  {{- $hosts := list (dig "security" "anonymous_hosts" "" $given | join ",") .Values.ingress.host -}}
+  {{- $hosts = concat $hosts (list (printf "%s.%s" $name .Release.Namespace) (printf "%s.%s.svc.%s" $name .Release.Namespace .Values.clusterDomain)) -}}
+  {{- $_ := set $own "security" (dict "anonymous_hosts" (compact $hosts | join ",")) -}}
+{{- end }}
+{{- if .Values.serviceAccountTokens.enabled }}
+  {{- /* Rules name the issuer. Under the voters' name for it, pods of another cluster would get the rights of theirs. */ -}}
+  {{- $issuer := .Values.observer.enabled | ternary (dict "name" (include "config-center.site" .) "issuer" "kubernetes") "kubernetes" -}}
+  {{- $issuers := dig "workloads" "issuers" list $given -}}
+  {{- if kindIs "string" $issuers }}{{ $issuers = nospace $issuers | splitList "," | compact }}{{ end -}}
+  {{- $_ := set $own "workloads" (dict "issuers" (append $issuers $issuer | uniq)) -}}
+{{- end }}
+{{- mergeOverwrite (dict "app_env" "production") (deepCopy $given) $own | toYaml -}}
+{{- end }}

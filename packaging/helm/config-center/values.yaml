@@ -1,0 +1,177 @@
+# The guide is docs/kubernetes.md. Each node also serves it, at /docs/kubernetes.html.
+
+# Number of nodes: 1, 3, 5 or 7 voters, or any number of observers. Change it with `helm upgrade`, not `kubectl scale`.
+replicas: 3
+
+image:
+  registry: ""
+  repository: config-center
+  # Empty: the version of the chart.
+  tag: ""
+  # "sha256:...". It has priority over the tag.
+  digest: ""
+  pullPolicy: IfNotPresent
+  # Names of Secrets.
+  pullSecrets: []
+
+# The settings file of the nodes (docs/settings.md). A change restarts them one after the other. PostgreSQL and Redis are
+# optional, and are not installed: name yours in `database` and `cache`.
+#   settings:
+#     log: {level: debug}
+#     backup: {storage: {type: s3, path: my-bucket/config-center}}
+settings: {}
+
+# A Secret with the keys raft_secret, security_jwt_secret, security_encryption_key and admin_password.
+# Empty: the first installation generates one with the name of the release. `helm uninstall` does not delete it.
+existingSecret: ""
+# Secret settings from other Secrets, also the four above. The name is that of the setting, with _ for each dot.
+#   secrets:
+#     database_password: {existingSecret: postgres, key: password}
+#     backup_storage_credentials: {existingSecret: s3}    # the default key is the name
+secrets: {}
+
+# Restores a backup from settings.backup.storage if all volumes are empty: "latest", or its name.
+restoreFrom: ""
+# After the loss of the majority of the volumes: the value for raft.recover that the nodes print in their log.
+recover: ""
+
+# Accept tokens of this Kubernetes cluster's service accounts, where an access key has a rule for them (docs/workloads.md).
+serviceAccountTokens:
+  enabled: true
+
+# HTTPS for clients, from an existing Secret or from cert-manager. The nodes use a renewed certificate without a restart.
+tls:
+  existingSecret: ""
+  certManager:
+    # For example {kind: ClusterIssuer, name: company}.
+    issuerRef: {}
+    # Besides the names of the Service.
+    dnsNames: []
+  # The chart's Jobs verify the certificate. This key of the Secret has their CA certificates; empty: the public ones.
+  caKey: ca.crt
+  # A name in the certificate by which the Jobs reach the nodes. Empty: NAME.NAMESPACE.svc.
+  host: ""
+
+service:
+  type: ClusterIP
+  # Clients of Nacos also use the port that is 1000 higher. The chart opens it, also for nodePort.
+  port: 8848
+  nodePort: 0
+  annotations: {}
+  # Further fields of the Service, such as loadBalancerSourceRanges.
+  spec: {}
+
+# An Ingress carries only HTTP. Clients of Nacos 2 and 3 also need gRPC, so they must use the Service.
+ingress:
+  enabled: false
+  host: ""
+  className: ""
+  tlsSecret: ""
+  annotations: {}
+
+persistence:
+  # A change needs the steps in "Enlarge the volumes" of the guide.
+  size: 10Gi
+  # Empty: the default class.
+  storageClass: ""
+
+# Makes this release a site of observers: nodes with all data that do not vote.
+observer:
+  enabled: false
+  # NODE@HOST:PORT of the voters.
+  voters: []
+
+# How the nodes reach each other. Only needed with observers in another Kubernetes cluster.
+peers:
+  # HOST:PORT of a node, with {pod} for the name of its pod. Empty: its name in the headless Service.
+  address: ""
+  # A Service for port 7848 of each pod. {pod} is also replaced in the annotations.
+  services:
+    enabled: false
+    type: LoadBalancer
+    annotations: {}
+
+networkPolicy:
+  enabled: true
+  # Each list is the `from` of a rule. Empty: all may reach the ports for clients and the metrics.
+  clientsFrom: []
+  metricsFrom: []
+  # Who may reach port 7848 besides the nodes of this release: the nodes of other sites.
+  peersFrom: []
+
+monitoring:
+  # The label `job`. Each installation in one Prometheus needs its own; observers have that of their voters.
+  job: config-center
+  # PodMonitor and PrometheusRule need the Prometheus Operator. It selects them by their labels.
+  podMonitor:
+    enabled: false
+    labels: {}
+    # Further fields of the endpoint, such as interval or tlsConfig.
+    endpoint: {}
+  rules:
+    enabled: false
+    labels: {}
+    # Start of the links to the runbooks. Empty: the URL of the Ingress, else that of the Service.
+    url: ""
+    # The longest time between two backups of settings.backup.schedule.
+    backupIntervalSeconds: 86400
+  # A ConfigMap for the sidecar of Grafana's chart.
+  dashboards:
+    enabled: false
+    labels: {grafana_dashboard: "1"}
+
+# The Jobs that run before and after an installation, an upgrade or a rollback.
+hooks:
+  # Refuse an upgrade unless all voters are healthy. Kubernetes would stop a healthy pod although another one is down.
+  checkHealth: true
+  # How long the check waits for that.
+  healthTimeout: 30s
+  # How long nodes may take to join and catch up. Helm's own --timeout is 5m.
+  membersTimeout: 10m
+  podAnnotations: {}
+
+# The nodes choose their threads and buffers by the limits.
+resources:
+  requests: {cpu: 100m, memory: 256Mi}
+  limits: {memory: 1Gi}
+
+# Spreads the pods over machines and zones: preferred, required or none. Use `required` in production.
+spread:
+  machines: preferred
+  zones: preferred
+podDisruptionBudget:
+  enabled: true
+nodeSelector: {}
+tolerations: []
+affinity: {}
+priorityClassName: ""
+# At least server.drain and server.stop_timeout together, plus 5.
+terminationGracePeriodSeconds: 30
+
+# Leaves out the numbers of the user and the groups, which OpenShift assigns.
+openshift: false
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+securityContext:
+  readOnlyRootFilesystem: true
+  allowPrivilegeEscalation: false
+  capabilities: {drop: [ALL]}
+serviceAccount:
+  annotations: {}
+
+podLabels: {}
+podAnnotations: {}
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+extraContainers: []
+extraInitContainers: []
+
+# Replaces the name of all objects. It cannot be changed later.
+fullnameOverride: ""
+clusterDomain: cluster.local

@@ -1,0 +1,275 @@
+"""The objects that the Helm chart renders. tests/kubernetes installs them on a real Kubernetes."""
+
+import functools
+import json
+import pathlib
+import re
+import secrets
+import shutil
+import subprocess
+
+import pytest
+import yaml
+
+from authority import Authority
+from conda_packages import FOLDER
+from machine import cannot
+from node import BINARY, environment
+
+ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
+CHART = ROOT / "packaging/helm/config-center"
+EXAMPLES = {
+    name: yaml.safe_load(text)
+    for name, text in re.findall(r"^```yaml\n# (\S+)\n(.*?)^```$", (ROOT / "docs/kubernetes.md").read_text(), re.S | re.M)
+}
+EVERYTHING = {
+    "replicas": 5,
+    "image": {"registry": "registry.example.com/team", "tag": "1", "pullSecrets": ["pull"]},
+    "settings": {
+        "history": {"releases": 1_000_000},
+        "server": {"tls": {"client_ca_file": "/tls/ca.crt"}},
+        "security": {"anonymous_read": True, "anonymous_hosts": "own.example.com"},
+        "protocols": {"apollo_port": 8080, "apollo_environment": "dev"},
+        "monitoring": {"tls": True},
+        "backup": {"storage": {"type": "s3", "path": "bucket"}},
+        "workloads": {"issuers": ["github"]},
+    },
+    "serviceAccountTokens": {"enabled": False},
+    "existingSecret": "own",
+    "secrets": {"security_encryption_key": {"existingSecret": "vault", "key": "k"}},
+    "restoreFrom": "latest",
+    "tls": {"certManager": {"issuerRef": {"kind": "ClusterIssuer", "name": "company"}}},
+    "service": {"type": "NodePort", "port": 443, "nodePort": 30848},
+    "ingress": {"enabled": True, "host": "config.example.com", "tlsSecret": "public"},
+    "networkPolicy": {"clientsFrom": [{"namespaceSelector": {}}]},
+    "monitoring": {
+        "job": "second",
+        "podMonitor": {"enabled": True, "labels": {"release": "prometheus"}, "endpoint": {"interval": "10s"}},
+        "rules": {"enabled": True, "backupIntervalSeconds": 7 * 86400 * 2},
+        "dashboards": {"enabled": True},
+    },
+    "openshift": True,
+    "podLabels": {"team": "platform"},
+    "podAnnotations": {"a": "b"},
+    "tolerations": [{"operator": "Exists"}],
+    "extraEnv": [{"name": "TZ", "value": "UTC"}],
+    "extraVolumes": [{"name": "more", "emptyDir": {}}],
+    "extraVolumeMounts": [{"name": "more", "mountPath": "/more"}],
+}
+VALUES = {"defaults": {}, "one node": {"replicas": 1}, "everything": EVERYTHING, **EXAMPLES}
+each_example = pytest.mark.parametrize("example", VALUES)
+
+
+def helm(*arguments, values=None):
+    program = shutil.which("helm") or max(FOLDER.glob("kubernetes-helm-*/bin/helm"), default=None)
+    if not program:
+        cannot("Helm is not installed: install it, or install micromamba and run script/bootstrap")
+    command = [program, *arguments, "--namespace=space", "--kube-version=1.34.0", "--values=-"]
+    return subprocess.run(command, input=json.dumps(values or {}), capture_output=True, text=True)
+
+
+def render(values, release="cc"):
+    """(kind, name) → object."""
+    done = helm("template", release, CHART, values=values)
+    assert done.returncode == 0, done.stderr
+    objects = filter(None, yaml.load_all(done.stdout, yaml.CSafeLoader))
+    return {(each["kind"], each["metadata"]["name"].removeprefix("cc-config-center")): each for each in objects}
+
+
+@functools.cache
+def rendered(example):
+    return render(VALUES[example])
+
+
+def pods(objects):
+    return [each["spec"]["template"] for (kind, _), each in objects.items() if kind in ("StatefulSet", "Job")]
+
+
+def node_pod(objects):
+    return objects["StatefulSet", ""]["spec"]["template"]
+
+
+def program(*arguments, home, **variables):
+    return subprocess.run([BINARY, *arguments], env=environment(home, **variables), capture_output=True, text=True)
+
+
+def test_version_rules_and_dashboards_are_those_of_the_source():
+    done = subprocess.run([ROOT / "script/chart", "--check", BINARY], capture_output=True, text=True)
+    assert done.returncode == 0, done.stderr
+
+
+def test_lint():
+    done = helm("lint", "--strict", CHART, values=EVERYTHING)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+@each_example
+def test_the_program_accepts_what_a_pod_gives_it(example, tmp_path):
+    objects = rendered(example)
+    [container] = node_pod(objects)["spec"]["containers"]
+    variables = objects["ConfigMap", "-start"]["data"] | {
+        each["name"]: each.get("value", "cc-config-center-0") for each in container["env"]
+    }
+    files = {"/settings/config.yaml": objects["ConfigMap", ""]["data"]["config.yaml"]}
+    [volume] = [each["projected"] for each in node_pod(objects)["spec"]["volumes"] if each["name"] == "secrets"]
+    for name in (source["secret"]["items"][0]["path"] for source in volume["sources"]):
+        files[f"/secrets/{name}"] = "KEY SECRET" if "credentials" in name else secrets.token_hex(32)
+    authority = Authority(tmp_path)
+    for name, file in zip(("ca.crt", "tls.crt", "tls.key"), (authority.certificate, *authority.issue("node", days=30))):
+        files[f"/tls/{name}"] = file.read_text()
+
+    def here(text):
+        text = text.replace("$(CONFIG_CENTER_RAFT_NODE_ID)", "cc-config-center-0")
+        return re.sub(r"/(settings|secrets|tls)/", rf"{tmp_path}/\1/", text)
+
+    for name, text in files.items():
+        file = pathlib.Path(here(name))
+        file.parent.mkdir(exist_ok=True)
+        file.touch(0o600)
+        file.write_text(here(text))
+    variables = {name: here(value) for name, value in variables.items()} | {"DATA_DIR": str(tmp_path / "data")}
+    # `config check` would also look up the names of pods, and read the token of one.
+    done = program("config", "show", home=tmp_path, **variables)
+    assert done.returncode == 0, done.stderr
+    settings = yaml.safe_load(done.stdout)
+    assert settings["app_env"] == "production" and settings["security"]["encryption_key"] == "***"
+
+
+def test_the_program_has_the_commands_and_options_of_the_jobs(tmp_path):
+    jobs = [pod["spec"]["containers"][0] for pod in pods(rendered("defaults"))]
+    for arguments in (job["args"] for job in jobs if "args" in job):
+        usage = program(*arguments[:2], "--help", home=tmp_path).stdout
+        assert f"config-center {' '.join(arguments[:2])} " in usage
+        assert {each.partition("=")[0] for each in arguments if each.startswith("--")} <= {*re.findall(r"--[\w-]+", usage)}
+
+
+@each_example
+def test_all_pods_are_restricted(example):
+    for pod in (each["spec"] for each in pods(rendered(example))):
+        context = pod["securityContext"]
+        assert context["runAsNonRoot"] and context["seccompProfile"] == {"type": "RuntimeDefault"}
+        assert ("runAsUser" in context) == ("fsGroup" in context) == (not VALUES[example].get("openshift"))
+        volumes = {volume["name"]: set(volume) - {"name"} for volume in pod.get("volumes", ())}
+        assert set().union(*volumes.values()) <= {"configMap", "downwardAPI", "emptyDir", "projected", "secret"}
+        for container in pod["containers"]:
+            assert container["securityContext"] == {
+                "allowPrivilegeEscalation": False,
+                "capabilities": {"drop": ["ALL"]},
+                "readOnlyRootFilesystem": True,
+            }
+            assert {mount["name"] for mount in container.get("volumeMounts", ())} <= {*volumes, "data"}
+
+
+def test_rendering_is_repeatable_and_contains_no_secret():
+    assert render({}) == rendered("defaults")
+    assert "Secret" not in {kind for kind, _ in rendered("defaults")}
+
+
+def test_only_secrets_that_the_user_does_not_bring_are_generated():
+    objects = render({"secrets": {"admin_password": {"existingSecret": "own"}}})
+    arguments = objects["Job", "-secrets"]["spec"]["template"]["spec"]["containers"][0]["args"]
+    assert "--key=raft_secret" in arguments and "--key=admin_password" not in arguments
+    assert not {"Role", "RoleBinding"} & {kind for kind, _ in rendered("everything")}
+
+
+def test_settings_restart_the_pods_and_the_number_of_nodes_does_not():
+    before = node_pod(rendered("defaults"))
+    assert node_pod(render({"replicas": 5, "recover": "a:1:2:3", "restoreFrom": "/file"})) == before
+    assert node_pod(render({"settings": {"log": {"level": "debug"}}})) != before
+
+
+def test_fields_that_kubernetes_cannot_change_depend_only_on_the_name():
+    labels = {
+        "app.kubernetes.io/name": "config-center",
+        "app.kubernetes.io/instance": "cc",
+        "app.kubernetes.io/component": "node",
+    }
+    spec = rendered("everything")["StatefulSet", ""]["spec"]
+    assert spec["selector"] == {"matchLabels": labels}
+    assert spec["volumeClaimTemplates"][0]["metadata"] == {"name": "data", "labels": labels}
+    assert (spec["podManagementPolicy"], spec["serviceName"]) == ("Parallel", "cc-config-center-nodes")
+    assert [labels.items() <= pod["metadata"]["labels"].items() for pod in pods(rendered("everything"))].count(True) == 1
+
+
+def test_settings_of_the_user_and_of_the_chart_are_merged():
+    given = {"security": EVERYTHING["settings"]["security"], "workloads": {"issuers": "github, gitlab"}}
+    settings = yaml.safe_load(render({"settings": given})["ConfigMap", ""]["data"]["config.yaml"])
+    assert {"own.example.com", "cc-config-center.space"} <= {*settings["security"]["anonymous_hosts"].split(",")}
+    assert settings["workloads"]["issuers"] == ["github", "gitlab", "kubernetes"]
+
+
+def test_ports_of_nacos_differ_by_1000():
+    ports = rendered("everything")["Service", ""]["spec"]["ports"]
+    assert {port["name"]: (port["port"], port.get("nodePort")) for port in ports} == {
+        "http": (443, 30848),
+        "nacos-grpc": (1443, 31848),
+        "apollo": (8080, None),
+    }
+
+
+def test_only_nodes_reach_the_port_of_raft():
+    policy = rendered("defaults")["NetworkPolicy", ""]["spec"]
+    [rule] = [each for each in policy["ingress"] if {"port": 7848} in each["ports"]]
+    assert rule["from"] == [{"podSelector": policy["podSelector"]}]
+
+
+def test_rules_and_dashboards_use_the_labels_of_the_monitor(tmp_path):
+    objects = rendered("everything")
+    [endpoint] = objects["PodMonitor", ""]["spec"]["podMetricsEndpoints"]
+    assert {"action": "replace", "targetLabel": "job", "replacement": "second"} in endpoint["relabelings"]
+    groups = objects["PrometheusRule", ""]["spec"]["groups"]
+    rules = [rule for group in groups for rule in group["rules"]]
+    queries = [rule["expr"] for rule in rules] + [
+        target["expr"]
+        for text in objects["ConfigMap", "-dashboards"]["data"].values()
+        for panel in json.loads(text)["panels"]
+        for target in panel["targets"]
+    ]
+    assert set(re.findall(r'job="([^"]*)"', " ".join(queries))) == {"second"} and "vector(1209600)" in queries
+    for alert in (rule for rule in rules if "alert" in rule):
+        assert alert["annotations"]["runbook_url"].startswith("https://config.example.com/docs/runbooks.html#")
+    (tmp_path / "rules.yaml").write_text(yaml.safe_dump({"groups": groups}))
+    subprocess.run(["promtool", "check", "rules", tmp_path / "rules.yaml"], check=True)
+
+
+def test_every_secret_setting_is_refused_in_the_config_map(tmp_path):
+    reference = program("config", "reference", home=tmp_path).stdout
+    names = re.findall(r"^\| `([\w.]+)` .*; secret \|$", reference, re.M)
+    refusals = (CHART / "templates/refusals.yaml").read_text()
+    assert names and [name for name in names if f'"{name}"' not in refusals] == []
+
+
+OBSERVERS = EXAMPLES["observers.yaml"]
+
+
+@pytest.mark.parametrize(
+    ("values", "words"),
+    [
+        ({"replicas": 4}, "1, 3, 5 or 7 voters"),
+        ({"replica": 3}, "replica"),
+        ({"persistence": {"size": "ten"}}, "size"),
+        ({"fullnameOverride": "a.b"}, "contain no dot"),
+        ({"settings": {"raft": {"peers": "a@b:1"}}}, "settings.raft.peers cannot be set. Use replicas"),
+        ({"settings": {"monitoring": {"enabled": False}}}, "The probes need"),
+        ({"settings": {"database": {"password": "x"}}}, "secrets.database_password.existingSecret"),
+        ({"settings": {"backup": {"archive": "included"}}}, "no pg_dump"),
+        ({"settings": {"monitoring": {"tls": True}}}, "there is no certificate"),
+        ({"tls": {"existingSecret": "a", "certManager": {"issuerRef": {"name": "b"}}}}, "only one certificate"),
+        ({"service": {"type": "NodePort"}}, "differ by 1000"),
+        ({"service": {"nodePort": 30848}}, "no effect with the type ClusterIP"),
+        ({"ingress": {"enabled": True}}, "Set ingress.host"),
+        ({"restoreFrom": "latest"}, "Set settings.backup.storage"),
+        ({"peers": {"address": "one.example.com:7848"}}, "each pod its own host name"),
+        ({"monitoring": {"rules": {"enabled": True}}}, "Set monitoring.podMonitor.enabled"),
+        ({"podLabels": {"app.kubernetes.io/name": "x"}}, "selects its pods by it"),
+        ({"observer": {"enabled": True}}, "Set observer.voters"),
+        ({"observer": {"voters": ["a@b:1"]}}, "Set observer.enabled"),
+        ({**OBSERVERS, "existingSecret": ""}, "Copy their Secret"),
+        ({**OBSERVERS, "fullnameOverride": "config-center"}, "the names of the voters"),
+        ({**OBSERVERS, "networkPolicy": {}}, "networkPolicy.peersFrom"),
+        ({**OBSERVERS, "recover": "x"}, "in the release of the voters"),
+    ],
+)
+def test_wrong_values_are_refused(values, words):
+    done = helm("template", "cc", CHART, values=values)
+    assert done.returncode != 0 and words in done.stderr, done.stderr

@@ -1,0 +1,138 @@
+"""The ways to install the chart."""
+
+import contextlib
+import json
+import socket
+import ssl
+import subprocess
+
+import pytest
+import yaml
+
+from authority import Authority
+from client import Client, config
+from followers import APP
+from guide import follow, use_as_default, values_file
+from kube import Release, eventually
+from object_stores import BUCKET, Swift
+from traffic import VALUES, Traffic
+
+
+@pytest.fixture(scope="module", autouse=True)
+def default_image(images):
+    use_as_default(images.server)
+
+
+@pytest.fixture
+def object_store(namespace, tmp_path):
+    """The settings of an S3 server that pods can reach."""
+    [address] = [
+        each["address"] for each in namespace.get("nodes")[0]["status"]["addresses"] if each["type"] == "InternalIP"
+    ]
+    with contextlib.closing(Swift(tmp_path / "swift")) as swift:
+        listen = f"TCP-LISTEN:{swift.port},bind={address},fork"
+        with subprocess.Popen(["socat", listen, f"TCP:127.0.0.1:{swift.port}"]) as relay:
+            yield {"type": "s3", "path": BUCKET, "endpoint": f"http://{address}:{swift.port}"}
+            relay.terminate()
+
+
+def test_install_without_values_gives_three_nodes_with_login(namespace):
+    output = follow("install", namespace)
+    release = Release(namespace)
+    assert "Next steps" in output and release.password not in output
+    assert release.members() == dict.fromkeys(release.pods, "voter") and len(release.pods) == 3
+    assert release.cli("get", "dev/shop/default/application.yaml") == "limit: 100\n"
+    Client(release, checked=False).get(config("dev/shop/default/application.yaml"), expect=401)
+    for pod in release.pods:
+        assert namespace.get("pod", pod)["status"]["containerStatuses"][0]["restartCount"] == 0
+    assert not namespace.get("roles"), "the right to create Secrets ends with the installation"
+
+
+def test_one_node_becomes_three_and_one_again(namespace, images):
+    release = namespace.install(images.server, {**VALUES, "replicas": 1})
+    with Traffic(release):
+        release.upgrade({"replicas": 3})
+        assert release.members() == dict.fromkeys(release.pods, "voter")
+        release.upgrade({"replicas": 1})
+        assert release.members() == {"config-center-0": "voter"}
+
+
+def test_install_from_a_backup_in_an_object_store(namespace, object_store):
+    values = yaml.safe_load(values_file("values.yaml"))
+    values = {"secrets": values["secrets"], "settings": {**VALUES["settings"], "backup": {"storage": object_store}}}
+    (namespace.folder / "values.yaml").write_text(json.dumps(values))
+    follow("production", namespace, KEY_ID=Swift.USER, SECRET_KEY=Swift.KEY)
+    release = Release(namespace)
+    release.admin.publish("dev/shop/default/password", "only with the old key", secret="true")
+    with Traffic(release) as traffic:
+        pass
+    follow("backup", namespace)
+    follow("restore", namespace)
+
+    restored = Release(namespace)
+    assert restored.cli("get", "dev/shop/default/password") == "only with the old key"
+    with Traffic(restored) as later:
+        traffic.token = later.token  # a restore ends all sessions
+    traffic.check_nothing_lost(restored)
+
+    # restoreFrom is still set, and has no effect on nodes with data.
+    namespace.kubectl("delete", "pod", *restored.pods)
+    namespace.wait_ready(*restored.pods)
+    restored.wait_writable()
+    later.check_nothing_lost(restored)
+
+
+def test_tls_is_turned_on_and_the_certificate_renewed_without_a_restart(namespace, images):
+    release, authority = namespace.install(images.server), Authority(namespace.folder)
+
+    def issue():
+        certificate, key = authority.issue("tls", names=f"DNS:{release.host}")
+        follow("certificate", namespace)
+        return ssl.PEM_cert_to_DER_cert(certificate.read_text()), authority.trust((certificate, key))
+
+    def certificate_of(pod):
+        node = release.node(pod)
+        with trust.wrap_socket(
+            socket.create_connection((node.host, node.port), 10), server_hostname=release.host
+        ) as connection:
+            return connection.getpeercert(binary_form=True)
+
+    first, trust = issue()
+    tls = {"client_ca_file": "/tls/ca.crt", "plain_http_from": "all"}  # the latter for Traffic
+    release.upgrade(
+        {"tls": {"existingSecret": "config-center-tls"}, "settings": {**VALUES["settings"], "server": {"tls": tls}}}
+    )
+    assert {certificate_of(pod) for pod in release.pods} == {first}
+    with Traffic(release):
+        renewed, _ = issue()
+        # This makes the kubelet update the volume at once, instead of within a minute.
+        namespace.kubectl("annotate", "pod", *release.pods, "renewed=true")
+        eventually(lambda: {certificate_of(pod) for pod in release.pods} == {renewed}, "all use the new certificate")
+    for pod in release.pods:
+        assert namespace.get("pod", pod)["status"]["containerStatuses"][0]["restartCount"] == 0
+    release.upgrade({})  # the Jobs reach the nodes with a client certificate
+
+
+def test_observers_as_a_second_release(namespace, make_namespace, images):
+    """The test bed is one Kubernetes cluster. A namespace stands for the other one, and the Service of each pod for
+    its load balancer."""
+    voters, site = namespace.install(images.server, VALUES), make_namespace()
+    for name in ("voters.yaml", "observers.yaml"):
+        text = values_file(name).replace("main.example.com", f"{namespace.name}.svc.cluster.local")
+        values = yaml.safe_load(text.replace("singapore.example.com", f"{site.name}.svc.cluster.local"))
+        values["peers"]["services"]["type"] = "ClusterIP"
+        (namespace.folder / name).write_text(json.dumps(values))
+
+    with Traffic(voters) as traffic:
+        follow("observers", namespace, {"main": namespace, "singapore": site})
+    observers = {"config-center-singapore-0": "observer", "config-center-singapore-1": "observer"}
+    assert voters.members() == dict.fromkeys(voters.pods, "voter") | observers
+
+    release = Release(site, "config-center-singapore")
+    traffic.check_nothing_lost(release)
+    client = Client(release, traffic.token, checked=False)
+    client.publish(APP, "n=0\n")
+    assert voters.admin.read(APP, consistency="strong").text == "n=0\n"
+
+    voters.upgrade({})
+    assert voters.members().items() >= observers.items(), "the Jobs of the voters leave the observers alone"

@@ -1,0 +1,137 @@
+"""What happens to three nodes in their life, under publishes and watchers of each protocol. The tests share one
+release, and each leaves it healthy."""
+
+import os
+
+import pytest
+
+from guide import follow
+from images import load_images
+from kube import TESTKUBE, Release, eventually, run
+from traffic import VALUES, Traffic
+
+LONGEST_PAUSE = 1.1  # seconds without a change in a rolling update
+
+
+@pytest.fixture(scope="module")
+def release(make_namespace, images):
+    return make_namespace().install(images.server, VALUES)
+
+
+@pytest.fixture
+def other_image(images, tmp_path):
+    """That of the program in CONFIG_CENTER_OTHER_BINARY. Without one, only the name of the image differs."""
+    if program := os.environ.get("CONFIG_CENTER_OTHER_BINARY"):
+        return load_images(program, tmp_path).server
+    run(TESTKUBE, "tag", images.server, f"{images.server}-other")
+    return f"{images.server}-other"
+
+
+def pod_ids(release):
+    pods = release.namespace.get("pods")
+    return {pod["metadata"]["uid"] for pod in pods if pod["metadata"]["name"] in release.pods}
+
+
+def images_in_use(release):
+    return {release.namespace.get("pod", pod)["spec"]["containers"][0]["image"] for pod in release.pods}
+
+
+def all_vote(release):
+    return release.members() == dict.fromkeys(release.pods, "voter")
+
+
+def test_rolling_update_fails_no_request(release):
+    before = pod_ids(release)
+    with Traffic(release) as traffic:
+        release.upgrade({"settings": {"history": {"releases": 1_000_000}}})
+    assert not pod_ids(release) & before
+    assert traffic.longest_pause() <= LONGEST_PAUSE
+
+
+def test_upgrade_to_another_build_and_back(release, images, other_image):
+    with Traffic(release):
+        follow("upgrade", release.namespace, VERSION=other_image.rpartition(":")[2])
+        assert images_in_use(release) == {other_image}
+        follow("rollback", release.namespace)
+        assert images_in_use(release) == {images.server}
+
+
+def test_scaling_changes_the_members_and_restarts_no_pod(release):
+    before = pod_ids(release)
+    with Traffic(release) as traffic:
+        follow("scale-up", release.namespace)
+        assert len(release.pods) == 5 and all_vote(release)
+        traffic.goes_on()
+        follow("scale-down", release.namespace)
+        assert len(release.pods) == 3 and all_vote(release)
+        release.namespace.kubectl("wait", "--for=delete", "pod/config-center-3", "pod/config-center-4", "--timeout=5m")
+    assert pod_ids(release) == before
+
+
+def test_all_pods_deleted(release):
+    with Traffic(release, may_fail=True):
+        release.namespace.kubectl("delete", "pod", *release.pods)
+        release.namespace.wait_ready(*release.pods)
+
+
+def test_one_volume_lost(release):
+    volume = release.namespace.get("pvc", "data-config-center-1")["spec"]["volumeName"]
+    with Traffic(release):
+        follow("one-volume", release.namespace)
+        eventually(lambda: all_vote(release), "the node votes again")
+    assert release.namespace.get("pvc", "data-config-center-1")["spec"]["volumeName"] != volume
+
+
+def test_two_volumes_lost(release):
+    namespace = release.namespace
+    with Traffic(release) as traffic:
+        pass  # the check at its end shows that the survivor has all changes
+    namespace.kubectl("delete", "pvc", "data-config-center-0", "data-config-center-1", "--wait=false")
+    namespace.kubectl("delete", "pod", "config-center-0", "config-center-1")
+    eventually(lambda: "set raft.recover to" in namespace.logs("config-center-2"), "the survivor says what to do")
+    follow("majority", namespace)
+    with Traffic(release):
+        eventually(lambda: all_vote(release), "all nodes vote again")
+    traffic.check_nothing_lost(release)
+
+
+def test_upgrade_is_refused_while_a_member_is_down(release):
+    namespace = release.namespace
+    # Its image cannot be pulled, so the node stays down.
+    namespace.kubectl("set", "image", "pod/config-center-0", "node=config-center:missing")
+    try:
+        eventually(lambda: "Image" in namespace.kubectl("get", "pod", "config-center-0"), "the node is down")
+        before = namespace.get("statefulset", release.name)["spec"]
+        values = {"settings": {"log": {"level": "debug"}}, "hooks": {"healthTimeout": "3s"}}
+        refused = release.helm("upgrade", values, "--reuse-values", check=False)
+        assert refused.returncode != 0 and "config-center-health" in refused.stderr
+        assert "config-center-0" in refused.stdout + refused.stderr
+        assert namespace.get("statefulset", release.name)["spec"] == before
+    finally:
+        namespace.kubectl("delete", "pod", "config-center-0")
+        namespace.wait_ready(*release.pods)
+
+
+def test_wrong_setting_is_refused_before_a_node_gets_it(release):
+    refused = release.helm("upgrade", {"settings": {"log": {"levl": "debug"}}}, "--reuse-values", check=False)
+    assert refused.returncode != 0 and "log.level" in refused.stdout + refused.stderr
+    assert "levl" not in release.namespace.get("configmap", release.name)["data"]["config.yaml"]
+
+
+def test_enlarging_the_volumes_restarts_no_pod(release):
+    before = pod_ids(release)
+    with Traffic(release):
+        follow("enlarge", release.namespace)
+    claims = [release.namespace.get("pvc", f"data-{pod}") for pod in release.pods]
+    claims += release.namespace.get("statefulset", release.name)["spec"]["volumeClaimTemplates"]
+    assert {claim["spec"]["resources"]["requests"]["storage"] for claim in claims} == {"20Gi"}
+    assert pod_ids(release) == before
+
+
+def test_uninstall_and_install_over_the_kept_volumes(release, images):
+    release.admin.publish("dev/shop/default/password", "only with the old key", secret="true")
+    with Traffic(release, may_fail=True):
+        follow("uninstall", release.namespace)
+        assert not release.namespace.get("statefulsets")
+        release.namespace.install(images.server, VALUES)
+    assert Release(release.namespace).cli("get", "dev/shop/default/password") == "only with the old key"
