@@ -40,13 +40,19 @@ jobs:
       - name: Install git
         run: |
           apt-get update -qq
-          DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends git ca-certificates zstd
+          DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends git ca-certificates zstd bzip2
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
 
       - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # script/lint selects the files for clang-tidy by the history
           persist-credentials: false
+
+      # With it, script/bootstrap installs Helm and Kubernetes, which Debian does not have.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
 
       - name: Restore the compiler's cache
         uses: actions/cache/restore@v5

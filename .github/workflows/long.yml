@@ -20,6 +20,7 @@ jobs:
           - { release: 12, command: script/test --deploy 12 }
           - { release: 12, command: script/test --deploy 13 }
           - { release: 12, command: script/test --drill }
+          - { release: 12, command: script/test --kubernetes }
           - { release: 13, command: script/test --fresh 12 }
           - { release: 13, command: script/test --fresh 13 }
           - { release: 12, command: script/test --under-load }

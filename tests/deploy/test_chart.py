@@ -20,7 +20,9 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 CHART = ROOT / "packaging/helm/config-center"
 EXAMPLES = {
     name: yaml.safe_load(text)
-    for name, text in re.findall(r"^```yaml\n# (\S+)\n(.*?)^```$", (ROOT / "docs/kubernetes.md").read_text(), re.S | re.M)
+    for name, text in re.findall(
+        r"^```yaml\n# (\S+)\n(.*?)^```$", (ROOT / "docs/kubernetes.md").read_text(), re.S | re.M
+    )
 }
 EVERYTHING = {
     "replicas": 5,
@@ -140,7 +142,9 @@ def test_the_program_has_the_commands_and_options_of_the_jobs(tmp_path):
     for arguments in (job["args"] for job in jobs if "args" in job):
         usage = program(*arguments[:2], "--help", home=tmp_path).stdout
         assert f"config-center {' '.join(arguments[:2])} " in usage
-        assert {each.partition("=")[0] for each in arguments if each.startswith("--")} <= {*re.findall(r"--[\w-]+", usage)}
+        assert {each.partition("=")[0] for each in arguments if each.startswith("--")} <= {
+            *re.findall(r"--[\w-]+", usage)
+        }
 
 
 @each_example
@@ -188,7 +192,9 @@ def test_fields_that_kubernetes_cannot_change_depend_only_on_the_name():
     assert spec["selector"] == {"matchLabels": labels}
     assert spec["volumeClaimTemplates"][0]["metadata"] == {"name": "data", "labels": labels}
     assert (spec["podManagementPolicy"], spec["serviceName"]) == ("Parallel", "cc-config-center-nodes")
-    assert [labels.items() <= pod["metadata"]["labels"].items() for pod in pods(rendered("everything"))].count(True) == 1
+    assert [labels.items() <= pod["metadata"]["labels"].items() for pod in pods(rendered("everything"))].count(
+        True
+    ) == 1
 
 
 def test_settings_of_the_user_and_of_the_chart_are_merged():
