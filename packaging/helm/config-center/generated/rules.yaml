@@ -5,7 +5,7 @@ groups:
   - record: schedule:config_center_backup_interval_seconds:max
     expr: vector(86400)
   - alert: ConfigCenterBackupTooOld
-    expr: "time() - (max by (job) (config_center_backup_last_success_timestamp_seconds)\n  or min by (job) (process_start_time_seconds and on (job, instance) config_center_backup_success_total))\n  > scalar(schedule:config_center_backup_interval_seconds:max) + 2 * 3600"
+    expr: time() - (max by (job) (config_center_backup_last_success_timestamp_seconds) or min by (job) (process_start_time_seconds and on (job, instance) config_center_backup_success_total)) > scalar(schedule:config_center_backup_interval_seconds:max) + 2 * 3600
     for: 30m
     labels:
       severity: critical
@@ -14,7 +14,7 @@ groups:
       description: 'Later changes exist only on the nodes. The log of the leader shows the reason: journalctl -u config-center'
       runbook_url: /docs/runbooks.html#configcenterbackuptooold
   - alert: ConfigCenterBackupFails
-    expr: "sum by (job) (increase(config_center_backup_failures_total[1d])) > 0 and max by (job) (config_center_backup_last_attempt_timestamp_seconds)\n  unless max by (job) (config_center_backup_last_success_timestamp_seconds) >= max by (job) (config_center_backup_last_attempt_timestamp_seconds)"
+    expr: sum by (job) (increase(config_center_backup_failures_total[1d])) > 0 and max by (job) (config_center_backup_last_attempt_timestamp_seconds) unless max by (job) (config_center_backup_last_success_timestamp_seconds) >= max by (job) (config_center_backup_last_attempt_timestamp_seconds)
     for: 15m
     labels:
       severity: warning
@@ -23,7 +23,7 @@ groups:
       description: 'Failed backups within a day: {{ $value | humanize }}. Check the free space at the destination, and the permission to write there.'
       runbook_url: /docs/runbooks.html#configcenterbackupfails
   - alert: ConfigCenterBackupNotRestorable
-    expr: "max by (job) (config_center_backup_last_restore_failure_timestamp_seconds)\n  >= max by (job) (config_center_backup_last_success_timestamp_seconds)"
+    expr: max by (job) (config_center_backup_last_restore_failure_timestamp_seconds) >= max by (job) (config_center_backup_last_success_timestamp_seconds)
     for: 1m
     labels:
       severity: critical
@@ -32,7 +32,7 @@ groups:
       description: 'The log of the leader shows the reason: journalctl -u config-center'
       runbook_url: /docs/runbooks.html#configcenterbackupnotrestorable
   - alert: ConfigCenterBackupNotVerified
-    expr: "time() - (max by (job) (config_center_backup_last_verified_timestamp_seconds)\n  or min by (job) (process_start_time_seconds and on (job, instance) config_center_backup_success_total))\n  > scalar(schedule:config_center_backup_interval_seconds:max) + 7 * 86400"
+    expr: time() - (max by (job) (config_center_backup_last_verified_timestamp_seconds) or min by (job) (process_start_time_seconds and on (job, instance) config_center_backup_success_total)) > scalar(schedule:config_center_backup_interval_seconds:max) + 7 * 86400
     for: 1h
     labels:
       severity: warning
@@ -43,7 +43,7 @@ groups:
 - name: config-center-clients
   rules:
   - alert: ConfigCenterErrors
-    expr: "sum by (job, host, instance) (rate(config_center_http_requests_total{route!~\"/livez|/readyz|/healthz\", status=~\"5..\"}[5m]))\n    / sum by (job, host, instance) (rate(config_center_http_requests_total{route!~\"/livez|/readyz|/healthz\"}[5m])) > 0.01\n  and sum by (job, host, instance) (rate(config_center_http_requests_total{route!~\"/livez|/readyz|/healthz\", status=~\"5..\"}[5m])) > 0.05"
+    expr: sum by (job, host, instance) (rate(config_center_http_requests_total{route!~"/livez|/readyz|/healthz", status=~"5.."}[5m])) / sum by (job, host, instance) (rate(config_center_http_requests_total{route!~"/livez|/readyz|/healthz"}[5m])) > 0.01 and sum by (job, host, instance) (rate(config_center_http_requests_total{route!~"/livez|/readyz|/healthz", status=~"5.."}[5m])) > 0.05
     for: 5m
     labels:
       severity: critical
@@ -52,7 +52,7 @@ groups:
       description: 'They get a status of 5xx. For the routes, see config_center_http_requests_total; for the reason: journalctl -u config-center'
       runbook_url: /docs/runbooks.html#configcentererrors
   - alert: ConfigCenterSlowRequests
-    expr: "instance:config_center_http_request_duration_seconds:p99_rate5m > 0.2\n  and sum by (job, host, instance) (rate(config_center_http_request_duration_seconds_count{route!~\"/livez|/readyz|/healthz\"}[5m])) > 1"
+    expr: instance:config_center_http_request_duration_seconds:p99_rate5m > 0.2 and sum by (job, host, instance) (rate(config_center_http_request_duration_seconds_count{route!~"/livez|/readyz|/healthz"}[5m])) > 1
     for: 10m
     labels:
       severity: warning
@@ -97,7 +97,7 @@ groups:
       description: 'A user tries forbidden actions, or a program needs another role. For details: config-center audit --outcome permission_denied'
       runbook_url: /docs/runbooks.html#configcenterpermissiondenials
   - alert: ConfigCenterUnusualDeletes
-    expr: "max by (job, environment) (increase(config_center_deletes_total[1h])) > 20\n  unless max by (job, environment) (increase(config_center_deletes_total[1h]))\n    <= 10 * max by (job, environment) (increase(config_center_deletes_total[1d] offset 1h)) / 24"
+    expr: max by (job, environment) (increase(config_center_deletes_total[1h])) > 20 unless max by (job, environment) (increase(config_center_deletes_total[1h])) <= 10 * max by (job, environment) (increase(config_center_deletes_total[1d] offset 1h)) / 24
     for: 1m
     labels:
       severity: warning
@@ -153,7 +153,7 @@ groups:
       description: 'Only one of them can have a majority. This also happens if nodes of two clusters are in the same job. Check each node: config-center cluster status'
       runbook_url: /docs/runbooks.html#configcentertwoleaders
   - alert: ConfigCenterQuorumAtRisk
-    expr: "max by (job) (config_center_raft_voters_reachable\n    <= ignoring (membership) floor(config_center_raft_members{membership=\"voter\"} / 2) + 1\n  and ignoring (membership) config_center_raft_members{membership=\"voter\"} > 2)"
+    expr: max by (job) (config_center_raft_voters_reachable <= ignoring (membership) floor(config_center_raft_members{membership="voter"} / 2) + 1 and ignoring (membership) config_center_raft_members{membership="voter"} > 2)
     for: 2m
     labels:
       severity: critical
@@ -180,7 +180,7 @@ groups:
       description: It has no contact with a leader, or needs long to fetch what it has missed. Other nodes can have acknowledged newer changes.
       runbook_url: /docs/runbooks.html#configcenterstale
   - alert: ConfigCenterSiteCutOff
-    expr: "max by (job, site) (config_center_raft_has_leader{site!=\"\"} or 0 * up{job=\"config-center\", site!=\"\"}) == 0\n  and on (job) config_center_raft_has_leader{site=\"\"} == 1"
+    expr: max by (job, site) (config_center_raft_has_leader{site!=""} or 0 * up{job="config-center", site!=""}) == 0 and on (job) config_center_raft_has_leader{site=""} == 1
     for: 30s
     labels:
       severity: critical
@@ -189,7 +189,7 @@ groups:
       description: 'None of its observers is known to reach the leader. If they run, they serve the configs that they have, and refuse changes. Check the link, then: config-center status'
       runbook_url: /docs/runbooks.html#configcentersitecutoff
   - alert: ConfigCenterSiteBehind
-    expr: "min by (job, site) (config_center_raft_applied_index{site!=\"\"} and config_center_raft_has_leader == 1)\n  < on (job) group_left max by (job) (config_center_raft_commit_index{site=\"\"} offset 2m)"
+    expr: min by (job, site) (config_center_raft_applied_index{site!=""} and config_center_raft_has_leader == 1) < on (job) group_left max by (job) (config_center_raft_commit_index{site=""} offset 2m)
     for: 2m
     labels:
       severity: warning
@@ -207,7 +207,7 @@ groups:
       description: 'It differs by {{ $value | humanizeDuration }} from those of the other nodes. Synchronise it: timedatectl'
       runbook_url: /docs/runbooks.html#configcenterclockwrong
   - alert: ConfigCenterPeerUnreachable
-    expr: "max by (job, peer) (config_center_raft_peer_reachable) == 0\n  unless on (job, peer) label_replace(\n    last_over_time(config_center_info[1d]) and on (job, instance) up == 0, \"peer\", \"$1\", \"node_id\", \"(.*)\")"
+    expr: max by (job, peer) (config_center_raft_peer_reachable) == 0 unless on (job, peer) label_replace( last_over_time(config_center_info[1d]) and on (job, instance) up == 0, "peer", "$1", "node_id", "(.*)")
     for: 2m
     labels:
       severity: warning
@@ -398,37 +398,37 @@ groups:
 - name: config-center-slo-recording
   rules:
   - record: job:config_center_http_errors:ratio_rate5m
-    expr: "(sum by (job) (rate(config_center_http_requests_total{route!~\"/livez|/readyz|/healthz\", status=~\"5..\"}[5m])) or 0 * sum by (job) (rate(config_center_http_requests_total{route!~\"/livez|/readyz|/healthz\"}[5m])))\n  / sum by (job) (rate(config_center_http_requests_total{route!~\"/livez|/readyz|/healthz\"}[5m]))"
+    expr: (sum by (job) (rate(config_center_http_requests_total{route!~"/livez|/readyz|/healthz", status=~"5.."}[5m])) or 0 * sum by (job) (rate(config_center_http_requests_total{route!~"/livez|/readyz|/healthz"}[5m]))) / sum by (job) (rate(config_center_http_requests_total{route!~"/livez|/readyz|/healthz"}[5m]))
   - record: job:config_center_http_errors:ratio_rate30m
-    expr: "(sum by (job) (rate(config_center_http_requests_total{route!~\"/livez|/readyz|/healthz\", status=~\"5..\"}[30m])) or 0 * sum by (job) (rate(config_center_http_requests_total{route!~\"/livez|/readyz|/healthz\"}[30m])))\n  / sum by (job) (rate(config_center_http_requests_total{route!~\"/livez|/readyz|/healthz\"}[30m]))"
+    expr: (sum by (job) (rate(config_center_http_requests_total{route!~"/livez|/readyz|/healthz", status=~"5.."}[30m])) or 0 * sum by (job) (rate(config_center_http_requests_total{route!~"/livez|/readyz|/healthz"}[30m]))) / sum by (job) (rate(config_center_http_requests_total{route!~"/livez|/readyz|/healthz"}[30m]))
   - record: job:config_center_http_errors:ratio_rate1h
-    expr: "(sum by (job) (rate(config_center_http_requests_total{route!~\"/livez|/readyz|/healthz\", status=~\"5..\"}[1h])) or 0 * sum by (job) (rate(config_center_http_requests_total{route!~\"/livez|/readyz|/healthz\"}[1h])))\n  / sum by (job) (rate(config_center_http_requests_total{route!~\"/livez|/readyz|/healthz\"}[1h]))"
+    expr: (sum by (job) (rate(config_center_http_requests_total{route!~"/livez|/readyz|/healthz", status=~"5.."}[1h])) or 0 * sum by (job) (rate(config_center_http_requests_total{route!~"/livez|/readyz|/healthz"}[1h]))) / sum by (job) (rate(config_center_http_requests_total{route!~"/livez|/readyz|/healthz"}[1h]))
   - record: job:config_center_http_errors:ratio_rate2h
-    expr: "(sum by (job) (rate(config_center_http_requests_total{route!~\"/livez|/readyz|/healthz\", status=~\"5..\"}[2h])) or 0 * sum by (job) (rate(config_center_http_requests_total{route!~\"/livez|/readyz|/healthz\"}[2h])))\n  / sum by (job) (rate(config_center_http_requests_total{route!~\"/livez|/readyz|/healthz\"}[2h]))"
+    expr: (sum by (job) (rate(config_center_http_requests_total{route!~"/livez|/readyz|/healthz", status=~"5.."}[2h])) or 0 * sum by (job) (rate(config_center_http_requests_total{route!~"/livez|/readyz|/healthz"}[2h]))) / sum by (job) (rate(config_center_http_requests_total{route!~"/livez|/readyz|/healthz"}[2h]))
   - record: job:config_center_http_errors:ratio_rate6h
-    expr: "(sum by (job) (rate(config_center_http_requests_total{route!~\"/livez|/readyz|/healthz\", status=~\"5..\"}[6h])) or 0 * sum by (job) (rate(config_center_http_requests_total{route!~\"/livez|/readyz|/healthz\"}[6h])))\n  / sum by (job) (rate(config_center_http_requests_total{route!~\"/livez|/readyz|/healthz\"}[6h]))"
+    expr: (sum by (job) (rate(config_center_http_requests_total{route!~"/livez|/readyz|/healthz", status=~"5.."}[6h])) or 0 * sum by (job) (rate(config_center_http_requests_total{route!~"/livez|/readyz|/healthz"}[6h]))) / sum by (job) (rate(config_center_http_requests_total{route!~"/livez|/readyz|/healthz"}[6h]))
   - record: job:config_center_http_errors:ratio_rate1d
-    expr: "(sum by (job) (rate(config_center_http_requests_total{route!~\"/livez|/readyz|/healthz\", status=~\"5..\"}[1d])) or 0 * sum by (job) (rate(config_center_http_requests_total{route!~\"/livez|/readyz|/healthz\"}[1d])))\n  / sum by (job) (rate(config_center_http_requests_total{route!~\"/livez|/readyz|/healthz\"}[1d]))"
+    expr: (sum by (job) (rate(config_center_http_requests_total{route!~"/livez|/readyz|/healthz", status=~"5.."}[1d])) or 0 * sum by (job) (rate(config_center_http_requests_total{route!~"/livez|/readyz|/healthz"}[1d]))) / sum by (job) (rate(config_center_http_requests_total{route!~"/livez|/readyz|/healthz"}[1d]))
   - record: job:config_center_http_errors:ratio_rate3d
-    expr: "(sum by (job) (rate(config_center_http_requests_total{route!~\"/livez|/readyz|/healthz\", status=~\"5..\"}[3d])) or 0 * sum by (job) (rate(config_center_http_requests_total{route!~\"/livez|/readyz|/healthz\"}[3d])))\n  / sum by (job) (rate(config_center_http_requests_total{route!~\"/livez|/readyz|/healthz\"}[3d]))"
+    expr: (sum by (job) (rate(config_center_http_requests_total{route!~"/livez|/readyz|/healthz", status=~"5.."}[3d])) or 0 * sum by (job) (rate(config_center_http_requests_total{route!~"/livez|/readyz|/healthz"}[3d]))) / sum by (job) (rate(config_center_http_requests_total{route!~"/livez|/readyz|/healthz"}[3d]))
   - record: job:config_center_http_slow:ratio_rate5m
-    expr: "1 - sum by (job) (rate(config_center_http_request_duration_seconds_bucket{route!~\"/livez|/readyz|/healthz\", le=\"0.25\"}[5m]))\n  / sum by (job) (rate(config_center_http_request_duration_seconds_count{route!~\"/livez|/readyz|/healthz\"}[5m]))"
+    expr: 1 - sum by (job) (rate(config_center_http_request_duration_seconds_bucket{route!~"/livez|/readyz|/healthz", le="0.25"}[5m])) / sum by (job) (rate(config_center_http_request_duration_seconds_count{route!~"/livez|/readyz|/healthz"}[5m]))
   - record: job:config_center_http_slow:ratio_rate30m
-    expr: "1 - sum by (job) (rate(config_center_http_request_duration_seconds_bucket{route!~\"/livez|/readyz|/healthz\", le=\"0.25\"}[30m]))\n  / sum by (job) (rate(config_center_http_request_duration_seconds_count{route!~\"/livez|/readyz|/healthz\"}[30m]))"
+    expr: 1 - sum by (job) (rate(config_center_http_request_duration_seconds_bucket{route!~"/livez|/readyz|/healthz", le="0.25"}[30m])) / sum by (job) (rate(config_center_http_request_duration_seconds_count{route!~"/livez|/readyz|/healthz"}[30m]))
   - record: job:config_center_http_slow:ratio_rate1h
-    expr: "1 - sum by (job) (rate(config_center_http_request_duration_seconds_bucket{route!~\"/livez|/readyz|/healthz\", le=\"0.25\"}[1h]))\n  / sum by (job) (rate(config_center_http_request_duration_seconds_count{route!~\"/livez|/readyz|/healthz\"}[1h]))"
+    expr: 1 - sum by (job) (rate(config_center_http_request_duration_seconds_bucket{route!~"/livez|/readyz|/healthz", le="0.25"}[1h])) / sum by (job) (rate(config_center_http_request_duration_seconds_count{route!~"/livez|/readyz|/healthz"}[1h]))
   - record: job:config_center_http_slow:ratio_rate2h
-    expr: "1 - sum by (job) (rate(config_center_http_request_duration_seconds_bucket{route!~\"/livez|/readyz|/healthz\", le=\"0.25\"}[2h]))\n  / sum by (job) (rate(config_center_http_request_duration_seconds_count{route!~\"/livez|/readyz|/healthz\"}[2h]))"
+    expr: 1 - sum by (job) (rate(config_center_http_request_duration_seconds_bucket{route!~"/livez|/readyz|/healthz", le="0.25"}[2h])) / sum by (job) (rate(config_center_http_request_duration_seconds_count{route!~"/livez|/readyz|/healthz"}[2h]))
   - record: job:config_center_http_slow:ratio_rate6h
-    expr: "1 - sum by (job) (rate(config_center_http_request_duration_seconds_bucket{route!~\"/livez|/readyz|/healthz\", le=\"0.25\"}[6h]))\n  / sum by (job) (rate(config_center_http_request_duration_seconds_count{route!~\"/livez|/readyz|/healthz\"}[6h]))"
+    expr: 1 - sum by (job) (rate(config_center_http_request_duration_seconds_bucket{route!~"/livez|/readyz|/healthz", le="0.25"}[6h])) / sum by (job) (rate(config_center_http_request_duration_seconds_count{route!~"/livez|/readyz|/healthz"}[6h]))
   - record: job:config_center_http_slow:ratio_rate1d
-    expr: "1 - sum by (job) (rate(config_center_http_request_duration_seconds_bucket{route!~\"/livez|/readyz|/healthz\", le=\"0.25\"}[1d]))\n  / sum by (job) (rate(config_center_http_request_duration_seconds_count{route!~\"/livez|/readyz|/healthz\"}[1d]))"
+    expr: 1 - sum by (job) (rate(config_center_http_request_duration_seconds_bucket{route!~"/livez|/readyz|/healthz", le="0.25"}[1d])) / sum by (job) (rate(config_center_http_request_duration_seconds_count{route!~"/livez|/readyz|/healthz"}[1d]))
   - record: job:config_center_http_slow:ratio_rate3d
-    expr: "1 - sum by (job) (rate(config_center_http_request_duration_seconds_bucket{route!~\"/livez|/readyz|/healthz\", le=\"0.25\"}[3d]))\n  / sum by (job) (rate(config_center_http_request_duration_seconds_count{route!~\"/livez|/readyz|/healthz\"}[3d]))"
+    expr: 1 - sum by (job) (rate(config_center_http_request_duration_seconds_bucket{route!~"/livez|/readyz|/healthz", le="0.25"}[3d])) / sum by (job) (rate(config_center_http_request_duration_seconds_count{route!~"/livez|/readyz|/healthz"}[3d]))
 - name: config-center-slo
   rules:
   - alert: ConfigCenterAvailabilityBurnsFast
-    expr: "job:config_center_http_errors:ratio_rate1h > 14.4 * 0.001\n  and job:config_center_http_errors:ratio_rate5m > 14.4 * 0.001\nor job:config_center_http_errors:ratio_rate6h > 6 * 0.001\n  and job:config_center_http_errors:ratio_rate30m > 6 * 0.001"
+    expr: job:config_center_http_errors:ratio_rate1h > 14.4 * 0.001 and job:config_center_http_errors:ratio_rate5m > 14.4 * 0.001 or job:config_center_http_errors:ratio_rate6h > 6 * 0.001 and job:config_center_http_errors:ratio_rate30m > 6 * 0.001
     for: 2m
     labels:
       severity: critical
@@ -437,7 +437,7 @@ groups:
       description: '{{ $value | humanizePercentage }} of the requests get a status of 5xx; the objective is 0.1 %.'
       runbook_url: /docs/runbooks.html#configcenteravailabilityburnsfast
   - alert: ConfigCenterAvailabilityBurnsSlowly
-    expr: "job:config_center_http_errors:ratio_rate1d > 3 * 0.001\n  and job:config_center_http_errors:ratio_rate2h > 3 * 0.001\nor job:config_center_http_errors:ratio_rate3d > 1 * 0.001\n  and job:config_center_http_errors:ratio_rate6h > 1 * 0.001"
+    expr: job:config_center_http_errors:ratio_rate1d > 3 * 0.001 and job:config_center_http_errors:ratio_rate2h > 3 * 0.001 or job:config_center_http_errors:ratio_rate3d > 1 * 0.001 and job:config_center_http_errors:ratio_rate6h > 1 * 0.001
     for: 15m
     labels:
       severity: warning
@@ -446,7 +446,7 @@ groups:
       description: '{{ $value | humanizePercentage }} of the requests get a status of 5xx; the objective is 0.1 %.'
       runbook_url: /docs/runbooks.html#configcenteravailabilityburnsslowly
   - alert: ConfigCenterLatencyBurnsFast
-    expr: "job:config_center_http_slow:ratio_rate1h > 14.4 * 0.01\n  and job:config_center_http_slow:ratio_rate5m > 14.4 * 0.01\nor job:config_center_http_slow:ratio_rate6h > 6 * 0.01\n  and job:config_center_http_slow:ratio_rate30m > 6 * 0.01"
+    expr: job:config_center_http_slow:ratio_rate1h > 14.4 * 0.01 and job:config_center_http_slow:ratio_rate5m > 14.4 * 0.01 or job:config_center_http_slow:ratio_rate6h > 6 * 0.01 and job:config_center_http_slow:ratio_rate30m > 6 * 0.01
     for: 2m
     labels:
       severity: critical
@@ -455,7 +455,7 @@ groups:
       description: '{{ $value | humanizePercentage }} of the requests take longer than 250 ms; the objective is 1 %.'
       runbook_url: /docs/runbooks.html#configcenterlatencyburnsfast
   - alert: ConfigCenterLatencyBurnsSlowly
-    expr: "job:config_center_http_slow:ratio_rate1d > 3 * 0.01\n  and job:config_center_http_slow:ratio_rate2h > 3 * 0.01\nor job:config_center_http_slow:ratio_rate3d > 1 * 0.01\n  and job:config_center_http_slow:ratio_rate6h > 1 * 0.01"
+    expr: job:config_center_http_slow:ratio_rate1d > 3 * 0.01 and job:config_center_http_slow:ratio_rate2h > 3 * 0.01 or job:config_center_http_slow:ratio_rate3d > 1 * 0.01 and job:config_center_http_slow:ratio_rate6h > 1 * 0.01
     for: 15m
     labels:
       severity: warning
