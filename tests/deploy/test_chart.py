@@ -137,6 +137,16 @@ def test_the_program_accepts_what_a_pod_gives_it(example, tmp_path):
     assert settings["app_env"] == "production" and settings["security"]["encryption_key"] == "***"
 
 
+@each_example
+def test_the_job_that_checks_the_settings_accepts_them(example, tmp_path):
+    pod = rendered(example)["Job", "-settings"]["spec"]["template"]
+    (tmp_path / "config.yaml").write_text(pod["metadata"]["annotations"]["config-center/settings"])
+    [container] = pod["spec"]["containers"]
+    variables = {each["name"]: each["value"].replace("/settings", str(tmp_path)) for each in container["env"]}
+    done = program(*container["args"], home=tmp_path, **variables)
+    assert done.returncode == 0, done.stderr
+
+
 def test_the_program_has_the_commands_and_options_of_the_jobs(tmp_path):
     jobs = [pod["spec"]["containers"][0] for pod in pods(rendered("defaults"))]
     for arguments in (job["args"] for job in jobs if "args" in job):

@@ -68,6 +68,10 @@ imagePullSecrets:
 {{- end }}
 {{- end }}
 
+{{- define "config-center.peers" -}}
+{{ join "," .Values.observer.voters | default (include "config-center.nodes" .) }}
+{{- end }}
+
 {{/* Matches the voters of this release at any size, and no observer of another release. */}}
 {{- define "config-center.voterPattern" -}}
 {{ include "config-center.name" . }}-[0-9]

@@ -47,6 +47,7 @@ spec:
       {{- if .settings }}
           env:
             - {name: CONFIG_PATH, value: /settings/config.yaml}
+            - {name: CONFIG_CENTER_RAFT_PEERS, value: {{ include "config-center.peers" $ | quote }}}
           volumeMounts:
             - {name: settings, mountPath: /settings}
       volumes:

@@ -14,7 +14,7 @@ kind: ConfigMap
 metadata:
   {{- include "config-center.metadata" (list . "-start") | nindent 2 }}
 data:
-  CONFIG_CENTER_RAFT_PEERS: {{ join "," .Values.observer.voters | default (include "config-center.nodes" .) | quote }}
+  CONFIG_CENTER_RAFT_PEERS: {{ include "config-center.peers" . | quote }}
   {{- with .Values.recover }}
   CONFIG_CENTER_RAFT_RECOVER: {{ quote . }}
   {{- end }}
