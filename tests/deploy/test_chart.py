@@ -130,11 +130,8 @@ def test_the_program_accepts_what_a_pod_gives_it(example, tmp_path):
         file.touch(0o600)
         file.write_text(here(text))
     variables = {name: here(value) for name, value in variables.items()} | {"DATA_DIR": str(tmp_path / "data")}
-    # `config check` would also look up the names of pods, and read the token of one.
-    done = program("config", "show", home=tmp_path, **variables)
+    done = program("config", "check", home=tmp_path, **variables)
     assert done.returncode == 0, done.stderr
-    settings = yaml.safe_load(done.stdout)
-    assert settings["app_env"] == "production" and settings["security"]["encryption_key"] == "***"
 
 
 @each_example
