@@ -10,7 +10,7 @@ set(names_documents formats/format_check formats/format_yaml formats/yaml_cpp_wo
   keys/flat_properties keys/flat_scalar keys/flat_toml keys/flat_yaml keys/nested_keys keys/properties_text
   keys/document_tree keys/merged_document keys/source_selection)
 set(names_contract common configs/configs configs/published configs/watch operation record type)
-set(names_client call difference)
+set(names_client call difference token_source)
 set(names_agent action agent atomic_file config_watcher configs content environment_variables kubernetes/api
   kubernetes/managed_objects kubernetes/object_data kubernetes/resource managed_files merged_configs named_processes
   process_group program server_pool settings template)

@@ -22,6 +22,7 @@
 #include "contract/configs/check.h"
 #include "contract/identity/login.h"
 #include "model/errors.h"
+#include "server/identity/errors.h"
 #include "server/identity/token.h"
 
 namespace cc::cli {
@@ -31,11 +32,19 @@ namespace json = boost::json;
 using std::chrono::milliseconds;
 
 constexpr std::string_view kDefaultServer = "http://127.0.0.1:8848";
+constexpr std::string_view kTokenOfGitHub = "github-actions";
 constexpr std::string_view kWrongUsage = R"({"usage":true})";
 constexpr std::size_t kLargestPage = 1000;
 // If a response takes longer than this, the server has already waited for the change, so it is not sent again.
 constexpr milliseconds kRetryWithin(2000);
 constexpr std::array kPauses = {milliseconds(100), milliseconds(300), milliseconds(900)};
+
+// A node asks an issuer for new keys at least this often while it needs them.
+constexpr std::chrono::seconds kWaitForIssuer(8);
+
+bool waits_for_issuer(const Result<http::ClientResponse>& answer) {
+  return answer && answer->status == 503 && http::error_of(*answer).is<errors::IssuerKeysPending>();
+}
 
 bool changes_something(std::string_view method) {
   return method != "GET" && method != "HEAD";
@@ -105,16 +114,28 @@ Result<std::string> Session::server() {
   return all[server_in_use_ % all.size()];
 }
 
-Result<std::string> Session::token() {
-  if (const char* given = variable("CONFIG_CENTER_TOKEN")) return std::string(given);
+Result<client::TokenSource> Session::token_source() {
   TRY(std::vector<std::string> urls, servers());
-  std::ranges::rotate(urls, urls.begin() + static_cast<std::ptrdiff_t>(server_in_use_ % urls.size()));
-  TRY(const CredentialsContent kept, credentials_.load());
-  for (const std::string& url : urls) {
-    const auto found = kept.servers.find(url);
-    if (found != kept.servers.end() && !found->second.token.empty()) return found->second.token;
+  if (const char* given = variable("CONFIG_CENTER_TOKEN")) {
+    if (given == kTokenOfGitHub) return client::token_of_github_actions(urls.front());
+    TRYV(client::check_token_is_for(given, urls));
+    return [token = std::string(given)] { return token; };
   }
-  return std::string();
+  if (const char* file = variable("CONFIG_CENTER_TOKEN_FILE")) return client::token_in_file(file, std::move(urls));
+  std::ranges::rotate(urls, urls.begin() + static_cast<std::ptrdiff_t>(server_in_use_ % urls.size()));
+  return [credentials = credentials_, urls = std::move(urls)]() -> Result<std::string> {
+    TRY(const CredentialsContent kept, credentials.load());
+    for (const std::string& url : urls) {
+      const auto found = kept.servers.find(url);
+      if (found != kept.servers.end() && !found->second.token.empty()) return found->second.token;
+    }
+    return std::string();
+  };
+}
+
+Result<std::string> Session::token() {
+  TRY(const client::TokenSource source, token_source());
+  return source();
 }
 
 Result<TlsFiles> Session::tls_files() {
@@ -131,12 +152,12 @@ Result<TlsFiles> Session::tls_files() {
       .key = first(tls_option.key, variable("CONFIG_CENTER_KEY_FILE"), of_server.key)};
 }
 
-Result<http::Client> Session::client_to(const std::string& url, const std::string& bearer,
+Result<http::Client> Session::client_to(const std::string& url, client::TokenSource bearer,
                                         http::ChooseBearer choose_bearer) {
   TRY(const TlsFiles files, tls_files());
   auto made = http::Client::make({.url = url,
-                                  .bearer = bearer,
                                   .choose_bearer = std::move(choose_bearer),
+                                  .current_bearer = std::move(bearer),
                                   .ca_file = files.ca,
                                   .cert_file = files.certificate,
                                   .key_file = files.key,
@@ -148,12 +169,14 @@ Result<http::Client> Session::client_to(const std::string& url, const std::strin
 Result<http::Client*> Session::current_client() {
   if (!client_) {
     TRY(const std::string url, server());
-    TRY(const std::string bearer, token());
-    http::ChooseBearer choose;
+    TRY(client::TokenSource source, token_source());
+    TRY(const std::string bearer, source());
     if (bearer.empty()) {
-      TRY(choose, login_of_cluster(url));
+      TRY(http::ChooseBearer choose, login_of_cluster(url));
+      TRY(client_, client_to(url, nullptr, std::move(choose)));
+    } else {
+      TRY(client_, client_to(url, std::move(source)));
     }
-    TRY(client_, client_to(url, bearer, std::move(choose)));
   }
   return &*client_;
 }
@@ -188,6 +211,10 @@ Result<http::ClientResponse> Session::send_to_any(const std::function<Result<htt
   for (std::size_t asked = 1;; ++asked) {
     TRY(http::Client * to, current_client());
     auto answer = ask(*to);
+    for (const Mono until = mono_now() + kWaitForIssuer; waits_for_issuer(answer) && mono_now() < until;) {
+      std::this_thread::sleep_for(kPauses.at(1));
+      answer = ask(*to);
+    }
     const bool gone = !answer && answer.error().code == Code::unavailable;
     if (gone && all.size() > 1) use_next_server();
     if (!gone || asked == all.size() || !may_go_on()) return with_advice(std::move(answer));
@@ -197,15 +224,15 @@ Result<http::ClientResponse> Session::send_to_any(const std::function<Result<htt
 Result<http::ClientResponse> Session::send_as(const std::string& bearer, const http::ClientRequest& request) {
   const auto ask = [&](http::Client&) -> Result<http::ClientResponse> {
     TRY(const std::string url, server());
-    TRY(http::Client once, client_to(url, bearer));
+    TRY(http::Client once, client_to(url, [&] { return bearer; }));
     return once.send(request);
   };
   return send_to_any(ask, [] { return true; });
 }
 
 Result<http::ClientResponse> Session::send_to(const std::string& url, const http::ClientRequest& request) {
-  TRY(const std::string bearer, token());
-  TRY(http::Client once, client_to(url, bearer));
+  TRY(client::TokenSource source, token_source());
+  TRY(http::Client once, client_to(url, std::move(source)));
   return once.send(request);
 }
 
@@ -246,7 +273,8 @@ Result<http::ClientResponse> Session::stream(http::ClientRequest request,
 
 Error Session::error_of_answer(const http::ClientResponse& answer) {
   Error error = with_option_for_header(http::error_of(answer));
-  if (error.code == Code::unauthenticated) {
+  const bool is_of_workload = error.is<errors::WorkloadTokenRefused>() || error.is<errors::WorkloadWithoutKey>();
+  if (error.code == Code::unauthenticated && !is_of_workload) {
     const std::string url = server().value_or(std::string(kDefaultServer));
     const std::string how = "config-center login" + (url == kDefaultServer ? "" : " --server " + url);
     error = std::move(error).with_advice(

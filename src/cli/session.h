@@ -16,6 +16,7 @@
 #include "cli/table_output.h"
 #include "cli/users/credentials.h"
 #include "client/call.h"
+#include "client/token_source.h"
 #include "contract/common.h"
 #include "model/page.h"
 #include "net/http/client/client.h"
@@ -66,8 +67,10 @@ class Session {
   Result<std::vector<std::string>> servers();
   // The server in use. If it cannot be reached, the next one is used.
   Result<std::string> server();
-  // CONFIG_CENTER_TOKEN, or the token that `login` saved for the server or for another one of servers(), which belong
-  // to the same cluster. Empty: none.
+  // CONFIG_CENTER_TOKEN, that of the job if its value is "github-actions", the content of
+  // CONFIG_CENTER_TOKEN_FILE, or the token that `login` saved for the server or for another one of servers(), which
+  // belong to the same cluster. Empty: none. Refuses a token that is meant for another service.
+  Result<client::TokenSource> token_source();  // stays with the present servers()
   Result<std::string> token();
   // For each file: the option, the variable (such as CONFIG_CENTER_CA_FILE), or the value that `login` saved for the
   // server.
@@ -165,7 +168,7 @@ class Session {
   Result<boost::json::array> read_pages(const contract::OperationInfo& operation, const void* request,
                                         PageRequest& page, const ListOptions& options,
                                         const ReadConsistency& consistency);
-  Result<http::Client> client_to(const std::string& url, const std::string& bearer,
+  Result<http::Client> client_to(const std::string& url, client::TokenSource bearer,
                                  http::ChooseBearer choose_bearer = {});
   // For a server without a login: uses the last login if the server belongs to the same cluster.
   Result<http::ChooseBearer> login_of_cluster(const std::string& url);

@@ -75,7 +75,7 @@ struct User {
 // one. With another role: has the permissions of that role in its scope, and sees what such users see; for pipelines.
 struct AccessKey {
   std::string id;           // public part, "ck_…"
-  std::string secret_hash;  // SHA-256 hex of the whole key text
+  std::string secret_hash;  // SHA-256 hex of the whole key text, or a rule (model/workload_rule.h)
   std::string sealed;       // the text, encrypted (server/identity/token.h)
   std::string description;
   std::vector<std::string> applications;  // sorted; empty for all, and then there is an environment

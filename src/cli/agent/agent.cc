@@ -90,7 +90,8 @@ Result<PreparedAgent> prepare_agent(Session& session, const FileAgentOptions& op
   const auto use = [](std::string& option, const char* variable, const std::string& of_file) {
     if (option.empty() && std::getenv(variable) == nullptr) option = of_file;
   };
-  use(shared.token_file, "CONFIG_CENTER_TOKEN", settings.token_file);
+  if (std::getenv("CONFIG_CENTER_TOKEN_FILE") == nullptr)
+    use(shared.token_file, "CONFIG_CENTER_TOKEN", settings.token_file);
   use(session.server_option, "CONFIG_CENTER_SERVER", fmt::format("{}", fmt::join(settings.servers, ",")));
   use(session.tls_option.ca, "CONFIG_CENTER_CA_FILE", settings.ca_file);
   use(session.tls_option.certificate, "CONFIG_CENTER_CERT_FILE", settings.cert_file);

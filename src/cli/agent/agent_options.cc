@@ -9,6 +9,7 @@
 #include "base/system/file.h"
 #include "base/text/text.h"
 #include "cli/option_checks.h"
+#include "client/token_source.h"
 
 namespace cc::cli {
 namespace {
@@ -27,8 +28,8 @@ Path usual_copies() {
 void add_agent_options(CLI::App& command, AgentOptions& options) {
   command
       .add_option("--token-file", options.token_file,
-                  "File with the access key, which is read again if the server refuses the key (default: "
-                  "CONFIG_CENTER_TOKEN, or a login)")
+                  "File with the access key or the token of the pod, which is read for each request (default: "
+                  "CONFIG_CENTER_TOKEN, CONFIG_CENTER_TOKEN_FILE, or a login)")
       ->type_name("FILE");
   command
       .add_option("--start-timeout", options.start_timeout,
@@ -50,12 +51,11 @@ Result<agent::ServerOptions> server_options(Session& session, const AgentOptions
                                             std::chrono::milliseconds patience) {
   TRY(std::vector<std::string> urls, session.servers());
   TRY(const TlsFiles tls, session.tls_files());
-  std::function<Result<std::string>()> token = [&session] { return session.token(); };
-  if (!options.token_file.empty()) {
-    token = [file = options.token_file]() -> Result<std::string> {
-      TRY(const std::string text, read_file(file));
-      return std::string(trim(text));
-    };
+  client::TokenSource token;
+  if (options.token_file.empty()) {
+    TRY(token, session.token_source());
+  } else {
+    token = client::token_in_file(options.token_file, urls);
     if (auto readable = token(); !readable) return wrong_usage(std::move(readable).error());
   }
   return agent::ServerOptions{.urls = std::move(urls),

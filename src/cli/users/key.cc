@@ -17,7 +17,8 @@ namespace {
 
 struct KeyOptions {
   contract::KeyRequest request;  // with the options that need no conversion
-  std::string id, expires, role;
+  std::string id, expires, role, issuer;
+  std::vector<std::string> claims;  // NAME=VALUE
   bool no_secrets = false;
   ListOptions page;
 };
@@ -31,20 +32,39 @@ std::string access_key_list(const std::vector<std::string>& items) {
   return fmt::format("{}", fmt::join(items, ","));
 }
 
+std::string workload_rule_text(const WorkloadRule& rule) {
+  std::string text = rule.issuer;
+  for (const auto& [name, values] : rule.claims)
+    text += fmt::format(" {}={}", name, fmt::join(values, "|"));
+  return text;
+}
+
+Result<WorkloadRule> workload_rule_of(const KeyOptions& options) {
+  WorkloadRule rule{.issuer = options.issuer, .claims = {}};
+  for (const std::string& claim : options.claims) {
+    const std::size_t equals = claim.find('=');
+    if (equals == std::string::npos)
+      return wrong_usage(translated("\"{}\" is not NAME=VALUE, such as repository=acme/shop", claim));
+    rule.claims[claim.substr(0, equals)].push_back(claim.substr(equals + 1));
+  }
+  return rule;
+}
+
 std::vector<std::string> access_key_row(const contract::ShownKey& shown) {
   const AccessKey& key = shown.key;
   return cells(key.id, key.applications.empty() ? translated("all") : access_key_list(key.applications),
                key.environment.empty() ? translated("all") : key.environment, to_string(key.role),
                key.secrets ? translated("yes") : translated("no"),
                key.addresses.empty() ? translated("any") : access_key_list(key.addresses), access_key_state(key),
-               key.expires ? time_text(*key.expires) : translated("never"), key.created_by, key.description);
+               key.expires ? time_text(*key.expires) : translated("never"), key.created_by, key.description,
+               shown.workload ? workload_rule_text(*shown.workload) : "");
 }
 
 Result<> list_keys(Session& session, const KeyOptions& options) {
   TRY(const auto keys, session.list(contract::kListKeys, {}, options.page));
   return session.print(keys.json, [&] {
     Table table(columns({"ID", "APPLICATIONS", "ENVIRONMENT", "ROLE", "SECRETS", "ADDRESSES", "STATE", "EXPIRES",
-                         "CREATED BY", "DESCRIPTION"}));
+                         "CREATED BY", "DESCRIPTION", "WORKLOAD"}));
     for (const contract::ShownKey& each : keys)
       table.add(access_key_row(each));
     return keys.empty() ? translated("no access keys\n") : table_text(table);
@@ -76,6 +96,9 @@ Result<> create_key(Session& session, const KeyOptions& options) {
   if (!options.expires.empty()) {
     TRY(request.expires, expiry(options.expires));
   }
+  if (!options.claims.empty()) {
+    TRY(request.workload, workload_rule_of(options));
+  }
   const std::string applications = access_key_list(request.applications);
   if (session.dry_run) {
     return session.print_checked(client::request_of(contract::kCreateKey, request),
@@ -86,9 +109,12 @@ Result<> create_key(Session& session, const KeyOptions& options) {
   return session.print(created.json, [&] {
     const bool for_pipeline = created.key.role != Role::viewer;
     const std::string& id = created.key.id;
-    return (for_all ? translated("created the access key {} for all applications\n", id)
-                    : translated("created the access key {} for {}\n", id, applications)) +
-           fmt::format("\n  {}\n\n", created.text) +
+    const std::string done = for_all ? translated("created the access key {} for all applications\n", id)
+                                     : translated("created the access key {} for {}\n", id, applications);
+    if (created.workload)
+      return done +
+             translated("It has no secret. It accepts the tokens of: {}\n", workload_rule_text(*created.workload));
+    return done + fmt::format("\n  {}\n\n", created.text) +
            (for_pipeline ? translated("It is shown only once; set it in the pipeline as CONFIG_CENTER_TOKEN, or send "
                                       "it as a bearer token.\n")
                          : translated("It is shown only once; set it in the application as CONFIG_CENTER_TOKEN, or "
@@ -137,12 +163,26 @@ void add_key(CLI::App& root, Session& session) {
       ->allow_extra_args(false)
       ->type_name("ADDRESS|CIDR");
   command->add_option("--expires", options->expires, "Expiry time, or a duration: 2026-12-31, 90d")->type_name("TIME");
+  CLI::Option* const issuer = command
+                                  ->add_option("--issuer", options->issuer,
+                                               "The key has no secret, and accepts tokens of pods or CI jobs from this "
+                                               "issuer of the setting workloads.issuers")
+                                  ->type_name("NAME");
+  issuer->needs(command
+                    ->add_option("--claim", options->claims,
+                                 "A claim that these tokens must have; may be repeated, also with other values for one "
+                                 "name. VALUE may end in /*")
+                    ->allow_extra_args(false)
+                    ->needs(issuer)
+                    ->type_name("NAME=VALUE"));
   add_dry_run(*command, session);
-  command->footer(examples({"config-center key create shop --environment prod --expires 90d",
-                            "config-center key create shop DEFAULT_GROUP SENTINEL_GROUP --environment prod",
-                            "config-center key create --environment prod --role viewer --no-secrets",
-                            "config-center key create shop --address 10.0.0.0/8 --address 192.168.1.7",
-                            "config-center key create shop --environment prod --role publisher    for a pipeline"}));
+  command->footer(
+      examples({"config-center key create shop --environment prod --expires 90d",
+                "config-center key create shop DEFAULT_GROUP SENTINEL_GROUP --environment prod",
+                "config-center key create --environment prod --role viewer --no-secrets",
+                "config-center key create shop --address 10.0.0.0/8 --address 192.168.1.7",
+                "config-center key create shop --environment prod --role publisher    for a pipeline",
+                "config-center key create shop --issuer kubernetes --claim sub=system:serviceaccount:shop:web"}));
   on_run(*command, session, [&session, options] { return create_key(session, *options); });
 
   command = add_command(*group, "revoke", "Revoke an access key");

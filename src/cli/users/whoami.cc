@@ -16,7 +16,8 @@ Result<> whoami(Session& session) {
   return session.print(who.json, [&] {
     return translated("server   {}\nname     {} ({})\ngrants   {}\nexpires  {}\n", url, who.name,
                       translated_word("caller", who.kind), grants_text(who.grants),
-                      who.expires == Wall{} ? translated("never") : format_time(who.expires));
+                      who.expires == Wall{} ? translated("never") : format_time(who.expires)) +
+           (who.workload.empty() ? "" : translated("workload {}\n", who.workload));
   });
 }
 

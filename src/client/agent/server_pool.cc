@@ -17,9 +17,8 @@ ServerPool::ServerPool(ServerOptions options)
 
 Result<http::Client*> ServerPool::client() {
   if (client_) return &*client_;
-  TRY(std::string token, options_.token());
   TRY(http::Client made, http::Client::make({.url = options_.urls[in_use_],
-                                             .bearer = std::move(token),
+                                             .current_bearer = options_.token,
                                              .ca_file = options_.ca_file,
                                              .cert_file = options_.cert_file,
                                              .key_file = options_.key_file,
@@ -49,7 +48,6 @@ Result<http::ClientResponse> ServerPool::ask(http::ClientRequest request) {
     if (answer && answer->status < 400) return answer;
     const bool answered = answer.has_value();
     Error error = answered ? http::error_of(*answer) : std::move(answer).error();
-    if (error.code == Code::unauthenticated) disconnect();  // the next connection reads the token again
     // Without an answer, the certificate of this server can be invalid, and that of the next one valid.
     if (answered && !is_temporary(error)) return fail(std::move(error));
     disconnect();

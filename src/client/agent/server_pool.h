@@ -17,7 +17,7 @@ namespace cc::agent {
 
 struct ServerOptions {
   std::vector<std::string> urls;
-  std::function<Result<std::string>()> token;  // called for each connection, because an access key may be replaced
+  std::function<Result<std::string>()> token;  // called for each request, because it may be replaced
   std::string ca_file, cert_file, key_file;    // as in http::ClientOptions
   std::string user_agent;                      // who asks: "config-center-agent/1.2.3"
   std::chrono::milliseconds timeout{5'000};    // of a request, in addition to the time of a long poll

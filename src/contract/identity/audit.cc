@@ -40,23 +40,24 @@ const Type& audit_count_type() {
 
 Record describe(Of<AuditRecord> of) {
   using T = AuditRecord;
-  return record(of,
-                {.name = "AuditRecord",
-                 .description = "A record of the audit log. It contains no secrets and no contents of configs."},
-                member<&T::id>("id", "Increases with time"), member<&T::time>("time"),
-                member<&T::actor>("actor", "A user, key:<id>, system, or anonymous"),
-                member<&T::address>("address", "The address of the client"), member<&T::request_id>("request_id"),
-                member<&T::action>("action", "config.publish, user.create, login, and others"),
-                member<&T::target>("target", "A config key, a user, an application, and others"),
-                member<&T::outcome>("outcome", "done, or the error code"),
-                member<&T::message>("message", "The error message").if_set(),
-                member<&T::before>("before", "The values before the change").if_set().as(audited_values_type()),
-                member<&T::after>("after", "The values after the change").if_set().as(audited_values_type()),
-                member<&T::count>("count", "The number of equal requests within a short time that this record combines")
-                    .if_set()
-                    .as(audit_count_type())
-                    .schema(R"({"minimum": 2})"),
-                member<&T::revision>("revision", "The revision of the commit; 0 if nothing changed"));
+  return record(
+      of,
+      {.name = "AuditRecord",
+       .description = "A record of the audit log. It contains no secrets and no contents of configs."},
+      member<&T::id>("id", "Increases with time"), member<&T::time>("time"),
+      member<&T::actor>("actor", "A user, key:<id>, system, or anonymous"),
+      member<&T::address>("address", "The address of the client"), member<&T::request_id>("request_id"),
+      member<&T::action>("action", "config.publish, user.create, login, and others"),
+      member<&T::target>("target", "A config key, a user, an application, and others"),
+      member<&T::outcome>("outcome", "done, or the error code"),
+      member<&T::message>("message", "The error message, and the workload that has acted as the access key").if_set(),
+      member<&T::before>("before", "The values before the change").if_set().as(audited_values_type()),
+      member<&T::after>("after", "The values after the change").if_set().as(audited_values_type()),
+      member<&T::count>("count", "The number of equal requests within a short time that this record combines")
+          .if_set()
+          .as(audit_count_type())
+          .schema(R"({"minimum": 2})"),
+      member<&T::revision>("revision", "The revision of the commit; 0 if nothing changed"));
 }
 
 Record describe(Of<Page<AuditRecord>> of) {

@@ -42,6 +42,19 @@ Record describe(Of<AccessKey> of) {
       hidden<&T::secret_hash>(), hidden<&T::sealed>(), hidden<&T::revision>());
 }
 
+Record describe(Of<WorkloadRule> of) {
+  using T = WorkloadRule;
+  return record(
+      of,
+      {.name = "WorkloadRule",
+       .description = "The tokens of pods or CI jobs that are accepted in place of an access key without a secret",
+       .example = R"({"issuer": "github", "claims": {"repository": ["acme/shop"], "ref": ["refs/tags/*"]}})"},
+      member<&T::issuer>("issuer", "Its name in the setting workloads.issuers"),
+      member<&T::claims>("claims",
+                         "A token needs one of the values in each claim. A value may end in /*. Nested "
+                         "claims have their path as name: kubernetes.io/namespace"));
+}
+
 Record describe(Of<ShownKey> of) {
   using T = ShownKey;
   return record(of,
@@ -52,7 +65,7 @@ Record describe(Of<ShownKey> of) {
                    "description": "the servers of order-service", "addresses": ["10.0.0.0/8"],
                    "expires_at": "2027-01-01T00:00:00.000Z", "revoked": false, "created_by": "admin",
                    "created": "2026-01-02T03:04:05.678Z"})"},
-                flat<&T::key>(),
+                flat<&T::key>(), member<&T::workload>("workload"),
                 member<&T::dependents>("dependents",
                                        "What depended on the key; only in the response to the request that revokes it")
                     .if_set());
@@ -78,22 +91,25 @@ Record describe(Of<KeyRequest> of) {
           .as(with_schema<std::optional<Role>, key_role_schema>()),
       member<&T::secrets>("secrets",
                           "Whether the key reads secret configs and encrypted values. Default: true for the role "
-                          "viewer. Other roles cannot.")));
+                          "viewer. Other roles cannot."),
+      member<&T::workload>("workload")));
 }
 
 Record describe(Of<CreatedKey> of) {
   using T = CreatedKey;
-  return record(of,
-                {.name = "CreatedAccessKey",
-                 .description = "A new access key with its secret, which is shown only once",
-                 .example = R"({"id": "ck_5c0e7f3b2a190d84", "applications": ["order-service"],
+  return record(
+      of,
+      {.name = "CreatedAccessKey",
+       .description = "A new access key with its secret, which is shown only once",
+       .example = R"({"id": "ck_5c0e7f3b2a190d84", "applications": ["order-service"],
                    "environment": "prod", "role": "viewer", "secrets": true,
                    "description": "the servers of order-service", "addresses": ["10.0.0.0/8"],
                    "expires_at": "2027-01-01T00:00:00.000Z", "revoked": false, "created_by": "admin",
                    "created": "2026-01-02T03:04:05.678Z", "key": "ck_5c0e7f3b2a190d84_0b9a4c"})"},
-                flat<&T::key>(),
-                member<&T::text>("key", "Send it as Authorization: Bearer").schema(R"({"pattern": "^ck_"})"),
-                hidden<&T::repeated>());
+      flat<&T::key>(), member<&T::workload>("workload"),
+      member<&T::text>("key", "Send it as Authorization: Bearer. For workloads there is no secret: only the ID")
+          .schema(R"({"pattern": "^ck_"})"),
+      hidden<&T::repeated>());
 }
 
 Record describe(Of<KeyId> of) {

@@ -7,14 +7,17 @@
 
 #include "contract/identity/dependent.h"
 #include "contract/identity/roles.h"
+#include "model/workload_rule.h"
 
 namespace cc::contract {
 
 Record describe(Of<AccessKey>);
+Record describe(Of<WorkloadRule>);
 
 struct ShownKey {
   AccessKey key;
   std::vector<Dependent> dependents{};  // if it has just been revoked
+  std::optional<WorkloadRule> workload = stored_workload_rule(key.secret_hash);
 };
 Record describe(Of<ShownKey>);
 
@@ -26,6 +29,7 @@ struct KeyRequest {
   std::optional<Wall> expires{};
   std::optional<Role> role{};     // default: viewer
   std::optional<bool> secrets{};  // whether it reads secret configs; by default a viewer does, and other roles cannot
+  std::optional<WorkloadRule> workload{};  // the key then has no secret
 };
 Record describe(Of<KeyRequest>);
 
@@ -33,6 +37,7 @@ struct CreatedKey {
   AccessKey key;
   std::string text;  // the key itself; only a repeated request with the same idempotency key returns it again
   bool repeated = false;
+  std::optional<WorkloadRule> workload = stored_workload_rule(key.secret_hash);
 };
 Record describe(Of<CreatedKey>);
 

@@ -38,6 +38,7 @@ struct CallerSummary {
   std::string name, kind;
   Wall expires{};  // 0: never
   std::vector<Grant> grants;
+  std::string workload{};
 };
 Record describe(Of<CallerSummary>);
 

@@ -25,6 +25,7 @@ struct Caller {
   std::shared_ptr<const Departments> departments;
   bool anonymous_may_read = false;     // setting security.anonymous_read; not for secret configs
   bool reveals_what_it_reads = false;  // AccessKey::secrets
+  std::string workload{};              // the pod or job whose token stands for the access key: Workload::description
 
   // Whether the caller has the permission there. Empty environment or application: not for a specific one.
   bool may(Permission permission, std::string_view environment = {}, std::string_view application = {}) const;

@@ -159,10 +159,14 @@ std::string seal_access_key(std::string_view secret, std::string_view id, std::s
   return out;
 }
 
+std::string make_access_key_id() {
+  return "ck_" + to_hex(random_bytes(8));
+}
+
 NewAccessKey make_access_key(std::string_view secret) {
   NewAccessKey key;
   // Only letters, digits and underscores, so that a double click selects the whole key.
-  key.id = "ck_" + to_hex(random_bytes(8));
+  key.id = make_access_key_id();
   key.text = key.id + "_" + to_hex(random_bytes(32));
   key.secret_hash = hash_access_key(key.text);
   key.sealed = seal_access_key(secret, key.id, key.text);

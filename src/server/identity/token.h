@@ -43,6 +43,7 @@ struct NewAccessKey {
   std::string id, text, secret_hash;
   std::string sealed;  // the text, encrypted with XChaCha20-Poly1305 under the installation's secret; bound to this id
 };
+std::string make_access_key_id();
 // Random: "ck_<id>_<secret>". `secret`: the installation's.
 NewAccessKey make_access_key(std::string_view secret);
 // Decrypts the text of an existing key: for repeated requests, and for protocols that sign with the key instead of

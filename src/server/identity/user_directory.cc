@@ -7,6 +7,8 @@
 #include "server/identity/address.h"
 #include "server/identity/errors.h"
 #include "server/identity/token.h"
+#include "server/identity/workload_rules.h"
+#include "server/identity/workload_token.h"
 
 namespace cc::identity {
 namespace {
@@ -21,6 +23,11 @@ bool is_valid(const AccessKey& key, Wall now) {
   return !key.revoked && !key.paused && (!key.expires || *key.expires > now);
 }
 
+bool is_usable_from(const AccessKey& key, std::string_view address, Wall now) {
+  const auto contains = [&](const std::string& range) { return address_in_range(address, range); };
+  return is_valid(key, now) && (key.addresses.empty() || std::ranges::any_of(key.addresses, contains));
+}
+
 bool is_bearer(std::string_view scheme) {
   constexpr std::string_view kBearer = "bearer ";
   return scheme.size() > kBearer.size() && equal_ignoring_case(scheme.substr(0, kBearer.size()), kBearer);
@@ -29,7 +36,9 @@ bool is_bearer(std::string_view scheme) {
 }  // namespace
 
 UserDirectory::UserDirectory(Content content, Policy policy)
-    : content_(std::move(content)), policy_(std::move(policy)) {
+    : content_(std::move(content)),
+      workload_rules_(std::make_shared<const WorkloadRules>(content_.keys)),
+      policy_(std::move(policy)) {
   for (std::size_t i = 0; i < content_.users.size(); ++i)
     user_by_name_.emplace(content_.users[i].name, i);
   for (std::size_t i = 0; i < content_.keys.size(); ++i) {
@@ -43,11 +52,11 @@ UserDirectory::UserDirectory(Content content, Policy policy)
 
 Result<CallerPtr> UserDirectory::authenticate(std::string_view authorization, std::string_view address,
                                               Wall now) const {
-  TRY(const Credential credential, read(authorization, now));
+  TRY(const Credential credential, read(authorization, address, now));
   return find_caller(credential, address, now);
 }
 
-Result<Credential> UserDirectory::read(std::string_view authorization, Wall now) const {
+Result<Credential> UserDirectory::read(std::string_view authorization, std::string_view address, Wall now) const {
   if (authorization.empty()) return Credential{};
   if (authorization.size() > kLongestAuthorization || !is_bearer(authorization)) return not_authenticated();
   std::string_view shown = authorization.substr(authorization.find(' ') + 1);
@@ -56,12 +65,16 @@ Result<Credential> UserDirectory::read(std::string_view authorization, Wall now)
   if (shown.starts_with("ck_")) return Credential{.token = {}, .key_hash = hash_access_key(shown)};
   auto claims = verify_token(shown, policy_.jwt_secret, now);
   if (!claims) claims = verify_token(shown, policy_.previous_jwt_secret, now);
-  if (!claims) return not_authenticated();
-  return Credential{.token = *std::move(claims), .key_hash = {}};
+  if (claims) return Credential{.token = *std::move(claims), .key_hash = {}};
+  if (policy_.workloads == nullptr) return not_authenticated();
+  TRY(WorkloadPtr workload, policy_.workloads->verify(shown, address, now));
+  if (!workload) return not_authenticated();
+  return Credential{.token = {}, .key_hash = {}, .workload = std::move(workload)};
 }
 
 Result<CallerPtr> UserDirectory::find_caller(const Credential& credential, std::string_view address, Wall now,
                                              const RevokedTokens& revoked_since) const {
+  if (credential.workload) return caller_of_workload(*credential.workload, address, now);
   if (!credential.token && credential.key_hash.empty()) return anonymous_;
   CallerPtr caller = credential.token ? caller_of_token(*credential.token, now, revoked_since)
                                       : caller_of_key(credential.key_hash, address, now);
@@ -73,12 +86,19 @@ CallerPtr UserDirectory::caller_of_key(const std::string& hash, std::string_view
   const auto at = key_by_hash_.find(hash);
   if (at == key_by_hash_.end()) return nullptr;
   const AccessKey& key = content_.keys[at->second];
-  if (!is_valid(key, now)) return nullptr;
-  if (!key.addresses.empty() &&
-      std::ranges::none_of(key.addresses, [&](const std::string& range) { return address_in_range(address, range); })) {
-    return nullptr;
-  }
-  return std::make_shared<const Caller>(caller_of(key));
+  return is_usable_from(key, address, now) ? std::make_shared<const Caller>(caller_of(key)) : nullptr;
+}
+
+Result<CallerPtr> UserDirectory::caller_of_workload(const Workload& workload, std::string_view address,
+                                                    Wall now) const {
+  TRYV(workload.check_valid(now));
+  const auto is_usable = [&](std::size_t index) { return is_usable_from(content_.keys[index], address, now); };
+  TRY(const std::size_t found, workload_rules_->find_key(workload, is_usable));
+  const AccessKey& key = content_.keys[found];
+  Caller caller = caller_of(key);
+  caller.expires = std::min(workload.expires, key.expires.value_or(workload.expires));
+  caller.workload = workload.description;
+  return std::make_shared<const Caller>(std::move(caller));
 }
 
 Caller UserDirectory::caller_of(const AccessKey& key) const {

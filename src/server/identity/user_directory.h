@@ -19,6 +19,10 @@
 
 namespace cc::identity {
 
+struct Workload;
+class WorkloadRules;
+class WorkloadVerifier;
+
 using RevokedTokens = std::unordered_map<std::string, Wall>;  // token id → its expiry
 
 // Settings for checking contents: server/service/checks/lint_and_schema_policy.h.
@@ -32,7 +36,8 @@ struct ContentRules {
 // up again.
 struct Credential {
   std::optional<Claims> token;
-  std::string key_hash;  // of an access key; without key and token the caller is anonymous
+  std::string key_hash;                        // of an access key
+  std::shared_ptr<const Workload> workload{};  // with none of the three, the caller is anonymous
 };
 
 // Settings of a node for authentication and access.
@@ -43,6 +48,7 @@ struct Policy {
   bool anonymous_may_read = false;
   std::vector<std::string> allowed_hosts{};  // host names for anonymous reads, see is_allowed_host()
   std::string shared_application{};          // readable with every access key; empty if there is none
+  WorkloadVerifier* workloads = nullptr;     // must outlive its use; null: their tokens are not accepted
 };
 
 class UserDirectory {
@@ -57,8 +63,9 @@ class UserDirectory {
   UserDirectory(Content content, Policy policy);
 
   // `authorization`: value of the Authorization header ("Bearer <jwt or access key>") or "" (anonymous). Errors are
-  // unauthenticated, here and below, and do not reveal which part was wrong.
-  Result<Credential> read(std::string_view authorization, Wall now) const;
+  // unauthenticated, here and below, and do not reveal which part was wrong; for tokens of workloads, see
+  // WorkloadVerifier::verify() and WorkloadRules::find_key().
+  Result<Credential> read(std::string_view authorization, std::string_view address, Wall now) const;
   // `address`: the client's, for keys that are limited to addresses. `revoked_since`: tokens that were revoked after
   // this directory was created.
   Result<CallerPtr> find_caller(const Credential& credential, std::string_view address, Wall now,
@@ -81,6 +88,7 @@ class UserDirectory {
 
  private:
   CallerPtr caller_of_key(const std::string& hash, std::string_view address, Wall now) const;
+  Result<CallerPtr> caller_of_workload(const Workload& workload, std::string_view address, Wall now) const;
   Caller caller_of(const AccessKey& key) const;
   Caller caller_of(const User& user) const;
   CallerPtr caller_of_token(const Claims& claims, Wall now, const RevokedTokens& revoked_since) const;
@@ -89,6 +97,7 @@ class UserDirectory {
   std::map<std::string, std::size_t, std::less<>> user_by_name_;
   std::unordered_map<std::string, std::size_t> key_by_hash_;
   std::multimap<std::string, std::size_t, std::less<>> keys_by_application_;
+  std::shared_ptr<const WorkloadRules> workload_rules_;
   CallerPtr anonymous_;
   Policy policy_;
 };

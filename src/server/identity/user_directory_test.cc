@@ -85,7 +85,7 @@ TEST_F(DirectoryTest, RejectsARevokedTokenButNotOthersOfTheUser) {
   EXPECT_TRUE(directory().authenticate(token("ann", 3, "t-2"), "", kAsked));
   const UserDirectory found = directory();
   EXPECT_FALSE(
-      found.find_caller(found.read(token("ann", 3, "t-2"), kAsked).value(), "", kAsked, {{"t-2", kAsked + 1h}}))
+      found.find_caller(found.read(token("ann", 3, "t-2"), "", kAsked).value(), "", kAsked, {{"t-2", kAsked + 1h}}))
       << "revoked since";
 }
 
@@ -101,8 +101,8 @@ TEST_F(DirectoryTest, RejectsTokensAfterExpiryDeletionOfTheUserOrANewEpoch) {
 
 TEST_F(DirectoryTest, ChecksVerifiedTokensWithTheCurrentDirectoryAndTime) {
   add_key();
-  const Credential of_token = directory().read(token("ann"), kAsked).value();
-  const Credential of_key = directory().read("Bearer " + key.text, kAsked).value();
+  const Credential of_token = directory().read(token("ann"), "", kAsked).value();
+  const Credential of_key = directory().read("Bearer " + key.text, "", kAsked).value();
   EXPECT_TRUE(directory().find_caller(of_token, "", kAsked));
   EXPECT_FALSE(directory().find_caller(of_token, "", kAsked + 1h)) << "expired";
   content.keys[0].addresses = {"10.0.0.0/8"};
@@ -112,7 +112,7 @@ TEST_F(DirectoryTest, ChecksVerifiedTokensWithTheCurrentDirectoryAndTime) {
   content.keys[0].revoked = true;
   EXPECT_FALSE(directory().find_caller(of_token, "", kAsked));
   EXPECT_FALSE(directory().find_caller(of_key, "10.0.0.1", kAsked));
-  EXPECT_FALSE(directory().read("Bearer x.y.z", kAsked));
+  EXPECT_FALSE(directory().read("Bearer x.y.z", "", kAsked));
 }
 
 TEST_F(DirectoryTest, LetsAnAccessKeyReadOnlyItsApplication) {

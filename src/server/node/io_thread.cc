@@ -322,6 +322,10 @@ void IoThread::revoke(const identity::RevokedTokens& tokens) {
   asio::post(io_, [this, tokens] { service::revoke_tokens(context_, tokens); });
 }
 
+void IoThread::recheck_workloads() {
+  asio::post(io_, [this] { context_.sessions.recheck_workloads(); });
+}
+
 void IoThread::begin_drain() {
   asio::post(io_, [this] {
     context_.draining = true;

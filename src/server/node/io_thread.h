@@ -88,6 +88,9 @@ class IoThread {
   // Thread-safe. As revoked_tokens of a message, for tokens that no message contained yet.
   void revoke(const identity::RevokedTokens& tokens);
 
+  // Thread-safe. As Sessions::recheck_workloads().
+  void recheck_workloads();
+
   // Thread-safe. From now on /readyz responds with 503, and each connection is closed after its next response.
   // Requests are still served.
   void begin_drain();

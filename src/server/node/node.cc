@@ -32,6 +32,7 @@
 #include "server/node/edge_copy.h"
 #include "server/node/errors.h"
 #include "server/node/io_thread.h"
+#include "server/node/issuer_keys.h"
 #include "server/node/leader/create_cluster.h"
 #include "server/node/leader/job_list.h"
 #include "server/node/leader/leader_jobs.h"
@@ -116,6 +117,7 @@ struct Node::Impl {
 
   ~Impl() {
     stop();
+    if (issuer_keys) issuer_keys->stop();
     local_socket.reset();
     maintenance_thread = std::jthread();  // stops it and waits for it: it uses the log
     admission_thread = std::jthread();
@@ -155,6 +157,7 @@ struct Node::Impl {
   Counters counters;
   EventNotifier committed;  // notifies when the state file has new changes
   LeaderJobs jobs;
+  std::optional<IssuerKeys> issuer_keys;
   std::unique_ptr<state::State> state;
   std::unique_ptr<StateMachine> machine;
   std::unique_ptr<consensus::Log> log;
@@ -199,7 +202,12 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
   TRY(auto peers, parse_peers(settings.raft.peers, settings.raft.node_id));
   const Path state_file = folder.path() / "state.db";
   TRY(state, state::State::open(state_file, {.known_version = known_version()}, stop));
-  machine = std::make_unique<StateMachine>(*state, counters, committed, policy_of(settings), encryption_keys(settings));
+  TRY(auto issuers, load_issuers(settings.workloads.issuers));
+  TRY(auto audiences, parse_audiences(settings.workloads.audiences));
+  identity::Policy policy = policy_of(settings);
+  policy.workloads =
+      &issuer_keys.emplace(std::move(issuers), std::move(audiences), folder.path() / "issuers").verifier();
+  machine = std::make_unique<StateMachine>(*state, counters, committed, std::move(policy), encryption_keys(settings));
   machine->read_ahead();
   TRY(log, consensus::Log::open({.directory = folder.path() / "raft",
                                  .node_id = settings.raft.node_id,
@@ -362,6 +370,10 @@ Result<> Node::Impl::start_serving() {
   TRY(const auto logins, queries->recent_logins(kKnownLogins));
   for (const state::LoginAddress& login : std::views::reverse(logins))
     lockout.mark_known(login.user, login.address);
+  issuer_keys->start([this] {
+    for (const auto& thread : threads)
+      thread->recheck_workloads();
+  });
   threads.front()->run_task("metrics", sample_metrics(metrics(), recent_metrics, clock));
   for (const auto& thread : threads)
     thread->run();

@@ -76,6 +76,7 @@ Task<Result<log::Outcome>> propose(Context& context, const Call& call, log::Comm
   command.set_fingerprint(call.fingerprint);
   command.set_previous_fingerprint(call.previous_fingerprint);
   command.set_actor(call.caller->name);
+  if (!call.caller->workload.empty()) command.set_workload(call.caller->workload);
   command.set_address(call.address);
   command.set_time_ms(context.clock.wall().time_since_epoch().count());
 

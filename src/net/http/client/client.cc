@@ -176,6 +176,7 @@ struct Client::Impl {
   void choose_bearer();
   Result<ClientResponse> once(const ClientRequest& request, const OnBytes& on_bytes, bool& nothing_received);
   Result<ClientResponse> repeat_if_stale(const ClientRequest& request, const OnBytes& on_bytes);
+  Result<ClientResponse> repeat_if_renewed(const ClientRequest& request, const OnBytes& on_bytes);
   template <class Stream>
   Result<ClientResponse> exchange(Stream& stream, const ClientRequest& request, const OnBytes& on_bytes,
                                   bool& nothing_received);
@@ -363,6 +364,17 @@ Result<ClientResponse> Client::Impl::repeat_if_stale(const ClientRequest& reques
   return once(request, on_bytes, nothing_received);
 }
 
+Result<ClientResponse> Client::Impl::repeat_if_renewed(const ClientRequest& request, const OnBytes& on_bytes) {
+  if (!options.current_bearer) return repeat_if_stale(request, on_bytes);
+  TRY(options.bearer, options.current_bearer());
+  auto response = repeat_if_stale(request, on_bytes);
+  if (!response || response->status != 401) return response;
+  TRY(std::string renewed, options.current_bearer());
+  if (renewed == options.bearer) return response;
+  options.bearer = std::move(renewed);
+  return repeat_if_stale(request, on_bytes);
+}
+
 std::string_view ClientResponse::header(std::string_view name) const {
   const auto found =
       std::ranges::find_if(headers, [name](const auto& header) { return equal_ignoring_case(header.first, name); });
@@ -403,11 +415,11 @@ Result<Client> Client::make(ClientOptions options) {
 }
 
 Result<ClientResponse> Client::send(const ClientRequest& request) {
-  return impl_->repeat_if_stale(request, {});
+  return impl_->repeat_if_renewed(request, {});
 }
 
 Result<ClientResponse> Client::stream(const ClientRequest& request, const OnBytes& on_bytes) {
-  return impl_->repeat_if_stale(request, on_bytes);
+  return impl_->repeat_if_renewed(request, on_bytes);
 }
 
 void Client::interrupt() {

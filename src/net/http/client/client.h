@@ -38,8 +38,11 @@ struct ClientOptions {
   std::string url = "http://127.0.0.1:8848";  // http://… or https://…
   std::string bearer;                         // token or access key; empty: none
   ChooseBearer choose_bearer;                 // called for each new connection, instead of `bearer`
-  std::string ca_file;                        // PEM; empty: the system's authorities
-  std::string cert_file, key_file;            // PEM; certificate of the client; empty: none
+  // Called before each request, instead of `bearer`. After status 401, the request is repeated once if the token has
+  // changed: it may have expired during a long poll. Its errors are those of the request.
+  std::function<Result<std::string>()> current_bearer{};
+  std::string ca_file;              // PEM; empty: the system's authorities
+  std::string cert_file, key_file;  // PEM; certificate of the client; empty: none
   // For each request, in addition to `wait`. Slightly longer than the server's own time limit, whose error message has
   // more details.
   std::chrono::milliseconds timeout{35'000};

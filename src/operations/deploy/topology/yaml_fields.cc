@@ -199,7 +199,7 @@ void YamlFields::flatten(const YAML::Node& mapping, const std::string& above, st
     const std::string name = above.empty() ? each.first.Scalar() : above + "." + each.first.Scalar();
     if (each.second.IsMap()) {
       flatten(each.second, name, into, with_lists);
-    } else if (name == "monitoring.alert_rules" && each.second.IsSequence()) {
+    } else if ((name == "monitoring.alert_rules" || name == "workloads.issuers") && each.second.IsSequence()) {
       YAML::Node rules = YAML::Clone(each.second);  // the node reads them from one line
       rules.SetStyle(YAML::EmitterStyle::Flow);
       into.emplace(name, YAML::Dump(rules));

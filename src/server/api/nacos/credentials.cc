@@ -33,7 +33,8 @@ void SentCredentials::take(std::string_view name, std::string_view value) {
 }
 
 bool is_access_key(std::string_view password) {
-  return password.starts_with("ck_");
+  const bool is_jwt = password.starts_with("eyJ") && std::ranges::count(password, '.') == 2;  // of a workload
+  return is_jwt || password.starts_with("ck_");
 }
 
 Credential choose_credential(const SentCredentials& sent) {

@@ -44,6 +44,7 @@ Result<Settings> settings_of_scratch(const Settings& settings, const Path& folde
   // The subscriptions in the backup and the alert rules have real receivers.
   out.notifications.enabled = false;
   out.monitoring.alert_rules = "";
+  out.workloads.issuers = "";
   return out;
 }
 

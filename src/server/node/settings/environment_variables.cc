@@ -17,9 +17,9 @@ constexpr std::string_view kPrefix = "CONFIG_CENTER_";
 
 // Variables of the product that are not settings: for the first start, clients, programs of `watch --exec`, the
 // compose file, and the tests.
-constexpr std::array<std::string_view, 17> kNoSettings = {
-    "ADMIN_PASSWORD", "SERVER", "TOKEN", "CA_FILE", "CERT_FILE", "KEY_FILE",    "KEY",      "VERSION", "REVISION",
-    "DELETED",        "FILE",   "IMAGE", "BINARY",  "SANITIZER", "DISK_FAULTS", "INSTANCE", "LABELS"};
+constexpr std::array<std::string_view, 18> kNoSettings = {
+    "ADMIN_PASSWORD", "SERVER",  "TOKEN", "TOKEN_FILE", "CA_FILE", "CERT_FILE", "KEY_FILE",    "KEY",      "VERSION",
+    "REVISION",       "DELETED", "FILE",  "IMAGE",      "BINARY",  "SANITIZER", "DISK_FAULTS", "INSTANCE", "LABELS"};
 constexpr std::string_view kOfTests = "TEST_";
 
 // CONFIG_CENTER_PORT=tcp://10.0.0.1:8848, CONFIG_CENTER_SERVICE_HOST, CONFIG_CENTER_PORT_8848_TCP_ADDR and the like.

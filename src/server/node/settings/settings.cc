@@ -137,7 +137,8 @@ class SettingsFile {
       return wrong(at, errors::SettingTakesNoMapping{.name = name});
     }
     if (!given_.insert(name).second) return wrong(at, errors::SettingGivenTwice{.name = name});
-    auto text = name == "monitoring.alert_rules" && value.IsSequence() ? flow_text_of(value) : text_of(value);
+    const bool has_mappings = name == "monitoring.alert_rules" || name == "workloads.issuers";
+    auto text = has_mappings && value.IsSequence() ? flow_text_of(value) : text_of(value);
     if (!text) return wrong(at, std::move(text).error().with_context(name));
     const Setting* const setting = find_setting(name);
     if (setting != nullptr && setting->secret && !text->empty())

@@ -82,6 +82,9 @@ struct Settings {
     std::string issuer, client_id, client_secret, name, scopes, user_claim, groups_claim, grants, ca_file, url;
   } sso;
   struct {
+    std::string issuers, audiences;  // issuers.h
+  } workloads;
+  struct {
     std::uint64_t requests_per_user, requests_per_address;
   } limits;
   struct {

@@ -15,6 +15,7 @@
 #include "server/node/backup/scheduled_backups.h"
 #include "server/node/monitoring/alert_sender.h"
 #include "server/node/settings/errors.h"
+#include "server/node/settings/issuers.h"
 #include "server/node/settings/peers.h"
 #include "server/node/settings/settings.h"
 #include "store/consensus/transport/errors.h"
@@ -117,6 +118,7 @@ Result<> check_settings(const Settings& settings) {
       return fail(std::move(opened).error().with_context("backup.storage"));
   }
   TRYV(alert_rules_of(settings));
+  TRYV(load_issuers(settings.workloads.issuers));
   return {};
 }
 

@@ -13,6 +13,7 @@
 #include "server/identity/allowed_hosts.h"
 #include "server/identity/group_grants.h"
 #include "server/node/settings/errors.h"
+#include "server/node/settings/issuers.h"
 #include "server/node/settings/peers.h"
 #include "server/node/settings/setting_types.h"
 #include "server/node/settings/settings.h"
@@ -309,6 +310,23 @@ std::vector<Setting> make_table() {
       plain("sso.url", "",
             "URL of the console in browsers, as registered at the provider; empty: from the browser's request",
             AT(sso.url)),
+
+      checked(
+          plain("workloads.issuers", "",
+                "issuers whose tokens are accepted in place of access keys: kubernetes, github, gitlab, or mappings "
+                "with name and issuer; empty: none. docs/workloads.md",
+                AT(workloads.issuers)),
+          [](std::string_view text) -> Result<> {
+            TRYV(parse_issuers(text));
+            return {};
+          }),
+      checked(plain("workloads.audiences", "config-center",
+                    "such a token must be for one of these audiences; add the URLs that CI jobs use",
+                    AT(workloads.audiences)),
+              [](std::string_view text) -> Result<> {
+                TRYV(parse_audiences(text));
+                return {};
+              }),
 
       bounded("limits.requests_per_user", "0",
               "average number of requests per second for a user or an access key; short bursts may have twice as many. "

@@ -2,11 +2,15 @@
 
 #include <algorithm>
 
+#include <boost/json/serialize.hpp>
+
 #include "base/crypto/crypto.h"
 #include "model/name_check.h"
 #include "model/scope_phrase.h"
 #include "server/identity/address.h"
 #include "server/identity/token.h"
+#include "server/identity/workload_rules.h"
+#include "server/identity/workload_token.h"
 #include "server/service/access/errors.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
@@ -52,6 +56,18 @@ Result<> check(const contract::KeyRequest& request, Role role, const Limits& lim
   return {};
 }
 
+// A key with a rule has no secret.
+Result<identity::NewAccessKey> make_workload_key(const Context& context, const WorkloadRule& rule) {
+  const identity::WorkloadVerifier* const verifier = context.directory->policy().workloads;
+  const auto issuers = verifier != nullptr ? verifier->issuer_names() : std::vector<std::string>();
+  if (issuers.empty()) return fail(errors::NoWorkloadIssuers{});
+  if (std::ranges::find(issuers, rule.issuer) == issuers.end())
+    return fail(errors::UnknownWorkloadIssuer{.name = rule.issuer, .names = issuers});
+  TRYV(identity::check_workload_rule(rule));
+  return identity::NewAccessKey{.id = identity::make_access_key_id(),
+                                .secret_hash = boost::json::serialize(stored_form(rule))};
+}
+
 // The caller needs all permissions of the role that the key gets.
 Result<> authorise_role(Context& context, const Call& call, Role role, const Scope& scope) {
   for (const Permission permission : kPermissions) {
@@ -86,8 +102,13 @@ Task<Result<contract::CreatedKey>> create_key(Context& context, const Call& call
   for (const Scope& scope : scopes) {
     if (role != Role::viewer) CO_TRYV(authorise_role(context, call, role, scope));
   }
-  CO_TRY(const std::string secret, co_await secret_for_access_keys(context, call));
-  const auto made = identity::make_access_key(secret);
+  identity::NewAccessKey made;
+  if (request.workload) {
+    CO_TRY(made, make_workload_key(context, *request.workload));
+  } else {
+    CO_TRY(const std::string secret, co_await secret_for_access_keys(context, call));
+    made = identity::make_access_key(secret);
+  }
   log::Command command;
   auto& what = *command.mutable_create_access_key();
   what.set_id(made.id);
@@ -106,6 +127,9 @@ Task<Result<contract::CreatedKey>> create_key(Context& context, const Call& call
   if (call.dry_run) co_return contract::CreatedKey{};
   // If the response was lost, the repeated request returns the same key.
   const AccessKey* key = find_key(context, outcome.id());
+  if (key != nullptr && request.workload) {
+    co_return contract::CreatedKey{.key = *key, .text = key->id, .repeated = outcome.repeated_request()};
+  }
   auto text =
       key != nullptr ? identity::text_of_access_key(context.directory->policy().key_secrets, *key) : std::nullopt;
   if (!text) {

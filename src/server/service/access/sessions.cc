@@ -27,7 +27,7 @@ const Result<identity::CallerPtr>& Session::caller(const identity::UserDirectory
 
 Result<identity::CallerPtr> Session::find_caller(const identity::UserDirectory& directory, Wall now) {
   if (!credential_) {
-    TRY(credential_, directory.read(authorization_, now));
+    TRY(credential_, directory.read(authorization_, address_, now));
   }
   return directory.find_caller(*credential_, address_, now, revoked_since_);
 }
@@ -36,7 +36,7 @@ std::string Session::instance_owner() const {
   return caller_ && *caller_ ? service::instance_owner(**caller_, address_) : std::string();
 }
 
-// The session always belongs to the same user or key.
+// A workload whose key is replaced counts for the old key until its session ends.
 void Session::limit(RateLimiters& rates) {
   rate_of_address_ = rates.of_address(address_);
   if (caller_ && *caller_ && (*caller_)->kind != identity::Caller::Kind::anonymous)
@@ -114,6 +114,14 @@ void Sessions::revoke(const identity::RevokedTokens& tokens, Wall now) {
   for (const auto& [shown, session] : sessions_) {
     const auto& caller = session->caller_;
     if (!caller || !tokens.contains((*caller)->token_id)) continue;
+    session->directory_.reset();  // must be looked up again
+    session->wake();
+  }
+}
+
+void Sessions::recheck_workloads() {
+  for (const auto& [shown, session] : sessions_) {
+    if (!session->credential_->workload) continue;
     session->directory_.reset();  // must be looked up again
     session->wake();
   }

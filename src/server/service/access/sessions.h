@@ -85,6 +85,8 @@ class Sessions {
   void refresh(const identity::UserDirectoryPtr& directory, Wall now);
   // Ends the sessions of revoked tokens that are still valid in the directory, and wakes their waiting requests.
   void revoke(const identity::RevokedTokens& tokens, Wall now);
+  // After an issuer has withdrawn a key: looks up the callers of workloads again, and wakes their waiting requests.
+  void recheck_workloads();
   void wake_all() const;  // when the node stops, or mappings of names have changed
 
   std::size_t size() const { return sessions_.size(); }

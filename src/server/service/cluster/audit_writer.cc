@@ -10,6 +10,7 @@
 #include "base/crypto/crypto.h"
 #include "base/log.h"
 #include "base/text/text.h"
+#include "model/workload_rule.h"
 #include "server/identity/address.h"
 #include "server/service/cluster/errors.h"
 #include "server/service/context.h"
@@ -231,14 +232,15 @@ Result<> AuditWriter::propose(const std::string& command) {
 
 void record_audit(const Context& context, const Call& call, std::string_view actor, std::string_view action,
                   std::string_view target, const Error* refusal) {
-  context.audit.record({.time = context.clock.wall(),
-                        .actor = std::string(actor),
-                        .address = call.address,
-                        .request_id = call.request_id,
-                        .action = std::string(action),
-                        .target = std::string(target),
-                        .outcome = std::string(refusal != nullptr ? to_string(refusal->code) : "done"),
-                        .message = refusal != nullptr ? refusal->message : ""});
+  context.audit.record(
+      {.time = context.clock.wall(),
+       .actor = std::string(actor),
+       .address = call.address,
+       .request_id = call.request_id,
+       .action = std::string(action),
+       .target = std::string(target),
+       .outcome = std::string(refusal != nullptr ? to_string(refusal->code) : "done"),
+       .message = audit_message(refusal != nullptr ? refusal->message : "", call.caller ? call.caller->workload : "")});
 }
 
 }  // namespace cc::service

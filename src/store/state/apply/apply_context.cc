@@ -6,6 +6,7 @@
 #include <boost/json/string.hpp>
 #include <fmt/format.h>
 
+#include "model/workload_rule.h"
 #include "store/state/errors.h"
 
 namespace cc::state {
@@ -81,7 +82,8 @@ AuditRecord ApplyContext::record() const {
           .request_id = command.request_id(),
           .action = action_,
           .target = target_,
-          .outcome = "done"};
+          .outcome = "done",
+          .message = audit_message("", command.workload())};
 }
 
 void ApplyContext::audit_change(const std::string& before, const std::string& after) {
@@ -96,8 +98,9 @@ void ApplyContext::audit_change(const std::string& action, const std::string& ta
     how += fmt::format(R"({}"emergency":true,"reason":{})", how.empty() ? "" : ",",
                        boost::json::serialize(boost::json::string(command.emergency())));
   }
+  const std::string message = audit_message("", command.workload());
   db.insert_later("audit", {++cursor.last_audit, command.time_ms(), command.actor(), command.address(),
-                            command.request_id(), action, target, "done"sv, ""sv, before,
+                            command.request_id(), action, target, "done"sv, std::string_view(message), before,
                             how.empty() ? std::string_view(after) : with_members(after, how), revision(),
                             ++cursor.changes_audited.last});
   cursor.audit_has_grown = true;
@@ -111,7 +114,7 @@ void ApplyContext::audit_unchanged() {
 void ApplyContext::audit_refusal(const Error& error) {
   AuditRecord refusal = record();
   refusal.outcome = to_string(error.code);
-  refusal.message = error.message;
+  refusal.message = audit_message(error.message, command.workload());
   audit_attempt(refusal);
 }
 

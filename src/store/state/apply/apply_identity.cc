@@ -3,6 +3,7 @@
 
 #include "model/roles.h"
 #include "model/scope_phrase.h"
+#include "model/workload_rule.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/dependents.h"
 #include "store/state/apply/errors.h"
@@ -255,6 +256,7 @@ Result<> apply(ApplyContext& context, const log::CreateAccessKey& what) {
                            {"addresses", boost::json::array(what.addresses().begin(), what.addresses().end())},
                            {"expires_ms", what.expires_ms()}};
   if (!what.role().empty()) made["role"] = what.role();
+  if (const auto rule = stored_workload_rule(what.secret_hash())) made["workload"] = stored_form(*rule);
   context.audit_change("", json_text(made));
   return {};
 }

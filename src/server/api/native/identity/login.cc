@@ -49,7 +49,8 @@ Result<contract::CallerSummary> who_am_i(Context& context, const Call& call, con
   return contract::CallerSummary{.name = caller.name,
                                  .kind = std::string(word_of_caller(caller.kind)),
                                  .expires = caller.expires,
-                                 .grants = caller.grants};
+                                 .grants = caller.grants,
+                                 .workload = caller.workload};
 }
 
 }  // namespace

@@ -1,0 +1,100 @@
+// Verification of the tokens of workloads: of service accounts of Kubernetes, and of jobs in GitHub Actions and GitLab
+// CI. Which access key a token stands for is decided in workload_rules.h.
+#pragma once
+
+#include <array>
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/clock.h"
+#include "base/lru_cache.h"
+#include "base/result.h"
+#include "server/identity/public_key.h"
+
+namespace cc::identity {
+
+struct IssuerKey {
+  explicit IssuerKey(PublicKey published) : key(std::move(published)) {}
+  const PublicKey key;
+  std::atomic<bool> withdrawn{false};  // the issuer no longer publishes it
+};
+
+// A nested claim has its path as name: "kubernetes.io/pod/name". A list has one entry for each item. Numbers, true and
+// false are text.
+using WorkloadClaims = std::multimap<std::string, std::string, std::less<>>;
+
+// What a token with a valid signature and audience says.
+struct Workload {
+  std::string issuer;  // its name
+  WorkloadClaims claims;
+  std::string description;  // for audit records: the issuer and the claims that name the pod or job; printable
+  Wall not_before{}, expires{};
+  std::shared_ptr<const IssuerKey> signed_with;
+
+  // unauthenticated if the token has expired or is not valid yet, or if its key was withdrawn.
+  Result<> check_valid(Wall now) const;
+};
+using WorkloadPtr = std::shared_ptr<const Workload>;
+
+// Knows the issuers and their keys, but does no I/O: server/node/issuer_keys.h fetches the keys. Thread-safe.
+class WorkloadVerifier {
+ public:
+  struct Issuer {
+    std::string name;
+    std::string url;  // the claim `iss`. Clusters of Kubernetes often have the same one: their keys tell them apart
+  };
+  // `ask_for_keys` is called with the index of an issuer that may have a new key. It must not block or call this
+  // object.
+  WorkloadVerifier(std::vector<Issuer> issuers, std::vector<std::string> audiences,
+                   std::function<void(std::size_t issuer)> ask_for_keys);
+
+  std::vector<std::string> issuer_names() const;
+
+  // Null if the text is no JWT with an issuer. A token's signature is verified once, in about 0.1 ms; the caller checks
+  // Workload::check_valid(). Errors: unauthenticated; unavailable until it is known whether the issuer has the token's
+  // key; exhausted while the client's network sends many wrong signatures.
+  Result<WorkloadPtr> verify(std::string_view token, std::string_view address, Wall now);
+
+  // Call it before each request for an issuer's keys. Keys that were unknown until then count as wrong after the next
+  // set_keys().
+  void begin_fetch(std::size_t issuer);
+  // Returns whether keys were withdrawn.
+  bool set_keys(std::size_t issuer, const std::vector<PublicKey>& keys);
+
+ private:
+  struct KeysOfIssuer {
+    std::vector<std::shared_ptr<IssuerKey>> keys;
+    std::uint64_t fetches_begun = 0, fetches_done = 0;
+    std::map<std::string, std::uint64_t> unknown;  // hash of a key's id → fetches_begun when a token first named it
+  };
+  struct Signer {
+    std::size_t issuer;
+    std::shared_ptr<const IssuerKey> key;
+  };
+  struct WrongSignatures {
+    std::int64_t second = 0;
+    unsigned count = 0;
+  };
+
+  Result<std::vector<Signer>> find_signers(std::string_view url, const boost::json::object& header);
+  bool may_be_new(std::size_t issuer, std::string_view key_id);
+  Result<Signer> check_signature(std::string_view token, std::string_view url, std::string_view address, Wall now);
+
+  const std::vector<Issuer> issuers_;
+  const std::vector<std::string> audiences_;
+  const std::function<void(std::size_t)> ask_for_keys_;
+  std::mutex mutex_;                         // guards the following members; not held while a signature is verified
+  std::vector<KeysOfIssuer> keys_;           // as issuers_
+  LruCache<Result<WorkloadPtr>> verified_;   // by the hash of the token
+  std::array<WrongSignatures, 64> wrong_{};  // by the hash of the network
+};
+
+}  // namespace cc::identity

@@ -1,0 +1,51 @@
+// Keeps the public keys of the issuers of workloads up to date, with one thread for each issuer. Only addresses from
+// the settings and from an issuer's discovery document are requested.
+//
+// The last keys stay in use while an issuer does not respond. They are also kept in a folder, for the next start.
+#pragma once
+
+#include <condition_variable>
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <stop_token>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "base/result.h"
+#include "base/system/file.h"
+#include "server/identity/workload_token.h"
+#include "server/node/settings/issuers.h"
+
+namespace cc::node {
+
+class IssuerKeys {
+ public:
+  // Reads the keys that are in files, and sends no request.
+  IssuerKeys(std::vector<IssuerSettings> issuers, std::vector<std::string> audiences, Path folder);
+
+  identity::WorkloadVerifier& verifier() { return verifier_; }
+
+  // `on_withdrawn` is called on one of the threads when an issuer no longer publishes a key, until stop() returns.
+  void start(std::function<void()> on_withdrawn);
+  void stop();
+
+ private:
+  void ask(std::size_t issuer);
+  void keep_up_to_date(std::size_t issuer, const std::stop_token& stop);
+  Result<> refresh(std::size_t issuer, const std::stop_token& stop);
+  Path copy_of(const IssuerSettings& issuer) const;
+
+  const std::vector<IssuerSettings> issuers_;
+  const Path folder_;
+  std::function<void()> on_withdrawn_;
+  std::mutex mutex_;
+  std::condition_variable_any asked_changed_;
+  std::vector<bool> asked_;  // as issuers_: a token has named an unknown key; guarded by mutex_
+  identity::WorkloadVerifier verifier_;
+  std::vector<std::jthread> threads_;  // last, because they use the other members
+};
+
+}  // namespace cc::node

@@ -1,0 +1,148 @@
+#include "server/node/settings/issuers.h"
+
+#include <algorithm>
+#include <array>
+#include <cstdlib>
+#include <utility>
+
+#include <fmt/format.h>
+#include <yaml-cpp/yaml.h>
+
+#include "base/system/host_port.h"
+#include "base/text/text.h"
+#include "documents/formats/format.h"
+#include "net/curl/client.h"
+#include "server/identity/address.h"
+#include "server/identity/public_key.h"
+#include "server/node/settings/errors.h"
+
+namespace cc::node {
+namespace {
+
+constexpr std::size_t kMostIssuers = 32, kLongestIssuerName = 63;
+
+constexpr std::array<std::pair<std::string_view, std::string IssuerSettings::*>, 6> kIssuerMembers{
+    {{"name", &IssuerSettings::name},
+     {"issuer", &IssuerSettings::url},
+     {"jwks_url", &IssuerSettings::jwks_url},
+     {"jwks_file", &IssuerSettings::jwks_file},
+     {"ca_file", &IssuerSettings::ca_file},
+     {"token_file", &IssuerSettings::token_file}}};
+
+bool is_issuer_name(std::string_view name) {
+  return !name.empty() && name.size() <= kLongestIssuerName &&
+         std::ranges::all_of(name, [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-'; });
+}
+
+Result<IssuerSettings> read_issuer_members(const YAML::Node& item) {
+  IssuerSettings issuer;
+  if (item.IsScalar()) {
+    issuer.name = issuer.url = item.Scalar();
+    return issuer;
+  }
+  if (!item.IsMap()) return fail(errors::IssuerListInvalid{});
+  for (const auto& each : item) {
+    const std::string& name = each.first.Scalar();
+    const auto* const member = std::ranges::find_if(kIssuerMembers, [&](const auto& one) { return one.first == name; });
+    if (member == kIssuerMembers.end() || !each.second.IsScalar() || !(issuer.*member->second).empty())
+      return fail(errors::IssuerMemberInvalid{.name = name});
+    issuer.*member->second = each.second.Scalar();
+  }
+  return issuer;
+}
+
+Result<IssuerSettings> read_issuer(const YAML::Node& item) {
+  TRY(IssuerSettings issuer, read_issuer_members(item));
+  if (!is_issuer_name(issuer.name) || issuer.url.empty()) return fail(errors::IssuerListInvalid{});
+  if (issuer.url == "github") issuer.url = "https://token.actions.githubusercontent.com";
+  if (issuer.url == "gitlab") issuer.url = "https://gitlab.com";
+  const bool has_url = !issuer.jwks_url.empty(), has_file = !issuer.jwks_file.empty();
+  issuer.is_own_cluster = issuer.url == "kubernetes";
+  // A token must not be sent to an address from a discovery document.
+  if ((has_url && has_file) || (!issuer.token_file.empty() && !has_url) ||
+      (issuer.is_own_cluster && (has_url || has_file || !issuer.ca_file.empty())))
+    return fail(errors::IssuerKeySourcesConflict{.name = issuer.name});
+  if (!issuer.is_own_cluster && !has_file) TRYV(check_key_source(has_url ? issuer.jwks_url : issuer.url));
+  return issuer;
+}
+
+// Empty outside of a pod.
+std::string api_server_of_pod() {
+  const char *const host = std::getenv("KUBERNETES_SERVICE_HOST"), *const port = std::getenv("KUBERNETES_SERVICE_PORT");
+  if (host == nullptr || port == nullptr) return {};
+  return host_and_port(host, static_cast<std::uint16_t>(parse_uint(port, "port").value_or(0)));
+}
+
+Result<> complete_issuer(IssuerSettings& issuer) {
+  if (issuer.is_own_cluster)
+    TRYV(locate_own_cluster(issuer, "/var/run/secrets/kubernetes.io/serviceaccount", api_server_of_pod()));
+  for (const std::string& file : {issuer.ca_file, issuer.token_file}) {
+    if (!file.empty()) TRYV(read_file(file));
+  }
+  if (issuer.jwks_file.empty()) return {};
+  TRY(const std::string keys, read_file(issuer.jwks_file));
+  if (!identity::PublicKey::parse_set(keys)) return fail(errors::IssuerKeysInvalid{.source = issuer.jwks_file});
+  return {};
+}
+
+}  // namespace
+
+Result<std::vector<IssuerSettings>> parse_issuers(std::string_view text) {
+  std::vector<IssuerSettings> issuers;
+  text = trim(text);
+  if (text.empty()) return issuers;
+  const std::string list = text.starts_with('[') ? std::string(text) : fmt::format("[{}]", text);
+  TRYV(check_format(Format::yaml, list));  // refuses input for which yaml-cpp does not terminate
+  try {
+    const YAML::Node items = YAML::Load(list);
+    if (!items.IsSequence() || items.size() > kMostIssuers) return fail(errors::IssuerListInvalid{});
+    for (const auto& item : items) {
+      TRY(IssuerSettings issuer, read_issuer(item));
+      if (std::ranges::find(issuers, issuer.name, &IssuerSettings::name) != issuers.end())
+        return fail(errors::IssuerNamedTwice{.name = issuer.name});
+      issuers.push_back(std::move(issuer));
+    }
+  } catch (const YAML::Exception&) {
+    return fail(errors::IssuerListInvalid{});
+  }
+  return issuers;
+}
+
+Result<std::vector<IssuerSettings>> load_issuers(std::string_view text) {
+  TRY(std::vector<IssuerSettings> issuers, parse_issuers(text));
+  for (IssuerSettings& issuer : issuers) {
+    if (auto completed = complete_issuer(issuer); !completed) {
+      return fail(Code::invalid_argument,
+                  std::move(completed).error().with_context(issuer.name).with_context("workloads.issuers"));
+    }
+  }
+  return issuers;
+}
+
+Result<> locate_own_cluster(IssuerSettings& issuer, const Path& service_account, std::string_view api_server) {
+  issuer.token_file = service_account / "token";
+  issuer.ca_file = service_account / "ca.crt";
+  issuer.jwks_url = fmt::format("https://{}/openid/v1/jwks", api_server);
+  const auto claims = identity::part_of_token(trim(read_file(issuer.token_file).value_or("")), 1);
+  issuer.url = claims ? identity::text_member(*claims, "iss") : "";
+  if (api_server.empty() || issuer.url.empty()) return fail(errors::NotInAPod{.file = issuer.token_file});
+  return {};
+}
+
+Result<> check_key_source(const std::string& url) {
+  const auto parsed = curl::parse_url(url);
+  const bool is_local = parsed && (parsed->host == "localhost" || parsed->host == "::1" ||
+                                   identity::address_in_range(parsed->host, "127.0.0.0/8"));
+  if (parsed && (url.starts_with("https://") || is_local)) return {};
+  return fail(errors::IssuerNeedsHttps{.url = url});
+}
+
+Result<std::vector<std::string>> parse_audiences(std::string_view text) {
+  std::vector<std::string> audiences;
+  for (const std::string_view each : split(text, ','))
+    audiences.emplace_back(trim(each));
+  if (audiences.empty() || std::ranges::any_of(audiences, &std::string::empty)) return fail(errors::AudienceEmpty{});
+  return audiences;
+}
+
+}  // namespace cc::node

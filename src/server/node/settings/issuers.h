@@ -1,0 +1,38 @@
+// The settings workloads.issuers and workloads.audiences.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "base/system/file.h"
+
+namespace cc::node {
+
+struct IssuerSettings {
+  std::string name;
+  std::string url;                  // the claim `iss` of its tokens
+  std::string jwks_url, jwks_file;  // at most one; neither: from the discovery document below `url`
+  std::string ca_file;              // empty: the system's CA certificates
+  std::string token_file;           // a bearer token for jwks_url; empty: none
+  bool is_own_cluster = false;      // of Kubernetes; then locate_own_cluster() sets the members above
+};
+
+// A YAML list, with or without its brackets: "kubernetes, {name: ci, issuer: 'https://gitlab.example.com'}". Reads no
+// files.
+Result<std::vector<IssuerSettings>> parse_issuers(std::string_view text);
+
+// parse_issuers(), with the cluster in which this node runs. Also checks that the files can be read.
+Result<std::vector<IssuerSettings>> load_issuers(std::string_view text);
+
+// From the files of the pod's service account, and the address of the API server. The discovery document is not used:
+// it often names an address that pods cannot reach.
+Result<> locate_own_cluster(IssuerSettings& issuer, const Path& service_account, std::string_view api_server);
+
+// Keys must come over HTTPS, or from this machine.
+Result<> check_key_source(const std::string& url);
+
+Result<std::vector<std::string>> parse_audiences(std::string_view text);
+
+}  // namespace cc::node
