@@ -1,0 +1,305 @@
+"""Tokens of pods and CI jobs in place of access keys: docs/workloads.md."""
+
+import base64
+import concurrent.futures
+import contextlib
+import hashlib
+import hmac
+import json
+import time
+
+import pytest
+
+from change_requests import open_request, publish, review
+from client import Client, config, log_in
+from command import Command
+from node import SLOWNESS, Node, free_port, wait_until
+from token_issuer import GITHUB, RUNNER_TOKEN, Issuer, Key, answer_with_keys, encoded, pod
+
+SHORT = 0.6 * SLOWNESS  # seconds that a token lives whose expiry a test waits for
+
+
+@pytest.fixture(scope="module")
+def issuer():
+    with Issuer() as issuer:
+        issuer.keys += [Key("elliptic"), Key("weak", 1024)]
+        yield issuer
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory, issuer):
+    port = free_port()
+    node = Node(
+        tmp_path_factory.mktemp("shared"),
+        server_port=port,
+        workloads_issuers=issuer.setting,
+        workloads_audiences=f"config-center, http://127.0.0.1:{port}",
+        protocols_nacos="true",
+        protocols_nacos_grpc_port=free_port(),
+        log_level="debug",
+    ).start()
+    answer_with_keys(Client(node, issuer.token()))
+    yield node
+    node.stop()
+    node.check_log()
+    assert "eyJ" not in node.log(), "the beginning of every token"
+
+
+def create_key(client, app, claims, expect=201, issuer="ci", **more):
+    claims = {name: values if isinstance(values, list) else [values] for name, values in claims.items()}
+    body = {"application": app, "workload": {"issuer": issuer, "claims": claims}, **more}
+    return client.post("/v1/keys", body, expect=expect).json()
+
+
+def refusal(node, token):
+    answer = answer_with_keys(Client(node, token))
+    assert answer.status == 401, answer
+    return answer.error[1]
+
+
+def test_a_pod_has_the_rights_of_its_key(node, admin, issuer, app, key):
+    rule = {"kubernetes.io/namespace": app, "kubernetes.io/serviceaccount/name": ["web", "worker"]}
+    made = create_key(admin, app, rule, environment="dev")
+    assert made["key"] == made["id"], "there is no secret"
+    assert [each["workload"] for each in admin.items("/v1/keys") if each["id"] == made["id"]] == [made["workload"]]
+    admin.publish(key, "a: 1\n", secret="true")
+    for signer in issuer.keys[:2]:
+        web = Client(node, signer.sign(issuer.claims(**pod(app))))
+        assert web.read(key).body == b"a: 1\n"
+    assert web.get("/v1/whoami").json()["workload"].endswith(f":{app}:web kubernetes.io/pod/name=web-0")
+    web.put(config(key), "a: 2\n", expect=403)
+    web.get(config(key.replace("dev/", "prod/")), expect=403)
+    web.get(config(key.replace(app, "other")), expect=403)
+    web.put("/v1/session", headers={"X-Requested-With": "config-center-console"}, expect=400)
+    refusal(node, made["id"])
+    refusal(node, json.dumps(made["workload"], separators=(",", ":")))
+
+
+def test_each_protocol_accepts_the_token(node, admin, anyone, issuer, app):
+    create_key(admin, app, {"sub": app})
+    admin.publish(f"dev/{app}/default/application.properties", "color=green\n")
+    token = issuer.token(sub=app)
+    basic = "Basic " + base64.b64encode(f"any:{token}".encode()).decode()
+    nacos = f"/nacos/v1/cs/configs?tenant=dev&group={app}&dataId=application.properties"
+    anyone.contract = None
+    login = anyone.post("/nacos/v1/auth/login", query={"username": "any", "password": token}, expect=200).json()
+    for path, headers in [
+        (f"/v1/kv/dev/{app}/default/application.properties?raw", {"X-Consul-Token": token}),
+        (f"/spring/dev/{app}/default", {"Authorization": basic}),
+        (f"/apollo/dev/configs/{app}/default/application", {"Authorization": f"Bearer {token}"}),
+        (f"{nacos}&accessToken={login['accessToken']}", {}),
+    ]:
+        assert b"green" in anyone.get(path, headers=headers, expect=200).body, path
+
+
+def test_refuses_tokens_that_are_forged_or_not_valid_here(node, admin, issuer, app):
+    create_key(admin, app, {"sub": app})
+    good, claims = issuer.token(sub=app), issuer.claims(sub=app)
+    head, _, signature = good.split(".")
+    shared = f"{encoded({'alg': 'HS256', 'kid': 'first'})}.{encoded(claims)}"
+    secret = json.dumps(issuer.keys[0].public()).encode()
+    forger = Key("elliptic")
+    for token, why in [
+        (f"{encoded({'alg': 'none'})}.{encoded(claims)}.", '"none"'),
+        (f"{shared}.{encoded(hmac.digest(secret, shared.encode(), hashlib.sha256))}", '"HS256"'),
+        (f"{head}.{encoded({**claims, 'more': 1})}.{signature}", "signature is wrong"),
+        (good[: good.rindex(".") + 5], "signature is wrong"),
+        (forger.sign(claims, jwk=forger.public(), jku=f"{issuer.url}/evil", x5u=issuer.url), "signature is wrong"),
+        (issuer.keys[0].sign(claims, crit=["b64"]), "not a JSON Web Token"),
+        (issuer.keys[2].sign(claims), "does not publish the key"),
+        (issuer.token(sub=app, iss=f"{issuer.url}/evil"), "workloads.issuers"),
+        (issuer.token(sub=app, aud="config-center.evil"), "workloads.audiences"),
+        (issuer.token(sub=app, aud=None), "no aud"),
+        (issuer.token(sub=app, exp=None), "no exp"),
+        (issuer.token(sub=app, exp="never"), "no exp"),
+        (issuer.token(sub=app, nbf=None), "no nbf"),
+        (issuer.token(sub=app, seconds=-1), "expired"),
+        (issuer.token(sub=app, nbf=time.time() + 1800), "not valid yet"),
+    ]:
+        assert why in refusal(node, token)
+    assert set(issuer.requests) <= {"/.well-known/openid-configuration", "/keys", "/token"}
+    Client(node, good).get("/v1/whoami", expect=200)
+
+
+def test_a_refusal_names_the_claim_only_to_the_owner(node, admin, issuer, app):
+    stranger = issuer.token(**GITHUB, repository=f"{app}-evil/shop")
+    without_rule = refusal(node, stranger)
+    create_key(admin, app, {"repository": f"{app}/*", "ref": "refs/heads/release", "protected": "true"})
+    assert refusal(node, stranger) == without_rule
+    why = refusal(node, issuer.token(**GITHUB, repository=f"{app}/shop", protected=True))
+    assert 'claim ref is "refs/heads/main"' in why and "release" not in why
+
+
+def test_refuses_rules_that_reach_too_far(admin, make_user, app):
+    for claims, more, reason in [
+        ({}, {}, "workload_rule_without_owner"),
+        ({"ref": "refs/heads/main", "aud": "config-center"}, {}, "workload_rule_without_owner"),
+        ({"repository": "acme*"}, {}, "workload_rule_pattern_invalid"),
+        ({"repository": "acme/shop"}, {"issuer": "github"}, "unknown_workload_issuer"),
+        ({"repository": "acme/shop"}, {"role": "admin"}, "access_key_role_admin"),
+    ]:
+        assert create_key(admin, app, claims, expect=400, **more)["error"]["reason"] == reason
+    create_key(make_user("admin", application="other"), app, {"sub": app}, expect=403)
+
+
+def test_a_job_needs_approvals_and_is_named_in_the_audit_log(node, admin, make_user, issuer, app):
+    admin.put("/v1/environments/reviewed", {"approvals": 1}, expect=201)
+    key, owner = f"reviewed/{app}/default/a.yaml", make_user("admin")
+    made = create_key(owner, app, {"repository": app}, role="publisher")
+    job = Client(node, issuer.token(**GITHUB, repository=app))
+    job.put(config(key), "a: 1\n", expect=403)
+    request = open_request(job, key)
+    review(job, request, expect=403)
+    review(owner, request, expect=403)
+    review(admin, request)
+    publish(job, request)
+    job.get("/v1/users", expect=403)
+
+    def records():
+        found = admin.items("/v1/audit", actor=f"key:{made['id']}")
+        return {"config.publish", "user.list"} <= {each["action"] for each in found} and found
+
+    for record in wait_until(records, "the refusal is recorded"):
+        assert f"workflow_ref={GITHUB['workflow_ref']} run_id=4711 actor=li" in record["message"], record
+    assert admin.items("/v1/audit", target=made["id"])[0]["after"]["workload"] == made["workload"]
+    admin.put(f"/v1/users/{owner.name}", {"disabled": True}, expect=200)
+    assert "paused" in refusal(node, job.token)
+
+
+def test_streams_end_with_the_key_and_with_the_token(node, admin, issuer, app, key):
+    old, new = (create_key(admin, app, {"sub": app}) for _ in range(2))
+    admin.publish(key, "a: 1\n")
+    with Client(node, issuer.token(sub=app, seconds=SHORT)).events(config(key)) as stream:
+        while stream.next():
+            pass
+    client = Client(node, issuer.token(sub=app))
+    with client.events(config(key)) as stream:
+        assert stream.next()["data"]["version"] == 1
+        admin.delete(f"/v1/keys/{old['id']}", expect=200)
+        admin.publish(key, "a: 2\n")
+        assert stream.next()["data"]["version"] == 2, "the other key took over"
+        admin.delete(f"/v1/keys/{new['id']}", expect=200)
+        admin.publish(key, "a: 3\n")
+        assert stream.next() is None
+    assert "revoked" in refusal(node, client.token)
+
+
+def test_serves_many_pods_at_once(node, admin, issuer, app, key):
+    create_key(admin, app, {"kubernetes.io/namespace": app})
+    admin.publish(key, "a: 1\n")
+
+    def read(number):
+        token = issuer.keys[1].sign(issuer.claims(**pod(app, f"web-{number}")))
+        with contextlib.closing(Client(node, token, checked=False)) as client:
+            return client.get(config(key)).status
+
+    with concurrent.futures.ThreadPoolExecutor(20) as pool:
+        assert set(pool.map(read, range(300))) == {200}
+
+
+def test_follows_the_keys_of_the_issuer_and_survives_its_outage(make_node, tmp_path):
+    with Issuer() as issuer:
+        node = make_node(workloads_issuers=issuer.setting)
+        create_key(log_in(node), "shop", {"sub": "web"})
+        old = Client(node, issuer.token(sub="web"))
+        assert answer_with_keys(old).status == 200
+        with old.events(config("dev/shop/default/a.yaml")) as stream:
+            assert stream.status == 200
+            issuer.keys = [Key("second")]
+            token = issuer.token(sub="web")
+            Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=token)("whoami")
+            assert stream.next() is None, "the issuer has withdrawn its key"
+        old.get("/v1/whoami", expect=(401, 503))
+
+        began, fetches = time.monotonic(), issuer.requests.count("/keys")
+        for number in range(50):
+            Client(node, issuer.keys[0].sign(issuer.claims(), kid=str(number))).get("/v1/whoami", expect=(401, 503))
+        assert issuer.requests.count("/keys") - fetches <= 1 + (time.monotonic() - began) / 5
+
+        issuer.down = True
+        node.restart()
+        Client(node, token).get("/v1/whoami", expect=200)
+        wait_until(lambda: "cannot get the keys of an issuer" in node.log(), "the node warns")
+        Client(node, Key("third").sign(issuer.claims(sub="web"))).get("/v1/whoami", expect=503)
+
+
+def test_tells_clusters_with_the_same_issuer_apart_by_their_key_files(make_node, tmp_path, issuer):
+    url, signers = "https://kubernetes.default.svc.cluster.local", {name: Key("same") for name in ("east", "west")}
+    settings = "workloads:\n  issuers:\n"
+    for name, signer in signers.items():
+        (tmp_path / name).write_text(json.dumps({"keys": [signer.public()]}))
+        settings += f"    - name: {name}\n      issuer: {url}\n      jwks_file: {tmp_path / name}\n"
+    (tmp_path / "settings.yaml").write_text(settings)
+    node = make_node(variables={"CONFIG_PATH": str(tmp_path / "settings.yaml")})
+    create_key(log_in(node), "shop", {"kubernetes.io/namespace": "shop"}, issuer="west")
+    claims = issuer.claims(**pod("shop"), iss=url)
+    Client(node, signers["west"].sign(claims)).get("/v1/whoami", expect=200)
+    assert '"east sub=' in refusal(node, signers["east"].sign(claims))
+
+
+def test_the_command_line_creates_a_key_and_sends_only_tokens_for_this_server(node, cli, issuer, app, tmp_path):
+    made = cli("key", "create", app, "--issuer", "ci", "--claim", f"project_path={app}", "--claim", "project_path=a/*")
+    assert "no secret" in made.stdout and f"ci project_path={app}|a/*" in cli("key", "list").stdout
+    cli("key", "create", app, "--issuer", "ci", expect=2)
+    cli("key", "create", app, "--claim", "sub=a", expect=2)
+    job = Command(tmp_path / "job", node, CONFIG_CENTER_TOKEN=issuer.token(project_path=app, job_id="7", aud=node.url))
+    assert "workload ci job_id=7" in job("whoami").stdout
+    (tmp_path / "token").write_text(issuer.token(project_path=app, aud=["https://kubernetes.default.svc", "k3s"]))
+    for variables in (
+        {"CONFIG_CENTER_TOKEN_FILE": str(tmp_path / "token")},
+        {"CONFIG_CENTER_TOKEN": job.variables["CONFIG_CENTER_TOKEN"]},
+    ):
+        other = Command(tmp_path / "job", **variables)
+        assert "was not sent" in other("--server", issuer.url, "whoami", expect=1).stderr
+    assert "/v1/whoami" not in issuer.requests
+
+
+def test_the_agent_goes_on_with_the_renewed_file(node, admin, issuer, app, key, tmp_path):
+    create_key(admin, app, {"sub": app})
+    admin.publish(key, "a: 1\n")
+    token, file = tmp_path / "token", tmp_path / "a.yaml"
+
+    def renew(seconds):
+        (tmp_path / "next").write_text(issuer.token(sub=app, seconds=seconds) + "\n")
+        (tmp_path / "next").replace(token)
+        return time.time() + seconds
+
+    renew(3600)
+    with Command(tmp_path, node).start("agent", "--token-file", token, "--file", f"{key}={file}") as agent:
+        try:
+            wait_until(file.exists, "the agent has started")
+            expires = renew(2 * SHORT)
+            admin.publish(key, "a: 2\n")
+            wait_until(lambda: file.read_text() == "a: 2\n", "the agent has used the short token")
+            renew(3600)
+            wait_until(lambda: time.time() > expires, "the token of the waiting request has expired")
+            admin.publish(key, "a: 3\n")
+            wait_until(lambda: file.read_text() == "a: 3\n", "the agent has the change")
+        finally:
+            agent.terminate()
+        assert "cannot" not in agent.stderr.read()
+
+
+def test_a_job_in_github_actions_fetches_and_renews_its_token(node, admin, issuer, app, key, tmp_path):
+    create_key(admin, app, {"repository": app})
+    admin.publish(key, "a: 1\n")
+    job = Command(tmp_path, node, CONFIG_CENTER_TOKEN="github-actions")
+    assert "id-token: write" in job("whoami", expect=1).stderr
+    job.variables["ACTIONS_ID_TOKEN_REQUEST_URL"] = f"{issuer.url}/token?api-version=2.0"
+    job.variables["ACTIONS_ID_TOKEN_REQUEST_TOKEN"] = RUNNER_TOKEN
+    audiences = []
+
+    def job_token(audience):
+        audiences.append(audience)
+        return issuer.token(**GITHUB, repository=app, aud=audience, seconds=SHORT if len(audiences) == 1 else 300)
+
+    issuer.job_token = job_token
+    with job.start("watch", key, "--once", "--after", admin.read(key).revision, "--timeout", "10m") as watch:
+        try:
+            wait_until(lambda: len(audiences) == 2, "the first token has expired")
+            admin.publish(key, "a: 2\n")
+            output, errors = watch.communicate()
+        finally:
+            watch.kill()
+    assert "version 2" in output and errors == ""
+    assert audiences == [node.url] * 2

@@ -1,0 +1,106 @@
+"""Tokens of real service accounts in place of access keys: docs/workloads.md."""
+
+import contextlib
+import json
+import os
+import re
+import time
+
+import pytest
+import yaml
+
+from client import Client, config, log_in
+from kube import RESTRICTED, ROOT, eventually
+from node import Node
+from token_issuer import answer_with_keys
+
+KEY = "prod/shop/default/application.yaml"
+AGENT = "/app/config-center-agent"
+
+
+@pytest.fixture(scope="module")
+def release(make_namespace, images):
+    return make_namespace().install(images.server, values={"replicas": 1})
+
+
+@pytest.fixture
+def key_id(release, namespace):
+    """A key for the service account web, which is created."""
+    namespace.kubectl("create", "serviceaccount", "web")
+    release.admin.publish(KEY, "color: green\n")
+    claim = f"sub=system:serviceaccount:{namespace.name}:web"
+    made = release.cli("key", "create", "shop", "--issuer", "kubernetes", "--claim", claim, "-o", "json")
+    return json.loads(made)["id"]
+
+
+def start_pod_of_the_page(namespace, release, images):
+    """With the agent as its program. The container `shell` sees the same files."""
+    pod = yaml.safe_load(re.search(r"```yaml\n(apiVersion.*?)```", (ROOT / "docs/workloads.md").read_text(), re.S)[1])
+    pod["metadata"]["namespace"] = namespace.name
+    spec, shared = pod["spec"], {"name": "configs", "mountPath": "/configs"}
+    spec["securityContext"] = {"runAsUser": 10001}
+    spec["terminationGracePeriodSeconds"] = 1
+    spec["volumes"].append({"name": "configs", "emptyDir": {}})
+    web = spec["containers"][0]
+    web.update(image=images.agent, command=[AGENT, "--file", f"{KEY}=/configs/a.yaml"], securityContext=RESTRICTED)
+    web["env"][0]["value"] = release.url
+    web["volumeMounts"].append(shared)
+    shell = {"name": "shell", "image": "busybox:local", "command": ["sleep", "3600"], "securityContext": RESTRICTED}
+    spec["containers"].append({**shell, "volumeMounts": web["volumeMounts"]})
+    namespace.apply(pod)
+    namespace.wait_ready("web")
+
+
+def in_pod(namespace, file):
+    return namespace.kubectl("exec", "web", "-c", "shell", "--", "cat", file, check=False)
+
+
+def test_a_pod_reads_with_its_projected_token_until_the_key_is_revoked(release, namespace, images, key_id):
+    start_pod_of_the_page(namespace, release, images)
+    eventually(lambda: in_pod(namespace, "/configs/a.yaml") == "color: green\n", "the agent has written the file")
+    release.admin.publish(KEY, "color: blue\n")
+    eventually(lambda: in_pod(namespace, "/configs/a.yaml") == "color: blue\n", "the agent has the change")
+
+    pod = Client(release, in_pod(namespace, "/var/run/secrets/config-center/token"), checked=False)
+    pod.put(config(KEY), "color: red\n", expect=403)
+    (record,) = eventually(lambda: release.admin.items("/v1/audit", actor=f"key:{key_id}"), "the refusal is recorded")
+    assert f":{namespace.name}:web kubernetes.io/pod/name=web" in record["message"]
+
+    default_token = "/var/run/secrets/kubernetes.io/serviceaccount/token"
+    of_api_server = Client(release, in_pod(namespace, default_token), checked=False)
+    assert "workloads.audiences" in of_api_server.get(config(KEY), expect=401).error[1]
+    once = f"--once --no-copy --token-file {default_token} --file {KEY}=/configs/b.yaml".split()
+    with pytest.raises(AssertionError, match="was not sent"):
+        namespace.exec("web", AGENT, *once, container="web")
+    other = namespace.kubectl("create", "token", "default", "--audience", "config-center").strip()
+    Client(release, other, checked=False).get(config(KEY), expect=401)
+
+    release.cli("key", "revoke", key_id, "--yes")
+    eventually(lambda: "its key is revoked" in namespace.logs("web", "web"), "the watch of the agent has ended")
+    assert "eyJ" not in namespace.logs("web", "web") + release.namespace.logs(release.pods[0])
+
+
+def test_a_node_outside_of_the_cluster_uses_a_file_with_its_keys(namespace, tmp_path):
+    issuer = json.loads(namespace.kubectl("get", "--raw", "/.well-known/openid-configuration"))["issuer"]
+    (tmp_path / "east.json").write_text(namespace.kubectl("get", "--raw", "/openid/v1/jwks"))
+    issuers = json.dumps([{"name": "east", "issuer": issuer, "jwks_file": str(tmp_path / "east.json")}])
+    with contextlib.closing(Node(tmp_path / "node", workloads_issuers=issuers).start()) as node:
+        rule = {"issuer": "east", "claims": {"kubernetes.io/namespace": [namespace.name]}}
+        log_in(node).post("/v1/keys", {"application": "shop", "workload": rule}, expect=201)
+        token = namespace.kubectl("create", "token", "default", "--audience", "config-center").strip()
+        assert answer_with_keys(Client(node, token)).status == 200
+
+
+@pytest.mark.skipif(
+    "CONFIG_CENTER_TEST_TOKEN_RENEWAL" not in os.environ,
+    reason="the shortest token lives for ten minutes; set CONFIG_CENTER_TEST_TOKEN_RENEWAL=1",
+)
+def test_the_agent_goes_on_with_the_token_that_the_kubelet_renews(release, namespace, images, key_id):
+    start_pod_of_the_page(namespace, release, images)
+    first = Client(release, in_pod(namespace, "/var/run/secrets/config-center/token"), checked=False)
+    while first.get("/v1/whoami", expect=(200, 401)).status == 200:
+        time.sleep(5)
+    assert "expired" in first.get("/v1/whoami").error[1]
+    release.admin.publish(KEY, "color: blue\n")
+    eventually(lambda: in_pod(namespace, "/configs/a.yaml") == "color: blue\n", "the agent has the change")
+    assert "cannot check" not in namespace.logs("web", "web")
