@@ -28,6 +28,7 @@ find_package(OpenSSL REQUIRED)
 find_package(CURL 7.88 REQUIRED)
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS json url)
 find_package(Protobuf REQUIRED)
+find_library(CC_STATIC_protobuf libprotobuf.a REQUIRED)  # half of the shared library is not used
 find_package(SQLiteCpp REQUIRED)
 find_package(yaml-cpp REQUIRED)
 find_package(EXPAT REQUIRED)
@@ -91,6 +92,9 @@ endif()
 # more publishes. Sanitizers have their own malloc.
 if(NOT CC_SANITIZE)
   target_link_libraries(config-center PRIVATE PkgConfig::jemalloc)
+endif()
+if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
+  target_link_options(config-center PRIVATE -Wl,--gc-sections -Wl,-z,pack-relative-relocs)  # 1 MB less
 endif()
 target_precompile_headers(config-center REUSE_FROM cc_base)
 set_target_properties(config-center PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})

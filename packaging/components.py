@@ -23,7 +23,13 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 # What is compiled or linked into each program, by one of its headers.
 IN_BOTH = ["boost/version.hpp", "CLI/CLI.hpp", "toml++/toml.h", "fmt/format.h", "spdlog/spdlog.h", "stdio.h"]
 COMPILED_IN = {
-    "config-center": [*IN_BOTH, "kainjow/mustache.hpp", "SQLiteCpp/Database.h", "unicode/uchar.h"],
+    "config-center": [
+        *IN_BOTH,
+        "kainjow/mustache.hpp",
+        "SQLiteCpp/Database.h",
+        "google/protobuf/any.h",
+        "unicode/uchar.h",
+    ],
     "config-center-agent": [*IN_BOTH, "yaml-cpp/yaml.h", "sodium.h", "openssl/ssl.h", "zlib.h", "zstd.h"],
 }
 # Of docs/site/requirements.txt, those whose files are part of the documentation.
