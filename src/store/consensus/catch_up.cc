@@ -13,9 +13,9 @@ constexpr int kSearchTimeouts = 5;
 
 }  // namespace
 
-void CatchUp::check(const RaftNode& raft, bool reaches_voter, Mono now) {
+void CatchUp::check(const RaftNode& raft, Connected connected, Mono now) {
   observes_ = raft.observes();
-  reaches_voter_ = reaches_voter;
+  connected_ = connected;
   const bool silent = raft.stale();
   // While this thread applies much, or gets no processor, it reads no messages. That does not show that there is no
   // leader.
@@ -38,6 +38,7 @@ void CatchUp::check(const RaftNode& raft, bool reaches_voter, Mono now) {
 
 void CatchUp::closed(Mono now) {
   found_.reset();
+  connected_.to_majority = false;
   if (checked_) searched_ += now - std::exchange(*checked_, now);
 }
 
@@ -56,9 +57,10 @@ bool CatchUp::keeps_clients_away(Mono now) const {
   if (done()) return false;
   // The observers of a site lose and find the voters together, so their clients have no better node.
   if (observes_ && had_clients_) return false;
-  if (observes_ && !reaches_voter_ && !found_) return searched_ < timeout_;
+  if (observes_ && !connected_.to_voter && !found_) return searched_ < timeout_;
   if (found_) return !had_clients_ || now - *found_ >= timeout_;
-  return !had_clients_ && searched_ < kSearchTimeouts * timeout_;
+  // With a majority there is or will be a leader. If this node counted as ready, a rolling update would stop the next.
+  return !had_clients_ && (searched_ < kSearchTimeouts * timeout_ || (connected_.to_majority && !observes_));
 }
 
 }  // namespace cc::consensus

@@ -19,9 +19,12 @@ class CatchUp {
   CatchUp(LeaderRequests& requests, std::chrono::milliseconds election_timeout)
       : requests_(requests), timeout_(election_timeout) {}
 
+  struct Connected {
+    bool to_voter = false, to_majority = false;  // of the voters, including this node
+  };
   // In each iteration of the loop while the group is open. When the node finds a leader, also after an interruption of
-  // an election timeout, it asks what is committed. `reaches_voter`: it is an observer, and connected to a voter.
-  void check(const RaftNode& raft, bool reaches_voter, Mono now);
+  // an election timeout, it asks what is committed.
+  void check(const RaftNode& raft, Connected connected, Mono now);
   void closed(Mono now);  // the group is closed: there is no leader
 
   // False without a leader, too, unless the group is closed.
@@ -45,7 +48,8 @@ class CatchUp {
   Mono::duration searched_{};    // for how long the node has looked for a leader
   std::optional<Mono> found_;    // when the current contact began
   bool had_clients_ = false;
-  bool observes_ = false, reaches_voter_ = false;  // at the last check
+  bool observes_ = false;  // at the last check
+  Connected connected_;    // likewise
 };
 
 }  // namespace cc::consensus

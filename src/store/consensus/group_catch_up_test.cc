@@ -89,6 +89,25 @@ TEST_F(CatchUpTest, NodeWithoutALeaderServesAfterAWhile) {
   EXPECT_TRUE(eventually([&] { return !is_stale(back); }));
 }
 
+TEST_F(CatchUpTest, NodeThatReachesAMajorityIsNotReadyWithoutALeader) {
+  found(3);
+  start_all();
+  ASSERT_TRUE(ask(log(wait_for_leader()), "old").get());
+  for (auto& [id, node] : nodes)
+    ASSERT_TRUE(barrier(id));
+  for (auto& [id, node] : nodes)
+    stop(id);
+  // The fault: node 1 reaches node 2, but gets no messages, because it does not listen at its address.
+  nodes[1].options.listen = free_address();
+  start(2);
+  start(1);
+  const auto is_connected = [&] { return log(1).status().other_settings.size() == 1; };
+  ASSERT_TRUE(eventually(is_connected));
+  if (!log(1).status().catching_up) GTEST_SKIP() << "on this busy machine the node gave up before it was connected";
+  std::this_thread::sleep_for(6 * nodes[1].options.election_timeout);  // longer than it looks for a leader
+  EXPECT_TRUE(log(1).status().catching_up || !is_connected());
+}
+
 TEST_F(CatchUpTest, SingleNodeNeverWaits) {
   found(1);
   nodes[1].options.secret.clear();

@@ -208,10 +208,10 @@ struct Status {
   // heard from it for longer than the election timeout, or it does not have everything yet that was committed when it
   // found the leader. Always false on the only voter.
   bool stale = true;
-  // Clients should use other nodes. After its start, the node looks for the leader, for a few election timeouts, and
-  // fetches what it has missed. The same after an interruption, if it takes longer than an election timeout. An
-  // observer that reaches no voter waits one election timeout, and it keeps the clients that it has.
-  // Also set when the node has lagged for seconds behind another node of its site.
+  // Clients should use other nodes. After its start, the node looks for the leader, for a few election timeouts or
+  // while it reaches a majority, and fetches what it has missed. The same after an interruption, if it takes longer
+  // than an election timeout. An observer that reaches no voter waits one election timeout, and it keeps the clients
+  // that it has. Also set when the node has lagged for seconds behind another node of its site.
   bool catching_up = false;
   // The leader has reported that this node is no longer a member: its data is not updated any more.
   bool removed = false;

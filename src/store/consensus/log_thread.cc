@@ -87,7 +87,9 @@ void LogThread::run() {
                                   .tls_ca_file = options.tls_ca_file,
                                   .files = snapshots.folder(),
                                   .timeout = options.election_timeout,
-                                  .clock = options.clock},
+                                  .clock = options.clock,
+                                  .addresses_file = folder.path() / "addresses",
+                                  .may_listen_everywhere = options.listen.empty()},
                                  discovery_.info(raft_.get()), *this);
     if (network) {
       network_ = *std::move(network);
@@ -543,7 +545,10 @@ void LogThread::compare_states(Mono now) {
 void LogThread::publish() {
   const Mono now = std::chrono::steady_clock::now();
   if (phase_ == Phase::open) {
-    catch_up_.check(*raft_, raft_->observes() && discovery_.reaches_voter(raft_->members()), now);
+    catch_up_.check(*raft_,
+                    {.to_voter = discovery_.reaches_voter(raft_->members()),
+                     .to_majority = discovery_.reaches_majority(raft_->members())},
+                    now);
     if (options.clock != nullptr && raft_->members_index() != published_members_)
       options.clock->set_members(options.node_id, nodes_of(raft_->members()), voters_of(raft_->members(), 0).nodes);
   } else {

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "base/lru_cache.h"
-#include "base/system/memory_size.h"
+#include "base/system/resources.h"
 #include "store/view/interest_search.h"
 
 namespace cc::view {

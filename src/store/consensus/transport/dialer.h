@@ -1,9 +1,12 @@
 // Connects to other nodes. Network thread only.
 #pragma once
 
+#include <future>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <boost/asio/ip/tcp.hpp>
@@ -14,33 +17,46 @@
 
 namespace cc::consensus {
 
-// A node to connect to, with the results of earlier attempts. Must exist until dial() has ended.
+using IpAddresses = std::vector<asio::ip::address>;
+
+// A node to connect to. Must exist until dial() has ended.
 struct DialTarget {
   explicit DialTarget(Peer peer_) : peer(std::move(peer_)) {}
-  void cancel_dial();  // cancels a running dial()
+  void cancel_dial();  // ends a running dial() now
 
   const Peer peer;
-  std::vector<asio::ip::tcp::endpoint> endpoints;  // the resolved addresses of its host name
-  std::size_t next = 0;  // the next endpoint to try; after the last one the name is resolved again
-  std::shared_ptr<asio::ip::tcp::resolver> looking_up;
-  std::optional<asio::ip::address> instead;  // the next attempt uses this address instead of the host name
+  // Set by the caller; used only if the node has a host name:
+  IpAddresses guesses;            // where it may be; tried before its name is resolved
+  bool searches_service = false;  // last, try all addresses of service_of_pod()
+  bool interrupted = false;       // the running dial() tries no further address
+
+  // Set by dial():
+  asio::ip::address tried;  // the current or last address
   NodeSocket* node_socket = nullptr;
-  bool in_handshake = false;  // the running dial() has its TCP connection
+  bool in_handshake = false;                                        // the running dial() has its TCP connection
+  std::map<std::string, std::future<Result<IpAddresses>>> lookups;  // unfinished ones, by host name
 };
 
 class Dialer {
  public:
+  using Channel = Result<std::unique_ptr<SecureChannel>>;
+
   // `tls` may be replaced later. All references must stay valid.
   Dialer(asio::io_context& io, NodeSockets& node_sockets, const TlsContextPtr& tls, std::string secret,
          std::chrono::milliseconds timeout);
 
-  // unavailable, timeout: the node was not reached. Other errors: the node rejects this one. Messages are whole
-  // sentences.
-  Task<Result<std::unique_ptr<SecureChannel>>> dial(DialTarget& whom, Purpose purpose, Hello self);
+  // Tries one address after the other, until the node accepts. Otherwise returns the outcome at an address of its name,
+  // which may be a channel with a refusal or to another node. unavailable, timeout: the node was not reached. Other
+  // errors: the node rejects this one. Messages are whole sentences.
+  Task<Channel> dial(DialTarget& whom, Purpose purpose, Hello self);
 
  private:
-  Task<Result<asio::ip::tcp::endpoint>> look_up(DialTarget& whom);
-  Task<Result<std::unique_ptr<SecureChannel>>> try_to(DialTarget& whom, Purpose purpose, Hello self);
+  struct Attempt;
+
+  Task<Channel> dial_by_name(Attempt& attempt, std::string host);
+  Task<bool> try_each(Attempt& attempt, IpAddresses addresses);
+  Task<Channel> try_address(Attempt& attempt, asio::ip::address address);
+  Task<Result<IpAddresses>> look_up(DialTarget& whom, std::string host);
 
   asio::io_context& io_;
   NodeSockets& node_sockets_;
@@ -48,6 +64,12 @@ class Dialer {
   const std::string secret_;
   const std::chrono::milliseconds timeout_;
 };
+
+bool has_host_name(const Peer& peer);  // false: its address has an IP address
+
+// The headless Service in the name of a pod of a StatefulSet: "peers" for "node-0.peers", "peers.shop.svc" for
+// "node-0.peers.shop.svc". Empty for other names.
+std::string_view service_of_pod(std::string_view host);
 
 // "node 2 at 10.0.0.2:7848"
 Phrase phrase_of(const Peer& peer);

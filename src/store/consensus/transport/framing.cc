@@ -109,6 +109,12 @@ std::string encode(const Hello& hello) {
   if (const auto& left = info.survivor)
     object["survivor"] = json::object{{"votes", left->votes}, {"term", left->end.term}, {"index", left->end.index}};
   if (hello.refusal) object["refusal"] = to_json(*hello.refusal);
+  if (!hello.to.empty()) object["to"] = hello.to.text();
+  if (!hello.addresses.empty()) {
+    json::object& addresses = object["addresses"].emplace_object();
+    for (const auto& [node, address] : hello.addresses)
+      addresses[node.text()] = address;
+  }
   return json::serialize(object);
 }
 
@@ -147,6 +153,15 @@ Result<Hello> decode_hello(std::string_view text) try {
                  .end = {.term = left->at("term").to_number<Term>(), .index = left->at("index").to_number<Index>()}};
   }
   if (const auto* refusal = value.as_object().if_contains("refusal")) hello.refusal = error_from(*refusal);
+  if (const auto* to = value.as_object().if_contains("to")) {
+    TRY(hello.to, NodeId::parse(to->as_string(), "the other node's id"));
+  }
+  if (const auto* addresses = value.as_object().if_contains("addresses")) {
+    for (const auto& each : addresses->as_object()) {
+      TRY(const NodeId node, NodeId::parse(each.key(), "the other node's id"));
+      hello.addresses[node] = json::value_to<std::string>(each.value());
+    }
+  }
   return hello;
 } catch (const std::exception&) {
   return not_understood(errors::PeerHello{});

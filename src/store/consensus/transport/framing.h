@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -58,7 +59,11 @@ struct Hello {
   std::string instance;          // random id of this process: distinguishes two processes with one node id
   bool wanted = false;           // this node was configured to connect to the other one
   std::optional<Error> refusal;  // this node has read the other's hello, and rejects it
+  NodeId to{};                   // the node for which the connection is meant; empty: unknown
+  // The IP addresses at which this node is connected to nodes that have host names; kMostReportedAddresses at most.
+  std::map<NodeId, std::string> addresses{};
 };
+inline constexpr std::size_t kMostReportedAddresses = 32;  // so that a hello fits into a record
 
 std::string encode(const Hello& hello);
 Result<Hello> decode_hello(std::string_view text);

@@ -122,11 +122,13 @@ struct NetworkOptions {
   // A node that does not acknowledge data for this time is disconnected. Also the limit for connecting.
   std::chrono::milliseconds timeout{1000};
   GroupClock* clock = nullptr;  // is told the clocks of the connected nodes; null: they are not compared
+  Path addresses_file{};        // see known_addresses.h; empty: none
+  // If `listen` has a host name that does not resolve to this machine, listen on all addresses instead of failing.
+  bool may_listen_everywhere = false;
 };
 
 // Over TCP, on its own thread. Listens immediately: unavailable when the address cannot be used, invalid_argument for
-// an invalid TLS file or an empty secret. `receiver` must outlive the network. Destroying the network may wait until
-// the system has resolved a host name.
+// an invalid TLS file or an empty secret. `receiver` must outlive the network.
 Result<std::unique_ptr<Network>> listen_on_tcp(NetworkOptions options, NodeInfo self, Network::Receiver& receiver);
 
 }  // namespace cc::consensus

@@ -47,6 +47,11 @@ Error other_protocol() {
 
 }  // namespace
 
+asio::ip::address without_v4_mapping(const asio::ip::address& address) {
+  if (!address.is_v6() || !address.to_v6().is_v4_mapped()) return address;
+  return asio::ip::make_address_v4(asio::ip::v4_mapped, address.to_v6());
+}
+
 // --- all connections ---
 
 void NodeSockets::check(Mono now) {
@@ -109,7 +114,7 @@ std::optional<asio::ip::address> NodeSocket::peer_address() const {
   error_code error;
   const asio::ip::address address = socket_.remote_endpoint(error).address();
   if (error) return std::nullopt;
-  return address;
+  return without_v4_mapping(address);
 }
 
 void NodeSocket::set_tcp_timeout(std::chrono::milliseconds after) {

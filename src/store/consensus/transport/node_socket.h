@@ -22,6 +22,9 @@ namespace cc::consensus {
 
 using Socket = asio::basic_stream_socket<asio::ip::tcp, asio::io_context::executor_type>;
 
+// 10.0.0.1 for ::ffff:10.0.0.1, as which a socket of IPv6 reports that address.
+asio::ip::address without_v4_mapping(const asio::ip::address& address);
+
 class NodeSocket;
 
 // All connections: closes expired ones, and all of them when the network ends.

@@ -48,6 +48,9 @@ Result<> PeerConnection::take(Record record) {
       if (other.info.node != node() || other.instance != this->other().instance)
         return fail(errors::PeerIdentityChanged{});
       other.info.observer_only = this->other().info.observer_only;
+      // The owner repeats requests after a new hello. That is not needed if only addresses of other nodes are new.
+      channel_->other().addresses = other.addresses;
+      if (encode(other) == encode(this->other())) return {};
       channel_->other() = std::move(other);
       if (auto fine = owner_.hello_changed(*this); !fine) refuse(fine.error());
       return {};

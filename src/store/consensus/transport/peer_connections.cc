@@ -7,7 +7,6 @@
 
 #include "base/clock.h"
 #include "base/crypto/crypto.h"
-#include "base/system/host_port.h"
 #include "store/consensus/logger.h"
 #include "store/consensus/transport/errors.h"
 
@@ -20,9 +19,12 @@ constexpr milliseconds kFirstRedial{50}, kLastRedial{1000}, kDelayWhenRefused{50
 constexpr milliseconds kDialTimeout{100};  // after which a new attempt replaces one without a TCP connection
 constexpr std::chrono::seconds kLongestCloseTimeout{2};
 constexpr std::chrono::minutes kComplaint{1};
-constexpr int kRedialTime = 8;  // part of the timeout in which a running node accepts a new connection
-constexpr int kPings = 4;       // within the timeout
-constexpr int kSilence = 4;     // multiple of the timeout after which a silent node is disconnected
+// DNS keeps the first answer for the name of a Service, so that should be asked only when it has the new pods.
+constexpr std::chrono::seconds kBeforeServiceSearch{3};
+constexpr std::size_t kMostGuesses = 4;  // each wrong one can take the whole timeout
+constexpr int kRedialTime = 8;           // part of the timeout in which a running node accepts a new connection
+constexpr int kPings = 4;                // within the timeout
+constexpr int kSilence = 4;              // multiple of the timeout after which a silent node is disconnected
 
 Task<> wait_for(asio::steady_timer& timer) {
   boost::system::error_code ignored;
@@ -59,12 +61,15 @@ struct PeerConnections::Outgoing {
   unsigned denied = 0;         // number of consecutive attempts with permission_denied
   std::optional<Mono> lost;    // when the connection ended; reset by a new one, or by Receiver::process_ended()
   bool redial_failed = false;  // an attempt since then has failed
+  Mono unconnected_since = mono_now();
+  std::optional<asio::ip::address> wrong_source;  // the node connects from there, but does not listen: a proxy, or NAT
   std::shared_ptr<PeerConnection> connection;
 };
 
 PeerConnections::PeerConnections(asio::io_context& io, TaskGroup& tasks, Dialer& dialer, SendQueues& queues,
                                  UnauthenticatedConnections& unauthenticated, NodeInfo self,
-                                 Network::Receiver& receiver, milliseconds timeout, GroupClock* clock)
+                                 Network::Receiver& receiver, milliseconds timeout, GroupClock* clock,
+                                 Path addresses_file)
     : io_(io),
       tasks_(tasks),
       dialer_(dialer),
@@ -74,7 +79,8 @@ PeerConnections::PeerConnections(asio::io_context& io, TaskGroup& tasks, Dialer&
       receiver_(receiver),
       timeout_(timeout),
       clock_(clock),
-      instance_(to_hex(random_bytes(16))) {}
+      instance_(to_hex(random_bytes(16))),
+      known_(std::move(addresses_file)) {}
 
 PeerConnections::~PeerConnections() = default;
 
@@ -157,18 +163,27 @@ void PeerConnections::redial_now(const NodeId& node) {
   out.at_once = true;
   out.delay = kFirstRedial;
   out.pause.cancel();
+  const auto source = source_of(out.dialed.peer);
+  const bool has_moved = source && *source != out.dialed.tried;
+  if (has_moved) out.dialed.interrupted = true;
   // Two distant nodes that dial each other at the same time would otherwise cancel their handshakes again and again.
-  if (!out.dialed.in_handshake && mono_now() - out.began > kDialTimeout) out.dialed.cancel_dial();
+  if (!out.dialed.in_handshake && (has_moved || mono_now() - out.began > kDialTimeout)) out.dialed.cancel_dial();
 }
 
 // --- identity ---
 
 Hello PeerConnections::hello_to(const NodeId& node) const {
   const auto out = outgoing_.find(node);
-  return {.info = self_,
-          .instance = instance_,
-          .wanted = out != outgoing_.end() && out->second->wanted,
-          .refusal = std::nullopt};
+  Hello hello{.info = self_,
+              .instance = instance_,
+              .wanted = out != outgoing_.end() && out->second->wanted,
+              .refusal = std::nullopt,
+              .to = node};
+  for (const auto& [other, each] : outgoing_) {
+    if (other == node || !each->connection || hello.addresses.size() == kMostReportedAddresses) continue;
+    if (const auto address = known_.of(each->dialed.peer)) hello.addresses[other] = address->to_string();
+  }
+  return hello;
 }
 
 Result<> PeerConnections::accepts(const Hello& other) const {
@@ -235,15 +250,17 @@ Task<> PeerConnections::accepted(std::unique_ptr<SecureChannel> channel, std::st
   const NodeId node = channel->other().info.node;
   channel->node_socket().limit(mono_now() + timeout_ + kLongestCloseTimeout);
   Hello self = hello_to(node);
+  // This node has the former address of another one. The connection must not replace the right one.
+  const bool is_for_other = !channel->other().to.empty() && channel->other().to != self_.node;
   if (auto fine = accepts(channel->other()); !fine) {
     self.refusal = std::move(fine).error();
     report_group_mismatch(channel->other().info);
-  } else if (co_await is_node_id_taken(node, channel->other().instance)) {
+  } else if (!is_for_other && co_await is_node_id_taken(node, channel->other().instance)) {
     self.refusal = node_id_taken(channel->other());
   }
   if (stopping_ || !co_await channel->answer(self)) co_return;
-  if (self.refusal) {
-    unauthenticated_.warn(address, self.refusal->message, mono_now());
+  if (self.refusal || is_for_other) {
+    if (!is_for_other) unauthenticated_.warn(address, self.refusal->message, mono_now());
     co_await channel->node_socket().linger(kLongestCloseTimeout);
     co_return;
   }
@@ -276,30 +293,49 @@ Task<> PeerConnections::accepted(std::unique_ptr<SecureChannel> channel, std::st
 
 // --- outgoing connections ---
 
-// A node that comes back with another address connects to this one long before DNS has that address. True: the next
-// attempt goes to the address from which the node has connected.
-bool PeerConnections::aim_at_source(Outgoing& out) {
-  const auto in = incoming_.find(out.node());
-  const auto host = parse_host_and_port(out.dialed.peer.address);
-  if (in == incoming_.end() || !host) return false;
-  boost::system::error_code is_name;
-  static_cast<void>(asio::ip::make_address(host->host, is_name));
-  if (is_name) out.dialed.instead = in->second->peer_address();
-  return out.dialed.instead.has_value();
+// The address from which a node with a host name is connected, unless it is known not to listen there.
+std::optional<asio::ip::address> PeerConnections::source_of(const Peer& peer) const {
+  const auto in = incoming_.find(peer.id);
+  if (in == incoming_.end() || !has_host_name(peer)) return std::nullopt;
+  const auto source = in->second->peer_address();
+  const auto out = outgoing_.find(peer.id);
+  return out != outgoing_.end() && out->second->wrong_source == source ? std::nullopt : source;
+}
+
+IpAddresses PeerConnections::guesses_for(const Peer& peer) const {
+  IpAddresses guesses;
+  const auto add = [&](const std::optional<asio::ip::address>& address) {
+    if (address && guesses.size() < kMostGuesses && std::ranges::count(guesses, *address) == 0)
+      guesses.push_back(*address);
+  };
+  add(source_of(peer));
+  add(known_.of(peer));
+  for (const auto& [node, connection] : incoming_) {
+    const Hello& hello = connection->other();
+    const auto reported = hello.addresses.find(peer.id);
+    if (reported == hello.addresses.end() || hello.info.observer_only) continue;
+    boost::system::error_code invalid;
+    if (const auto address = asio::ip::make_address(reported->second, invalid); !invalid) add(address);
+  }
+  return guesses;
+}
+
+void PeerConnections::remember_address(Outgoing& out) {
+  const DialTarget& dialed = out.dialed;
+  if (!has_host_name(dialed.peer)) return;
+  known_.reached(dialed.peer, dialed.tried);
+  if (const auto source = source_of(dialed.peer); source && *source != dialed.tried) out.wrong_source = source;
 }
 
 Task<> PeerConnections::keep_connected(std::shared_ptr<Outgoing> out) {
-  bool name_failed = false;
   while (!out->over && !stopping_) {
     out->began = mono_now();
     out->at_once = false;
     Hello said = hello_to(out->node());
-    const bool at_source = std::exchange(name_failed, false) && aim_at_source(*out);
+    out->dialed.guesses = guesses_for(out->dialed.peer);
+    out->dialed.searches_service = out->began - out->unconnected_since >= kBeforeServiceSearch;
     auto channel = co_await dialer_.dial(out->dialed, Purpose::messages, said);
     if (out->over || stopping_) break;
-    const bool reached = channel && (*channel)->other().info.node == out->node();
-    if (at_source && !reached) continue;  // the source may be a proxy
-    name_failed = !reached;
     bool refused = false;
     if (channel) {
       out->denied = 0;
@@ -372,6 +408,7 @@ Task<bool> PeerConnections::run_connection(std::shared_ptr<Outgoing> out, std::u
   }
   out->connection = connection;
   out->lost.reset();
+  remember_address(*out);
   // The connection of the node's previous process, if it was restarted.
   if (const auto in = incoming_.find(peer.id);
       in != incoming_.end() && in->second->other().instance != connection->other().instance) {
@@ -380,12 +417,13 @@ Task<bool> PeerConnections::run_connection(std::shared_ptr<Outgoing> out, std::u
   out->warned = {};
   log.info("connected to a node", {{"node", peer.id.text()}, {"address", peer.address}});
   receiver_.hello_received(connection->other().info);
-  connection->send_hello(hello_to(peer.id));
+  send_hello_to_all();
   connection->ping();
   co_await PeerConnection::run_receive(connection);
 
   queues_.close(peer.id, queue);
   out->connection.reset();
+  out->unconnected_since = mono_now();
   if (stopping_) co_return false;
   const auto newer = outgoing_.find(peer.id);
   if (newer == outgoing_.end() || !newer->second->connection) {

@@ -4,6 +4,9 @@
 // One connection to each node carries messages to it, and one from it carries its messages. While a node that needs a
 // connection is connected, this node dials back. Dialing back does not count as needing a connection, so that two nodes
 // that no longer need each other both disconnect.
+//
+// A node with a host name can come back with another IP address long before DNS has it. So it is first dialed where it
+// has connected from, where it was last reached, and where other nodes reach it (decision 0052).
 #pragma once
 
 #include <map>
@@ -14,6 +17,7 @@
 
 #include "base/async/task.h"
 #include "store/consensus/transport/dialer.h"
+#include "store/consensus/transport/known_addresses.h"
 #include "store/consensus/transport/network.h"
 #include "store/consensus/transport/peer_connection.h"
 #include "store/consensus/transport/send_queues.h"
@@ -26,7 +30,7 @@ class PeerConnections final : public PeerConnection::Owner {
   // All references must stay valid, and `tasks` must have ended before this is destroyed.
   PeerConnections(asio::io_context& io, TaskGroup& tasks, Dialer& dialer, SendQueues& queues,
                   UnauthenticatedConnections& unauthenticated, NodeInfo self, Network::Receiver& receiver,
-                  std::chrono::milliseconds timeout, GroupClock* clock);
+                  std::chrono::milliseconds timeout, GroupClock* clock, Path addresses_file);
   ~PeerConnections();
 
   void connect_to(const std::vector<Peer>& peers);
@@ -38,6 +42,7 @@ class PeerConnections final : public PeerConnection::Owner {
   // The hello for that node, which may contain a refusal.
   Hello hello_to(const NodeId& node) const;
   Result<> accepts(const Hello& other) const;
+  IpAddresses guesses_for(const Peer& peer) const;  // DialTarget::guesses
 
   void send_queued();
   void check(Mono now);  // called regularly: sends pings, closes silent connections
@@ -58,7 +63,8 @@ class PeerConnections final : public PeerConnection::Owner {
   void redial_now(const NodeId& node);
   Task<> keep_connected(std::shared_ptr<Outgoing> out);
   Task<bool> run_connection(std::shared_ptr<Outgoing> out, std::unique_ptr<SecureChannel> channel, Hello said);
-  bool aim_at_source(Outgoing& out);
+  std::optional<asio::ip::address> source_of(const Peer& peer) const;
+  void remember_address(Outgoing& out);
   bool report(Outgoing& out, const Error& why);
   void report_if_ended(Outgoing& out, Mono now);
   Task<bool> is_node_id_taken(NodeId node, std::string instance);
@@ -77,6 +83,7 @@ class PeerConnections final : public PeerConnection::Owner {
   const std::chrono::milliseconds timeout_;
   GroupClock* const clock_;
   const std::string instance_;
+  KnownAddresses known_;
   bool stopping_ = false;
   Mono pinged_{};
   std::map<NodeId, std::shared_ptr<Outgoing>> outgoing_;

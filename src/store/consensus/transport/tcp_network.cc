@@ -8,6 +8,7 @@
 
 #include <boost/asio/basic_socket_acceptor.hpp>
 #include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/ip/v6_only.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <fmt/format.h>
@@ -40,12 +41,6 @@ constexpr milliseconds kAcceptPause{100};
 constexpr std::size_t kWorkers = 2;
 constexpr int kStall = 4;  // multiple of the timeout after which a file transfer without progress ends
 
-std::string text_of(const asio::ip::address& address) {
-  if (address.is_v6() && address.to_v6().is_v4_mapped())
-    return asio::ip::make_address_v4(asio::ip::v4_mapped, address.to_v6()).to_string();
-  return address.to_string();
-}
-
 Result<TlsContextPtr> tls_of(const NetworkOptions& options, const NodeId& self) {
   TRY(auto tls, load_tls(options.tls_certificate_file, options.tls_key_file, options.tls_ca_file, options.secret,
                          options.previous_secret));
@@ -69,7 +64,7 @@ class TcpNetwork final : public Network {
         expires_(expiry(tls_)),
         dialer_(io_, node_sockets_, tls_, options_.secret, options_.timeout),
         connections_(io_, tasks_, dialer_, queues_, unauthenticated_, std::move(self), receiver, options_.timeout,
-                     options_.clock) {}
+                     options_.clock, options_.addresses_file) {}
   ~TcpNetwork() override;
 
   Result<> listen();
@@ -106,6 +101,7 @@ class TcpNetwork final : public Network {
   }
 
  private:
+  error_code listen_on(const tcp::endpoint& endpoint);
   void run();
   void stop();
   Task<> accept();
@@ -141,18 +137,38 @@ class TcpNetwork final : public Network {
 
 // --- start and stop ---
 
+error_code TcpNetwork::listen_on(const tcp::endpoint& endpoint) {
+  error_code error;
+  acceptor_.close(error);
+  acceptor_.open(endpoint.protocol(), error);
+  if (!error) acceptor_.set_option(Acceptor::reuse_address(true), error);
+  if (!error && endpoint.address() == asio::ip::address_v6::any())
+    acceptor_.set_option(asio::ip::v6_only(false), error);
+  if (!error) acceptor_.bind(endpoint, error);
+  if (!error) acceptor_.listen(Acceptor::max_listen_connections, error);
+  return error;
+}
+
 Result<> TcpNetwork::listen() {
   TRY(const HostAndPort at, parse_host_and_port(options_.listen));
   error_code error;
   tcp::endpoint endpoint(asio::ip::make_address(at.host, error), at.port);
-  if (error) {
+  const bool is_name = error.failed();
+  if (is_name) {
     const auto found = tcp::resolver(io_).resolve(at.host, std::to_string(at.port), tcp::resolver::passive, error);
     if (!error && !found.empty()) endpoint = found.begin()->endpoint();
   }
-  if (!error) acceptor_.open(endpoint.protocol(), error);
-  if (!error) acceptor_.set_option(Acceptor::reuse_address(true), error);
-  if (!error) acceptor_.bind(endpoint, error);
-  if (!error) acceptor_.listen(Acceptor::max_listen_connections, error);
+  const bool unresolved = error.failed();
+  if (!unresolved) error = listen_on(endpoint);
+  // The name of a new pod is unknown, or has its old address, for as long as DNS keeps answers.
+  if (is_name && options_.may_listen_everywhere &&
+      (unresolved || error == boost::system::errc::address_not_available)) {
+    log.warn(
+        "the name of this node does not resolve to this machine yet; listening on all addresses for the other nodes",
+        {{"address", options_.listen}, {"reason", error.message()}});
+    error = listen_on({tcp::v6(), at.port});
+    if (error) error = listen_on({tcp::v4(), at.port});
+  }
   if (!error) return {};
   return fail(errors::RaftListenFailed{.address = options_.listen,
                                        .cause = error.message(),
@@ -228,7 +244,7 @@ Task<> TcpNetwork::accept() {
     co_await acceptor_.async_accept(socket, peer, asio::redirect_error(asio::use_awaitable, error));
     if (stopping_) co_return;
     if (!error) {
-      tasks_.spawn("serve a connection", serve(std::move(socket), text_of(peer.address())));
+      tasks_.spawn("serve a connection", serve(std::move(socket), without_v4_mapping(peer.address()).to_string()));
       continue;
     }
     if (error == asio::error::connection_aborted) continue;
@@ -284,6 +300,7 @@ Task<> TcpNetwork::fetch_and_tell(Peer from, std::string name, Path into, Then t
 Task<Result<>> TcpNetwork::fetch_from(Peer from, std::string name, Path into) {
   if (!is_offered_name(name)) co_return fail(errors::PeerFileNameInvalid{});
   DialTarget dialed(from);
+  dialed.guesses = connections_.guesses_for(from);
   CO_TRY(const auto channel, co_await dialer_.dial(dialed, Purpose::file, connections_.hello_to(from.id)));
   const Hello& other = channel->other();
   if (other.refusal) co_return std::unexpected(*other.refusal);
