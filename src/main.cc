@@ -10,8 +10,9 @@
 
 // Options of jemalloc. By default a thread returns unused memory only after ten seconds, and only while it allocates:
 // an idle node would keep all that its last import has needed. Memory that is soon used again is not returned.
+// It would also use four arenas for each processor of the machine, whatever the limits of a container are.
 extern "C" {
-const char* malloc_conf = "background_thread:true,max_background_threads:1,dirty_decay_ms:300";
+const char* malloc_conf = "background_thread:true,max_background_threads:1,dirty_decay_ms:300,narenas:8";
 }
 
 namespace {

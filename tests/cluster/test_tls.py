@@ -1,6 +1,5 @@
 """Mutual TLS between nodes, in addition to raft.secret."""
 
-import signal
 import socket
 
 import pytest
@@ -56,9 +55,8 @@ def test_nodes_with_certificates_form_a_cluster(group, authority):
     assert group.wait_one() >= revision
 
 
-def test_sighup_reloads_the_certificate(group, authority):
+def test_renewed_certificate_is_used_without_a_signal(group, authority):
     authority.issue("renewed", into="node1", names="DNS:1")
-    group[1].signal(signal.SIGHUP)
     wait_until(
         lambda: certificate_at(group.raft_addresses[1], authority) == "renewed",
         "new connections get the new certificate",

@@ -148,10 +148,10 @@ def test_idle_connections_leave_files_for_changes(make_node):
 
 
 def test_warns_if_the_limit_of_open_files_is_below_the_configured_connections(make_node):
-    node = make_node(start=False, server_max_connections=1000)
+    node = make_node(start=False, server_max_connections=1000, server_workers=10)
     node.start(wrapper=["bash", "-c", 'ulimit -n 1024 && exec "$@"', "bash"])
     (told,) = [r for r in node.records() if "limit of open files" in r["message"]]
-    assert (told["connections"], told["max_connections"], told["level"]) == (768, 1000, "warn")
+    assert (told["connections"], told["max_connections"], told["level"]) == (1024 - 240 - 10 * 8, 1000, "warn")
 
 
 def test_last_output_of_a_failed_start_is_a_log_line(make_node):

@@ -39,7 +39,7 @@ bool is_host_name(std::string_view name) {
 bool is_allowed_host(std::string_view host, const std::vector<std::string>& names) {
   const std::string_view name = name_in(host);
   return !name.contains('.') || is_address(name) || ends_with(name, ".localhost") || ends_with(name, ".local") ||
-         ends_with(name, ".internal") ||
+         ends_with(name, ".internal") || ends_with(name, ".svc") ||
          std::ranges::any_of(names, [&](const std::string& known) { return covers(known, name); });
 }
 

@@ -6,8 +6,9 @@ namespace cc::identity {
 namespace {
 
 TEST(AllowedHosts, AllowAddressesAndInternalNames) {
-  for (const char* host : {"127.0.0.1:8848", "10.0.0.5", "[::1]:8848", "[fd00::5]", "localhost:8848", "app1", "",
-                           "console.localhost", "config.default.svc.cluster.local", "node-a.company.internal:8848"})
+  for (const char* host :
+       {"127.0.0.1:8848", "10.0.0.5", "[::1]:8848", "[fd00::5]", "localhost:8848", "app1", "", "console.localhost",
+        "config.default.svc:8848", "config.default.svc.cluster.local", "node-a.company.internal:8848"})
     EXPECT_TRUE(is_allowed_host(host, {})) << host;
   for (const char* host : {"attacker.example", "attacker.example:8848", "attacker.example.",
                            "10.0.0.5.attacker.example", "localhost.attacker.example", "10.0.0", "a.b:c:d"})

@@ -30,6 +30,7 @@ namespace {
 constexpr std::string_view kSocketName = "control.sock";
 constexpr std::string_view kResetPassword = "reset-password";
 constexpr std::string_view kFlush = "flush";
+constexpr std::string_view kHealth = "health ";  // followed by a HealthQuestion
 constexpr std::size_t kLongestMessage = 64u << 10;
 constexpr std::chrono::seconds kToCommit{30}, kToSend{5};
 
@@ -62,13 +63,14 @@ Result<std::string> receive_packet(int socket) {
   return message;
 }
 
-struct ResetContext {
+struct ControlContext {
   consensus::Log& log;
   const Clock& clock;
+  const HealthCheck& check_health;
   uid_t by;
 };
 
-Result<> carry_out_reset(const ResetContext& asked, std::string_view user, std::string_view password,
+Result<> carry_out_reset(const ControlContext& asked, std::string_view user, std::string_view password,
                          const std::stop_token& stop) {
   TRYV(identity::check_password(password));
   log::Command command;
@@ -85,8 +87,10 @@ Result<> carry_out_reset(const ResetContext& asked, std::string_view user, std::
   return {};
 }
 
-Result<> answer_to(const ResetContext& asked, std::string_view request, const std::stop_token& stop) {
+Result<> answer_to(const ControlContext& asked, std::string_view request, const std::stop_token& stop) {
   if (request == kFlush) return asked.log.flush(kToCommit);
+  if (request.starts_with(kHealth) && request.size() == kHealth.size() + 1)
+    return asked.check_health(static_cast<HealthQuestion>(request.back()));
   const auto parts = split(request, '\0');
   if (parts.size() != 3 || parts[0] != kResetPassword) return fail(errors::ControlRequestUnknown{});
   return carry_out_reset(asked, parts[1], parts[2], stop);
@@ -95,7 +99,7 @@ Result<> answer_to(const ResetContext& asked, std::string_view request, const st
 }  // namespace
 
 Result<std::unique_ptr<ControlSocket>> ControlSocket::open(const Path& data_dir, consensus::Log& log,
-                                                           const Clock& clock) {
+                                                           const Clock& clock, HealthCheck check_health) {
   const Descriptor folder(::open(data_dir.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
   if (folder.get() < 0) return socket_failure(errors::ControlSocketOpen{}, data_dir);
   // A killed node may have left its socket.
@@ -107,13 +111,17 @@ Result<std::unique_ptr<ControlSocket>> ControlSocket::open(const Path& data_dir,
       ::listen(socket.get(), 4) != 0) {
     return socket_failure(errors::ControlSocketListen{}, data_dir);
   }
-  return std::unique_ptr<ControlSocket>(new ControlSocket(socket.release(), data_dir / kSocketName, log, clock));
+  return std::unique_ptr<ControlSocket>(
+      new ControlSocket(socket.release(), data_dir / kSocketName, log, clock, std::move(check_health)));
 }
 
-ControlSocket::ControlSocket(int socket, Path file, consensus::Log& log, const Clock& clock)
-    : socket_(socket), file_(std::move(file)), log_(log), clock_(clock), thread_([this](const std::stop_token& stop) {
-        run(stop);
-      }) {}
+ControlSocket::ControlSocket(int socket, Path file, consensus::Log& log, const Clock& clock, HealthCheck check_health)
+    : socket_(socket),
+      file_(std::move(file)),
+      log_(log),
+      clock_(clock),
+      check_health_(std::move(check_health)),
+      thread_([this](const std::stop_token& stop) { run(stop); }) {}
 
 ControlSocket::~ControlSocket() {
   thread_.request_stop();
@@ -138,7 +146,8 @@ void ControlSocket::run(const std::stop_token& stop) {
     set_timeouts(caller.get(), kToSend, kToSend);
     const auto request = receive_packet(caller.get());
     if (!request) continue;
-    const auto done = answer_to({.log = log_, .clock = clock_, .by = who.uid}, *request, stop);
+    const auto done =
+        answer_to({.log = log_, .clock = clock_, .check_health = check_health_, .by = who.uid}, *request, stop);
     const std::string answer = done ? "ok" : boost::json::serialize(error_json(done.error()));
     ::send(caller.get(), answer.data(), answer.size(), MSG_NOSIGNAL);
   }
@@ -176,6 +185,10 @@ Result<> ask_node(const Path& data_dir, const std::string& request) {
 
 Result<> reset_password(const Path& data_dir, const PasswordReset& reset) {
   return ask_node(data_dir, fmt::format("{1}{0}{2}{0}{3}", '\0', kResetPassword, reset.user, reset.password));
+}
+
+Result<> check_running_node(const Path& data_dir, HealthQuestion question) {
+  return ask_node(data_dir, fmt::format("{}{}", kHealth, static_cast<char>(question)));
 }
 
 Result<> flush_running_node(const Path& data_dir) {

@@ -1,11 +1,12 @@
 // Requests to a running node from its own machine, without a login, for an operator who can read its data folder: reset
-// a password, and write the state file.
+// a password, write the state file, and check its health.
 //
 // File permissions protect it: the socket is in the data folder, which other users cannot open, and the node accepts
 // only its own user and root. These can read the secrets that sign tokens anyway. No secret is sent over a network,
 // and the audit log records the change.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <stop_token>
 #include <string>
@@ -22,28 +23,36 @@ struct PasswordReset {
   std::string user, password;
 };
 
+enum class HealthQuestion : char { alive = 'a', serves_reads = 'r', takes_changes = 'c' };
+using HealthCheck = std::function<Result<>(HealthQuestion)>;  // may block
+
 class ControlSocket {
  public:
   // Serves requests on its own thread until it is destroyed.
-  static Result<std::unique_ptr<ControlSocket>> open(const Path& data_dir, consensus::Log& log, const Clock& clock);
+  static Result<std::unique_ptr<ControlSocket>> open(const Path& data_dir, consensus::Log& log, const Clock& clock,
+                                                     HealthCheck check_health);
   ~ControlSocket();
   ControlSocket(const ControlSocket&) = delete;
   ControlSocket& operator=(const ControlSocket&) = delete;
 
  private:
-  ControlSocket(int socket, Path file, consensus::Log& log, const Clock& clock);
+  ControlSocket(int socket, Path file, consensus::Log& log, const Clock& clock, HealthCheck check_health);
   void run(const std::stop_token& stop);
 
   const int socket_;
   const Path file_;
   consensus::Log& log_;
   const Clock& clock_;
+  const HealthCheck check_health_;
   std::jthread thread_;
 };
 
 // The client: sends the request to the node that runs on this data folder, and waits for the result. unavailable if
 // no node runs.
 Result<> reset_password(const Path& data_dir, const PasswordReset& reset);
+
+// Asks the node that runs on this data folder. An error says why it is not healthy.
+Result<> check_running_node(const Path& data_dir, HealthQuestion question);
 
 // If a node runs on this data folder, waits until its state file contains every change that it has acknowledged. Under
 // load, it commits to that file up to 250 ms later.

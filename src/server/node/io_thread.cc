@@ -3,12 +3,13 @@
 #include <pthread.h>
 
 #include <algorithm>
+#include <future>
 #include <utility>
 
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/deferred.hpp>
 
-#include "base/system/memory_size.h"
+#include "base/system/resources.h"
 #include "server/api/apollo/open_api.h"
 #include "server/api/apollo/routes.h"
 #include "server/api/authentication.h"
@@ -30,6 +31,7 @@
 #include "server/node/waiting_for_cluster.h"
 #include "server/service/access/load_user_directory.h"
 #include "server/service/change_requests/change_requests.h"
+#include "server/service/cluster/status.h"
 #include "server/service/gray/gray.h"
 
 namespace cc::node {
@@ -215,20 +217,49 @@ Result<std::uint16_t> IoThread::listen_nacos(std::uint16_t port, std::string_vie
   return nacos_server_->port();
 }
 
-Result<std::uint16_t> IoThread::listen_metrics(std::uint16_t port, const http::Router& router,
-                                               http::ResourceUsage& usage) {
+void IoThread::add_probe_of_metrics_port(const std::string& path) {
+  const auto as_on_api_port = [this](http::Request& request) {
+    return (*(serving_ ? router_ : waiting_router_).match(request).handler)(request);
+  };
+  metrics_router_.add(http::Method::get, path, as_on_api_port, http::Cost::bounded);
+}
+
+Result<std::uint16_t> IoThread::listen_metrics(const std::function<void(http::Router&)>& add_routes,
+                                               http::ResourceUsage& usage, IoThread& background) {
   const auto& monitoring = shared_.settings.monitoring;
-  http::Server::Options options{.host = monitoring.host.empty() ? shared_.settings.server.host : monitoring.host,
-                                .port = port,
-                                .port_setting = "monitoring.prometheus_port",
-                                .limits = {},
-                                .compress = true,
-                                .tls = monitoring.tls ? shared_.tls : nullptr,
-                                .admit = {},
-                                .on_answered = {},
-                                .probes = {}};
-  TRY(metrics_server_, http::Server::listen(io_, std::move(options), router, usage, shared_.clock));
+  const http::Server::Options options{.host = monitoring.host.empty() ? shared_.settings.server.host : monitoring.host,
+                                      .port = monitoring.prometheus_port,
+                                      .port_setting = "monitoring.prometheus_port",
+                                      .limits = {},
+                                      .compress = true,
+                                      .tls = monitoring.tls ? shared_.tls : nullptr,
+                                      .admit = {},
+                                      .on_answered = {},
+                                      .probes = {"/livez", "/readyz"}};
+  for (IoThread* const thread : {this, &background}) {
+    add_routes(thread->metrics_router_);
+    for (const std::string& path : options.probes)
+      thread->add_probe_of_metrics_port(path);
+  }
+  TRY(metrics_server_, http::Server::listen(io_, options, metrics_router_, usage, shared_.clock));
+  background.metrics_server_ =
+      http::Server::for_background(background.io_, options, background.metrics_router_, usage, shared_.clock);
+  metrics_server_->use_background(*background.metrics_server_);
   return metrics_server_->port();
+}
+
+Result<> IoThread::check_health(HealthQuestion question) {
+  constexpr std::chrono::seconds kTimeout{5};
+  auto answer = std::make_shared<std::promise<Result<>>>();
+  auto answered = answer->get_future();
+  asio::post(io_, [this, question, answer] {
+    if (question == HealthQuestion::alive) return answer->set_value({});
+    if (!serving_) return answer->set_value(fail(not_serving(shared_.waits_for())));
+    const auto why = service::why_not_ready(context_, question == HealthQuestion::takes_changes);
+    answer->set_value(why ? Result<>(fail(Code::unavailable, *why)) : Result<>());
+  });
+  if (answered.wait_for(kTimeout) != std::future_status::ready) return fail(errors::ControlSocketTimedOut{});
+  return answered.get();
 }
 
 void IoThread::run_task(std::string_view name, Task<> task) {
@@ -326,15 +357,24 @@ void IoThread::recheck_workloads() {
   asio::post(io_, [this] { context_.sessions.recheck_workloads(); });
 }
 
-void IoThread::begin_drain() {
-  asio::post(io_, [this] {
+void IoThread::begin_drain(std::chrono::milliseconds duration) {
+  asio::post(io_, [this, duration] {
     context_.draining = true;
     for (http::Server* server : api_servers())
       server->close_after_answers();
-    // A load balancer that has not noticed the stop yet would send the redirected clients here again.
-    if (nacos_server_ && !context_.group->alone()) nacos_server_->stop_accepting();
-    if (nacos_clients_) nacos_clients_->redirect_clients();
+    // Until load balancers have noticed the stop, they send new and redirected clients here.
+    constexpr std::chrono::milliseconds kTimeToLeave{2000}, kLongestDelay{10'000};
+    const auto delay = std::clamp(duration - kTimeToLeave, std::chrono::milliseconds(0), kLongestDelay);
+    if (nacos_server_) run_task("redirect the clients of Nacos", send_nacos_clients_away(delay));
   });
+}
+
+Task<> IoThread::send_nacos_clients_away(std::chrono::milliseconds after) {
+  asio::steady_timer timer(io_, after);
+  co_await timer.async_wait(asio::as_tuple(asio::deferred));
+  if (stopping_) co_return;
+  if (!context_.group->alone()) nacos_server_->stop_accepting();
+  nacos_clients_->redirect_clients();
 }
 
 void IoThread::stop(Mono deadline, std::function<void()> stopped) {

@@ -22,6 +22,7 @@
 #include "net/monitor/request_counts.h"
 #include "server/api/nacos/clients.h"
 #include "server/api/sso/routes.h"
+#include "server/node/control_socket.h"
 #include "server/node/settings/settings.h"
 #include "server/node/state_machine.h"
 #include "server/notifications/options.h"
@@ -71,8 +72,10 @@ class IoThread {
   Result<> serve_in_background(unsigned threads);
   // Opens the listening socket for the gRPC clients of Nacos. Port 0 takes a free one. Call it before run().
   Result<std::uint16_t> listen_nacos(std::uint16_t port, std::string_view port_setting);
-  // Opens the listening socket for metrics with `router`. Call it before run(), on one of the I/O threads.
-  Result<std::uint16_t> listen_metrics(std::uint16_t port, const http::Router& router, http::ResourceUsage& usage);
+  // Opens the listening socket for metrics. This thread answers /livez and /readyz there, so that they do not wait for
+  // expensive requests; `background` handles the routes of `add_routes`. Call it before run(), on one I/O thread.
+  Result<std::uint16_t> listen_metrics(const std::function<void(http::Router&)>& add_routes, http::ResourceUsage& usage,
+                                       IoThread& background);
   // Runs a task on this thread until the thread stops. Call it before run(), or on this thread.
   void run_task(std::string_view name, Task<> task);
   void run();  // starts the thread
@@ -81,6 +84,9 @@ class IoThread {
   void publish(state::DueChangeRequest due, std::function<void(Result<>)> then);
   // Thread-safe. Runs service::check_gray_step(); `then` as above.
   void check_gray_step(std::string key, std::string name, std::function<void(Result<Revision>)> then);
+
+  // Answers as /livez or /readyz would. Blocks, for a few seconds at most; call it on another thread.
+  Result<> check_health(HealthQuestion question);
 
   // Thread-safe. Messages are handled in the order in which they are posted.
   void post_message(MessagePtr message, std::function<void()> taken);
@@ -92,8 +98,8 @@ class IoThread {
   void recheck_workloads();
 
   // Thread-safe. From now on /readyz responds with 503, and each connection is closed after its next response.
-  // Requests are still served.
-  void begin_drain();
+  // Requests are still served. `duration`: until stop() will be called.
+  void begin_drain(std::chrono::milliseconds duration);
   // Thread-safe. Answers watchers, lets requests finish until `deadline`, then runs `stopped` on the I/O thread.
   void stop(Mono deadline, std::function<void()> stopped);
 
@@ -118,8 +124,10 @@ class IoThread {
   Result<> create_api_servers(std::optional<std::uint16_t> port);  // nullopt: without sockets
   Result<std::unique_ptr<http::Server>> create_api_server(std::uint16_t port, std::string_view port_setting,
                                                           bool listens);
+  void add_probe_of_metrics_port(const std::string& path);
   std::vector<http::Server*> api_servers() const;
   Task<> accept_when_caught_up();
+  Task<> send_nacos_clients_away(std::chrono::milliseconds after);
   void handle_message(const Message& message, Mono committed);
   Result<> admit(const http::Request& request);
 
@@ -128,7 +136,7 @@ class IoThread {
   asio::executor_work_guard<asio::io_context::executor_type> work_{io_.get_executor()};
   view::View view_;
   service::Context context_;
-  http::Router router_, waiting_router_;
+  http::Router router_, waiting_router_, metrics_router_;
   bool serving_ = false;
   monitor::RequestCounts requests_;
   monitor::Histogram watch_latency_;  // from a commit until the last watcher that it woke was answered

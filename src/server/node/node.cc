@@ -16,7 +16,6 @@
 #include "base/async/interruptible_sleep.h"
 #include "base/crypto/crypto.h"
 #include "base/system/host_port.h"
-#include "base/system/memory_size.h"
 #include "base/system/thread_priority.h"
 #include "base/text/text.h"
 #include "net/http/transport/plain_http.h"
@@ -56,14 +55,6 @@
 
 namespace cc::node {
 namespace {
-
-// Memory for request bodies; responses get the same amount. When both are full, half of the memory is left for the
-// state, the views and everything else.
-std::uint64_t transfer_memory(const Settings& settings) {
-  constexpr std::uint64_t kLeast = 16u << 20, kMost = 256u << 20;
-  if (settings.server.transfer_memory != 0) return settings.server.transfer_memory;
-  return std::clamp(memory_size() / 8, kLeast, kMost);
-}
 
 // Tests of upgrades set the variable to run this program as the next release: tests/cluster/test_upgrade.py.
 std::uint32_t known_version() {
@@ -180,7 +171,6 @@ struct Node::Impl {
   service::LoginQueue login_queue{lockout, workers.of(service::Work::password).get_executor(),
                                   service::Workers::kPasswords};
   http::ResourceUsage usage, metrics_usage;
-  http::Router metrics_router;
   std::optional<Shared> shared;
   // The background threads come first: they get each message before a thread can send them a request that expects it.
   std::vector<std::unique_ptr<IoThread>> threads;
@@ -283,7 +273,7 @@ Result<> Node::Impl::listen() {
     TRYV(http::allow_plain_http(*tls, settings.server.tls_plain_http_from));
   }
   usage.most_connections = settings.server.max_connections;
-  const std::uint64_t memory = transfer_memory(settings);
+  const std::uint64_t memory = settings.server.transfer_memory;
   // At least enough for the largest permitted body, since three quarters are for large bodies.
   usage.bodies.most = std::max(memory, 2 * settings.server.max_body);
   usage.answers.most = std::max(memory, 8 * settings.server.max_content);
@@ -322,9 +312,8 @@ Result<> Node::Impl::listen() {
   }
   if (settings.protocols.nacos) TRYV(listen_nacos());
   if (settings.monitoring.enabled) {
-    add_metrics_route(metrics_router, metrics());
-    TRY(metrics_port,
-        threads.front()->listen_metrics(settings.monitoring.prometheus_port, metrics_router, metrics_usage));
+    const auto add_routes = [this](http::Router& router) { add_metrics_route(router, metrics()); };
+    TRY(metrics_port, threads.back()->listen_metrics(add_routes, metrics_usage, *threads.front()));
   }
   return {};
 }
@@ -457,7 +446,7 @@ void Node::Impl::make_cluster(const std::stop_token& stop) {
   const CreateClusterOptions first{.log = *log,
                                    .data_dir = folder.path(),
                                    .clock = clock,
-                                   .given_password = std::getenv("CONFIG_CENTER_ADMIN_PASSWORD"),
+                                   .given_password = settings.admin_password,
                                    .cluster_id = [this] { return cluster_id(); },
                                    .encryption_keys = encryption_keys(settings),
                                    .mappings = initial_mappings(settings)};
@@ -525,7 +514,9 @@ Result<std::unique_ptr<Node>> Node::start(Settings settings, DataFolder folder, 
                   node->clock, stop);
     });
   }
-  if (auto socket = ControlSocket::open(impl->folder.path(), *impl->log, impl->clock)) {
+  if (auto socket = ControlSocket::open(
+          impl->folder.path(), *impl->log, impl->clock,
+          [thread = impl->threads.back().get()](HealthQuestion question) { return thread->check_health(question); })) {
     impl->local_socket = *std::move(socket);
   } else {
     kLog.warn("cannot open the local socket for password resets", {{"reason", socket.error()}});
@@ -592,11 +583,12 @@ void Node::transfer_leadership(std::move_only_function<void()> then) {
 }
 
 std::chrono::milliseconds Node::begin_drain() {
-  for (const auto& thread : impl_->threads)
-    thread->begin_drain();
   const bool asked_for = impl_->settings.origin.at("server.drain") != "default";
   const bool alone = impl_->log->status().servers.size() < 2;
-  return alone && !asked_for ? std::chrono::milliseconds(0) : impl_->settings.server.drain;
+  const auto drain = alone && !asked_for ? std::chrono::milliseconds(0) : impl_->settings.server.drain;
+  for (const auto& thread : impl_->threads)
+    thread->begin_drain(drain);
+  return drain;
 }
 
 void Node::stop() {

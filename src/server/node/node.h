@@ -53,7 +53,7 @@ class Node {
   NodeId leader() const;
 
   Result<> reload_tls();
-  std::vector<Certificate> certificates() const;  // the certificates in use
+  std::vector<Certificate> certificates() const;  // those in use; first that of server.tls
   // Call it before stop() if clients or other nodes could notice the stop. A leader transfers its leadership, with a
   // time limit. `then` runs once, on any thread.
   void transfer_leadership(std::move_only_function<void()> then);

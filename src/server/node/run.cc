@@ -29,13 +29,17 @@
 #include "server/node/errors.h"
 #include "server/node/leader/create_cluster.h"
 #include "server/node/logger.h"
+#include "server/node/login_hint.h"
 #include "server/node/node.h"
 #include "server/node/settings/peers.h"
 #include "server/node/settings/security_warnings.h"
 #include "server/node/systemd_notify.h"
+#include "server/node/tls_file_watch.h"
 
 namespace cc::node {
 namespace {
+
+constexpr std::string_view kTlsFilesRefused = "cannot reload the TLS files; the old certificate stays in use";
 
 // Raises the limit of open files of this process as far as permitted, and returns it.
 std::uint64_t raised_file_limit() {
@@ -49,9 +53,10 @@ std::uint64_t raised_file_limit() {
 // Reserves file descriptors for the log and the state. Otherwise all changes would fail while idle connections use
 // all descriptors.
 void reserve_file_descriptors(Settings& settings) {
-  constexpr std::uint64_t kReserved = 256;
+  constexpr std::uint64_t kForNode = 240, kForEachThread = 8;  // its event loop and its listening sockets
+  const std::uint64_t reserved = kForNode + kForEachThread * settings.server.workers;
   const std::uint64_t files = raised_file_limit();
-  const std::uint64_t most = files - std::min(kReserved, files / 2);
+  const std::uint64_t most = files - std::min(reserved, files / 2);
   std::uint64_t& connections = settings.server.max_connections;
   if (files == 0 || connections <= most) return;
   const Logger::Fields fields = {{"connections", most}, {"max_connections", connections}, {"open_files", files}};
@@ -90,15 +95,9 @@ void warn_of_even_group(const Settings& settings) {
 // container would store the password: so it is only shown on a terminal; otherwise the message names the file that
 // contains it. Repeated at each start until it has been shown.
 void log_started(const Node& node, const Settings& settings) {
-  const std::string scheme = settings.server.tls_certificate_file.empty() ? "http" : "https";
-  const std::string& host = settings.server.host;
-  const bool everywhere = host == "0.0.0.0" || host == "::";
-  const bool bare_ipv6 = host.find(':') != std::string::npos;
-  const std::string url = fmt::format("{}://{}:{}", scheme,
-                                      everywhere  ? "127.0.0.1"
-                                      : bare_ipv6 ? "[" + host + "]"
-                                                  : host,
-                                      node.port());
+  const std::vector<Certificate> certificates = node.certificates();
+  const bool has_tls = !settings.server.tls_certificate_file.empty();
+  const auto [url, options] = login_hint(settings, node.port(), has_tls ? &certificates.front().facts : nullptr);
   const auto password = password_to_show(settings.data_dir);
   const bool on_terminal = ::isatty(STDOUT_FILENO) == 1;
   const std::string file = std::filesystem::absolute(settings.data_dir / "admin-password").lexically_normal().string();
@@ -108,15 +107,15 @@ void log_started(const Node& node, const Settings& settings) {
         "config-center {} serves {}\n\n"
         "  administrator   admin\n"
         "  password        in the file {}\n\n"
-        "  log in with     config-center --server {} login --username admin --password-file {}\n\n",
-        CC_VERSION, url, file, url, file);
+        "  log in with     config-center {} login --username admin --password-file {}\n\n",
+        CC_VERSION, url, file, options, file);
   } else if (password) {
     text = fmt::format(
         "config-center {} serves {}\n\n"
         "  administrator   admin\n"
         "  password        {}   (shown once; kept in {})\n\n"
-        "  log in with     config-center --server {} login --username admin\n\n",
-        CC_VERSION, url, *password, file, url);
+        "  log in with     config-center {} login --username admin\n\n",
+        CC_VERSION, url, *password, file, options);
   } else if (on_terminal) {
     text = fmt::format("config-center {} serves {}\n", CC_VERSION, url);
   }
@@ -132,7 +131,7 @@ void reload(Node& node, const SettingSources& sources) {
   }
   set_logging(*settings);
   if (auto done = node.reload_tls(); !done) {
-    kLog.error("cannot reload the TLS files; the old certificate stays in use", {{"reason", done.error()}});
+    kLog.error(kTlsFilesRefused, {{"reason", done.error()}});
     kLog.warn("reloaded the log level", {{"level", settings->log.level}});
     return;
   }
@@ -158,6 +157,10 @@ class NodeRunner {
   Error give_up(Error error, const ErrorValue& why);
   void await_signal();
   void leave();
+  void after_handover(void (NodeRunner::*next)());
+  void drain();
+  void stop() { io_.stop(); }
+  void watch_tls_files();
   void serving(Revision revision);
   void log_missing_nodes();
   void warn_about_certificates();  // checks now, and once a day
@@ -170,7 +173,10 @@ class NodeRunner {
   boost::asio::io_context io_{1};
   // Created before any thread starts, so that all threads leave these signals to the main thread.
   boost::asio::signal_set signals_{io_, SIGTERM, SIGINT, SIGHUP};
-  boost::asio::steady_timer waiting_{io_}, draining_{io_}, next_day_{io_};
+  boost::asio::steady_timer waiting_{io_}, draining_{io_}, next_day_{io_}, next_tls_check_{io_};
+  TlsFileWatch tls_files_{{settings_.server.tls_certificate_file, settings_.server.tls_key_file,
+                           settings_.server.tls_client_ca_file, settings_.raft.tls_certificate_file,
+                           settings_.raft.tls_key_file, settings_.raft.tls_ca_file}};
   std::mutex wrong_state_mutex_;
   std::optional<std::string> wrong_state_;  // the first reason; guarded by wrong_state_mutex_
   unsigned starts_ = 0;
@@ -233,6 +239,7 @@ void NodeRunner::serve() {
   if (const auto done = confirm_state_replaced(settings_.data_dir); !done)
     kLog.warn("cannot record that the state was replaced", {{"reason", done.error()}});
   warn_about_certificates();
+  if (!tls_files_.empty()) watch_tls_files();
   if (node_->cluster_id().empty()) log_missing_nodes();
   io_.run();
   if (leaving_) std::signal(SIGINT, SIG_DFL);
@@ -316,17 +323,39 @@ void NodeRunner::await_signal() {
 }
 
 void NodeRunner::leave() {
-  if (node_->cluster_id().empty()) return io_.stop();  // without a cluster it has no clients
-  node_->transfer_leadership([this] {
-    boost::asio::post(io_, [this] {
-      const auto drain = node_->begin_drain();
-      if (drain.count() == 0) return io_.stop();
-      kLog.info("still serving requests until load balancers have noticed the stop", {{"drain_ms", drain.count()}});
-      draining_.expires_after(drain);
-      draining_.async_wait([this](const boost::system::error_code& error) {
-        if (!error) io_.stop();
-      });
-    });
+  if (node_->cluster_id().empty()) return stop();  // without a cluster it has no clients
+  after_handover(&NodeRunner::drain);
+}
+
+void NodeRunner::after_handover(void (NodeRunner::*next)()) {
+  node_->transfer_leadership([this, next] { boost::asio::post(io_, [this, next] { (this->*next)(); }); });
+}
+
+void NodeRunner::drain() {
+  const auto duration = node_->begin_drain();
+  if (duration.count() == 0) return stop();
+  kLog.info("still serving requests until load balancers have noticed the stop", {{"drain_ms", duration.count()}});
+  draining_.expires_after(duration);
+  draining_.async_wait([this](const boost::system::error_code& error) {
+    // It may lead again: another node that stops at the same time hands over, too.
+    if (!error) after_handover(&NodeRunner::stop);
+  });
+}
+
+void NodeRunner::watch_tls_files() {
+  if (const auto due = tls_files_.check(); due != TlsFileWatch::Due::nothing) {
+    const Result<> done = node_->reload_tls();
+    tls_files_.loaded(done.has_value());
+    if (done) {
+      kLog.info("reloaded the changed TLS files");
+      warn_about_certificates();
+    } else if (due == TlsFileWatch::Due::reload) {
+      kLog.error(kTlsFilesRefused, {{"reason", done.error()}});
+    }
+  }
+  next_tls_check_.expires_after(TlsFileWatch::kInterval);
+  next_tls_check_.async_wait([this](const boost::system::error_code& error) {
+    if (!error) watch_tls_files();
   });
 }
 

@@ -6,6 +6,7 @@
 #include <thread>
 #include <utility>
 
+#include "base/system/resources.h"
 #include "server/service/access/load_user_directory.h"
 #include "store/sealing/sealed_values_in_text.h"
 
@@ -86,7 +87,7 @@ Result<StateMachine::Releases> StateMachine::read_releases(const sealing::Keyrin
   struct alignas(64) Part {  // each thread writes to its own cache line
     Releases releases;
   };
-  std::vector<Part> parts(std::clamp(std::thread::hardware_concurrency(), 1u, kMostThreadsToLoad));
+  std::vector<Part> parts(std::min(parallel_threads(), kMostThreadsToLoad));
   TRYV(state_.load_releases(parts.size(), [&](std::size_t part, Release& release, std::string_view frame) -> Result<> {
     TRY(parts[part].releases.emplace_back(), pack_in_clear(keyring.get(), release, frame));
     return {};

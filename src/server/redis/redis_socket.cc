@@ -7,12 +7,17 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <utility>
 
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
 #include "server/redis/errors.h"
+#include "server/redis/logger.h"
 
 namespace cc::redis {
 namespace {
@@ -31,6 +36,50 @@ std::unexpected<Error> unreadable(std::string_view setting, const std::string& f
   return fail(errors::RedisTlsFileUnreadable{.setting = setting, .file = file, .cause = openssl_reason()});
 }
 
+using ClientContext = std::shared_ptr<SSL_CTX>;
+
+Result<ClientContext> load_client_context(const Tls& tls) {
+  ERR_clear_error();
+  ClientContext context(SSL_CTX_new(TLS_client_method()), SSL_CTX_free);
+  if (!context) return fail(openssl_reason());
+  SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION);
+  SSL_CTX_set_options(context.get(), SSL_OP_IGNORE_UNEXPECTED_EOF);
+  SSL_CTX_set_mode(context.get(), SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
+  SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER, nullptr);
+  if (tls.ca_file.empty()) {
+    SSL_CTX_set_default_verify_paths(context.get());
+  } else if (SSL_CTX_load_verify_file(context.get(), tls.ca_file.c_str()) != 1) {
+    return unreadable("cache.tls.ca_file", tls.ca_file);
+  }
+  if (!tls.certificate_file.empty()) {
+    if (SSL_CTX_use_certificate_chain_file(context.get(), tls.certificate_file.c_str()) != 1)
+      return unreadable("cache.tls.certificate_file", tls.certificate_file);
+    if (SSL_CTX_use_PrivateKey_file(context.get(), tls.key_file.c_str(), SSL_FILETYPE_PEM) != 1 ||
+        SSL_CTX_check_private_key(context.get()) != 1)
+      return unreadable("cache.tls.key_file", tls.key_file);
+  }
+  return context;
+}
+
+// Each connection reads the files. While they cannot be used, as in the middle of a renewal, the last good ones are.
+Result<ClientContext> current_or_last_context(const Tls& tls) {
+  struct Last {
+    ClientContext context;
+    bool warned = false;
+  };
+  static std::mutex mutex;
+  // Never destroyed, because OpenSSL can be shut down earlier.
+  static auto* const by_files = new std::map<std::array<std::string, 3>, Last>();
+  auto current = load_client_context(tls);
+  const std::lock_guard lock(mutex);
+  Last& last = (*by_files)[{tls.ca_file, tls.certificate_file, tls.key_file}];
+  if (current) last = {.context = *current};
+  if (current || !last.context) return current;
+  if (!std::exchange(last.warned, true))
+    kLog.error("cannot reload the TLS files for Redis; the old ones stay in use", {{"reason", current.error()}});
+  return last.context;
+}
+
 Result<RedisSocket::Moved> moved_by_system(ssize_t count, short wait_for) {
   if (count > 0) return RedisSocket::Moved{.bytes = static_cast<std::size_t>(count)};
   if (count < 0 && (errno == EAGAIN || errno == EINTR)) return RedisSocket::Moved{.wait_for = wait_for};
@@ -45,24 +94,7 @@ void RedisSocket::FreeSession::operator()(ssl_st* session) const noexcept {
 }
 
 Result<> RedisSocket::encrypt(const Tls& tls, const std::string& host) {
-  ERR_clear_error();
-  const std::unique_ptr<SSL_CTX, void (*)(SSL_CTX*)> context(SSL_CTX_new(TLS_client_method()), SSL_CTX_free);
-  if (!context) return fail(openssl_reason());
-  SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION);
-  SSL_CTX_set_options(context.get(), SSL_OP_IGNORE_UNEXPECTED_EOF);
-  SSL_CTX_set_mode(context.get(), SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
-  SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER, nullptr);
-  if (tls.ca_file.empty()) {
-    SSL_CTX_set_default_verify_paths(context.get());
-  } else if (SSL_CTX_load_verify_file(context.get(), tls.ca_file.c_str()) != 1) {
-    return unreadable("cache.tls.ca_file", tls.ca_file);
-  }
-  if (!tls.certificate_file.empty()) {
-    if (SSL_CTX_use_certificate_chain_file(context.get(), tls.certificate_file.c_str()) != 1)
-      return unreadable("cache.tls.certificate_file", tls.certificate_file);
-    if (SSL_CTX_use_PrivateKey_file(context.get(), tls.key_file.c_str(), SSL_FILETYPE_PEM) != 1)
-      return unreadable("cache.tls.key_file", tls.key_file);
-  }
+  TRY(const ClientContext context, current_or_last_context(tls));
   session_.reset(SSL_new(context.get()));
   if (!session_) return fail(openssl_reason());
   SSL_set_fd(session_.get(), socket_);

@@ -151,6 +151,18 @@ TEST_F(RedisTlsTest, SendsAClientCertificate) {
                        .key_file = authority.key_file("node")}));
 }
 
+TEST_F(RedisTlsTest, KeepsItsCertificateWhileTheNewOneLacksItsKey) {
+  authority.issue("node");
+  authority.issue("renewed");
+  const Tls tls{.enabled = true,
+                .ca_file = authority.ca_file(),
+                .certificate_file = authority.certificate_file("node"),
+                .key_file = authority.key_file("node")};
+  ASSERT_TRUE(connect(tls));
+  ASSERT_TRUE(write_file(tls.certificate_file, *read_file(authority.certificate_file("renewed"))));
+  EXPECT_TRUE(connect(tls));
+}
+
 TEST_F(RedisTest, ReportsAServerWithoutTls) {
   EXPECT_THAT(Redis::connect(server.address(), "", {.clock = clock, .each = 100ms}, {.enabled = true}).error().message,
               HasSubstr("cache.tls.enabled"));

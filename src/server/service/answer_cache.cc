@@ -13,7 +13,7 @@
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/deferred.hpp>
 
-#include "base/system/memory_size.h"
+#include "base/system/resources.h"
 #include "server/service/context.h"
 #include "server/service/response_work.h"
 

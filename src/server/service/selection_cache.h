@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "base/lru_cache.h"
-#include "base/system/memory_size.h"
+#include "base/system/resources.h"
 
 namespace cc::service {
 

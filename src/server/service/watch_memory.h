@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "base/system/memory_size.h"
+#include "base/system/resources.h"
 #include "server/service/errors.h"
 
 namespace cc::service {

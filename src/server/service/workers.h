@@ -12,12 +12,12 @@
 #include <map>
 #include <mutex>
 #include <string>
-#include <thread>
 #include <utility>
 
 #include <boost/asio/thread_pool.hpp>
 
 #include "base/async/task.h"
+#include "base/system/resources.h"
 
 namespace cc::service {
 
@@ -66,7 +66,7 @@ class Workers {
   std::map<Owner, Share> shares_;  // guarded by mutex_; only callers with tasks
   // Last, because their threads use the other members.
   // Half of the cores stay free for the I/O threads.
-  boost::asio::thread_pool responses_{std::max<std::size_t>(std::thread::hardware_concurrency() / 2, 1)};
+  boost::asio::thread_pool responses_{std::max(parallel_threads() / 2, 1u)};
   std::array<boost::asio::thread_pool, kKindsOfWork> threads_{
       boost::asio::thread_pool{kThreads[0]}, boost::asio::thread_pool{kThreads[1]},
       boost::asio::thread_pool{kThreads[2]}, boost::asio::thread_pool{kThreads[3]},

@@ -409,6 +409,8 @@ Result<Client> Client::make(ClientOptions options) {
     // On hosts of an installation, its own authority is trusted, too.
     if (impl->options.ca_file.empty() && ::access(kInstalledCaFile, R_OK) == 0)
       context.load_verify_file(kInstalledCaFile, error);
+    // As in curl: the file may have an intermediate CA, or the server's own certificate, instead of a root.
+    X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(context.native_handle()), X509_V_FLAG_PARTIAL_CHAIN);
     TRYV(use_certificate(context, impl->options));
   }
   return Client(std::move(impl));

@@ -46,6 +46,18 @@ Result<GeneratedPassword> keep_password(const Path& data_dir) {
   return made;
 }
 
+// A file is read as `login --password-file` reads it.
+Result<std::string> checked_password(const GivenPassword& given) {
+  std::string password = given.text;
+  if (!given.file.empty()) {
+    TRY(password, read_file(given.file));
+    if (password.ends_with('\n')) password.pop_back();
+    if (password.ends_with('\r')) password.pop_back();
+  }
+  TRYV(identity::check_password(password));
+  return password;
+}
+
 // Lists show the environments in the order in which they are added.
 log::PutEnvironment& add_environment(log::InitializeCluster& what, const std::string& name, const std::string& color) {
   what.add_environments(name);
@@ -98,15 +110,17 @@ Result<> create_cluster(const CreateClusterOptions& start, const std::stop_token
   TRYV(delivered.get(stop));
   if (!start.cluster_id().empty()) return {};
 
-  GeneratedPassword first{.cluster_id = random_id(),
-                          .password = start.given_password != nullptr ? start.given_password : ""};
-  if (first.password.empty()) {
+  GeneratedPassword first;
+  if (const GivenPassword& given = start.given_password; given.text.empty() && given.file.empty()) {
     TRY(first, keep_password(start.data_dir));
   } else {
     forget_password(start.data_dir);  // left by an interrupted first start
-  }
-  if (auto fine = identity::check_password(first.password); !fine) {
-    return fail(std::move(fine).error().with_context("CONFIG_CENTER_ADMIN_PASSWORD"));
+    auto password = checked_password(given);
+    if (!password) {
+      const char* const variable = given.file.empty() ? GivenPassword::kVariable : GivenPassword::kFileVariable;
+      return fail(Code::invalid_argument, std::move(password).error().with_context(variable));
+    }
+    first = {.cluster_id = random_id(), .password = *std::move(password)};
   }
   auto made = propose(start, first, stop);
   // Another node may have created the cluster while the password was stored.

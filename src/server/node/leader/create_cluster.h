@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "base/system/file.h"
 #include "model/name_mappings.h"
+#include "server/node/settings/settings.h"
 #include "store/consensus/log.h"
 
 namespace cc::node {
@@ -18,7 +19,7 @@ struct CreateClusterOptions {
   consensus::Log& log;
   Path data_dir;
   const Clock& clock;
-  const char* given_password;                // CONFIG_CENTER_ADMIN_PASSWORD, or null
+  GivenPassword given_password;
   std::function<std::string()> cluster_id;   // the cluster id in this node's state, or ""; thread-safe
   std::vector<std::string> encryption_keys;  // encrypt the keyring; at least one
   std::vector<Mapping> mappings;

@@ -55,9 +55,8 @@ std::string warning_of(const Certificate& certificate, Wall now) {
   }
   if (!until || *until > now + kTimeToRenew) return "";
   const bool expired = *until <= now;
-  return fmt::format("{}: the certificate {} {} at {}{}; renew it, then send the node SIGHUP", certificate.setting,
-                     certificate.file, expired ? "expired" : "expires", format_time(*until),
-                     expired ? ", and clients refuse it" : "");
+  return fmt::format("{}: the certificate {} {} at {}{}; renew it", certificate.setting, certificate.file,
+                     expired ? "expired" : "expires", format_time(*until), expired ? ", and clients refuse it" : "");
 }
 
 std::string warning_of_names(const Settings& settings, const std::vector<Certificate>& all) {

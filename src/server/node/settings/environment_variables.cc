@@ -22,12 +22,6 @@ constexpr std::array<std::string_view, 18> kNoSettings = {
     "REVISION",       "DELETED", "FILE",  "IMAGE",      "BINARY",  "SANITIZER", "DISK_FAULTS", "INSTANCE", "LABELS"};
 constexpr std::string_view kOfTests = "TEST_";
 
-// CONFIG_CENTER_PORT=tcp://10.0.0.1:8848, CONFIG_CENTER_SERVICE_HOST, CONFIG_CENTER_PORT_8848_TCP_ADDR and the like.
-bool is_link_to_service(std::string_view name, std::string_view value) {
-  return name.ends_with("SERVICE_HOST") || name.contains("SERVICE_PORT") || name.contains("_TCP") ||
-         name.contains("_UDP") || (name.ends_with("PORT") && value.contains("://"));
-}
-
 std::vector<std::string> names_of_settings() {
   std::vector<std::string> names;
   for (const Setting& setting : all_settings()) {
@@ -36,6 +30,7 @@ std::vector<std::string> names_of_settings() {
       if (setting.secret) names.push_back(variable + "_FILE");
     }
   }
+  names.emplace_back(GivenPassword::kFileVariable);
   return names;
 }
 
@@ -48,6 +43,13 @@ std::vector<std::string> environment_of_process() {
   return all;
 }
 
+bool is_link_to_service(std::string_view variable, std::string_view value) {
+  return variable.ends_with("SERVICE_HOST") || variable.contains("SERVICE_PORT") || variable.contains("_TCP") ||
+         variable.contains("_UDP") || variable.contains("_SCTP") ||
+         (variable.ends_with("_PORT") &&
+          (value.starts_with("tcp://") || value.starts_with("udp://") || value.starts_with("sctp://")));
+}
+
 Result<> check_variables(const std::vector<std::string>& environment) {
   const std::vector<std::string> settings = names_of_settings();
   for (const std::string_view each : environment) {
@@ -56,7 +58,7 @@ Result<> check_variables(const std::vector<std::string>& environment) {
     const std::string_view name = variable.substr(kPrefix.size());
     const std::string_view value = each.substr(std::min(each.size(), variable.size() + 1));
     if (std::ranges::find(kNoSettings, name) != kNoSettings.end() || name.starts_with(kOfTests) ||
-        is_link_to_service(name, value))
+        is_link_to_service(variable, value))
       continue;
     const std::string_view near = closest_match(variable, {settings.begin(), settings.end()});
     return near.empty() ? fail(errors::SettingVariableUnknown{.variable = variable})

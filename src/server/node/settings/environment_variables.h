@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/result.h"
@@ -11,8 +12,12 @@ namespace cc::node {
 // The variables of this process, each as "NAME=value".
 std::vector<std::string> environment_of_process();
 
+// Whether Kubernetes or Docker has set this variable for a service: CONFIG_CENTER_SERVER_PORT=tcp://10.0.0.1:8848,
+// CONFIG_CENTER_SERVICE_HOST, CONFIG_CENTER_PORT_8848_TCP_ADDR and the like. It is ignored, also if it names a setting.
+bool is_link_to_service(std::string_view variable, std::string_view value);
+
 // invalid_argument for the first variable that begins with CONFIG_CENTER_ and is not used: a mistyped setting must
-// not be ignored silently. Accepts the variables that Kubernetes and Docker create for a service named config-center.
+// not be ignored silently. Accepts links to services.
 Result<> check_variables(const std::vector<std::string>& environment);
 
 }  // namespace cc::node

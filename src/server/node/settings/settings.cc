@@ -11,6 +11,7 @@
 #include "base/crypto/crypto.h"
 #include "base/errors.h"
 #include "base/log.h"
+#include "base/system/resources.h"
 #include "base/text/text.h"
 #include "documents/formats/format.h"
 #include "server/node/settings/errors.h"
@@ -202,6 +203,8 @@ Result<> check_together(const Settings& s) {
   }
   if (s.monitoring.tls && s.server.tls_certificate_file.empty()) return fail(errors::MonitoringTlsNeedsServerTls{});
   if (!s.monitoring.metrics_path.starts_with('/')) return fail(errors::MetricsPathNotAbsolute{});
+  if (s.monitoring.metrics_path == "/livez" || s.monitoring.metrics_path == "/readyz")
+    return fail(errors::MetricsPathIsAProbe{.path = s.monitoring.metrics_path});
   return check_own_ports(s);
 }
 
@@ -233,6 +236,25 @@ Result<> complete_join_as(Settings& settings) {
     settings.origin["raft.join"] = fmt::format("raft.join_as, {}", settings.origin.at("raft.join_as"));
   }
   return {};
+}
+
+// The defaults that depend on where the node runs.
+void adapt_defaults(Settings& settings, const SettingSources& sources) {
+  // Request bodies and responses each get this. When both are full, half of the memory is left for everything else.
+  constexpr std::uint64_t kLeastMiB = 16, kMostMiB = 256;
+  std::uint64_t& memory = settings.server.transfer_memory;
+  if (memory == 0) memory = std::clamp(memory_size() / 8 >> 20, kLeastMiB, kMostMiB) << 20;
+  // Kubernetes sends SIGTERM while the proxies of all machines are still removing the pod from its Services.
+  if (sources.environment("KUBERNETES_SERVICE_HOST") != nullptr && settings.origin.at("server.drain") == "default")
+    settings.server.drain = std::chrono::seconds(5);
+}
+
+void take_admin_password(Settings& settings, const SettingSources& sources) {
+  if (const char* text = sources.environment(GivenPassword::kVariable)) settings.admin_password.text = text;
+  if (const char* file = sources.environment(GivenPassword::kFileVariable); file != nullptr && *file != '\0') {
+    settings.admin_password.file = file;
+    settings.secret_files.push_back({.setting = GivenPassword::kFileVariable, .file = file});
+  }
 }
 
 // Generates the secret once and keeps it. Only the owner can read the folder.
@@ -285,8 +307,7 @@ std::string secret_of_group(std::string_view raft_secret, std::string_view name)
 Result<Settings> load_settings(const SettingSources& sources) {
   Settings settings{};
   for (const Setting& setting : all_settings()) {
-    TRYV(setting.set(settings, setting.default_text));
-    settings.origin[std::string(setting.name)] = "default";
+    TRYV(set_one(settings, setting.name, setting.default_text, "default", "default"));
   }
   const char* config_path = sources.environment("CONFIG_PATH");
   const std::string file = !sources.config_path.empty() ? sources.config_path
@@ -297,7 +318,7 @@ Result<Settings> load_settings(const SettingSources& sources) {
   for (const Setting& setting : all_settings()) {
     const auto from_variable = [&](const std::string& name, const std::string& from) -> Result<> {
       const char* value = sources.environment(from.c_str());
-      if (value == nullptr) return {};
+      if (value == nullptr || is_link_to_service(from, value)) return {};
       return set_one(settings, name, value, from, from);
     };
     for (const std::string& variable : setting.environment_variables()) {
@@ -313,6 +334,8 @@ Result<Settings> load_settings(const SettingSources& sources) {
   if (settings.temp_dir.empty()) settings.temp_dir = settings.data_dir / "tmp";
   take_address_from_peers(settings);
   TRYV(complete_join_as(settings));
+  adapt_defaults(settings, sources);
+  take_admin_password(settings, sources);
   TRYV(check_together(settings));
   return settings;
 }

@@ -28,6 +28,14 @@ struct SecretFile {
   Path file;
 };
 
+// The first password of the administrator. Both empty: one is generated.
+struct GivenPassword {
+  static constexpr const char* kVariable = "CONFIG_CENTER_ADMIN_PASSWORD";
+  static constexpr const char* kFileVariable = "CONFIG_CENTER_ADMIN_PASSWORD_FILE";
+  std::string text{};
+  Path file{};  // has priority. It is read only when the cluster is created, and need not exist later
+};
+
 struct Settings {
   struct {
     std::string host;
@@ -133,6 +141,7 @@ struct Settings {
   } log;
   std::string app_env;  // development, production
   Path data_dir, temp_dir;
+  GivenPassword admin_password;
 
   bool production() const { return app_env == "production"; }
 

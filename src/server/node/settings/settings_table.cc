@@ -1,9 +1,9 @@
 #include <algorithm>
 #include <cctype>
 #include <chrono>
-#include <thread>
 
 #include "base/log.h"
+#include "base/system/resources.h"
 #include "base/text/text.h"
 #include "model/name_mappings.h"
 #include "net/http/transport/plain_http.h"
@@ -60,7 +60,7 @@ Result<> check_mail_sender(std::string_view text) {
 
 std::vector<Setting> make_table() {
   using namespace std::chrono_literals;
-  static const std::string cores = std::to_string(std::max(1u, std::thread::hardware_concurrency()));
+  static const std::string cores = std::to_string(parallel_threads());
   constexpr std::uint16_t kAnyPort = 0, kLastPort = 65535;
   return {
       in_variable(one_of("app_env", "development",
@@ -86,10 +86,14 @@ std::vector<Setting> make_table() {
       not_empty(plain("server.host", "127.0.0.1", "address to listen on; 0.0.0.0 for all", AT(server.host)),
                 errors::GiveServerHost{}),
       bounded("server.port", "8848", "port of the HTTP API; 0 takes a free one", AT(server.port), kAnyPort, kLastPort),
-      shown_as(bounded("server.workers", cores, "I/O threads; default one per core", AT(server.workers), 1u, 256u),
+      shown_as(bounded("server.workers", cores,
+                       "I/O threads; default one for each core that the node may use (CPU limit, affinity), at most "
+                       "64, and at most one for each 64MiB of its memory",
+                       AT(server.workers), 1u, 256u),
                "cores"),
       bounded("server.max_connections", "100000",
-              "maximum number of connections, at most the limit of open files less 256. At the limit a new connection "
+              "maximum number of connections, at most the limit of open files less a reserve. At the limit a new "
+              "connection "
               "replaces an idle one of the address that has most. If none is idle, only health checks are answered, "
               "and other requests get 503",
               AT(server.max_connections), std::uint64_t{1}, std::uint64_t{10'000'000}),
@@ -97,10 +101,11 @@ std::vector<Setting> make_table() {
               AT(server.timeout), milliseconds(100ms), milliseconds(10min)),
       bounded("server.stop_timeout", "10s", "time limit for running requests when the node stops",
               AT(server.stop_timeout), milliseconds(0ms), milliseconds(10min)),
-      bounded("server.drain", "2s",
-              "how long a stopping node continues to serve requests after /readyz returns 503, so that load balancers "
-              "switch to other nodes. If not set, a cluster of one node does not wait",
-              AT(server.drain), milliseconds(0ms), milliseconds(10min)),
+      bounded(
+          "server.drain", "2s",
+          "how long a stopping node continues to serve requests after /readyz returns 503, so that load balancers "
+          "switch to other nodes. If not set, a node in Kubernetes waits 5s, and a cluster of one node does not wait",
+          AT(server.drain), milliseconds(0ms), milliseconds(10min)),
       size("server.max_content", "1MiB", "maximum size of the content of a config", AT(server.max_content)),
       size("server.max_body", "8MiB",
            "maximum size of a request body (imports); exports, and unpacked imports, may be eight times as large",
@@ -202,9 +207,11 @@ std::vector<Setting> make_table() {
                     "host:port at which the other nodes reach this node; default: its address in raft.peers",
                     AT(raft.address)),
               check_address),
-      checked(
-          plain("raft.listen", "", "host:port to listen on for the other nodes; empty: raft.address", AT(raft.listen)),
-          check_addresses),
+      checked(plain("raft.listen", "",
+                    "host:port to listen on for the other nodes; empty: raft.address, or all addresses if its name "
+                    "does not resolve to this machine",
+                    AT(raft.listen)),
+              check_addresses),
       plain("raft.peers", "",
             "node_id@host:port of every node of a new cluster, comma-separated, the same on all of them; empty: a "
             "cluster of one",
@@ -376,8 +383,9 @@ std::vector<Setting> make_table() {
 
       plain("monitoring.enabled", "true", "serve metrics", AT(monitoring.enabled)),
       plain("monitoring.host", "", "address to serve metrics on; empty: server.host", AT(monitoring.host)),
-      bounded("monitoring.prometheus_port", "8849", "port of the metrics; 0 takes a free one",
-              AT(monitoring.prometheus_port), kAnyPort, kLastPort),
+      bounded("monitoring.prometheus_port", "8849",
+              "port of the metrics, and of /livez and /readyz; 0 takes a free one", AT(monitoring.prometheus_port),
+              kAnyPort, kLastPort),
       plain("monitoring.tls", "false", "serve metrics by HTTPS, with the certificate of server.tls",
             AT(monitoring.tls)),
       plain("monitoring.metrics_path", "/metrics", "path of the metrics", AT(monitoring.metrics_path)),

@@ -325,6 +325,36 @@ TEST_F(SettingsTest, RejectsASettingsFileWithSecretsThatOthersCanRead) {
   EXPECT_EQ(checked("log: {level: warn}", 0755), "0 warnings");
 }
 
+TEST_F(SettingsTest, IgnoresLinksToServicesThatHaveTheNameOfASetting) {
+  for (const Setting& setting : all_settings()) {
+    const std::string variable = setting.environment_variables().back();
+    if (variable.ends_with("_PORT")) {
+      environment_[variable] = "tcp://10.96.0.7:8848";
+    } else {
+      EXPECT_FALSE(is_link_to_service(variable, "tcp://10.96.0.7:8848")) << variable;
+    }
+    EXPECT_FALSE(is_link_to_service(variable, "1")) << variable;
+  }
+  EXPECT_EQ(load("server: {port: 1001}").value().server.port, 1001);
+  environment_["CONFIG_CENTER_SERVER_PORT"] = "http://10.96.0.7:8848";
+  EXPECT_THAT(error_of(""), HasSubstr("CONFIG_CENTER_SERVER_PORT"));
+}
+
+TEST_F(SettingsTest, DrainsLongerInKubernetesUnlessItIsSet) {
+  EXPECT_EQ(load("").value().server.drain, 2s);
+  environment_["KUBERNETES_SERVICE_HOST"] = "10.96.0.1";
+  EXPECT_EQ(load("").value().server.drain, 5s);
+  EXPECT_EQ(load("server: {drain: 2s}").value().server.drain, 2s);
+}
+
+TEST_F(SettingsTest, ShowsTheResultingTransferMemory) {
+  EXPECT_THAT(show_settings(load("").value()), testing::ContainsRegex("transfer_memory: [0-9]+MiB"));
+}
+
+TEST_F(SettingsTest, RefusesMetricsAtThePathOfAHealthCheck) {
+  EXPECT_THAT(error_of("monitoring: {metrics_path: /readyz}"), HasSubstr("health checks"));
+}
+
 TEST_F(SettingsTest, ShowsSettingsThatCanBeReadAgain) {
   const auto before = load("server: {port: 1001, timeout: 5s}\nraft: {node_id: 3}").value();
   const auto after = load(show_settings(before));

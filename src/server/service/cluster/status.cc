@@ -160,4 +160,10 @@ Health health(const Context& context) {
   return out;
 }
 
+std::optional<std::string> why_not_ready(const Context& context, bool for_writes) {
+  const Health now = health(context);
+  if (for_writes ? now.takes_changes : now.serves_reads) return std::nullopt;
+  return now.serves_reads ? "changes are rejected now; see /healthz for the reason" : now.checks.front().message;
+}
+
 }  // namespace cc::service

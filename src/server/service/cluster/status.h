@@ -1,6 +1,7 @@
 // Status and health of this node, and of the members of its cluster.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -34,5 +35,7 @@ struct Health {
   std::vector<contract::HealthCheck> checks;
 };
 Health health(const Context& context);
+// The answer of /readyz: why clients should read, or make changes, at another node. Nothing if this one is ready.
+std::optional<std::string> why_not_ready(const Context& context, bool for_writes);
 
 }  // namespace cc::service

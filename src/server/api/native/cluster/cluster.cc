@@ -44,12 +44,9 @@ Result<http::Response> liveness(service::Context&, const service::Call&, contrac
 
 Result<http::Response> readiness(service::Context& context, const service::Call&,
                                  const contract::ReadinessRequest& request) {
-  const service::Health health = service::health(context);
-  if (request.purpose == "writes" ? health.takes_changes : health.serves_reads)
-    return http::Response::text(200, "ok\n");
-  return http::Response::text(503, health.serves_reads ? "changes are rejected now; see /healthz for the reason\n"
-                                                       : health.checks.front().message + "\n")
-      .header("Retry-After", "1");
+  const auto why = service::why_not_ready(context, request.purpose == "writes");
+  if (!why) return http::Response::text(200, "ok\n");
+  return http::Response::text(503, *why + "\n").header("Retry-After", "1");
 }
 
 Result<Reply<contract::HealthReport>> health_report(service::Context& context, const service::Call&,

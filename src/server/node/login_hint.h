@@ -1,0 +1,19 @@
+// How to reach a node with the command line from its own machine, for the first lines of its output.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "base/crypto/certificate.h"
+#include "server/node/settings/settings.h"
+
+namespace cc::node {
+
+struct LoginHint {
+  std::string url;
+  std::string options;  // --server and, with TLS, the files
+};
+// `certificate`: that of server.tls, or null.
+LoginHint login_hint(const Settings& settings, std::uint16_t port, const CertificateInfo* certificate);
+
+}  // namespace cc::node
