@@ -126,8 +126,9 @@ void PeerDiscovery::check_majority(const RaftNode& raft) {
     survivor_ = Survivor{.votes = raft.members().votes(self_), .end = {.term = raft.last_term(), .index = raft.last()}};
     survivors.push_back(info(&raft));
   }
+  // Also those that are not connected now: while the best one restarts, an older log must not be named.
   for (const auto& [node, info] : met_) {
-    if (info.survivor && !lost_.contains(node)) survivors.push_back(info);
+    if (info.survivor) survivors.push_back(info);
   }
   if (survivors.empty()) return majority_lost_.reset();
   const NodeInfo& best = best_survivor(survivors);
