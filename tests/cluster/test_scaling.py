@@ -139,20 +139,33 @@ def test_an_observer_joins_through_any_voter_and_its_keys_get_no_vote(make_group
 def test_recovers_once_after_two_of_three_folders_are_lost(make_group):
     group = make_group(**ALIKE)
     before = publish(group, 1, "before")
+    observer = group.prepare(6, raft_peers=listed(group, 3), raft_join_as="observer").start()
     group.wait_one()
+    group[3].kill()
+    group.wait_serving([1, 2, 6])
+    publish(group, 6, "node 3 lacks this")
     lose_folders(group, 1, 2)
-    told = wait_until(lambda: "raft.recover" in (text := readiness(group[1])) and text, "the cause is named")
+    group[3].start(wait=False)
+    told = wait_until(
+        lambda: "Node 6 has no vote, but a newer log" in (text := readiness(group[1])) and text, "the cause is named"
+    )
     code = told.split("set raft.recover to ")[1].split()[0]
     assert code.startswith("3:")
     wait_until(lambda: all(code in node.log() for node in group), "all nodes log the way out")
     assert code in group.client(3).put(config(KEY), b"refused").text
-    assert group[3].probe("/readyz") == 200 and group.client(3).read(KEY).revision == before
+    group[3].wait_ready()
+    assert group.client(3).read(KEY).revision == before
 
     for node in group:
         node.kill()
         node.settings["raft_recover"] = code
+    for number in (1, 2, 3):
+        group[number].start(wait=False)
+    assert "remove its data folder" in observer.refusal()
+    observer.wipe()
     group.start()
-    wait_voters(group, 3)
+    group.wait_caught_up()
+    assert memberships(group, 1) == {1: "voter", 2: "voter", 3: "voter", 6: "observer"}
     wait_until(lambda: [each["target"] for each in audited(group, "node.recover")] == [code], "it is audited")
     group[3].kill()
     after = publish(group, 1, "while the recovered node is away")
@@ -160,6 +173,16 @@ def test_recovers_once_after_two_of_three_folders_are_lost(make_group):
     assert group.wait_one() == after > before
     lose_folders(group, 3)
     assert group.wait_one() == after
+
+
+def test_records_a_new_address_although_the_old_one_works(make_group):
+    group = make_group()
+    leader = group.wait_leader()
+    node = next(node for node in group if node.number != leader)
+    old = group.address(node.number)
+    new = "localhost:" + old.rpartition(":")[2]
+    node.restart(raft_address=new, raft_listen=old, raft_peers=group.peers().replace(old, new))
+    wait_until(lambda: new in [each["address"] for each in group.ask(leader)["members"]], "the leader has it")
 
 
 @pytest.fixture

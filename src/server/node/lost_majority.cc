@@ -44,9 +44,9 @@ Result<bool> recover_if_set(const Settings& settings, const DataFolder& folder) 
     kLog.info("raft.recover has no effect: it was used already, or is not of this log", {{"value", wanted}});
     return false;
   }
-  TRYV(consensus::Log::recover(options));
+  TRYV(consensus::Log::recover(options, consensus::Log::Others::start_anew));
   kLog.warn(
-      "recovered: this node is the only member now. Delete the data folders of the other nodes that still have one",
+      "recovered: this node is the only voter now. Delete the data folders of the other nodes that still have one",
       {{"value", wanted}});
   return true;
 }

@@ -348,7 +348,10 @@ class Log {
   // For a stopped node whose group has permanently lost the majority of its voters: makes this node a group of one, and
   // returns the last entry of its log. Entries that only the lost nodes had are lost. The other nodes must be wiped and
   // join again. Fails like last_entry_on_disk().
-  static Result<LastEntry> recover(const Options& options);
+  // Others::start_anew: the other nodes stay members without a vote, as if they had returned with new folders. So they
+  // join when they are empty, and their old folders are rejected.
+  enum class Others { removed, start_anew };
+  static Result<LastEntry> recover(const Options& options, Others others = Others::removed);
   // For a stopped node: a text that names the node, its folder and its last entry. No other folder has the same, and
   // neither has this one after recover() or any other entry. Fails like last_entry_on_disk().
   static Result<std::string> recovery_code(const Options& options);

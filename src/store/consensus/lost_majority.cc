@@ -1,11 +1,13 @@
 // Log::last_entry_on_disk() and Log::recover(): continuing with one node after the loss of a majority.
 #include <memory>
 #include <string>
+#include <utility>
 
 #include "store/consensus/errors.h"
 #include "store/consensus/log.h"
 #include "store/consensus/membership/member_list.h"
 #include "store/consensus/membership/survivors.h"
+#include "store/consensus/raft_entry.h"
 #include "store/consensus/storage/log_folder.h"
 #include "store/consensus/storage/offline_storage.h"
 
@@ -40,13 +42,22 @@ Result<std::string> Log::recovery_code(const Options& options) {
   return recovery_code_of(options.node_id, folder.member(), end);
 }
 
-Result<Log::LastEntry> Log::recover(const Options& options) {
+Result<Log::LastEntry> Log::recover(const Options& options, Others others) {
   TRY(const LogFolder folder, open_existing(options));
   OfflineStorage storage;
   TRYV(storage.open(folder));
   TRY(const auto loaded, (*storage).load());
   Members alone;
   alone.all.push_back({.id = folder.member(), .address = options.address, .node = options.node_id});
+  if (others == Others::start_anew) {
+    TRY(RestartPoint newest, restart_point(loaded.stored, folder.member(), end_of(loaded.stored).index));
+    for (Member& member : newest.members.all) {
+      if (member.node == options.node_id) continue;
+      member.id = new_member();  // no folder has it
+      if (member.membership == Membership::voter) member.membership = Membership::joining;
+      alone.all.push_back(std::move(member));
+    }
+  }
   const auto list = std::make_shared<const std::string>(alone.encode());
   TRYV(storage.append({.term = loaded.stored.term, .kind = EntryKind::members, .bytes = *list, .owner = list}));
   return end_of(loaded.stored);

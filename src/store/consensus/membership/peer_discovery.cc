@@ -25,6 +25,8 @@ Result<> PeerDiscovery::hello_received(const NodeInfo& info) {
     met_.erase(info.node);
     return known;
   }
+  if (const NodeInfo* const before = info_of(info.node); before != nullptr && before->address != info.address)
+    moved_.insert(info.node);
   met_[info.node] = info;
   return {};
 }
@@ -66,9 +68,11 @@ void PeerDiscovery::correct_members(RaftNode& raft) {
       log.info("recorded the site of a node", {{"node", node.text()}, {"site", site}});
       return;
     }
-    if (!leads || (!self && raft.is_reachable(member.node))) continue;
     const std::string& address = self ? options_.address : info->address;
-    if (address == member.address) continue;
+    if (address == member.address) moved_.erase(member.node);
+    if (!leads || address == member.address) continue;
+    // An operator may have added the node under another address that works.
+    if (!self && raft.is_reachable(member.node) && !moved_.contains(member.node)) continue;
     const Change correction{.kind = Change::Kind::readdress, .node = member.node, .address = address};
     const std::string was = member.address;
     if (!raft.change(correction)) continue;  // it has just been elected; or the address is another node's
@@ -131,10 +135,7 @@ void PeerDiscovery::check_majority(const RaftNode& raft) {
     if (info.survivor) survivors.push_back(info);
   }
   if (survivors.empty()) return majority_lost_.reset();
-  const NodeInfo& best = best_survivor(survivors);
-  Error why = errors::MajorityLostData{
-      .node = best.node.text(),
-      .code = recovery_code_of(best.node, best.member, best.survivor.value_or(Survivor{}).end)};
+  Error why = advise_recovery(survivors);
   const Mono now = std::chrono::steady_clock::now();
   if (!majority_lost_ || majority_lost_->message != why.message || now - majority_lost_logged_ >= kLogAgain) {
     log.error("the cluster has lost its majority", {{"reason", why}});

@@ -74,6 +74,7 @@ class PeerDiscovery {
   const Mono began_ = std::chrono::steady_clock::now();
   std::map<NodeId, NodeInfo> met_;   // the last report of each node since this process started
   std::set<NodeId> lost_;            // those that are not connected now
+  std::set<NodeId> moved_;           // those that have reported a new address, which the log does not have yet
   std::map<NodeId, Mono> replaced_;  // nodes with a replaced folder, and the time when it was noticed
   DuplicateRestores duplicate_restores_;
   Rejections rejections_;

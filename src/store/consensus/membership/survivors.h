@@ -15,8 +15,9 @@ namespace cc::consensus {
 // only absent do not count: they may return with their data. `met`: the last report of each other node.
 bool has_lost_majority(const Members& members, const std::map<NodeId, NodeInfo>& met);
 
-// The voter with the newest log; an observer only if no voter is left. requires: not empty; all have a `survivor`
-const NodeInfo& best_survivor(const std::vector<NodeInfo>& survivors);
+// Status::majority_lost. It names the voter with the newest log, or an observer if no voter is left. If another node
+// has a newer log, it names that one, too. requires: not empty; all have a `survivor`
+Error advise_recovery(const std::vector<NodeInfo>& survivors);
 
 // Log::recovery_code(): "node-c:7:1042:9f3a61c2"
 std::string recovery_code_of(const NodeId& node, MemberId folder, const Log::LastEntry& end);

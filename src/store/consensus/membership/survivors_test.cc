@@ -2,6 +2,7 @@
 
 #include <initializer_list>
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 namespace cc::consensus {
@@ -27,13 +28,15 @@ TEST(Survivors, MajorityIsLostOnlyWhenMostVotersReportEmptyFolders) {
   EXPECT_TRUE(is_lost_with(5, {2, 3, 4}));
 }
 
-TEST(Survivors, TheVoterWithTheHighestTermIsBest) {
+TEST(Survivors, AdviceNamesTheBestVoterAndAnyNewerLog) {
   const std::vector<NodeInfo> all{
       {.node = 1, .survivor = Survivor{.votes = true, .end = {.term = 2, .index = 90}}},
       {.node = 2, .survivor = Survivor{.votes = true, .end = {.term = 3, .index = 50}}},
       {.node = 3, .survivor = Survivor{.votes = false, .end = {.term = 3, .index = 51}}},
       {.node = 4, .survivor = Survivor{.votes = true, .end = {.term = 9, .index = 99}}, .observer_only = true}};
-  EXPECT_EQ(best_survivor(all).node, NodeId(2));
+  EXPECT_THAT(advise_recovery(all).message,
+              testing::AllOf(testing::HasSubstr("set raft.recover to 2:3:50:"), testing::HasSubstr("use 4:9:99:")));
+  EXPECT_THAT(advise_recovery({all[0], all[1]}).message, testing::Not(testing::HasSubstr("no vote")));
 }
 
 }  // namespace

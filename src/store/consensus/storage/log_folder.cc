@@ -24,11 +24,6 @@ std::string content_of(const NodeId& node, MemberId member) {
   return fmt::format("{}\nnode {}\nmember {}\n", kFolderFormat, node, member);
 }
 
-// Greater than every placeholder().
-MemberId new_member() {
-  return get_little_endian<std::uint64_t>(random_bytes(sizeof(MemberId))) | MemberId{1} << 62;
-}
-
 struct Owner {
   std::string node;
   MemberId member = 0;
@@ -49,6 +44,10 @@ std::optional<Owner> owner_in(std::string_view content) {
 }
 
 }  // namespace
+
+MemberId new_member() {
+  return get_little_endian<std::uint64_t>(random_bytes(sizeof(MemberId))) | MemberId{1} << 62;
+}
 
 Result<LogFolder> LogFolder::open(const Path& path, const NodeId& node, MemberId member) {
   if (auto made = make_directories(path, 0700); !made) {

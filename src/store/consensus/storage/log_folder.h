@@ -11,6 +11,9 @@
 
 namespace cc::consensus {
 
+// A random id for a data folder, greater than every placeholder().
+MemberId new_member();
+
 // The caller ensures that only one process uses the folder.
 class LogFolder {
  public:
