@@ -21,11 +21,11 @@ class CreateClusterTest : public testing::Test {
     EXPECT_TRUE(log_->flush());
     return state_->position().cluster_id;
   }
-  Result<> create(const char* given = nullptr, const std::stop_token& stop = {}) {
+  Result<> create(const char* given = "", const std::stop_token& stop = {}) {
     return create_cluster({.log = *log_,
                            .data_dir = data_,
                            .clock = clock_,
-                           .given_password = given,
+                           .given_password = {.text = given},
                            .cluster_id = [this] { return cluster_id(); },
                            .encryption_keys = keys_},
                           stop);
@@ -72,24 +72,25 @@ TEST_F(CreateClusterTest, KeepsAnExistingCluster) {
 TEST_F(CreateClusterTest, DeletesThePasswordOfAClusterFromAnotherNode) {
   // This node stores its password and proposes; the command of another node is committed first.
   bool asked = false;
-  const auto done = create_cluster({.log = *log_,
-                                    .data_dir = data_,
-                                    .clock = clock_,
-                                    .given_password = nullptr,
-                                    .cluster_id = [&]() -> std::string {
-                                      if (std::exchange(asked, true)) return cluster_id();
-                                      const Path elsewhere = folder_.path() / "elsewhere";
-                                      EXPECT_TRUE(create_cluster({.log = *log_,
-                                                                  .data_dir = elsewhere,
-                                                                  .clock = clock_,
-                                                                  .given_password = "the password of another node",
-                                                                  .cluster_id = [] { return std::string(); },
-                                                                  .encryption_keys = keys_},
-                                                                 {}));
-                                      return "";  // not applied on this node yet
-                                    },
-                                    .encryption_keys = keys_},
-                                   {});
+  const auto done =
+      create_cluster({.log = *log_,
+                      .data_dir = data_,
+                      .clock = clock_,
+                      .given_password = {},
+                      .cluster_id = [&]() -> std::string {
+                        if (std::exchange(asked, true)) return cluster_id();
+                        const Path elsewhere = folder_.path() / "elsewhere";
+                        EXPECT_TRUE(create_cluster({.log = *log_,
+                                                    .data_dir = elsewhere,
+                                                    .clock = clock_,
+                                                    .given_password = {.text = "the password of another node"},
+                                                    .cluster_id = [] { return std::string(); },
+                                                    .encryption_keys = keys_},
+                                                   {}));
+                        return "";  // not applied on this node yet
+                      },
+                      .encryption_keys = keys_},
+                     {});
   EXPECT_TRUE(done);
   EXPECT_FALSE(kept());
   EXPECT_EQ(password_to_show(data_), std::nullopt);
@@ -118,7 +119,7 @@ TEST_F(CreateClusterTest, RetriesWithTheSameClusterAndPassword) {
   const auto first = create_cluster({.log = *log_,
                                      .data_dir = data_,
                                      .clock = clock_,
-                                     .given_password = nullptr,
+                                     .given_password = {},
                                      .cluster_id =
                                          [&] {
                                            stop.request_stop();

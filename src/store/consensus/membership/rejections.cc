@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "store/consensus/transport/errors.h"
+
 namespace cc::consensus {
 
 void Rejections::set_peers(std::vector<Peer> others, const NodeId& self) {
@@ -13,7 +15,8 @@ void Rejections::set_peers(std::vector<Peer> others, const NodeId& self) {
 void Rejections::refused(const Peer& by, const Error& why) {
   if (std::ranges::find(others_, by) == others_.end()) return;
   if (why.code == Code::conflict) ++times_[by.id];
-  if (why.code == Code::not_found) ++times_by_leader_;
+  // An old answer of DNS can lead to another node. That says nothing about this one.
+  if (why.code == Code::not_found && !why.is<errors::OtherNodeAtAddress>()) ++times_by_leader_;
 }
 
 bool Rejections::majority_rejects(bool has_no_log) const {

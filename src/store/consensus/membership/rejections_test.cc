@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "store/consensus/transport/errors.h"
+
 namespace cc::consensus {
 namespace {
 
@@ -61,6 +63,13 @@ TEST_F(RejectionsTest, OfTheLeaderCountAsAMajority) {
   EXPECT_FALSE(refusals.majority_rejects(false));
   refusals.refused(kThird, replaced);
   EXPECT_TRUE(refusals.majority_rejects(false)) << "the next one that leads says the same";
+}
+
+TEST_F(RejectionsTest, DoNotCountAnotherNodeAtAnAddress) {
+  refusals.set_peers({kSelf, kSecond, kThird}, 1);
+  for (int attempt = 0; attempt < 3; ++attempt)
+    refusals.refused(kSecond, errors::OtherNodeAtAddress{.address = kSecond.address, .found = "3", .expected = "2"});
+  EXPECT_FALSE(refusals.majority_rejects(true));
 }
 
 TEST_F(RejectionsTest, CountOnlyConflicts) {

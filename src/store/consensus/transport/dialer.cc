@@ -112,7 +112,11 @@ Task<Dialer::Channel> Dialer::dial_by_name(Attempt& attempt, std::string host) {
     const Channel& outcome = attempt.outcomes.at(address);
     return outcome || (outcome.error().code != Code::unavailable && outcome.error().code != Code::timeout);
   });
-  co_return outcome_at(answered != named->end() ? *answered : named->front());
+  Channel outcome = outcome_at(answered != named->end() ? *answered : named->front());
+  // Pods get the addresses of earlier pods. That is no refusal, after which the caller would pause.
+  if (outcome && (*outcome)->other().info.node != whom.peer.id && !service_of_pod(host).empty())
+    co_return fail(errors::PeerNameHasOldAddress{.found = (*outcome)->other().info.node.text()});
+  co_return outcome;
 }
 
 // True as soon as the node accepts a connection.
