@@ -109,7 +109,7 @@ def test_agent_finds_the_server_of_its_file_by_name(example, tmp_path):
     folder = tmp_path / "agent"
     folder.mkdir()
     folder.chmod(0o777)
-    (folder / "key").write_text(json.loads(example("key", "create", "shop", "-o", "json"))["secret"])
+    (folder / "key").write_text(json.loads(example("key", "create", "shop", "-o", "json"))["key"])
     (folder / "agent.yaml").write_text(
         f"servers: [http://config-center:8848]\ntoken_file: /work/key\nfiles: [{{config: {KEY}, path: /work/shop.yaml}}]\n"
     )

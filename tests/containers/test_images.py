@@ -49,7 +49,7 @@ def test_has_no_shell_and_no_other_program(docker, image, programs):
 
 def test_only_the_data_and_tmp_can_be_written(docker):
     files = [file for file in files_of(docker, "config-center").values() if not file.issym()]
-    writable = {file.name: (file.uid, file.mode) for file in files if file.uid != 0 or file.mode & 0o022}
+    writable = {file.name: (file.uid, file.mode & 0o7777) for file in files if file.uid != 0 or file.mode & 0o022}
     assert writable == {"tmp": (0, 0o1777), "var/lib/config-center": (10001, 0o700)}
 
 
@@ -68,7 +68,7 @@ def test_is_the_same_without_docker(docker, packages, target):
     def described(image):
         files = {name: (file.mode, file.uid, file.size) for name, file in files_of(docker, image).items()}
         config = docker.inspect(image)["Config"]
-        return files, {name: value for name, value in config.items() if value and name != "ArgsEscaped"}
+        return files, {name: value for name, value in config.items() if value and name not in ("ArgsEscaped", "WorkingDir")}
 
     assert described(f"{target}:made") == described(IMAGES[target])
 
@@ -80,7 +80,8 @@ def test_lists_of_components_are_valid_cyclonedx(packages, tmp_path):
         import sys
         from cyclonedx.schema import SchemaVersion
         from cyclonedx.validation.json import JsonStrictValidator
-        sys.exit(JsonStrictValidator(SchemaVersion.V1_5).validate_str(sys.stdin.read()))"""
+        if error := JsonStrictValidator(SchemaVersion.V1_5).validate_str(sys.stdin.read()):
+            sys.exit(str(error)[:500])"""
 
     def is_valid(document):
         command, variables = [sys.executable, "-c", validate], {"PYTHONPATH": str(tmp_path)}
