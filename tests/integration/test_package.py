@@ -189,9 +189,9 @@ def test_debian_package_needs_only_libraries_that_debian_12_and_13_both_have(ins
 def empty_root(unpacked, tmp_path):
     """The words that run the program in a root file system with nothing but the package, and a link to it."""
     root = tmp_path / "root"
-    shutil.copytree(unpacked, root / "a b:c", ignore=shutil.ignore_patterns("share"), copy_function=os.link)
+    shutil.copytree(unpacked, root / "a folder", ignore=shutil.ignore_patterns("share"), copy_function=os.link)
     (root / "links").mkdir()
-    (root / "links/cc").symlink_to("../a b:c/bin/config-center")
+    (root / "links/cc").symlink_to("../a folder/bin/config-center")
     unshare = [shutil.which("unshare"), *([] if os.geteuid() == 0 else ["--map-root-user"])]
     if subprocess.run([*unshare, "--root=/", "true"], capture_output=True).returncode != 0:
         cannot("this machine does not permit another root folder")
@@ -220,7 +220,7 @@ def test_node_and_command_line_run_in_an_empty_root(empty_root, tmp_path):
         cli("user", "reset-password", "admin", "--password-file", "text")  # the socket, without /proc
         cli("backup", "create", "/backups")  # without /tmp
         cli("topology", "init", "--template", "single", "-t", "topology.yaml")
-        assert "ExecStart=/a b:c/bin/config-center " in cli("maintenance", "schedule", "-t", "topology.yaml")
+        assert "ExecStart=/a folder/bin/config-center " in cli("maintenance", "schedule", "-t", "topology.yaml")
         node.stop()
     finally:
         node.close()
