@@ -1,5 +1,6 @@
 """config-center agent and run: files and programs that follow configs, also while the server is away."""
 
+import http.server
 import json
 import os
 import pathlib
@@ -7,13 +8,14 @@ import select
 import shlex
 import signal
 import subprocess
+import threading
 
 import pytest
 
 from authority import Authority
 from client import Client, config
 from command import Command
-from machine import fill, mounted_disk
+from machine import cannot, fill, mounted_disk
 from node import BINARY, DIES_WITH_THE_TEST, PATIENCE, free_port, wait_until
 from ports import Ports
 from zip_files import zipped
@@ -685,3 +687,90 @@ def test_agent_repeats_a_failed_command_also_with_other_settings(start, admin, k
     running.wait_for(lambda: (tmp_path / "two").exists(), "the new settings are used")
     (tmp_path / "ready").write_text("")
     running.wait_for(lambda: (tmp_path / "told").exists(), "the command is run, though the file has not changed")
+
+
+# --- agent as a sidecar ---
+
+
+def test_new_file_gets_the_group_of_a_set_group_id_folder(reader, admin, key, tmp_path):
+    admin.publish(key, b"password: 1\n", secret="true")
+    shared = tmp_path / "shared"
+    shared.mkdir()
+    try:
+        os.chown(shared, -1, 2000)
+    except OSError:
+        cannot("giving a folder another group needs root")
+    shared.chmod(0o2775)
+    reader("agent", "--once", "--file", f"{key}={shared}/a", "--mode", "0640")
+    assert ((shared / "a").stat().st_gid, (shared / "a").stat().st_mode & 0o7777) == (2000, 0o640)
+    assert "not a valid mode" in reader("agent", "--file", f"{key}={shared}/a", "--mode", "rw", expect=2).stderr
+
+
+def test_agent_is_ready_when_all_files_are_written(reader, start, admin, key, tmp_path):
+    ready, notified = tmp_path / "ready", tmp_path / "notified"
+    agent = start("agent", "--file", f"{key}={tmp_path}/a", "--ready-file", ready, "--command", f"echo >> {notified}")
+    agent.says("there is no config")
+    assert "not ready" in reader("agent", "--is-ready", ready, expect=1).stderr
+    admin.publish(key, b"a: 1\n")
+    agent.wait_for(ready.exists, "the ready file")
+    reader("agent", "--is-ready", ready)
+    assert (tmp_path / "a").read_text() == "a: 1\n" and not notified.exists()
+    # The application runs now. So a change that the agent finds at its next start is notified.
+    agent.end()
+    admin.publish(key, b"a: 2\n")
+    agent.start()
+    agent.wait_for(notified.exists, "the command")
+
+
+def test_agent_is_ready_with_the_last_copy(reader, away, admin, key, tmp_path):
+    admin.publish(key, b"a: 1\n")
+    reader("agent", "--once", "--file", f"{key}={tmp_path}/a")
+    away("agent", "--once", "--file", f"{key}={tmp_path}/b", "--ready-file", tmp_path / "ready", "--start-timeout=1ms")
+    assert (tmp_path / "ready").exists() and (tmp_path / "b").read_text() == "a: 1\n"
+
+
+def test_agent_signals_a_process_by_name_and_not_its_workers(reader, admin, key, tmp_path):
+    name = f"a) program with a long name {os.getpid()}"
+    write = ["agent", "--once", "--file", f"{key}={tmp_path}/a", "--signal", "HUP", "--process", name]
+    admin.publish(key, b"a: 1\n")
+    assert "no process has the name" in reader(*write).stderr
+    # The main process blocks the signal, to wait for it. It would end the worker.
+    script = """
+import os, signal, sys
+if (worker := os.fork()) == 0:
+    sys.stdin.read()
+    sys.exit(0)
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGHUP])
+print(flush=True)
+signal.sigwait([signal.SIGHUP])
+print(os.waitpid(worker, 0)[1])
+"""
+    pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
+    with subprocess.Popen([f"/bin/{name}", "-c", script], executable="/usr/bin/python3", **pipes) as program:
+        try:
+            program.stdout.readline()
+            admin.publish(key, b"a: 2\n")
+            reader(*write)
+            assert program.communicate(timeout=60 * PATIENCE)[0] == "0\n"
+        finally:
+            program.kill()
+
+
+def test_agent_repeats_a_request_until_it_succeeds(start, admin, key, tmp_path):
+    received = []
+
+    class Application(http.server.BaseHTTPRequestHandler):
+        def do_POST(self):
+            received.append((self.path, self.headers["Authorization"], (tmp_path / "a").read_text()))
+            self.send_response(503 if len(received) == 1 else 204)
+            self.end_headers()
+
+    admin.publish(key, b"a: 1\n")
+    with http.server.HTTPServer(("127.0.0.1", 0), Application) as server:
+        threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True).start()
+        url = f"http://127.0.0.1:{server.server_port}/reload?token=hidden"
+        agent = start("agent", "--file", f"{key}={tmp_path}/a", "--url", url)
+        agent.says("command succeeded")
+        server.shutdown()
+    assert received == [("/reload?token=hidden", None, "a: 1\n")] * 2
+    assert "status 503" in agent.log() and "hidden" not in agent.log()

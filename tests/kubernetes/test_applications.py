@@ -1,0 +1,162 @@
+"""The manifests of examples/kubernetes: applications that get their configs from the agent."""
+
+import base64
+import json
+import urllib.error
+import urllib.request
+
+import pytest
+
+from kube import RESTRICTED, ROOT, TIMEOUT, eventually
+
+SHOP = "prod/shop/default"
+
+
+@pytest.fixture(scope="module")
+def release(make_namespace, images):
+    return make_namespace().install(images.server, {"replicas": 1})
+
+
+@pytest.fixture
+def apply_example(namespace, release, images):
+    """apply_example(file, service account) does what the comment of the file says."""
+
+    def apply(name, account):
+        claims = [f"kubernetes.io/namespace={namespace.name}", f"kubernetes.io/serviceaccount/name={account}"]
+        release.cli(
+            "key", "create", "shop", "--environment=prod", "--issuer=kubernetes", *(f"--claim={c}" for c in claims)
+        )
+        text = (ROOT / "examples/kubernetes" / name).read_text()
+        text = text.replace("http://config-center.config-center.svc:8848", release.url)
+        namespace.apply(text.replace("config-center-agent:VERSION", images.agent).replace(":1.37", ":local"))
+
+    return apply
+
+
+def publish(release, name, content, *options):
+    release.cli("publish", f"{SHOP}/{name}", "--file", "-", "--yes", *options, input=content)
+
+
+def wait_for_log(namespace, pod, text, container="agent"):
+    eventually(lambda: text in namespace.kubectl("logs", pod, "-c", container, check=False), f"{pod} logs {text}")
+
+
+def test_application_starts_when_the_sidecar_has_written_its_file(namespace, release, apply_example):
+    apply_example("sidecar.yaml", "shop")
+    wait_for_log(namespace, "shop", "there is no config")
+    eventually(lambda: "Startup probe failed" in namespace.kubectl("get", "events"), "the probe fails")
+    assert "waiting" in namespace.get("pod", "shop")["status"]["containerStatuses"][0]["state"]
+
+    publish(release, "application.yaml", "password: one\n", "--secret")
+    namespace.wait_ready("shop")
+    wait_for_log(namespace, "shop", "password: one", container="shop")
+    file = "/config/application.yaml"
+    assert namespace.exec("shop", "sh", "-c", f"id -u; stat -c '%u %g %a' {file}") == "101\n10001 2000 640\n"
+
+    publish(release, "application.yaml", "password: two\n")
+    eventually(lambda: namespace.exec("shop", "cat", file) == "password: two\n", "the change arrives")
+    assert namespace.get("pod", "shop")["status"]["containerStatuses"][0]["restartCount"] == 0
+
+
+def test_sidecar_signals_a_process_of_another_container(namespace, release, apply_example):
+    publish(release, "httpd.conf", "A:*\n")
+    apply_example("signal.yaml", "web")
+    namespace.wait_ready("web")
+    url = f"http://{namespace.get('pod', 'web')['status']['podIP']}:8080/"
+
+    def status():
+        try:
+            return urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url, timeout=TIMEOUT).status
+        except urllib.error.HTTPError as error:
+            return error.code
+
+    assert eventually(status, "httpd responds") == 404
+    publish(release, "httpd.conf", "D:*\n")
+    eventually(lambda: status() == 403, "httpd has read the new file")
+    assert namespace.get("pod", "web")["status"]["containerStatuses"][0]["restartCount"] == 0
+
+
+def test_agent_keeps_objects_up_to_date_and_restarts_the_deployment(namespace, release, apply_example):
+    def rolled_out(name):
+        """The only pod of the Deployment."""
+        namespace.kubectl("rollout", "status", f"deployment/{name}", f"--timeout={TIMEOUT}s")
+        (pod,) = (
+            pod["metadata"]["name"]
+            for pod in namespace.get("pods")
+            if pod["metadata"]["labels"]["app"] == name and "deletionTimestamp" not in pod["metadata"]
+        )
+        return pod
+
+    def generation():
+        return namespace.get("deployment", "shop")["metadata"]["generation"]
+
+    def variables():
+        return namespace.exec(rolled_out("shop"), "sh", "-c", 'echo "$POOL_SIZE $DB_PASSWORD [${DB_EMPTY-unset}]"')
+
+    publish(release, "shop.properties", "pool.size=10\n")
+    publish(release, "passwords.properties", "db.password=one\ndb.empty=\n", "--secret")
+    publish(release, "pages/index.html", "你好 <b>\n")
+    apply_example("objects.yaml", "config-agent")
+    rolled_out("config-agent")
+    assert variables() == "10 one []\n"
+
+    before = generation()
+    publish(release, "passwords.properties", "db.password=two\ndb.empty=\n")
+    eventually(lambda: generation() > before, "the Deployment is restarted")
+    assert variables() == "10 two []\n"
+
+    # None of this restarts the application: a file, a comment, a deleted and an edited object, another agent.
+    pod, before = rolled_out("shop"), generation()
+    assert namespace.exec(pod, "cat", "/pages/index.html") == "你好 <b>\n"
+    namespace.kubectl("delete", "configmap", "shop-variables")
+    namespace.kubectl(
+        "patch", "secret", "shop-passwords", "-p", json.dumps({"stringData": {"DB_PASSWORD": "x", "B": ""}})
+    )
+    publish(release, "shop.properties", "# comment\npool.size=10\n")
+    publish(release, "pages/about.html", "about\n")
+    eventually(lambda: "about.html" in namespace.get("configmap", "shop-pages")["data"], "the file is added")
+    assert namespace.get("configmap", "shop-variables")["data"] == {"POOL_SIZE": "10"}
+    passwords = namespace.get("secret", "shop-passwords")["data"]
+    assert {key: base64.b64decode(value) for key, value in passwords.items()} == {
+        "DB_PASSWORD": b"two",
+        "DB_EMPTY": b"",
+    }
+    namespace.kubectl("rollout", "restart", "deployment/config-agent")
+    agent = rolled_out("config-agent")
+    assert "object updated" not in namespace.logs(agent)
+    assert (rolled_out("shop"), generation()) == (pod, before)
+    namespace.kubectl("annotate", "pod", pod, "refresh=1")  # otherwise the kubelet takes a minute
+    eventually(lambda: "about.html" in namespace.exec(pod, "ls", "/pages"), "the volume has the file")
+
+    # The limit is exactly that of Kubernetes.
+    size = (1 << 20) - len("你好 <b>\n".encode())
+    publish(release, "pages/about.html", "x" * size)
+    eventually(lambda: len(namespace.get("configmap", "shop-pages")["data"]["about.html"]) == size, "1 MiB is written")
+    publish(release, "pages/about.html", "x" * (size + 1))
+    wait_for_log(namespace, agent, "Kubernetes allows 1048576")
+
+    namespace.kubectl("delete", "rolebinding", "config-agent")
+    publish(release, "shop.properties", "pool.size=20\n")
+    wait_for_log(namespace, agent, "Bind a Role with the verb")
+
+
+def test_random_secret_is_made_once(namespace, images):
+    rules = [
+        {"apiGroups": [""], "resources": ["secrets"], "verbs": ["create"]},
+        {"apiGroups": [""], "resources": ["secrets"], "resourceNames": ["keys"], "verbs": ["get", "patch"]},
+    ]
+    namespace.apply(
+        {"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "Role", "metadata": {"name": "job"}, "rules": rules}
+    )
+    namespace.kubectl("create", "rolebinding", "job", "--role=job", f"--serviceaccount={namespace.name}:default")
+
+    def run(name, *keys):
+        arguments = ["kubernetes", "secret", "keys", *(f"--key={key}" for key in keys)]
+        container = {"name": "job", "image": images.server, "args": arguments, "securityContext": RESTRICTED}
+        spec = {"restartPolicy": "OnFailure", "containers": [container]}
+        namespace.apply({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name}, "spec": spec})
+        eventually(lambda: namespace.get("pod", name)["status"]["phase"] == "Succeeded", f"{name} ends")
+        return namespace.get("secret", "keys")["data"]
+
+    first, second = run("first", "a"), run("second", "a", "b")
+    assert second["a"] == first["a"] != second["b"]
