@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/text/text.h"
+#include "model/workload_rule.h"
 #include "server/identity/address.h"
 #include "server/identity/errors.h"
 #include "server/identity/token.h"
@@ -170,8 +171,8 @@ std::vector<const AccessKey*> UserDirectory::valid_keys(std::string_view environ
   const auto [first, last] = keys_by_application_.equal_range(application);
   for (auto at = first; at != last; ++at) {
     const AccessKey& key = content_.keys[at->second];
-    if (key.role == Role::viewer && is_valid(key, now) && (key.environment.empty() || key.environment == environment))
-      valid.push_back(&key);
+    const bool can_sign = key.role == Role::viewer && is_valid(key, now) && !stored_workload_rule(key.secret_hash);
+    if (can_sign && (key.environment.empty() || key.environment == environment)) valid.push_back(&key);
   }
   return valid;
 }

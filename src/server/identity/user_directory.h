@@ -77,8 +77,9 @@ class UserDirectory {
   CallerPtr find_by_name(std::string_view name, Wall now) const;
 
   const User* find_user(std::string_view name) const;
-  // The valid access keys of an application for the environment, without those of pipelines. Their address ranges are
-  // not checked. With the application "": the keys for all applications, which are not among those of any other.
+  // The valid access keys of an application for the environment, without those of pipelines and workloads. Their
+  // address ranges are not checked. With the application "": the keys for all applications, which are not among those
+  // of any other.
   std::vector<const AccessKey*> valid_keys(std::string_view environment, std::string_view application, Wall now) const;
   const std::vector<User>& users() const { return content_.users; }     // by name
   const std::vector<AccessKey>& keys() const { return content_.keys; }  // by id

@@ -1,9 +1,11 @@
 #include "server/identity/user_directory.h"
 
+#include <boost/json/serialize.hpp>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "base/crypto/crypto.h"
+#include "model/workload_rule.h"
 #include "server/identity/token.h"
 
 namespace cc::identity {
@@ -226,6 +228,8 @@ TEST_F(DirectoryTest, FindsTheKeysThatAnApplicationHasInAnEnvironment) {
   content.keys[0].role = Role::viewer;
   content.keys[0].revoked = true;
   EXPECT_TRUE(directory().valid_keys("prod", "shop", kAsked).empty());
+  add_key().secret_hash = boost::json::serialize(stored_form({.issuer = "kubernetes", .claims = {{"sub", {"web"}}}}));
+  EXPECT_TRUE(directory().valid_keys("prod", "shop", kAsked).empty()) << "a key without a secret cannot sign";
 }
 
 }  // namespace
