@@ -265,7 +265,6 @@ OBSERVERS = EXAMPLES["observers.yaml"]
         ({"settings": {"raft": {"peers": "a@b:1"}}}, "settings.raft.peers cannot be set. Use replicas"),
         ({"settings": {"monitoring": {"enabled": False}}}, "The probes need"),
         ({"settings": {"database": {"password": "x"}}}, "secrets.database_password.existingSecret"),
-        ({"settings": {"backup": {"archive": "included"}}}, "no pg_dump"),
         ({"settings": {"monitoring": {"tls": True}}}, "there is no certificate"),
         ({"tls": {"existingSecret": "a", "certManager": {"issuerRef": {"name": "b"}}}}, "only one certificate"),
         ({"service": {"type": "NodePort"}}, "differ by 1000"),
@@ -280,6 +279,8 @@ OBSERVERS = EXAMPLES["observers.yaml"]
         ({**OBSERVERS, "existingSecret": ""}, "Copy their Secret"),
         ({**OBSERVERS, "fullnameOverride": "config-center"}, "the names of the voters"),
         ({**OBSERVERS, "networkPolicy": {}}, "networkPolicy.peersFrom"),
+        ({**OBSERVERS, "settings": {"workloads": {"issuers": ["github", "kubernetes"]}}}, "the cluster of the voters"),
+        ({**OBSERVERS, "settings": {"workloads": {"issuers": "github, kubernetes"}}}, "the cluster of the voters"),
         ({**OBSERVERS, "recover": "x"}, "in the release of the voters"),
     ],
 )

@@ -60,6 +60,10 @@
   {{- if or .Values.restoreFrom .Values.recover }}
     {{- fail "Observers get their data from the voters. Set restoreFrom and recover in the release of the voters." }}
   {{- end }}
+  {{- $issuers := dig "workloads" "issuers" list $settings }}
+  {{- if has "kubernetes" (kindIs "string" $issuers | ternary (toString $issuers | nospace | splitList ",") $issuers) }}
+    {{- fail "The issuer kubernetes is the cluster of the voters: the pods of this cluster would get the rights of its pods. Remove it from settings.workloads.issuers." }}
+  {{- end }}
   {{- if .Values.monitoring.rules.enabled }}
     {{- fail "The alert rules of the voters also cover the observers. Set monitoring.rules.enabled only in the release of the voters." }}
   {{- end }}
@@ -74,9 +78,6 @@
 
 {{- if and .Values.restoreFrom (not (hasPrefix "/" .Values.restoreFrom)) (not (dig "backup" "storage" "path" "" $settings)) }}
   {{- fail "restoreFrom needs the place of the backups. Set settings.backup.storage." }}
-{{- end }}
-{{- if eq (dig "backup" "archive" "" $settings) "included" }}
-  {{- fail "settings.backup.archive cannot be \"included\", because the image has no pg_dump. Back up PostgreSQL with its own tools." }}
 {{- end }}
 
 {{- if and .Values.tls.existingSecret .Values.tls.certManager.issuerRef }}
