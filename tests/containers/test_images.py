@@ -68,7 +68,9 @@ def test_is_the_same_without_docker(docker, packages, target):
     def described(image):
         files = {name: (file.mode, file.uid, file.size) for name, file in files_of(docker, image).items()}
         config = docker.inspect(image)["Config"]
-        return files, {name: value for name, value in config.items() if value and name not in ("ArgsEscaped", "WorkingDir")}
+        return files, {
+            name: value for name, value in config.items() if value and name not in ("ArgsEscaped", "WorkingDir")
+        }
 
     assert described(f"{target}:made") == described(IMAGES[target])
 

@@ -81,12 +81,20 @@ function useColumns(withApplications: boolean): Column<Key>[] {
       id: "id",
       title: t("key"),
       width: 200,
-      cell: ({ id, paused, role, secrets }) => (
+      cell: ({ id, paused, role, secrets, workload }) => (
         <>
           <span className="mono">{id}</span>
           {!paused && (role !== "viewer" || !secrets) && (
             <Text size="xs" c="dimmed">
               {role === "viewer" ? t("without_secrets") : t("role", { role })}
+            </Text>
+          )}
+          {workload && (
+            <Text size="xs" c="dimmed" style={{ overflowWrap: "anywhere" }}>
+              {workload.issuer}:{" "}
+              {Object.entries(workload.claims)
+                .map(([claim, values]) => `${claim}=${values.join(",")}`)
+                .join(" ")}
             </Text>
           )}
           {paused && (
