@@ -82,7 +82,7 @@ def test_scales_up_and_down_under_load(make_group, job, seed):
             group[number].kill()
             group.forget(number)
         wait_for_changes(workload)
-        set_members(job, group, count)
+        set_members(job, group, count, "--finish")
         wait_voters(group, count)
 
     try:

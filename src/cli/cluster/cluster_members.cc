@@ -28,7 +28,7 @@ constexpr std::chrono::minutes kSignedTokenLifetime{10};  // the clocks may diff
 struct MembersOptions {
   std::shared_ptr<NodeOptions> node = std::make_shared<NodeOptions>();
   std::string voters, observers, only, wait;
-  bool prepare = false, as_cluster = false, if_exists = false;
+  bool prepare = false, finish = false, as_cluster = false, if_exists = false;
 };
 
 Result<std::vector<contract::NewMember>> parse_members(const MembersOptions& options) {
@@ -200,7 +200,8 @@ Result<> print_plan(Session& session, ChangingCluster& cluster, const WantedMemb
 }
 
 Result<> set_members(Session& session, const MembersOptions& options) {
-  WantedMembers wanted{.only = options.only.empty() ? "*" : options.only, .prepare = options.prepare};
+  WantedMembers wanted{
+      .only = options.only.empty() ? "*" : options.only, .prepare = options.prepare, .finish = options.finish};
   TRY(wanted.listed, parse_members(options));
   if (trim(options.voters).empty() && options.only.empty())
     return wrong_usage(translated("give the voters with --voters, or limit the command to other nodes with --only"));
@@ -279,6 +280,8 @@ void add_cluster_members(CLI::App& group, Session& session) {
   command->add_flag("--prepare", options->prepare,
                     "Before nodes are started or stopped: do not wait for new nodes, and only take the votes of those "
                     "that leave");
+  command->add_flag("--finish", options->finish, "Afterwards: remove those that leave only when they have stopped")
+      ->excludes("--prepare");
   add_options_of_jobs(*command, options, "5m");
   add_yes(*command, session);
   add_dry_run(*command, session);

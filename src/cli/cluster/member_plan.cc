@@ -29,7 +29,8 @@ MemberStep::Kind loss_of(const contract::Member& member, const WantedMembers& wa
   const contract::NewMember* const listed = listed_as(wanted, member);
   if (listed != nullptr ? !listed->observer : !node::matches_node(wanted.only, member.node))
     return MemberStep::Kind::done;
-  if (listed == nullptr && !wanted.prepare) return MemberStep::Kind::remove;
+  const bool serves_on = wanted.prepare || (wanted.finish && member.reachable.value_or(false));
+  if (listed == nullptr && !serves_on) return MemberStep::Kind::remove;
   return member.membership == "observer" ? MemberStep::Kind::done : MemberStep::Kind::demote;
 }
 
@@ -112,8 +113,10 @@ MemberStep next_step(const contract::Group& group, const WantedMembers& wanted) 
     return has_vote(next) ? before_vote_is_lost(group, wanted, next, std::move(step)) : step;
   }
   for (const contract::Member& member : group.members) {
-    if (!wanted.prepare && listed_as(wanted, member) != nullptr && !is_in_step(member))
-      return wait_because(why_not_in_step(member));
+    const bool is_listed = listed_as(wanted, member) != nullptr;
+    if (is_listed && !wanted.prepare && !is_in_step(member)) return wait_because(why_not_in_step(member));
+    if (!is_listed && wanted.finish && node::matches_node(wanted.only, member.node))
+      return wait_because(translated("node {} is removed when it has stopped, but it still runs", member.node.text()));
   }
   return {};
 }

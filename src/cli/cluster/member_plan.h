@@ -18,6 +18,9 @@ struct WantedMembers {
   std::string only = "*";  // patterns: members that are not listed are left alone unless they match
   // The nodes are started and stopped afterwards: new ones are not waited for, and the others only lose their votes.
   bool prepare = false;
+  // Those that leave are being stopped. A removed node cannot answer the changes that it has forwarded, so they stay
+  // members, without a vote, until they are silent.
+  bool finish = false;
 };
 
 struct MemberStep {

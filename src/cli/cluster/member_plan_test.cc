@@ -86,6 +86,14 @@ TEST(MemberPlan, OnlyTakesVotesWhenItPrepares) {
   EXPECT_THAT(steps_of(voters_led_by(1, 3), wanted), ElementsAre("demote 2", "demote 3"));
 }
 
+TEST(MemberPlan, FinishesByRemovingOnlyNodesThatHaveStopped) {
+  auto group = voters_led_by(1, 3);
+  group.members[2].reachable = false;
+  auto wanted = wanted_voters({1});
+  wanted.finish = true;
+  EXPECT_THAT(steps_of(group, wanted), ElementsAre("remove 3", "demote 2", HasSubstr("it still runs")));
+}
+
 TEST(MemberPlan, LeavesNodesAloneThatDoNotMatch) {
   auto wanted = wanted_voters({1});
   wanted.only = "[12], other-*";

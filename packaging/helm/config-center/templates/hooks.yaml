@@ -60,5 +60,5 @@ subjects:
 {{ include "config-center.job" (dict "root" . "name" "rollback" "events" "pre-rollback" "weight" 4 "retries" 0 "connection" $connection "args" $prepare) }}
 ---
 # Removes the nodes that have left, and waits until the others have caught up.
-{{ include "config-center.job" (dict "root" . "name" "members" "events" "post-install,post-upgrade,post-rollback" "weight" 5 "retries" 4 "connection" $connection "args" $setMembers) }}
+{{ include "config-center.job" (dict "root" . "name" "members" "events" "post-install,post-upgrade,post-rollback" "weight" 5 "retries" 4 "connection" $connection "args" (append $setMembers "--finish")) }}
 {{- end }}
