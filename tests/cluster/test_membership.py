@@ -156,7 +156,8 @@ def test_removed_node_does_not_return(make_group, cluster):
     node = group.nodes[gone]
     node.kill()
     node.settings["raft_election_timeout"] = f"{ELECTION_TIMEOUT}ms"  # so that it often starts an election
-    node.start()
+    node.start(wait=False)  # it does not become ready
+    wait_until(lambda: any(each["message"] == "role changed" for each in node.records(True)), "it runs")
     before = [group.ask(number) for number in left]
     end = time.monotonic() + 10 * ELECTION_TIMEOUT / 1000
     while time.monotonic() < end:

@@ -38,7 +38,10 @@ EVERYTHING = {
     },
     "serviceAccountTokens": {"enabled": False},
     "existingSecret": "own",
-    "secrets": {"security_encryption_key": {"existingSecret": "vault", "key": "k"}},
+    "secrets": {
+        "security_encryption_key": {"existingSecret": "vault", "key": "k"},
+        "backup_storage_credentials": {"existingSecret": "backups", "key": "credentials"},
+    },
     "restoreFrom": "latest",
     "tls": {"certManager": {"issuerRef": {"kind": "ClusterIssuer", "name": "company"}}},
     "service": {"type": "NodePort", "port": 443, "nodePort": 30848},
@@ -112,7 +115,9 @@ def test_the_program_accepts_what_a_pod_gives_it(example, tmp_path):
     variables = objects["ConfigMap", "-start"]["data"] | {
         each["name"]: each.get("value", "cc-config-center-0") for each in container["env"]
     }
-    files = {"/settings/config.yaml": objects["ConfigMap", ""]["data"]["config.yaml"]}
+    settings = yaml.safe_load(objects["ConfigMap", ""]["data"]["config.yaml"])
+    del settings["workloads"]  # needs the token of a real pod: tests/kubernetes/test_tokens.py
+    files = {"/settings/config.yaml": yaml.safe_dump(settings)}
     [volume] = [each["projected"] for each in node_pod(objects)["spec"]["volumes"] if each["name"] == "secrets"]
     for name in (source["secret"]["items"][0]["path"] for source in volume["sources"]):
         files[f"/secrets/{name}"] = "KEY SECRET" if "credentials" in name else secrets.token_hex(32)

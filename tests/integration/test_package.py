@@ -214,8 +214,8 @@ def test_node_and_command_line_run_in_an_empty_root(empty_root, tmp_path):
         cli("publish", key, "--file", "text")
         cli("export", "dev/shop", "shop.zip")  # the locale
         assert "default/配置.txt" in zipfile.ZipFile(root / "shop.zip").namelist()
-        cli("import", "test/shop", "shop.zip")
-        assert cli("get", key.replace("dev", "test")) == ADMIN_PASSWORD
+        cli("import", "staging/shop", "shop.zip")
+        assert cli("get", key.replace("dev", "staging")) == ADMIN_PASSWORD
         cli("env", "set", "prod", "--freeze", "Fri 16:00-Mon 08:00 Europe/Berlin")  # time zones
         cli("user", "reset-password", "admin", "--password-file", "text")  # the socket, without /proc
         cli("backup", "create", "/backups")  # without /tmp

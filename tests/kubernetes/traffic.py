@@ -40,6 +40,9 @@ class NacosByGrpc:
         listened = {"configListenContexts": [{**NACOS_NAME, "md5": hashlib.md5(self.text.encode()).hexdigest()}]}
         if not grpc.request("ConfigBatchListenRequest", listened)["changedConfigs"] and "dataId" not in grpc.push():
             return grpc.close()
+        while grpc.pushed:  # what arrived during the requests
+            if "dataId" not in grpc.push():
+                return grpc.close()
         read = grpc.request("ConfigQueryRequest", NACOS_NAME)
         assert read["success"], read
         self.connection, self.text = grpc, read["content"]
