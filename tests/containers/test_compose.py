@@ -100,8 +100,8 @@ def test_example_publishes_the_port_of_nacos(example):
 def test_node_has_time_zones_and_writes_zip_files_and_backups(example, tmp_path):
     example("env", "set", "prod", "--freeze", "Fri 16:00-Mon 08:00 Europe/Berlin")
     example("export", "dev/shop", tmp_path / "shop.zip")
-    example("import", "test/shop", tmp_path / "shop.zip")
-    assert example("get", KEY.replace("dev", "test")) == "port: 1\n"
+    example("import", "staging/shop", tmp_path / "shop.zip")
+    assert example("get", KEY.replace("dev", "staging")) == "port: 1\n"
     example.compose("exec", "config-center", "config-center", "backup", "create")
 
 
