@@ -155,6 +155,12 @@ def test_status_detects_different_data_and_does_not_compare_a_node_with_itself(m
     assert "delete its data folder" in apart.stderr
 
 
+def test_a_list_of_members_is_checked_before_anything_is_changed(cli):
+    assert "--voters" in cli("cluster", "set-members", "--yes", expect=2).stderr
+    assert "node-d@10.0.0.4:7848" in cli("cluster", "set-members", "--voters", "4@host", "--yes", expect=2).stderr
+    assert "node-d@10.0.0.4:7848" in cli("cluster", "check", "--voters", "4@host", expect=2).stderr
+
+
 def test_changes_of_members_show_their_effect_and_ask(cli):
     assert (
         "would add node 4 at 10.0.0.4:7848 as an observer"
