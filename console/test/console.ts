@@ -6,12 +6,15 @@
 //
 // With CONSOLE=vite the pages come from the sources, not from the program; with CONSOLE=built or
 // CONSOLE=FOLDER they are as shipped, built from the sources now or before: that draws quicker.
+//
+// With CLUSTER=1 every test file gets what `cluster: true` gives.
 import { after, afterEach, before } from "node:test";
 import type { Browser, BrowserContext, Page } from "playwright-core";
 import type { ViteDevServer } from "vite";
 
 import { launch, newContext, type View } from "./browser.ts";
-import { Node, PATIENCE } from "./node.ts";
+import { addManyApplications, Cluster } from "./cluster.ts";
+import { Node, PATIENCE, type Server } from "./node.ts";
 import { watchRequests } from "./quiet.ts";
 
 export class Console {
@@ -21,7 +24,7 @@ export class Console {
   private readonly complaints: string[] = [];
   private contexts: BrowserContext[] = [];
 
-  constructor(readonly node = new Node()) {}
+  constructor(readonly node: Server = new Node()) {}
 
   async start(settings?: Record<string, string>) {
     const from = process.env["CONSOLE"];
@@ -93,14 +96,23 @@ export class Console {
 
 interface Options {
   settings?: Record<string, string>; // environment variables of the node
-  prepare?: (node: Node) => Promise<unknown>; // what it has before the first test; a second before() would not wait for this one
+  cluster?: boolean; // three nodes behind a load balancer, with 300 applications
+  empty?: boolean; // the tests need an installation without applications, also in a cluster
+  prepare?: (node: Server) => Promise<unknown>; // what it has before the first test; a second before() would not wait for this one
   keepPages?: boolean; // pages stay open from one test to the next. An open page draws each change again
 }
 
-export function useConsole({ settings, prepare, keepPages = false }: Options = {}): Console {
-  const console = new Console();
+export function useConsole({
+  settings,
+  cluster = Boolean(process.env["CLUSTER"]),
+  empty = false,
+  prepare,
+  keepPages = false,
+}: Options = {}): Console {
+  const console = new Console(cluster ? new Cluster() : new Node());
   before(async () => {
     await console.start(settings);
+    if (cluster && !empty) await addManyApplications(console.node);
     await prepare?.(console.node);
   });
   if (!keepPages) afterEach(() => console.closePages());

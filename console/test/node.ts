@@ -46,72 +46,18 @@ export async function eventually<T>(what: string, look: () => Promise<T | undefi
   throw new Error(`this did not happen: ${what}`, { cause: refusal });
 }
 
-export class Node {
-  readonly folder = mkdtempSync(join(tmpdir(), "console-"));
-  port = 0;
-  private metricsPort = 0;
-  private process?: ChildProcess;
+// What answers requests: one node, or a cluster behind its load balancer.
+export abstract class Server {
   private token = "";
-  private log = "";
-  private hasStarted = false;
-  private settings: Record<string, string> = {};
+  protected hasStarted = false;
 
+  abstract get url(): string;
+  abstract get password(): string; // of the administrator
   // With the ports and settings that it had when it was started before.
-  async start(settings: Record<string, string> = {}): Promise<this> {
-    if (this.process && !this.hasEnded) return this;
-    this.settings = { ...this.settings, ...settings };
-    this.port ||= await freePort(1000); // clients of Nacos use the second
-    this.metricsPort ||= await freePort();
-    // It dies with the test.
-    this.process = spawn("setpriv", ["--pdeathsig", "KILL", "--", program, "serve"], {
-      env: {
-        ...process.env,
-        DATA_DIR: join(this.folder, "data"),
-        CONFIG_CENTER_SERVER_PORT: String(this.port),
-        CONFIG_CENTER_MONITORING_PROMETHEUS_PORT: String(this.metricsPort),
-        ...this.settings,
-      },
-      stdio: ["ignore", "pipe", "pipe"],
-    });
-    this.process.stdout?.on("data", (text) => (this.log += text));
-    this.process.stderr?.on("data", (text) => (this.log += text));
-    const isReady = async () => this.hasEnded || (await fetch(`${this.url}/readyz?for=writes`)).ok;
-    await eventually("the node serves", isReady).catch((error: Error) => {
-      throw new Error(`${error.message}\n${this.log}`);
-    });
-    if (this.hasEnded) throw new Error(`the node has ended:\n${this.log}`);
-    this.hasStarted = true;
-    return this;
-  }
-
-  private get hasEnded() {
-    return this.process?.exitCode !== null || this.process.signalCode !== null;
-  }
-
+  abstract start(settings?: Record<string, string>): Promise<this>;
   // Its data stays, until remove().
-  async stop(signal: NodeJS.Signals = "SIGTERM") {
-    const { process } = this;
-    if (!process || this.hasEnded) return;
-    const ended = new Promise((resolve) => process.once("exit", resolve));
-    process.kill(signal);
-    await ended;
-  }
-
-  async remove() {
-    await this.stop("SIGKILL");
-    rmSync(this.folder, { recursive: true, force: true });
-  }
-
-  get url() {
-    return `http://127.0.0.1:${this.port}`;
-  }
-
-  get password() {
-    return (
-      this.settings["CONFIG_CENTER_ADMIN_PASSWORD"] ??
-      readFileSync(join(this.folder, "data", "admin-password"), "utf8").trim()
-    );
-  }
+  abstract stop(signal?: NodeJS.Signals): Promise<void>;
+  abstract remove(): Promise<void>;
 
   async logIn(username: string, password: string): Promise<string> {
     const answer = await fetch(`${this.url}/v1/login`, {
@@ -163,8 +109,72 @@ export class Node {
   }
 }
 
+export class Node extends Server {
+  readonly folder = mkdtempSync(join(tmpdir(), "console-"));
+  port = 0;
+  private metricsPort = 0;
+  private process?: ChildProcess;
+  private log = "";
+  private settings: Record<string, string> = {};
+
+  async start(settings: Record<string, string> = {}): Promise<this> {
+    if (this.process && !this.hasEnded) return this;
+    this.settings = { ...this.settings, ...settings };
+    this.port ||= await freePort(1000); // clients of Nacos use the second
+    this.metricsPort ||= await freePort();
+    // It dies with the test.
+    this.process = spawn("setpriv", ["--pdeathsig", "KILL", "--", program, "serve"], {
+      env: {
+        ...process.env,
+        DATA_DIR: join(this.folder, "data"),
+        CONFIG_CENTER_SERVER_PORT: String(this.port),
+        CONFIG_CENTER_MONITORING_PROMETHEUS_PORT: String(this.metricsPort),
+        ...this.settings,
+      },
+      stdio: ["ignore", "pipe", "pipe"],
+    });
+    this.process.stdout?.on("data", (text) => (this.log += text));
+    this.process.stderr?.on("data", (text) => (this.log += text));
+    const isReady = async () => this.hasEnded || (await fetch(`${this.url}/readyz?for=writes`)).ok;
+    await eventually("the node serves", isReady).catch((error: Error) => {
+      throw new Error(`${error.message}\n${this.log}`);
+    });
+    if (this.hasEnded) throw new Error(`the node has ended:\n${this.log}`);
+    this.hasStarted = true;
+    return this;
+  }
+
+  private get hasEnded() {
+    return this.process?.exitCode !== null || this.process.signalCode !== null;
+  }
+
+  async stop(signal: NodeJS.Signals = "SIGTERM") {
+    const { process } = this;
+    if (!process || this.hasEnded) return;
+    const ended = new Promise((resolve) => process.once("exit", resolve));
+    process.kill(signal);
+    await ended;
+  }
+
+  async remove() {
+    await this.stop("SIGKILL");
+    rmSync(this.folder, { recursive: true, force: true });
+  }
+
+  get url() {
+    return `http://127.0.0.1:${this.port}`;
+  }
+
+  get password() {
+    return (
+      this.settings["CONFIG_CENTER_ADMIN_PASSWORD"] ??
+      readFileSync(join(this.folder, "data", "admin-password"), "utf8").trim()
+    );
+  }
+}
+
 // Nodes 1, 2, … of one group.
-export async function startGroup(count: number): Promise<Node[]> {
+export async function startGroup(count: number, settings: Record<string, string> = {}): Promise<Node[]> {
   const nodes = Array.from({ length: count }, () => new Node());
   const ports = await Promise.all(nodes.map(() => freePort()));
   const common = {
@@ -172,6 +182,7 @@ export async function startGroup(count: number): Promise<Node[]> {
     CONFIG_CENTER_RAFT_SECRET: "a secret of tests, known to everybody",
     CONFIG_CENTER_RAFT_ELECTION_TIMEOUT: "5s", // the leader stays, also on a busy machine
     CONFIG_CENTER_ADMIN_PASSWORD: "a password of tests",
+    ...settings,
   };
   const starts = nodes.map((node, index) => node.start({ ...common, CONFIG_CENTER_RAFT_NODE_ID: String(index + 1) }));
   return Promise.all(starts).catch(async (error) => {

@@ -1,5 +1,5 @@
 // All pages of the console, and a node full of what they show, for tests that go through all of them.
-import type { Node } from "./node.ts";
+import type { Server } from "./node.ts";
 
 export const emptyPages = [
   "/apps",
@@ -63,7 +63,7 @@ export const names = [
   "t1",
 ];
 
-export async function fill(node: Node) {
+export async function fill(node: Server) {
   for (const application of ["shop", "bare"])
     await node.addApplication(application, { department: "d1", owner: "lin" });
   for (const environment of ["dev", "staging", "prod"]) {
