@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import react from "@vitejs/plugin-react";
 import { defineConfig, type Plugin } from "vite";
 
@@ -17,9 +17,24 @@ const chineseErrors: Plugin = {
   },
 };
 
+// Each import() of our sources waits for a node that is away: see src/api/modules.ts.
+const patientImports: Plugin = {
+  name: "patient-imports",
+  transform(code, id) {
+    const sources = join(import.meta.dirname, "src/");
+    if (!id.startsWith(sources)) return null;
+    const nameOf = (path: string) => (path.startsWith(".") ? relative(sources, join(id, "..", path)) : path);
+    const changed = code.replace(
+      /\bimport\("([^"]+)"\)/g,
+      (call, path) => `loadModule("${nameOf(path)}", () => ${call})`,
+    );
+    return changed === code ? null : { code: `import { loadModule } from "/src/api/modules";${changed}`, map: null };
+  },
+};
+
 export default defineConfig(({ command }) => ({
   base: "/console/",
-  plugins: [react(), chineseErrors],
+  plugins: [react(), chineseErrors, patientImports],
   // The server puts a new random value in place of @NONCE@ for each answer.
   html: command === "build" ? { cspNonce: "@NONCE@" } : {},
   build: {

@@ -13,12 +13,3 @@ const session = Promise.all([loadSession(), loadRevision()]).then(
 );
 
 createRoot(document.getElementById("root") as HTMLElement).render(<App session={session} />);
-
-// After an upgrade of the node, the page may request a file that no longer exists. The editor keeps unsaved texts.
-window.addEventListener("vite:preloadError", (event) => {
-  const at = Number(sessionStorage.getItem("reloaded") ?? 0);
-  if (Date.now() - at < 30_000) return;
-  sessionStorage.setItem("reloaded", String(Date.now()));
-  event.preventDefault();
-  window.location.reload();
-});

@@ -21,15 +21,20 @@ interface Props {
 function Facts({ configKey, newest }: { configKey: ConfigKey; newest: Release | null }) {
   const t = useTexts(texts);
   if (!newest) return <span>{t("never_published")}</span>;
+  const why = [newest.emergency, newest.comment].filter(Boolean).join(" · ");
   return (
     <>
       <span>
         {newest.deleted ? t("deleted") : t("version", { version: newest.version })} · {newest.author},{" "}
         <Time at={newest.time} />
       </span>
-      {newest.comment && (
-        <Text span size="sm" maw={280} truncate title={newest.comment}>
-          “{newest.comment}”
+      {newest.emergency !== undefined && <Badge color="red">{t("was_emergency")}</Badge>}
+      {newest.rolled_back_from !== undefined && (
+        <Badge color="gray">{t("was_rollback", { version: newest.rolled_back_from })}</Badge>
+      )}
+      {why && (
+        <Text span size="sm" maw={280} truncate title={why}>
+          “{why}”
         </Text>
       )}
       {!newest.deleted && <Readers configKey={configKey} version={newest.version} />}

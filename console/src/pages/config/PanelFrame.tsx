@@ -5,11 +5,15 @@ import { useTexts } from "../../i18n";
 import { texts } from "./texts";
 import classes from "./Workspace.module.css";
 
+// As the `ref` of a panel. On small screens it opens below the editor, outside of the window.
+export const scrollToPanel = (panel: HTMLElement | null) => void panel?.scrollIntoView({ block: "nearest" });
+
 // Beside the text, which stays in sight and can be changed meanwhile. Escape closes it.
 export function PanelFrame({ title, close, children }: { title: ReactNode; close: () => void; children: ReactNode }) {
   const t = useTexts(texts);
   return (
     <section
+      ref={scrollToPanel}
       className={classes.panel}
       aria-label={typeof title === "string" ? title : undefined}
       onKeyDown={(event) => event.key === "Escape" && close()}

@@ -11,6 +11,7 @@ import { useStore } from "../../api/store";
 import { awaySince } from "../../api/transport";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
 import { Failure } from "../../components/Failure";
+import { useWays } from "../../components/useWays";
 import { Difference } from "../../editor/Difference";
 import type { Format, Problem } from "../../editor/types";
 import { useTexts } from "../../i18n";
@@ -21,7 +22,6 @@ import { Problems } from "./Problems";
 import { useReadBy } from "./Readers";
 import { texts } from "./texts";
 import type { Sheet } from "./useSheet";
-import { useWays } from "./useWays";
 
 interface Props {
   configKey: ConfigKey;
@@ -60,7 +60,7 @@ export function PublishPanel({
   const [stop, setStop] = useState<AbortController>();
   const form = useRef<HTMLFormElement>(null);
   const readBy = useReadBy(configKey);
-  const { way, choose, notes, others } = useWays(configKey, mayPublish, save !== undefined);
+  const { way, choose, notes, others } = useWays([configKey], mayPublish, save !== undefined);
   const { origin, draft } = sheet;
   const { env } = configKey;
   const isSame = origin.exists && sheet.text === origin.text;

@@ -7,6 +7,7 @@ import { exactTime } from "../../components/Time";
 import { useTexts } from "../../i18n";
 import { releasesQuery, type Release } from "./data";
 import { RollBack } from "./history/RollBack";
+import { scrollToPanel } from "./PanelFrame";
 import { texts } from "./texts";
 import classes from "./Workspace.module.css";
 
@@ -28,7 +29,12 @@ export function RollBackPanel({
   const target =
     releases?.find((one) => one.version === chosen) ?? releases?.find((one) => one.md5 !== newest.md5) ?? releases?.[0];
   return (
-    <div className={classes.panel} onKeyDown={(event) => event.key === "Escape" && close()}>
+    <div
+      key={target ? "loaded" : "loading"}
+      ref={scrollToPanel}
+      className={classes.panel}
+      onKeyDown={(event) => event.key === "Escape" && close()}
+    >
       {releases && target ? (
         <>
           <NativeSelect

@@ -5,11 +5,11 @@ import { isConflict } from "../../../api/errors";
 import type { ConfigKey } from "../../../api/keys";
 import { useMay } from "../../../api/rights";
 import { Failure } from "../../../components/Failure";
+import { useWays } from "../../../components/useWays";
 import { useTexts } from "../../../i18n";
 import type { Release } from "../data";
 import { texts as configTexts } from "../texts";
 import { useHiddenByGray } from "../useHiddenByGray";
-import { useWays } from "../useWays";
 import { Releases } from "./Releases";
 import { texts } from "./texts";
 import { useRollBack } from "./useRollBack";
@@ -30,7 +30,7 @@ export function RollBack({ configKey, live, target, close }: Props) {
   const { rollBack, propose, askAgain } = useRollBack(configKey);
   const { env, app } = configKey;
   const { way, choose, notes, others } = useWays(
-    configKey,
+    [configKey],
     true,
     may("edit_draft", { environment: env, application: app }),
   );
