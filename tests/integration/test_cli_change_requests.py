@@ -60,7 +60,7 @@ def test_takes_a_change_through_its_review(node, admin, make_user, cli, guarded,
     number = number_in(cli("change", "open", guarded, "--file", "-", "-t", "Again", input="a: 4\n").stdout)
     assert "change withdraw" not in cli("change", "withdraw", number, "--yes").stdout
     refused = cli("publish", guarded, "--file", "-", input="a: 5\n", expect=1).stderr
-    assert "config-center change open" in refused and "whoami" not in refused
+    assert "--change-request TITLE" in refused and "whoami" not in refused
     cli("publish", guarded, "--file", "-", "--emergency", "the shop is down", input="a: 5\n")
     assert "(emergency: the shop is down)" in cli("history", guarded).stdout
 

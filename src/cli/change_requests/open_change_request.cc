@@ -89,16 +89,23 @@ Result<std::vector<WantedConfig>> updated_configs(const contract::ChangeRequestW
       translated("change request {0} would be empty; to close it: config-center change withdraw {0}", number));
 }
 
-Result<ProposedRequest> plan_request(Session& session, Proposal proposal) {
+Result<std::optional<ChangeRequest>> find_own_request(Session& session, const std::string& environment,
+                                                      const std::string& title) {
   TRY(const auto caller, session.call(contract::kWhoAmI));
-  TRY(const auto open, session.list(contract::kListChangeRequests,
-                                    {.filter = {.environment = proposal.environment, .author = caller.name}}));
+  TRY(const auto open,
+      session.list(contract::kListChangeRequests, {.filter = {.environment = environment, .author = caller.name}}));
+  std::optional<ChangeRequest> oldest;
+  for (const ChangeRequest& each : open)
+    if (each.title == title) oldest = each;
+  return oldest;
+}
+
+Result<ProposedRequest> plan_request(Session& session, Proposal proposal) {
+  TRY(const auto request, find_own_request(session, proposal.environment, proposal.title));
   ProposedRequest planned;
   planned.changes = !proposal.configs.empty();
-  const ChangeRequest* request = nullptr;
-  for (const ChangeRequest& each : open)
-    if (each.title == proposal.title) request = &each;
-  if (request != nullptr) {
+  if (request) {
+    if (proposal.description.empty()) proposal.description = request->description;
     planned.number = request->number;
     planned.revision = request->revision;
     for (const ProposedConfig& config : request->configs) {

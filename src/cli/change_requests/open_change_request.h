@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -24,11 +25,17 @@ Result<std::vector<contract::WantedConfig>> updated_configs(const contract::Chan
                                                             std::vector<contract::WantedConfig> configs,
                                                             const std::vector<std::string>& without);
 
-// --- for pipelines: a change request that is updated by each run with the same title ---
+// --- a change request that is updated by each run with the same title ---
+
+// The caller's change request with this title that is not closed.
+Result<std::optional<ChangeRequest>> find_own_request(Session& session, const std::string& environment,
+                                                      const std::string& title);
 
 // The result of one run.
 struct Proposal {
-  std::string environment, title, description;
+  std::string environment, title;
+  std::string description;  // empty: that of the open change request stays
+  std::vector<std::string> reviewers;
   std::function<bool(const std::string& key)> compares;  // whether the run has compared this config
   std::vector<contract::WantedConfig> configs{};         // the differences
 };

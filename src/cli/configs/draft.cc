@@ -7,6 +7,7 @@
 
 #include "base/text/text.h"
 #include "cli/address.h"
+#include "cli/change_requests/change_request_option.h"
 #include "cli/commands.h"
 #include "cli/configs/config_name_patterns.h"
 #include "cli/configs/confirm_new_application.h"
@@ -28,6 +29,7 @@ struct DraftOptions {
   std::vector<std::string> keys;
   std::string key, file, format, message, where;
   std::optional<std::uint64_t> if_match, draft_revision, base_version;
+  ChangeRequestOption change_request;
   bool force = false, empty = false;
   ListOptions page;
   ReadConsistency read_consistency;
@@ -141,8 +143,6 @@ Result<> publish_draft(Session& session, const DraftOptions& options) {
 
 // Publishes the current drafts in one revision.
 Result<> publish_drafts(Session& session, const DraftOptions& options) {
-  if (options.if_match || options.draft_revision || options.force)
-    return wrong_usage(translated("--if-match, --draft-revision and --force require a single config"));
   contract::ConfigWrites writes{.configs = {}, .comment = options.message};
   std::set<std::string> named;
   std::string list;
@@ -169,8 +169,28 @@ Result<> publish_drafts(Session& session, const DraftOptions& options) {
   return print_commit(session, outcome);
 }
 
+Result<> propose_drafts(Session& session, const DraftOptions& options) {
+  std::vector<contract::WantedConfig> configs;
+  std::set<std::string> named;
+  for (const std::string& pattern : options.keys) {
+    TRY(const std::vector<Draft> drafts, matching_drafts(session, pattern));
+    for (const Draft& draft : drafts) {
+      if (!named.insert(draft.key).second) continue;
+      TRY(ConfigKey key, parse_key(draft.key));
+      configs.push_back({.key = std::move(key),
+                         .draft = options.draft_revision.value_or(draft.revision),
+                         .expected = options.if_match});
+    }
+  }
+  return propose(session, options.change_request, options.message, std::move(configs));
+}
+
 Result<> publish_named(Session& session, DraftOptions& options) {
-  if (options.keys.size() > 1 || is_pattern(options.keys.front())) return publish_drafts(session, options);
+  const bool several = options.keys.size() > 1 || is_pattern(options.keys.front());
+  if (several && (options.if_match || options.draft_revision || options.force))
+    return wrong_usage(translated("--if-match, --draft-revision and --force require a single config"));
+  if (options.change_request.is_given()) return propose_drafts(session, options);
+  if (several) return publish_drafts(session, options);
   options.key = options.keys.front();
   return publish_draft(session, options);
 }
@@ -248,12 +268,14 @@ void add_draft(CLI::App& root, Session& session) {
   command->add_flag("--force", options->force,
                     "Publish even if a newer version exists than the one on which the draft is based");
   add_emergency(*command, session);
+  add_change_request(*command, options->change_request)->excludes("--force");
   add_yes(*command, session);
   add_dry_run(*command, session);
   command->footer(examples({
       "config-center draft publish dev/shop/default/application.yaml -m \"raise pool size\"",
       "config-center draft publish 'dev/shop/*/*' -m \"release 2.1\"",
       "config-center draft publish dev/shop/default/application.yaml --draft-revision 44",
+      "config-center draft publish 'prod/shop/*/*' --change-request \"Release 2.1\"",
   }));
   on_run(*command, session, [&session, options] { return publish_named(session, *options); });
 }

@@ -9,6 +9,7 @@
 #include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/agent/hook.h"
+#include "cli/change_requests/change_request_option.h"
 #include "cli/commands.h"
 #include "cli/configs/confirm_new_application.h"
 #include "cli/configs/content_option.h"
@@ -24,12 +25,14 @@ namespace {
 
 struct EditOptions {
   std::string key, message;
+  ChangeRequestOption change_request;
   bool draft = false, empty = false;
 };
 
 // The state before an edit. It must be unchanged when the edit is sent.
 struct Beginning {
   std::string content;
+  std::optional<std::string> published_content;
   Revision published = 0;    // of the config; 0: there was none
   Revision draft = 0;        // of its draft, with --draft; 0: there was none
   Version base_version = 0;  // the version on which a new draft is based
@@ -41,15 +44,16 @@ std::string editor() {
   return "vi";
 }
 
-Result<Beginning> beginning_of(Session& session, const ConfigKey& key, bool draft) {
+Result<Beginning> beginning_of(Session& session, const EditOptions& options, const ConfigKey& key) {
   Beginning begins;
   TRY(const auto before, published(session, key));
+  TRY(begins.content, ProposedContents(session, options.change_request).to_edit(key, before));
   if (before) {
-    begins.content = before->content;
+    begins.published_content = before->content;
     begins.published = before->revision;
     begins.base_version = before->version;
   }
-  if (!draft) return begins;
+  if (!options.draft) return begins;
   TRY(http::ClientResponse answer, session.send(client::request_of(contract::kReadDraft, {key})));
   if (answer.status == 404) return begins;
   if (answer.status >= 400) return fail(session.error_of_answer(answer));
@@ -120,9 +124,21 @@ Result<> print_edited(Session& session, const EditOptions& options, const http::
                        [&] { return translated("saved the draft of {}: revision {}\n", options.key, draft.revision); });
 }
 
+// Publishes the content, or saves it as a draft or in a change request, and prints the result.
+Result<> finish_edit(Session& session, const EditOptions& options, const ConfigKey& key, const Beginning& begins,
+                     const std::string& content) {
+  if (!options.change_request.is_given()) {
+    TRY(const http::ClientResponse response, send_edited(session, options, key, begins, content));
+    return print_edited(session, options, response);
+  }
+  if (content == begins.published_content) return propose(session, options.change_request, options.message, {}, {key});
+  return propose(session, options.change_request, options.message,
+                 {{.key = key, .content = content, .expected = begins.published, .may_be_empty = options.empty}});
+}
+
 Result<> edit(Session& session, const EditOptions& options) {
   TRY(const ConfigKey key, parse_key(options.key));
-  TRY(const Beginning begins, beginning_of(session, key, options.draft));
+  TRY(const Beginning begins, beginning_of(session, options, key));
   if (begins.published == 0 && begins.draft == 0) TRYV(confirm_new_application(session, key));
   TRY(const TempDirectory folder, TempDirectory::make());
   const Path file = folder.path() / key.name.substr(key.name.rfind('/') + 1);
@@ -139,8 +155,8 @@ Result<> edit(Session& session, const EditOptions& options) {
       return session.print({{"key", options.key}, {"changed", false}},
                            [] { return translated("nothing was changed\n"); });
     }
-    auto outcome = send_edited(session, options, key, begins, content);
-    if (outcome) return print_edited(session, options, *outcome);
+    auto outcome = finish_edit(session, options, key, begins, content);
+    if (outcome) return {};
     if (outcome.error().code == Code::invalid_argument && input_is_terminal()) {
       fmt::print(stderr, "{}\n", translated_error(outcome.error()));
       const auto answer = ask(translated("Edit it again? [Y/n] "), false);
@@ -161,10 +177,12 @@ void add_edit(CLI::App& root, Session& session) {
   add_empty(*command, options->empty);
   add_emergency(*command, session);
   command->get_option("--emergency")->excludes("--draft");
+  add_change_request(*command, options->change_request)->excludes("--draft");
   add_yes(*command, session);
   command->footer(examples({
       "config-center edit dev/shop/default/application.yaml -m \"raise pool size\"",
       "config-center edit prod/shop/default/application.yaml --draft",
+      "config-center edit prod/shop/default/application.yaml --change-request \"Raise pool size\"",
       "EDITOR='sed -i s/debug/info/' config-center edit dev/shop/default/log.yaml",
   }));
   on_run(*command, session, [&session, options] { return edit(session, *options); });

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "cli/change_requests/change_request_option.h"
 #include "cli/change_requests/open_change_request.h"
 #include "cli/commands.h"
 #include "cli/configs/older_drafts.h"
@@ -29,7 +30,8 @@ using contract::PromotedConfig;
 using contract::Promotion;
 
 struct PromoteOptions {
-  std::string from, to, change_request;
+  std::string from, to;
+  ChangeRequestOption change_request;
   std::vector<std::string> configs, keys, set, unset;
   bool force = false, diff = false, prune = false;
 };
@@ -198,7 +200,7 @@ Result<> print_promotion(Session& session, const PromoteOptions& options,
                                     translated_error(config.problem->error)));
     }
   }
-  const bool saved = promotion.saved, proposes = !options.change_request.empty();
+  const bool saved = promotion.saved, proposes = options.change_request.is_given();
   const bool needs_request = saved && !proposes && needs_change_request(session, options.to).value_or(false);
   const bool has_others = !session.dry_run && find_other_drafts(session, options, promotion);
   return session.print(promotion.json, [&] {
@@ -228,8 +230,9 @@ Result<> print_promotion(Session& session, const PromoteOptions& options,
 Result<> promote_for_review(Session& session, const PromoteOptions& options, contract::PromotionRequest body,
                             const Promotion& planned) {
   Proposal proposal{.environment = options.to,
-                    .title = options.change_request,
+                    .title = options.change_request.title,
                     .description = "Promoted from " + options.from,
+                    .reviewers = options.change_request.reviewers,
                     .compares = compared_by(options, planned)};
   for (const PromotedConfig& config : planned.configs)
     if (options.prune && config.result == Promoted::target_only)
@@ -258,7 +261,7 @@ Result<> promote(Session& session, PromoteOptions options) {
   while (options.from.ends_with('/'))
     options.from.pop_back();
   TRY(contract::PromotionRequest body, promotion_of(options));
-  const bool proposes = !options.change_request.empty(), asks = input_is_terminal() && errors_are_terminal();
+  const bool proposes = options.change_request.is_given(), asks = input_is_terminal() && errors_are_terminal();
   client::Received<Promotion> planned{};
   if (session.dry_run || proposes || asks) {
     body.dry_run = true;
@@ -301,11 +304,7 @@ void add_promote(CLI::App& root, Session& session) {
       ->type_name("NAME");
   command->add_flag("--force", options->force, "Replace drafts of other users, and your own outdated ones");
   command->add_flag("--diff", options->diff, "Also show the differences of the texts");
-  CLI::Option* request =
-      command
-          ->add_option("--change-request", options->change_request,
-                       "Open a change request with this title for the drafts, or update the open one")
-          ->type_name("TITLE");
+  CLI::Option* request = add_change_request(*command, options->change_request);
   command->add_flag("--prune", options->prune, "In the change request: delete configs that exist only in the target")
       ->needs(request)
       ->excludes("--key");

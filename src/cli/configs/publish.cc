@@ -2,7 +2,9 @@
 
 #include "base/text/text.h"
 #include "cli/address.h"
+#include "cli/change_requests/change_request_option.h"
 #include "cli/commands.h"
+#include "cli/configs/config_name_patterns.h"
 #include "cli/configs/confirm_new_application.h"
 #include "cli/configs/content_option.h"
 #include "cli/configs/release_output.h"
@@ -19,6 +21,7 @@ namespace {
 struct PublishOptions {
   std::string key, file, message, format;
   std::optional<std::uint64_t> if_match;
+  ChangeRequestOption change_request;
   bool only_new = false, from_draft = false, secret = false, not_secret = false, force = false, empty = false;
 };
 
@@ -38,6 +41,28 @@ Result<> show_only(Session& session, const PublishOptions& options, const contra
   const std::string what = secret ? translated("publish {} ({}, {}, secret)", options.key, to_string(format), size)
                                   : translated("publish {} ({}, {})", options.key, to_string(format), size);
   return print_planned_release(session, what, key, before, content, secret);
+}
+
+Result<> propose_config(Session& session, const PublishOptions& options, const contract::ConfigToPublish& config) {
+  const ConfigKey& key = config.key;
+  contract::WantedConfig wanted{.key = key,
+                                .format = config.format,
+                                .secret = config.secret,
+                                .expected = options.only_new ? std::optional<Revision>(0) : options.if_match,
+                                .may_be_empty = options.empty};
+  if (options.from_draft) {
+    TRY(const std::vector<Draft> drafts, matching_drafts(session, options.key));
+    wanted.draft = drafts.front().revision;
+    return propose(session, options.change_request, options.message, {wanted});
+  }
+  // The caller may propose a secret content without seeing the published one.
+  const auto before = published(session, key).value_or(std::nullopt);
+  if (before && !wanted.expected && before->content == config.content &&
+      config.format.value_or(before->format) == before->format &&
+      config.secret.value_or(before->secret) == before->secret)
+    return propose(session, options.change_request, options.message, {}, {key});
+  wanted.content = config.content;
+  return propose(session, options.change_request, options.message, {wanted});
 }
 
 Result<> publish_config(Session& session, const PublishOptions& options) {
@@ -64,6 +89,7 @@ Result<> publish_config(Session& session, const PublishOptions& options) {
   }
   TRYV(confirm_new_application(session, key));
 
+  if (options.change_request.is_given()) return propose_config(session, options, config);
   if (session.dry_run) return show_only(session, options, config);
   TRY(const auto outcome, session.call(contract::kPublishConfig, config));
   return print_published(session, outcome);
@@ -92,6 +118,7 @@ void add_publish(CLI::App& root, Session& session) {
       "--force", options->force,
       "Publish even if the content is unchanged, or if the config has a newer version than the draft is based on");
   add_emergency(*command, session);
+  add_change_request(*command, options->change_request)->excludes("--force");
   add_yes(*command, session);
   add_dry_run(*command, session);
   command->footer(examples({
@@ -101,6 +128,7 @@ void add_publish(CLI::App& root, Session& session) {
       "config-center publish dev/shop/default/passwords.properties --file passwords.properties --secret",
       "config-center publish dev/shop/default/application.yaml --file application.yaml --if-match 17",
       "config-center publish dev/shop/default/application.yaml --file application.yaml --dry-run",
+      "config-center publish prod/shop/default/log.yaml --file log.yaml --change-request \"Less logging\"",
   }));
   on_run(*command, session, [&session, options] { return publish_config(session, *options); });
 }

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "cli/address.h"
+#include "cli/change_requests/change_request_option.h"
 #include "cli/commands.h"
 #include "cli/configs/config_name_patterns.h"
 #include "cli/configs/release_output.h"
@@ -19,6 +20,7 @@ namespace {
 struct SetOptions {
   std::vector<std::string> arguments;
   std::string message;
+  ChangeRequestOption change_request;
   bool add = false;
 };
 
@@ -33,22 +35,23 @@ struct Edited {
   std::string after;
 };
 
-Result<std::string> with_values(const Published& config, const std::vector<Assignment>& values, bool add) {
-  std::string content = config.content;
+Result<std::string> with_values(Format format, std::string content, const std::vector<Assignment>& values, bool add) {
   for (const auto& [key, value] : values) {
-    TRY(content, set_value(config.format, content, key, value, add));
+    TRY(content, set_value(format, content, key, value, add));
   }
   return content;
 }
 
 // Adds the config to `edited` if it changes. A config that was found by a pattern need not contain the values.
 Result<> edit_one(Session& session, const SetOptions& options, const std::string& name,
-                  const std::vector<Assignment>& values, bool named, std::vector<Edited>& edited) {
+                  const std::vector<Assignment>& values, bool named, ProposedContents& proposed,
+                  std::vector<Edited>& edited) {
   TRY(const ConfigKey key, parse_key(name));
   TRY(auto before, published(session, key));
   if (!before && !named) return {};
   if (!before) return fail(Code::not_found, translated("there is no {}", name));
-  auto after = with_values(*before, values, options.add);
+  TRY(const std::string content, proposed.to_edit(key, before));
+  auto after = with_values(before->format, content, values, options.add);
   if (!after && !named && after.error().code == Code::not_found) {
     fmt::print(stderr, "{}", translated("left out: {}: {}\n", name, translated_error(after.error())));
     return {};
@@ -62,7 +65,7 @@ Result<> edit_one(Session& session, const SetOptions& options, const std::string
     }
     return fail(std::move(error));
   }
-  if (*after != before->content) edited.push_back({key, *std::move(before), *std::move(after)});
+  if (*after != content || *after != before->content) edited.push_back({key, *std::move(before), *std::move(after)});
   return {};
 }
 
@@ -71,6 +74,19 @@ contract::ConfigWrites writes_of_edits(const SetOptions& options, const std::vec
   for (const Edited& each : edited)
     writes.configs.push_back({.key = each.key, .content = each.after, .if_match = each.before.revision});
   return writes;
+}
+
+Result<> propose_edits(Session& session, const SetOptions& options, const std::vector<Edited>& edited) {
+  std::vector<contract::WantedConfig> configs;
+  std::vector<ConfigKey> unchanged;
+  for (const Edited& each : edited) {
+    if (each.after == each.before.content) {
+      unchanged.push_back(each.key);
+    } else {
+      configs.push_back({.key = each.key, .content = each.after, .expected = each.before.revision});
+    }
+  }
+  return propose(session, options.change_request, options.message, std::move(configs), unchanged);
 }
 
 Result<> print_changes(Session& session, const std::vector<Edited>& edited) {
@@ -98,16 +114,17 @@ Result<> set_values(Session& session, const SetOptions& options) {
   if (keys.empty() || values.empty()) return wrong_usage(translated("give configs and values: KEY… NAME=VALUE…"));
 
   std::vector<Edited> edited;
+  ProposedContents proposed(session, options.change_request);
   bool any_pattern = false;
   for (const std::string& key : keys) {
     if (!is_pattern(key)) {
-      TRYV(edit_one(session, options, key, values, true, edited));
+      TRYV(edit_one(session, options, key, values, true, proposed, edited));
       continue;
     }
     any_pattern = true;
     TRY(const std::vector<contract::Config> found, matching_configs(session, key));
     for (const contract::Config& each : found)
-      TRYV(edit_one(session, options, each.key, values, false, edited));
+      TRYV(edit_one(session, options, each.key, values, false, proposed, edited));
   }
   const auto key_text = [](const Edited& each) { return each.key.to_string(); };
   std::ranges::sort(edited, {}, key_text);
@@ -118,6 +135,7 @@ Result<> set_values(Session& session, const SetOptions& options) {
     return session.print({{"revision", nullptr}, {"published", boost::json::array()}},
                          [] { return translated("nothing was changed\n"); });
   }
+  if (options.change_request.is_given()) return propose_edits(session, options, edited);
   const contract::ConfigWrites writes = writes_of_edits(options, edited);
   if (session.dry_run) {
     TRYV(session.check_change(client::request_of(contract::kWriteConfigs, writes)));
@@ -146,12 +164,14 @@ void add_set(CLI::App& root, Session& session) {
   command->add_option("-m,--message", options->message, "Reason, for the history")->type_name("TEXT");
   command->add_flag("--add", options->add, "Add missing properties");
   add_emergency(*command, session);
+  add_change_request(*command, options->change_request);
   add_yes(*command, session);
   add_dry_run(*command, session);
   command->footer(examples({
       "config-center set dev/shop/default/application.yaml server.pool=20 -m \"raise pool size\"",
       "config-center set 'prod/*/default/application.yaml' logging.level=debug --dry-run",
       "config-center set dev/shop/default/shop.properties hosts[0]=a hosts[1]=b --add",
+      "config-center set 'prod/*/default/redis.yaml' timeout=500 --change-request \"Longer timeout\" --reviewer li",
   }));
   on_run(*command, session, [&session, options] { return set_values(session, *options); });
 }

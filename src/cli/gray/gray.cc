@@ -7,6 +7,8 @@
 
 #include "base/text/text.h"
 #include "cli/address.h"
+#include "cli/change_requests/change_request_option.h"
+#include "cli/change_requests/open_change_request.h"
 #include "cli/commands.h"
 #include "cli/configs/content_option.h"
 #include "cli/configs/known_instances.h"
@@ -24,6 +26,7 @@ namespace {
 struct GrayOptions {
   std::string key, name, file, format, message, where;
   GrayRollout rollout;
+  ChangeRequestOption change_request;
   std::optional<std::uint64_t> if_match;
   bool no_steps = false, hold = false, resume = false, for_all = false, empty = false, force = false;
 };
@@ -120,8 +123,24 @@ Result<> check_gray_change(Session& session, const GrayOptions& options, const c
                          : print_planned_release(session, what, key, before, content, secret);
 }
 
+// A change request has only the content. Its instances are selected when it is published.
+Result<> propose_gray(Session& session, const GrayOptions& options, const ConfigKey& key) {
+  contract::WantedConfig config{.key = key, .may_be_empty = options.empty};
+  TRY(config.content, read_content(options.file, options.empty));
+  TRY(config.format, parse_format_option(options.format));
+  TRYV(propose(session, options.change_request, options.message, {config}));
+  TRY(const auto request, find_own_request(session, key.environment, options.change_request.title));
+  if (!request) return {};
+  session.add_notice(translated(
+      "the change request has only the content. After its approval, select the instances with: config-center change "
+      "publish {} --gray {} --percent N",
+      request->number, options.name));
+  return {};
+}
+
 Result<> change_gray(Session& session, const GrayOptions& options, bool starts) {
   TRY(const ConfigKey key, parse_key(options.key));
+  if (options.change_request.is_given()) return propose_gray(session, options, key);
   TRY(contract::GrayChange change, gray_change_of(options, key, starts));
   if (!options.file.empty()) {
     TRY(change.content, read_content(options.file, options.empty));
@@ -156,8 +175,22 @@ Result<> list_gray(Session& session, const GrayOptions& options) {
   });
 }
 
+Result<> propose_promotion(Session& session, const GrayOptions& options, const ConfigKey& key) {
+  TRY(const http::ClientResponse gray,
+      session.call(client::request_of(contract::kReadConfig,
+                                      {.key = key, .gray = options.name, .values = contract::kSealedValues})));
+  TRY(const Format format, parse_format(gray.header("X-Config-Format")));
+  TRYV(propose(session, options.change_request, options.message,
+               {{.key = key, .content = gray.body, .format = format, .may_be_empty = true}}));
+  session.add_notice(
+      translated("after the change request is published, end the gray release with: config-center gray abandon {} {}",
+                 options.key, options.name));
+  return {};
+}
+
 Result<> promote_gray(Session& session, const GrayOptions& options) {
   TRY(const contract::GrayEnd end, gray_end_of(options));
+  if (options.change_request.is_given()) return propose_promotion(session, options, end.gray.key);
   if (session.dry_run) {
     const ConfigKey& key = end.gray.key;
     TRYV(session.check_change(client::request_of(contract::kPromoteGrayRelease, end)));
@@ -232,6 +265,7 @@ void add_gray(CLI::App& root, Session& session) {
       ->type_name("FILE");
   add_rule_options(*command, *options);
   add_emergency(*command, session);
+  add_change_request(*command, options->change_request)->excludes("--force");
   add_dry_run(*command, session);
   command->footer(examples({
       "config-center gray start prod/shop/default/application.yaml --name canary --percent 20 --file application.yaml",
@@ -261,6 +295,9 @@ void add_gray(CLI::App& root, Session& session) {
   command->add_flag("--resume", options->resume, "Continue the steps")->excludes(hold);
   add_if_match(*command, options->if_match, "Only if the gray release still has this revision");
   add_emergency(*command, session);
+  add_change_request(*command, options->change_request)
+      ->needs("--file")
+      ->excludes("--force", "--if-match", "--hold", "--resume");
   add_dry_run(*command, session);
   command->footer(examples({
       "config-center gray change prod/shop/default/application.yaml canary --percent 50",
@@ -274,6 +311,7 @@ void add_gray(CLI::App& root, Session& session) {
   command->add_option("-m,--message", options->message, "Reason, for the history")->type_name("TEXT");
   add_if_match(*command, options->if_match, "Only if the gray release still has this revision");
   add_emergency(*command, session);
+  add_change_request(*command, options->change_request)->excludes("--if-match");
   add_dry_run(*command, session);
   command->footer(examples({
       "config-center gray promote prod/shop/default/application.yaml canary -m \"no errors in a day\"",

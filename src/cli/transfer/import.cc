@@ -165,7 +165,7 @@ Result<> print_outcome(Session& session, ImportOutcome outcome, const ImportOpti
              verification;
     }
     const std::string would =
-        options.change_request.empty()
+        !options.change_request.is_given()
             ? translated_plural(changed, "would publish {} config from {}; {} unchanged; nothing was changed\n",
                                 "would publish {} configs from {}; {} unchanged; nothing was changed\n", changed,
                                 options.from, unchanged)
@@ -253,8 +253,9 @@ Result<Proposal> proposal_of(const ImportOptions& options, const contract::Impor
                              const std::map<std::string, std::string>& contents, const std::set<std::string>& secrets) {
   Proposal proposal{
       .environment = options.where.substr(0, options.where.find('/')),
-      .title = options.change_request,
+      .title = options.change_request.title,
       .description = options.message,
+      .reviewers = options.change_request.reviewers,
       .compares = [place = options.where + "/"](const std::string& key) { return key.starts_with(place); }};
   for (const contract::ImportedConfig& each : outcome.published) {
     const std::string& key = each.key;
@@ -280,19 +281,19 @@ void tell_not_noted(Session& session, const Result<>& noted) {
 }
 
 // Opens or updates a change request instead of publishing.
-Result<> propose(Session& session, const ImportOptions& options, const ProposedRequest& request,
-                 const contract::Imported& outcome) {
+Result<> propose_import(Session& session, const ImportOptions& options, const ProposedRequest& request,
+                        const contract::Imported& outcome) {
   TRYV(
       put_request(session, request,
                   translated("{} is already equal to {}; no change request is needed\n", options.where, options.from)));
-  tell_not_noted(session, note_proposal(options.from, options.where, outcome));
+  if (options.source.kind.empty()) tell_not_noted(session, note_proposal(options.from, options.where, outcome));
   return {};
 }
 
 Result<> import_configs(Session& session, ImportOptions options) {
   while (options.where.ends_with('/'))
     options.where.pop_back();
-  const bool proposes = !options.change_request.empty(), only_checks = session.dry_run;
+  const bool proposes = options.change_request.is_given(), only_checks = session.dry_run;
   session.dry_run = session.dry_run || options.diff || proposes;
   TRY(Where where, parse_import_where(options.where));
   TRYV(check_options(session, options, where));
@@ -320,6 +321,10 @@ Result<> import_configs(Session& session, ImportOptions options) {
   if (tree.entries.empty()) return fail(Code::not_found, translated("there is nothing to import in {}", options.from));
   if (options.drafts && betas && !betas->empty())
     session.add_notice(translated("beta releases are not imported with --draft"));
+  if (proposes && betas && !betas->empty()) {
+    session.add_notice(translated("beta releases are not imported with --change-request"));
+    betas.reset();
+  }
   if (options.drafts) return save_drafts(session, options, tree, sources);
 
   const auto contents =
@@ -338,7 +343,7 @@ Result<> import_configs(Session& session, ImportOptions options) {
   if (proposes) {
     TRY(Proposal proposal, proposal_of(options, outcome, contents, secrets));
     TRY(request, plan_request(session, std::move(proposal)));
-    if (!only_checks) return propose(session, options, request, outcome);
+    if (!only_checks) return propose_import(session, options, request, outcome);
   }
   if (!session.dry_run && options.source.kind.empty())
     tell_not_noted(session, note_revisions(options.from, options.where, outcome));
@@ -394,12 +399,8 @@ void add_apply(CLI::App& root, Session& session) {
   add_file_options(*command, *options);
   command->add_option("--exclude", options->source.exclude, "Exclude this name in the source; may be repeated")
       ->type_name("'*.md'");
-  command
-      ->add_option("--change-request", options->change_request,
-                   "Open a change request with this title instead of publishing, or update the open one")
-      ->type_name("TITLE");
   add_emergency(*command, session);
-  command->get_option("--emergency")->excludes("--change-request");
+  add_change_request(*command, options->change_request);
   add_yes(*command, session);
   add_dry_run(*command, session);
   command->footer(examples({
@@ -438,11 +439,13 @@ void add_import(CLI::App& root, Session& session) {
   add_source_options(*command, options->source);
   add_emergency(*command, session);
   command->get_option("--emergency")->excludes("--draft");
+  add_change_request(*command, options->change_request)
+      ->excludes("--draft", "--diff", "--by-application", "--in-parts");
   add_yes(*command, session);
   add_dry_run(*command, session);
   command->add_flag("--verify", options->verify, "Then compare what applications read, as verify-import does")
       ->needs("--from")
-      ->excludes("--draft", "--diff", "--dry-run");
+      ->excludes("--draft", "--diff", "--dry-run", "--change-request");
   command->footer(examples({
       "config-center import dev ./dev                                  files application/cluster/name",
       "config-center import dev/shop shop.zip -m \"from the old center\"   files cluster/name",

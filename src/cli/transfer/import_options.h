@@ -5,13 +5,15 @@
 #include <string>
 #include <vector>
 
+#include "cli/change_requests/change_request_option.h"
 #include "cli/transfer/config_folder.h"
 #include "cli/transfer/import_source.h"
 
 namespace cc::cli {
 
 struct ImportOptions {
-  std::string where, from, message, change_request;
+  std::string where, from, message;
+  ChangeRequestOption change_request;
   Selection selection;
   std::vector<std::string> formats;  // "PATTERN=FORMAT"
   SourceOption source;
