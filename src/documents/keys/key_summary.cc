@@ -1,0 +1,75 @@
+#include "documents/keys/key_summary.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "base/text/text.h"
+#include "documents/keys/changed_keys.h"
+
+namespace cc {
+namespace {
+
+constexpr std::size_t kLargestSummarized = 256u << 10, kMostSummarizedBytes = 4u << 20;
+constexpr std::size_t kLongestSummaryText = 200;  // bytes
+
+std::string summary_text(const std::string& text) {
+  return printable(text, kLongestSummaryText);
+}
+
+std::size_t bytes_of_changes(const std::vector<ChangedKey>& changes) {
+  std::size_t bytes = 0;
+  for (const ChangedKey& each : changes)
+    bytes += each.key.size() + (each.before ? each.before->size() : 0) + (each.after ? each.after->size() : 0);
+  return bytes;
+}
+
+}  // namespace
+
+void KeySummarizer::add(Format old_format, std::string_view before, Format new_format, std::string_view after) {
+  if (std::max(before.size(), after.size()) > kLargestSummarized || bytes_ > kMostSummarizedBytes) {
+    add_other();
+    return;
+  }
+  // In this format, "" is a valid content without keys.
+  const auto format_of = [](Format format, std::string_view content) {
+    return content.empty() ? Format::properties : format;
+  };
+  auto changes = changed_keys(format_of(old_format, before), before, format_of(new_format, after), after)
+                     .value_or(std::vector<ChangedKey>());
+  bytes_ += before.size() + after.size() + bytes_of_changes(changes);
+  if (changes.empty() || bytes_ > kMostSummarizedBytes) {
+    add_other();
+    return;
+  }
+  for (ChangedKey& each : changes)
+    ++configs_[Change(std::move(each.key), std::move(each.before), std::move(each.after))];
+}
+
+KeySummary KeySummarizer::result(std::size_t most_keys) const {
+  using Counted = std::pair<const Change, std::uint32_t>;
+  std::vector<const Counted*> all;
+  all.reserve(configs_.size());
+  for (const Counted& each : configs_)
+    all.push_back(&each);
+  const auto weight = [](const Counted* each) {
+    const auto& [key, before, after] = each->first;
+    return std::pair(each->second, before.has_value() && after.has_value());
+  };
+  std::ranges::sort(all, [&](const Counted* a, const Counted* b) {
+    return weight(a) != weight(b) ? weight(a) > weight(b) : a->first < b->first;
+  });
+  all.resize(std::min(all.size(), most_keys));
+  KeySummary summary{.more_keys = static_cast<std::uint32_t>(configs_.size() - all.size()),
+                     .other_configs = other_configs_};
+  for (const Counted* const each : all) {
+    const auto& [key, before, after] = each->first;
+    summary.keys.push_back({.key = summary_text(key),
+                            .before = before.transform(summary_text),
+                            .after = after.transform(summary_text),
+                            .configs = each->second});
+  }
+  return summary;
+}
+
+}  // namespace cc

@@ -1,0 +1,36 @@
+// Groups the changed keys of several configs.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <tuple>
+
+#include "model/key_summary.h"
+#include "model/types.h"
+
+namespace cc {
+
+// Its time and memory are limited: it compares contents of up to 256 KiB, and 4 MiB in all. Blocks.
+class KeySummarizer {
+ public:
+  // The change of one config; "" for a content that does not exist. It counts as another config if it has no keys, the
+  // same keys, or is too large. requires: both contents pass check_format()
+  void add(Format old_format, std::string_view before, Format new_format, std::string_view after);
+  // A config whose contents are secret or unknown.
+  void add_other() { ++other_configs_; }
+
+  KeySummary result(std::size_t most_keys) const;
+
+ private:
+  using Change = std::tuple<std::string, std::optional<std::string>, std::optional<std::string>>;  // key, before, after
+
+  std::map<Change, std::uint32_t> configs_;
+  std::uint32_t other_configs_ = 0;
+  std::size_t bytes_ = 0;  // of compared contents and of changes, which aliases can make larger than their content
+};
+
+}  // namespace cc

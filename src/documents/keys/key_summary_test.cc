@@ -1,0 +1,51 @@
+#include "documents/keys/key_summary.h"
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+
+namespace cc {
+namespace {
+
+std::vector<std::string> summary_lines(const KeySummary& summary) {
+  std::vector<std::string> lines;
+  for (const SummarizedKey& each : summary.keys) {
+    lines.push_back(
+        fmt::format("{} {} {} {}", each.key, each.before.value_or("-"), each.after.value_or("-"), each.configs));
+  }
+  return lines;
+}
+
+TEST(KeySummary, GroupsEqualChangesOfAllFormats) {
+  KeySummarizer summarizer;
+  summarizer.add(Format::yaml, "redis: {timeout: 200}\n", Format::yaml, "redis: {timeout: 500}\n");
+  summarizer.add(Format::properties, "redis.timeout=200\n", Format::properties, "redis.timeout=500\n");
+  summarizer.add(Format::properties, "redis.timeout=300\n", Format::properties, "redis.timeout=500\n");
+  summarizer.add(Format::text, "", Format::json, R"({"added": 1})");
+  summarizer.add(Format::json, R"({"deleted": 2})", Format::text, "");
+  EXPECT_THAT(
+      summary_lines(summarizer.result(10)),
+      testing::ElementsAre("redis.timeout 200 500 2", "redis.timeout 300 500 1", "added - 1 1", "deleted 2 - 1"));
+  EXPECT_EQ(summarizer.result(1).more_keys, 3u);
+}
+
+TEST(KeySummary, CountsTheConfigsThatItDoesNotDescribe) {
+  KeySummarizer summarizer;
+  summarizer.add(Format::text, "a", Format::text, "b");
+  summarizer.add(Format::yaml, "a: 1\n", Format::yaml, "a: 1 # one\n");
+  summarizer.add(Format::yaml, "a: 1\n", Format::yaml, "a: " + std::string(300'000, 'x'));
+  summarizer.add_other();
+  EXPECT_TRUE(summarizer.result(10).keys.empty());
+  EXPECT_EQ(summarizer.result(10).other_configs, 4u);
+}
+
+TEST(KeySummary, DoesNotGroupValuesThatOnlyBeginAlike) {
+  KeySummarizer summarizer;
+  for (const char last : {'1', '2'})
+    summarizer.add(Format::properties, "a=1\n", Format::properties, "a=" + std::string(300, 'x') + last);
+  const KeySummary summary = summarizer.result(10);
+  ASSERT_EQ(summary.keys.size(), 2u);
+  EXPECT_EQ(summary.keys[0].after, std::string(200, 'x') + "…");
+}
+
+}  // namespace
+}  // namespace cc
