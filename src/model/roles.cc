@@ -1,5 +1,6 @@
 #include "model/roles.h"
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -10,12 +11,14 @@
 namespace cc {
 namespace {
 
-constexpr std::array<std::pair<Role, std::string_view>, 6> kRoles{{{Role::admin, "admin"},
+constexpr std::array<std::pair<Role, std::string_view>, 8> kRoles{{{Role::admin, "admin"},
                                                                    {Role::developer, "developer"},
                                                                    {Role::publisher, "publisher"},
                                                                    {Role::operator_, "operator"},
                                                                    {Role::viewer, "viewer"},
-                                                                   {Role::emergency, "emergency"}}};
+                                                                   {Role::emergency, "emergency"},
+                                                                   {Role::secrets, "secrets"},
+                                                                   {Role::keys, "keys"}}};
 
 }  // namespace
 
@@ -83,6 +86,10 @@ bool allows(Role role, Permission permission) noexcept {
       return permission == Permission::read;
     case Role::emergency:
       return permission == Permission::emergency;
+    case Role::secrets:
+      return permission == Permission::reveal;
+    case Role::keys:
+      return permission == Permission::manage_keys;
   }
   return false;
 }
@@ -96,6 +103,22 @@ std::string Scope::to_string() const {
   add("application", application);
   add("department", department);
   return text.empty() ? "everywhere" : text;
+}
+
+std::vector<Permission> permissions_to_create_key(Role role, bool secrets) {
+  std::vector<Permission> needed{Permission::manage_keys};
+  for (const Permission permission : kPermissions) {
+    if (allows(role, permission)) needed.push_back(permission);
+  }
+  if (secrets) needed.push_back(Permission::reveal);
+  return needed;
+}
+
+bool lacks_permission_for(const AccessKey& key, const std::function<bool(Permission, const Scope&)>& lacks) {
+  const std::vector<Permission> needed = permissions_to_create_key(key.role, key.secrets);
+  return std::ranges::any_of(scopes_of_key(key.environment, key.applications), [&](const Scope& scope) {
+    return std::ranges::any_of(needed, [&](Permission permission) { return lacks(permission, scope); });
+  });
 }
 
 std::vector<Scope> scopes_of_key(const std::string& environment, const std::vector<std::string>& applications) {

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -15,13 +16,13 @@
 namespace cc {
 
 // unknown: what a client makes of a role of a newer server. It allows nothing, and cannot be parsed.
-enum class Role { admin, developer, publisher, operator_, viewer, emergency, unknown };
+enum class Role { admin, developer, publisher, operator_, viewer, emergency, secrets, keys, unknown };
 std::string_view to_string(Role role) noexcept;  // "operator" for operator_
 Result<Role> parse_role(std::string_view text);
 
 enum class Permission {
   read,    // published content, history, lists
-  reveal,  // the content of secret configs
+  reveal,  // the content of secret configs; only where there is also `read`
   read_draft,
   edit_draft,
   publish,              // publish, roll back, import
@@ -41,9 +42,9 @@ inline constexpr std::array kPermissions{
     Permission::manage_users, Permission::manage_keys, Permission::read_audit,          Permission::operate,
     Permission::emergency};
 
-// admin: all permissions, and the only role with reveal. publisher: read, drafts, publish, remove. developer: read,
-// drafts. viewer: read. operator: operate, read_audit; can read only the status, no configs. emergency: only this
-// permission, in addition to another role.
+// admin: all permissions. publisher: read, drafts, publish, remove. developer: read, drafts. viewer: read. operator:
+// operate, read_audit; can read only the status, no configs. The others are additions to these roles, with one
+// permission each: emergency, secrets (reveal), keys (manage_keys).
 bool allows(Role role, Permission permission) noexcept;
 
 // The scope of a grant. Empty fields match everything. Environment and application may be combined.
@@ -87,9 +88,19 @@ struct AccessKey {
   Wall created{};
   Revision revision = 0;
   Role role = Role::viewer;
-  bool paused = false;  // not valid at the moment: it is for a pipeline, and its creator may not create it now
-  bool secrets = true;  // reads secret configs and encrypted values; only with the role viewer
+  bool paused = false;     // not valid at the moment: it depends on its creator, who may not create it now
+  bool secrets = true;     // reads secret configs and encrypted values; only with the role viewer
+  bool delegated = false;  // created with the role keys, not by an administrator of its scope
+
+  // Only the keys that administrators create for applications outlast the permissions of their creator.
+  bool depends_on_creator() const { return delegated || role != Role::viewer; }
 };
+
+// What a user needs in each scope of an access key to create it.
+std::vector<Permission> permissions_to_create_key(Role role, bool secrets);
+
+// Whether `lacks` is true for one of these permissions in one of the key's scopes.
+bool lacks_permission_for(const AccessKey& key, const std::function<bool(Permission, const Scope&)>& lacks);
 
 // The scopes of an access key: one for each application, or one for all of them.
 std::vector<Scope> scopes_of_key(const std::string& environment, const std::vector<std::string>& applications);

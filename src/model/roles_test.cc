@@ -7,8 +7,8 @@
 namespace cc {
 namespace {
 
-constexpr std::array kRoles{Role::admin,     Role::developer, Role::publisher,
-                            Role::operator_, Role::viewer,    Role::emergency};
+constexpr std::array kRoles{Role::admin,  Role::developer, Role::publisher, Role::operator_,
+                            Role::viewer, Role::emergency, Role::secrets,   Role::keys};
 
 std::string permissions_of(Role role) {
   std::string text;
@@ -27,6 +27,8 @@ TEST(Roles, HaveTheirPermissions) {
   EXPECT_EQ(permissions_of(Role::viewer), "read");
   EXPECT_EQ(permissions_of(Role::operator_), "read_audit operate");
   EXPECT_EQ(permissions_of(Role::emergency), "emergency");
+  EXPECT_EQ(permissions_of(Role::secrets), "reveal");
+  EXPECT_EQ(permissions_of(Role::keys), "manage_keys");
 }
 
 TEST(Roles, HaveNamesThatParse) {
@@ -37,7 +39,7 @@ TEST(Roles, HaveNamesThatParse) {
   ASSERT_FALSE(none);
   EXPECT_EQ(none.error().code, Code::invalid_argument);
   EXPECT_EQ(none.error().message,
-            "no role \"root\"; there are: admin, developer, publisher, operator, viewer, emergency");
+            "no role \"root\"; there are: admin, developer, publisher, operator, viewer, emergency, secrets, keys");
 }
 
 TEST(Scopes, DescribeWhereTheyApply) {

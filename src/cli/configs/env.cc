@@ -10,10 +10,12 @@
 #include "cli/configs/time_option.h"
 #include "cli/option_checks.h"
 #include "cli/session.h"
+#include "cli/terminal.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
 #include "contract/places/environments.h"
 #include "model/environment_colors.h"
+#include "model/weakened_rules.h"
 
 namespace cc::cli {
 namespace {
@@ -64,13 +66,24 @@ Result<> add_environment(Session& session, const EnvOptions& options) {
                         translated("added the environment {}\n", name));
 }
 
+// Asks only a person: scripts that set rules state them on purpose.
+Result<> confirm_weaker_rules(Session& session, const Environment& before, const EnvironmentChange& change) {
+  const Environment after{.refuse_warnings = change.refuse_warnings.value_or(before.refuse_warnings),
+                          .approvals = static_cast<std::uint32_t>(change.approvals.value_or(before.approvals)),
+                          .freezes = change.freezes.value_or(before.freezes)};
+  const std::vector<std::string> rules = weakened_rules(before, after, SystemClock().wall());
+  if (rules.empty() || !input_is_terminal()) return {};
+  return session.confirm(translated("weaken the rules of {} ({})", before.name, list_text(rules)));
+}
+
 Result<> set_environment(Session& session, const EnvOptions& options) {
   TRY(const EnvironmentChange change, environment_change(options));
   if (contract::to_json(change).as_object().empty()) {
     return wrong_usage(translated(
         "no changes: give --description, --order, --color, --production, --refuse-warnings, --approvals or --freeze"));
   }
-  TRYV(session.call(contract::kReadEnvironment, {change.name}));
+  TRY(const auto before, session.call(contract::kReadEnvironment, {change.name}));
+  TRYV(confirm_weaker_rules(session, before, change));
   return session.change(contract::kPutEnvironment, change, translated("change the environment \"{}\"", change.name),
                         translated("changed the environment {}\n", change.name));
 }
@@ -143,6 +156,7 @@ void add_env(CLI::App& root, Session& session) {
   command->add_flag("--no-production", options->no_production, "Do not mark as production")->excludes("--production");
   command->add_flag("--no-freezes", options->no_freezes,
                     "Remove existing freeze times, and use only those of this command");
+  add_yes(*command, session);
   add_dry_run(*command, session);
   command->footer(
       examples({"config-center env set qa --description \"acceptance\"",

@@ -106,6 +106,14 @@ Result<> create_key(Session& session, const KeyOptions& options) {
                                          : translated("create an access key for {}", applications));
   }
   TRY(const auto created, session.call(contract::kCreateKey, request));
+  if (created.key.delegated) {
+    session.add_notice(
+        translated("this key works only while you have its permissions and the role keys; keys that administrators "
+                   "create for applications do not depend on a user"));
+  }
+  if (created.key.role == Role::viewer && !created.key.secrets && !options.no_secrets)
+    session.add_notice(
+        translated("this key cannot read secret configs and encrypted values, because you cannot (role secrets)"));
   return session.print(created.json, [&] {
     const bool for_pipeline = created.key.role != Role::viewer;
     const std::string& id = created.key.id;

@@ -161,9 +161,11 @@ Result<> change_grants(Session& session, const UserOptions& options, bool takes)
 }
 
 void add_grant_options(CLI::App& command, UserOptions& options) {
-  command.add_option("role", options.role, "admin, developer, publisher, operator, viewer or emergency")
+  command
+      .add_option("role", options.role,
+                  "admin, developer, publisher, operator or viewer; in addition: emergency, secrets or keys")
       ->required()
-      ->check(one_of({"admin", "developer", "publisher", "operator", "viewer", "emergency"}))
+      ->check(one_of({"admin", "developer", "publisher", "operator", "viewer", "emergency", "secrets", "keys"}))
       ->type_name("ROLE");
   command.add_option("--environment", options.scope.environment, "Only in this environment")->type_name("ENV");
   command.add_option("--application", options.scope.application, "Only in this application")->type_name("APP");
@@ -178,7 +180,8 @@ void add_user(CLI::App& root, Session& session) {
   CLI::App* group = add_command(root, "user", "Manage users and their permissions")->require_subcommand(1);
   group->footer(examples({"config-center user add lilei --generate",
                           "config-center user grant lilei developer --environment dev --application shop",
-                          "config-center user grant lilei publisher --environment prod --application shop"}));
+                          "config-center user grant lilei publisher --environment prod --application shop",
+                          "config-center user grant lilei secrets --environment prod --application shop"}));
   const auto named = [&](const std::string& name, const std::string& meaning) {
     CLI::App* command = add_command(*group, name, meaning);
     command->add_option("name", options->name, "Name of the user")->required()->type_name("USER");

@@ -35,8 +35,12 @@ Record describe(Of<AccessKey> of) {
       member<&T::addresses>("addresses", "Address ranges from which the key is accepted; empty: any address"),
       member<&T::expires>("expires_at", "When the key expires; absent: never"), member<&T::revoked>("revoked"),
       member<&T::paused>("paused",
-                         "Present while the key is not valid because the user who created it is disabled or no longer "
-                         "an administrator of its scope. Keys with the role viewer are never paused.")
+                         "Present while the key is not valid because the user who created it is disabled or could not "
+                         "create it now. Keys with the role viewer are paused only if they are delegated.")
+          .if_set(),
+      member<&T::delegated>("delegated",
+                            "Present if the key was created with the role keys, not by an administrator. It is valid "
+                            "only while its creator has all its permissions.")
           .if_set(),
       member<&T::created_by>("created_by", "The user who created it"), member<&T::created>("created"),
       hidden<&T::secret_hash>(), hidden<&T::sealed>(), hidden<&T::revision>());
@@ -90,8 +94,8 @@ Record describe(Of<KeyRequest> of) {
           "role", "Default: viewer. The creator of the key must have all permissions of the role, in the whole scope.")
           .as(with_schema<std::optional<Role>, key_role_schema>()),
       member<&T::secrets>("secrets",
-                          "Whether the key reads secret configs and encrypted values. Default: true for the role "
-                          "viewer. Other roles cannot."),
+                          "Whether the key reads secret configs and encrypted values. Only for the role viewer, and if "
+                          "the creator has the permission reveal in the whole scope; then it is the default."),
       member<&T::workload>("workload")));
 }
 

@@ -27,8 +27,8 @@ struct KeyRequest {
   std::string environment{}, description{};  // environment "": all environments
   std::vector<std::string> addresses{};      // address ranges; none: any address
   std::optional<Wall> expires{};
-  std::optional<Role> role{};     // default: viewer
-  std::optional<bool> secrets{};  // whether it reads secret configs; by default a viewer does, and other roles cannot
+  std::optional<Role> role{};              // default: viewer
+  std::optional<bool> secrets{};           // whether it reads secret configs; by default, if a viewer's creator does
   std::optional<WorkloadRule> workload{};  // the key then has no secret
 };
 Record describe(Of<KeyRequest>);
@@ -52,7 +52,7 @@ inline constexpr Operation<PageRequest, Page<ShownKey>> kListKeys{
      .tag = "Identity",
      .summary = "List access keys",
      .accepts = kConsistency,
-     .successes = {{{200, "The access keys that the caller may manage, by ID"}}}}};
+     .successes = {{{200, "For administrators the keys of their scope, with the role keys the own ones; by ID"}}}}};
 
 inline constexpr Operation<KeyRequest, CreatedKey> kCreateKey{
     {.method = Method::post,

@@ -8,9 +8,10 @@ json::object role_schema(json::object& named) {
   return words_schema(
       named, "Role",
       "viewer: reads configs. developer: also edits drafts. publisher: also publishes. operator: operates the cluster "
-      "and reads the audit log, but no configs. admin: has all permissions, and is the only role that can see secret "
-      "configs. emergency: in addition to another role, publishes without approvals and during freeze times.",
-      words_until(Role::emergency));
+      "and reads the audit log, but no configs. admin: has all permissions. In addition to another role: emergency "
+      "publishes without approvals and during freeze times; secrets sees secret configs where the user may read; keys "
+      "creates access keys with at most the user's own permissions, and reads the shared application.",
+      words_until(Role::keys));
 }
 
 json::object permissions_schema(json::object& named) {

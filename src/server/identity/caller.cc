@@ -64,14 +64,22 @@ ErrorValue phrase(Permission permission) {
 
 // The role with the fewest permissions that includes this one.
 Role least_role(Permission permission) {
-  for (const Role role : {Role::viewer, Role::developer, Role::publisher, Role::operator_, Role::emergency}) {
+  for (const Role role :
+       {Role::viewer, Role::developer, Role::publisher, Role::operator_, Role::emergency, Role::secrets, Role::keys}) {
     if (allows(role, permission)) return role;
   }
   return Role::admin;
 }
 
-Permission needed_by(const Caller& caller, Permission permission) {
-  return permission == Permission::reveal && caller.reveals_what_it_reads ? Permission::read : permission;
+// Whether the grants that `applies` selects give the permission.
+template <class Applies>
+bool is_given(const Caller& caller, Permission permission, const Applies& applies) {
+  const auto is_granted = [&](Permission wanted) {
+    return std::ranges::any_of(caller.grants,
+                               [&](const Grant& grant) { return allows(grant.role, wanted) && applies(grant.scope); });
+  };
+  if (permission != Permission::reveal) return is_granted(permission);
+  return is_granted(Permission::read) && (caller.reveals_what_it_reads || is_granted(Permission::reveal));
 }
 
 // Why an access key lacks a permission, and which credential has it.
@@ -94,20 +102,17 @@ Phrase advice_for_key(const Caller& key, Permission permission) {
 
 bool Caller::may(Permission permission, std::string_view environment, std::string_view application) const {
   if (kind == Kind::system || (anonymous_may_read && permission == Permission::read)) return true;
-  const Permission needed = needed_by(*this, permission);
-  return std::ranges::any_of(grants, [&](const Grant& grant) {
-    return allows(grant.role, needed) && holds(grant.scope.environment, environment) &&
-           holds(grant.scope.application, application) && belongs(*this, application, grant.scope.department);
+  return is_given(*this, permission, [&](const Scope& granted) {
+    return holds(granted.environment, environment) && holds(granted.application, application) &&
+           belongs(*this, application, granted.department);
   });
 }
 
 bool Caller::may_somewhere(Permission permission, std::string_view environment, std::string_view application) const {
   if (kind == Kind::system || (anonymous_may_read && permission == Permission::read)) return true;
-  const Permission needed = needed_by(*this, permission);
-  return std::ranges::any_of(grants, [&](const Grant& grant) {
-    return allows(grant.role, needed) && may_hold(grant.scope.environment, environment) &&
-           may_hold(grant.scope.application, application) &&
-           (application.empty() || belongs(*this, application, grant.scope.department));
+  return is_given(*this, permission, [&](const Scope& granted) {
+    return may_hold(granted.environment, environment) && may_hold(granted.application, application) &&
+           (application.empty() || belongs(*this, application, granted.department));
   });
 }
 
@@ -115,9 +120,9 @@ bool Caller::may_throughout(Permission permission, const Scope& scope) const {
   if (kind == Kind::system) return true;
   const std::string_view department =
       scope.department.empty() ? department_of(*this, scope.application) : scope.department;
-  return std::ranges::any_of(grants, [&](const Grant& grant) {
-    return allows(grant.role, permission) && holds(grant.scope.environment, scope.environment) &&
-           holds(grant.scope.application, scope.application) && holds(grant.scope.department, department);
+  return is_given(*this, permission, [&](const Scope& granted) {
+    return holds(granted.environment, scope.environment) && holds(granted.application, scope.application) &&
+           holds(granted.department, department);
   });
 }
 

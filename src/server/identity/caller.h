@@ -24,7 +24,7 @@ struct Caller {
   Wall renewable_until{};     // of a token: Claims::renewable_until
   std::shared_ptr<const Departments> departments;
   bool anonymous_may_read = false;     // setting security.anonymous_read; not for secret configs
-  bool reveals_what_it_reads = false;  // AccessKey::secrets
+  bool reveals_what_it_reads = false;  // AccessKey::secrets, unless it is delegated: then it has grants of secrets
   std::string workload{};              // the pod or job whose token stands for the access key: Workload::description
 
   // Whether the caller has the permission there. Empty environment or application: not for a specific one.

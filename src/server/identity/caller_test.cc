@@ -51,6 +51,14 @@ TEST(Caller, HasAPermissionWithinTheScopeOfItsGrant) {
   EXPECT_FALSE(shop_in_prod.may(Permission::publish, "prod", "ledger"));
 }
 
+TEST(Caller, SeesSecretsOnlyWhereItAlsoReads) {
+  const Caller caller = user_with({grant(Role::viewer, "", "shop"), grant(Role::secrets, "prod")});
+  EXPECT_TRUE(caller.may(Permission::reveal, "prod", "shop"));
+  EXPECT_FALSE(caller.may(Permission::reveal, "dev", "shop"));
+  EXPECT_FALSE(caller.may(Permission::reveal, "prod", "ledger"));
+  EXPECT_FALSE(caller.may_throughout(Permission::reveal, {.environment = "prod"}));
+}
+
 TEST(Caller, KeepsTheRolesOfItsGrantsSeparate) {
   const Caller caller = user_with({grant(Role::viewer), grant(Role::publisher, "dev")});
   EXPECT_TRUE(caller.may(Permission::read, "prod", "shop"));

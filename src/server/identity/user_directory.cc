@@ -29,6 +29,13 @@ bool is_usable_from(const AccessKey& key, std::string_view address, Wall now) {
   return is_valid(key, now) && (key.addresses.empty() || std::ranges::any_of(key.addresses, contains));
 }
 
+void add_shared_application(std::vector<Grant>& grants, const Policy& policy, const std::string& environment) {
+  if (policy.shared_application.empty()) return;
+  Grant shared{.role = Role::viewer,
+               .scope = {.environment = environment, .application = policy.shared_application, .department = {}}};
+  if (std::ranges::find(grants, shared) == grants.end()) grants.push_back(std::move(shared));
+}
+
 bool is_bearer(std::string_view scheme) {
   constexpr std::string_view kBearer = "bearer ";
   return scheme.size() > kBearer.size() && equal_ignoring_case(scheme.substr(0, kBearer.size()), kBearer);
@@ -106,10 +113,15 @@ Caller UserDirectory::caller_of(const AccessKey& key) const {
   std::vector<Grant> grants;
   for (Scope& scope : scopes_of_key(key.environment, key.applications))
     grants.push_back({.role = key.role, .scope = std::move(scope)});
-  if (!policy_.shared_application.empty()) {
-    grants.push_back(
-        {.role = Role::viewer,
-         .scope = {.environment = key.environment, .application = policy_.shared_application, .department = {}}});
+  add_shared_application(grants, policy_, key.environment);
+  const bool secrets = key.role == Role::viewer && key.secrets;
+  // Its creator need not be allowed to see the secrets of the shared application.
+  if (const User* const user = secrets && key.delegated ? find_user(key.created_by) : nullptr) {
+    const Caller creator = caller_of(*user);
+    for (const Grant& grant : std::vector(grants)) {
+      if (creator.may_throughout(Permission::reveal, grant.scope))
+        grants.push_back({.role = Role::secrets, .scope = grant.scope});
+    }
   }
   return {.kind = Caller::Kind::access_key,
           .name = "key:" + key.id,
@@ -118,7 +130,7 @@ Caller UserDirectory::caller_of(const AccessKey& key) const {
           .expires = key.expires.value_or(Wall{}),
           .departments = content_.departments,
           .anonymous_may_read = policy_.anonymous_may_read,
-          .reveals_what_it_reads = key.role == Role::viewer && key.secrets};
+          .reveals_what_it_reads = secrets && !key.delegated};
 }
 
 CallerPtr UserDirectory::caller_of_token(const Claims& claims, Wall now, const RevokedTokens& revoked_since) const {
@@ -145,9 +157,14 @@ CallerPtr UserDirectory::caller_of_token(const Claims& claims, Wall now, const R
 }
 
 Caller UserDirectory::caller_of(const User& user) const {
+  std::vector<Grant> grants = user.grants;
+  // Each key reads the shared application, and a key must not read more than its creator.
+  for (const Grant& grant : user.grants) {
+    if (grant.role == Role::keys) add_shared_application(grants, policy_, grant.scope.environment);
+  }
   return {.kind = Caller::Kind::user,
           .name = user.name,
-          .grants = user.grants,
+          .grants = std::move(grants),
           .token_id = {},
           .departments = content_.departments,
           .anonymous_may_read = policy_.anonymous_may_read};

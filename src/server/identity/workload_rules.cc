@@ -4,6 +4,7 @@
 #include <array>
 #include <optional>
 #include <string_view>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
@@ -94,7 +95,10 @@ WorkloadRules::WorkloadRules(std::span<const AccessKey> keys) {
     auto rule = stored_workload_rule(keys[i].secret_hash);
     if (rule && !owner_claim_of(*rule).empty()) entries_.push_back({.rule = *std::move(rule), .key = i});
   }
-  std::ranges::sort(entries_, {}, [&](const Entry& entry) { return std::pair(keys[entry.key].created, entry.key); });
+  // The first match is used. So a user with the role keys cannot take workloads from a rule of an administrator.
+  std::ranges::sort(entries_, {}, [&](const Entry& entry) {
+    return std::tuple(keys[entry.key].delegated, keys[entry.key].created, entry.key);
+  });
   for (std::size_t i = 0; i < entries_.size(); ++i) {
     const WorkloadRule& rule = entries_[i].rule;
     const std::string claim = owner_claim_of(rule);

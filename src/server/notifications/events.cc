@@ -22,7 +22,7 @@ constexpr auto kGroups = std::to_array<EventGroup>({
     {"rollback", "configs rolled back", true},
     {"gray-release", "gray releases started, changed, promoted, abandoned", true},
     {"change-request", "change requests opened, reviewed, published", true},
-    {kEmergency, "emergency changes, which bypass the rules of their environment", true},
+    {kEmergency, "emergency changes, which bypass the rules of their environment, and weakened rules", true},
     {"draft", "drafts saved and discarded"},
     {"schema", "schemas saved and deleted"},
     {"environment", "environments and their rules"},
@@ -188,13 +188,18 @@ Emergency emergency_of(const AuditRecord& record) {
   return {.is_one = true, .reason = mark->is_string() ? std::string(mark->get_string()) : text_in(details, "reason")};
 }
 
+bool weakens_rules(const AuditRecord& record) {
+  return record.action == "environment.update" && object_in(record.after).contains("weakened");
+}
+
 bool is_for(const Subscription& subscription, const AuditRecord& record) {
   if (subscription.paused) return false;
   const std::string_view group = group_of(record.action);
   const auto wants = [&](std::string_view name) {
     return std::ranges::find(subscription.events, name) != subscription.events.end();
   };
-  if (!wants(kAll) && (group.empty() || !wants(group)) && !(wants(kEmergency) && emergency_of(record).is_one))
+  if (!wants(kAll) && (group.empty() || !wants(group)) &&
+      !(wants(kEmergency) && (emergency_of(record).is_one || weakens_rules(record))))
     return false;
   if (only_refreshes(subscription.form) && !may_change_configs(record)) return false;
   return is_in_place(subscription, record, group);

@@ -31,6 +31,9 @@ struct Emergency {
 };
 Emergency emergency_of(const AuditRecord& record);
 
+// Whether a change has made rules of an environment weaker. It belongs to the group "emergency", too.
+bool weakens_rules(const AuditRecord& record);
+
 // Whether the scope and the groups of the subscription include this change. Spring applications are only refreshed by
 // changes that can give them other configs.
 bool is_for(const Subscription& subscription, const AuditRecord& record);

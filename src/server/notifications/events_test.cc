@@ -106,6 +106,12 @@ TEST(Events, RefreshSpringApplicationsOnlyIfTheirConfigsMayHaveChanged) {
   EXPECT_TRUE(is_for(refresh, change));
 }
 
+TEST(Events, OfWeakenedRulesReachTheUsualGroups) {
+  EXPECT_TRUE(is_for(subscription_to(usual_events()),
+                     record_of("environment.update", "prod", R"({"weakened":["approvals"]})")));
+  EXPECT_FALSE(is_for(subscription_to(usual_events()), record_of("environment.update", "prod", R"({"approvals":2})")));
+}
+
 TEST(Events, OfAnEmergencyBelongToTheGroupOfEmergencies) {
   const AuditRecord record =
       record_of("config.rollback", "prod/shop/default/a.yaml", R"({"emergency":true,"reason":"outage"})");

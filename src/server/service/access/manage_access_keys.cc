@@ -30,15 +30,26 @@ const AccessKey* find_key(const Context& context, std::string_view id) {
   return at == keys.end() ? nullptr : &*at;
 }
 
+bool may_in_all(const identity::Caller& caller, Permission permission, const std::vector<Scope>& scopes) {
+  return std::ranges::all_of(scopes, [&](const Scope& scope) { return caller.may_throughout(permission, scope); });
+}
+
+// Administrators could grant any permission in these scopes, so their keys need not depend on their own.
+bool administers_all(const identity::Caller& caller, const std::vector<Scope>& scopes) {
+  return may_in_all(caller, Permission::manage_users, scopes);
+}
+
+// The role keys gives no power over the keys of others: revoking one stops an application.
 bool may_manage_key(const identity::Caller& caller, const AccessKey& key) {
-  return std::ranges::all_of(scopes_of_key(key.environment, key.applications), [&](const Scope& scope) {
-    return caller.may(Permission::manage_keys, scope.environment, scope.application);
-  });
+  const std::vector<Scope> scopes = scopes_of_key(key.environment, key.applications);
+  return administers_all(caller, scopes) ||
+         (key.created_by == caller.name && may_in_all(caller, Permission::manage_keys, scopes));
 }
 
 Result<> check(const contract::KeyRequest& request, Role role, const Limits& limits, Wall now) {
   if (role == Role::admin) return fail(errors::AccessKeyRoleAdmin{});
   if (role == Role::emergency) return fail(errors::AccessKeyRoleEmergency{});
+  if (role == Role::secrets || role == Role::keys) return fail(errors::AccessKeyRoleOfUsers{.role = to_string(role)});
   if (role != Role::viewer && request.secrets.value_or(false)) return fail(errors::AccessKeySecretsNeedViewer{});
   if (request.applications.empty() && request.environment.empty()) return fail(errors::AccessKeyScopeMissing{});
   if (request.applications.size() > kMostKeyApplications) {
@@ -68,10 +79,10 @@ Result<identity::NewAccessKey> make_workload_key(const Context& context, const W
                                 .secret_hash = boost::json::serialize(stored_form(rule))};
 }
 
-// The caller needs all permissions of the role that the key gets.
-Result<> authorise_role(Context& context, const Call& call, Role role, const Scope& scope) {
-  for (const Permission permission : kPermissions) {
-    if (!allows(role, permission) || call.caller->may_throughout(permission, scope)) continue;
+// The caller needs all permissions that the key gets.
+Result<> authorise_role(Context& context, const Call& call, Role role, bool secrets, const Scope& scope) {
+  for (const Permission permission : permissions_to_create_key(role, secrets)) {
+    if (call.caller->may_throughout(permission, scope)) continue;
     TRYV(authorise(context, call, permission, "key.create", scope.application, scope.environment, scope.application));
     return fail(errors::AccessKeyRoleNotHeld{.role = to_string(role), .scope = scope_phrase(scope)});
   }
@@ -99,9 +110,10 @@ Task<Result<contract::CreatedKey>> create_key(Context& context, const Call& call
                       scope.application));
   }
   CO_TRYV(check(request, role, context.limits, context.clock.wall()));
-  for (const Scope& scope : scopes) {
-    if (role != Role::viewer) CO_TRYV(authorise_role(context, call, role, scope));
-  }
+  const bool secrets =
+      role == Role::viewer && request.secrets.value_or(may_in_all(*call.caller, Permission::reveal, scopes));
+  for (const Scope& scope : scopes)
+    CO_TRYV(authorise_role(context, call, role, secrets, scope));
   identity::NewAccessKey made;
   if (request.workload) {
     CO_TRY(made, make_workload_key(context, *request.workload));
@@ -117,7 +129,8 @@ Task<Result<contract::CreatedKey>> create_key(Context& context, const Call& call
   what.set_description(request.description);
   for (const std::string& application : request.applications)
     what.add_applications(application);
-  what.set_without_secrets(role == Role::viewer && !request.secrets.value_or(true));
+  what.set_without_secrets(role == Role::viewer && !secrets);
+  what.set_delegated(!administers_all(*call.caller, scopes));
   what.set_environment(request.environment);
   if (role != Role::viewer) what.set_role(std::string(to_string(role)));
   for (const std::string& range : request.addresses)
@@ -142,9 +155,8 @@ Task<Result<contract::CreatedKey>> create_key(Context& context, const Call& call
 Task<Result<PutResult<contract::ShownKey>>> revoke_key(Context& context, const Call& call, std::string id) {
   const AccessKey* key = find_key(context, id);
   // The refusal is the same as for a key that does not exist, and does not name its application.
-  if (key == nullptr || !may_manage_key(*call.caller, *key))
+  if (key == nullptr || !may_manage_key(*call.caller, *key)) {
     CO_TRYV(authorise(context, call, Permission::manage_keys, "key.revoke", id));
-  if (key == nullptr) {
     co_return fail(errors::UnknownAccessKey{.id = id});
   }
   AccessKey revoked = *key;

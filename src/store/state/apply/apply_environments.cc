@@ -3,6 +3,7 @@
 
 #include "base/text/text.h"
 #include "model/errors.h"
+#include "model/weakened_rules.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/change_rules.h"
 #include "store/state/apply/environment_change.h"
@@ -89,7 +90,7 @@ boost::json::array describe_freezes(const std::vector<Freeze>& freezes) {
 }
 
 // Fields without a value are left out.
-std::string describe(const Environment& environment) {
+std::string describe(const Environment& environment, const std::vector<std::string>& weakened = {}) {
   const auto& [name, description, revision, created, order, color, production, refuse_warnings, approvals, freezes] =
       environment;
   boost::json::object object{{"description", description}};
@@ -99,6 +100,7 @@ std::string describe(const Environment& environment) {
   if (!refuse_warnings.empty()) object["refuse_warnings"] = CommasCodec::write(refuse_warnings);
   if (approvals != 0) object["approvals"] = approvals;
   if (!freezes.empty()) object["freezes"] = describe_freezes(freezes);
+  if (!weakened.empty()) object["weakened"] = boost::json::array(weakened.begin(), weakened.end());
   return json_text(object);
 }
 
@@ -302,7 +304,8 @@ Result<> apply(ApplyContext& context, const log::PutEnvironment& what) {
   save_record<kEnvironmentTable>(context, after);
   context.cursor.change_rules = read_change_rules(context.db);
   if (before.value_or(Environment{}).refuse_warnings != after.refuse_warnings) context.cursor.changes.identity = true;
-  context.audit_change(before ? describe(*before) : "", describe(after));
+  context.audit_change(before ? describe(*before) : "",
+                       describe(after, weakened_rules(before.value_or(Environment{}), after, context.now())));
   return {};
 }
 

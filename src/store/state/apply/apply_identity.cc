@@ -72,6 +72,18 @@ std::uint64_t count_revoked(ApplyContext& context, const std::string& user) {
   return rows.next() ? rows.number(0) : 0;
 }
 
+// All nodes keep all keys in memory, so users who are not administrators have a limit.
+Result<> check_room_for_delegated_key(ApplyContext& context) {
+  constexpr std::uint64_t kMostDelegatedKeys = 1000;
+  const std::string& user = context.command.actor();
+  TRYV(require_user(context, user));  // if it has just been deleted, nothing would end the key
+  Rows rows = context.db.query(
+      "SELECT count(*) FROM access_key WHERE created_by = ? AND revoked = 0 AND (expires IS NULL OR expires > ?)", user,
+      context.command.time_ms());
+  if (!rows.next() || rows.number(0) < kMostDelegatedKeys) return {};
+  return fail(errors::TooManyKeysOfUser{.user = user, .limit = kMostDelegatedKeys});
+}
+
 std::string describe(const std::string& display_name, bool disabled, bool password_changed) {
   boost::json::object object{{"display_name", display_name}, {"disabled", disabled}};
   if (password_changed) object["password"] = "changed";
@@ -238,14 +250,15 @@ Result<> apply(ApplyContext& context, const log::CreateAccessKey& what) {
   if (context.db.query("SELECT 1 FROM access_key WHERE id = ?", what.id()).next())
     return fail(errors::AccessKeyExists{.id = what.id()});
   if (!what.environment().empty()) TRYV(require_environment(context, what.environment()));
+  if (what.delegated()) TRYV(check_room_for_delegated_key(context));
   std::optional<std::int64_t> expires;
   if (what.expires_ms() != 0) expires = what.expires_ms();
   const bool secrets = what.role().empty() && !what.without_secrets();
-  context.db.run("INSERT INTO access_key VALUES (?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ?, ?, ?, ?)", what.id(),
+  context.db.run("INSERT INTO access_key VALUES (?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ?, ?, ?, ?, ?)", what.id(),
                  what.secret_hash(), what.description(), lines(what.applications()), what.environment(),
                  lines(what.addresses()), expires, context.command.actor(), context.command.time_ms(),
                  context.revision(), Blob{what.sealed()}, what.role().empty() ? std::string("viewer") : what.role(),
-                 secrets);
+                 secrets, what.delegated());
   context.cursor.changes.identity = true;
   context.outcome.set_created(true);
   context.outcome.set_id(what.id());
@@ -256,6 +269,7 @@ Result<> apply(ApplyContext& context, const log::CreateAccessKey& what) {
                            {"addresses", boost::json::array(what.addresses().begin(), what.addresses().end())},
                            {"expires_ms", what.expires_ms()}};
   if (!what.role().empty()) made["role"] = what.role();
+  if (what.delegated()) made["delegated"] = true;
   if (const auto rule = stored_workload_rule(what.secret_hash())) made["workload"] = stored_form(*rule);
   context.audit_change("", json_text(made));
   return {};

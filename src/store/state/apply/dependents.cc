@@ -20,7 +20,7 @@ struct PermissionLoss {
   std::function<bool(Permission, std::string_view environment, std::string_view application)> includes =
       [](Permission, std::string_view, std::string_view) { return true; };
   // The effects that depend on the command.
-  std::string_view pipeline_keys = "paused", schedules = "ended", approvals = "paused";
+  std::string_view dependent_keys = "paused", schedules = "ended", approvals = "paused";
 };
 
 void list_dependent(ApplyContext& context, std::string_view kind, const std::string& name, const std::string& scope,
@@ -60,41 +60,38 @@ void list_automatic_changes(ApplyContext& context, const std::string& actor, con
   }
 }
 
-struct CreatedAccessKey {
-  std::string id;
-  std::vector<Scope> scopes;
-  bool for_pipeline = false;
-};
-
-std::vector<CreatedAccessKey> find_keys_created_by(ApplyContext& context, const std::string& user) {
-  std::vector<CreatedAccessKey> keys;
+// The valid keys, with the members that decide what they depend on.
+std::vector<AccessKey> find_keys_created_by(ApplyContext& context, const std::string& user) {
+  std::vector<AccessKey> keys;
   Rows rows = context.db.query(
-      "SELECT id, environment, applications, role <> 'viewer' FROM access_key WHERE created_by = ? AND revoked = 0 AND "
-      "(expires IS NULL OR expires > ?) ORDER BY id",
+      "SELECT id, applications, environment, role, secrets, delegated FROM access_key WHERE created_by = ? AND revoked "
+      "= 0 AND (expires IS NULL OR expires > ?) ORDER BY id",
       user, context.command.time_ms());
   while (rows.next()) {
     keys.push_back({.id = rows.text(0),
-                    .scopes = scopes_of_key(rows.text(1), LinesCodec::parse(rows.view(2))),
-                    .for_pipeline = rows.flag(3)});
+                    .applications = LinesCodec::parse(rows.view(1)),
+                    .environment = rows.text(2),
+                    .role = parse_role(rows.view(3)).value_or(Role::viewer),
+                    .secrets = rows.flag(4),
+                    .delegated = rows.flag(5)});
   }
   return keys;
 }
 
 void list_created_keys(ApplyContext& context, const std::string& user, const PermissionLoss& loss) {
-  std::vector<CreatedAccessKey> keys = find_keys_created_by(context, user);
-  std::erase_if(keys, [&](const CreatedAccessKey& key) {
-    return std::ranges::none_of(key.scopes, [&](const Scope& scope) {
-      return loss.includes(Permission::manage_keys, scope.environment, scope.application);
-    });
-  });
-  for (const CreatedAccessKey& key : keys) {
+  std::vector<AccessKey> keys = find_keys_created_by(context, user);
+  const auto is_lost = [&](Permission permission, const Scope& scope) {
+    return loss.includes(permission, scope.environment, scope.application);
+  };
+  std::erase_if(keys, [&](const AccessKey& key) { return !lacks_permission_for(key, is_lost); });
+  for (const AccessKey& key : keys) {
     std::string scopes;
-    for (const Scope& scope : key.scopes)
+    for (const Scope& scope : scopes_of_key(key.environment, key.applications))
       scopes += (scopes.empty() ? "" : ",") + dependent_scope(scope.environment, scope.application);
-    list_dependent(context, "access_key", key.id, scopes, key.for_pipeline ? loss.pipeline_keys : "kept");
+    list_dependent(context, "access_key", key.id, scopes, key.depends_on_creator() ? loss.dependent_keys : "kept");
   }
-  for (const CreatedAccessKey& key : keys) {
-    if (key.for_pipeline) list_automatic_changes(context, "key:" + key.id, {.schedules = loss.schedules});
+  for (const AccessKey& key : keys) {
+    if (key.depends_on_creator()) list_automatic_changes(context, "key:" + key.id, {.schedules = loss.schedules});
   }
 }
 
@@ -133,7 +130,7 @@ void cancel_schedules_of(ApplyContext& context, const std::string& actor, std::s
 void list_dependents_of_user(ApplyContext& context, const std::string& user, UserEnd end) {
   const std::string_view effect = end == UserEnd::deleted ? "ended" : "paused";
   list_dependent(context, "sessions", user, "", "ended");
-  list_dependents(context, user, {.pipeline_keys = effect, .approvals = effect});
+  list_dependents(context, user, {.dependent_keys = effect, .approvals = effect});
 }
 
 void list_dependents_of_key(ApplyContext& context, const std::string& id) {
@@ -155,8 +152,8 @@ void list_dependents_of_grant(ApplyContext& context, const std::string& user, co
 
 void end_dependents_of_user(ApplyContext& context, const std::string& user, UserEnd end) {
   const bool is_deleted = end == UserEnd::deleted;
-  for (const CreatedAccessKey& key : find_keys_created_by(context, user)) {
-    if (!key.for_pipeline) continue;
+  for (const AccessKey& key : find_keys_created_by(context, user)) {
+    if (!key.depends_on_creator()) continue;
     if (is_deleted) {
       context.db.run("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.revision(), key.id);
       context.audit_change("key.revoke", key.id, R"({"revoked":false})", R"({"revoked":true})");

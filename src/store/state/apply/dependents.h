@@ -3,14 +3,16 @@
 //                                   deleted, revoked    disabled    the role for it is revoked
 //   logins, watches, streams        ended               ended       (each read is authorised)
 //   keys for pipelines              ended               paused      paused
-//   keys of applications            kept                kept        kept
+//   delegated keys (role keys)      ended               paused      paused
+//   other keys of applications      kept                kept        kept
 //   subscriptions                   paused              paused      paused
 //   subscriptions for refreshes     kept                kept        kept
 //   scheduled publishes             ended               ended       paused
 //   approvals                       ended               paused      paused
 //   automatic gray steps            paused              paused      paused
 //
-// What running applications need is kept. A pause is not stored: it follows from the state and the grants of the user.
+// What administrators have set up for running applications is kept.
+// A pause is not stored: it follows from the state and the grants of the user.
 #pragma once
 
 #include <string>

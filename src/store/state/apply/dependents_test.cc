@@ -105,6 +105,28 @@ TEST_F(Dependents, EndWithADeletedUserUnlessApplicationsNeedThem) {
   EXPECT_FALSE(chat().paused);
 }
 
+TEST_F(Dependents, DelegatedKeyNeedsEachPermissionOfItsCreator) {
+  done(commands.put_user("sun"));
+  for (const char* role : {"viewer", "secrets", "keys"})
+    done(commands.grant("sun", role));
+  log::Command command = create_key("ck_sun", "");
+  command.set_actor("sun");
+  command.mutable_create_access_key()->set_delegated(true);
+  done(command);
+  const auto key = [&] { return state->identity().value().keys.at(2); };
+  for (const char* role : {"viewer", "secrets", "keys"}) {
+    EXPECT_FALSE(key().paused) << role;
+    EXPECT_THAT(dependents_after(commands.grant("sun", role, "", true)),
+                ElementsAre("access_key ck_sun (*/shop) paused"));
+    EXPECT_TRUE(key().paused) << role;
+    done(commands.grant("sun", role));
+  }
+  log::Command deletion = commands.make();
+  deletion.mutable_delete_user()->set_name("sun");
+  done(deletion);
+  EXPECT_TRUE(key().revoked);
+}
+
 TEST_F(Dependents, PauseWhileTheirUserLacksTheRole) {
   done(commands.grant("li", "admin", "prod"));
   const Revision before = chat().revision;

@@ -29,6 +29,8 @@ bool is_granted(Database& database, const std::vector<Grant>& grants, Permission
                                             std::string(application), department)
                                      .next();
   };
+  if (permission == Permission::reveal && !is_granted(database, grants, Permission::read, environment, application))
+    return false;
   return std::ranges::any_of(grants, [&](const Grant& grant) {
     return allows(grant.role, permission) && covers(grant.scope.environment, environment) &&
            covers(grant.scope.application, application) && covers_department(grant.scope.department);

@@ -35,7 +35,8 @@ constexpr auto kAccessKeyTable = table_of<AccessKey, 1>(
     column<LinesCodec>("addresses", &AccessKey::addresses), column("expires", &AccessKey::expires),
     column("revoked", &AccessKey::revoked), column("created_by", &AccessKey::created_by),
     column("created", &AccessKey::created), column("revision", &AccessKey::revision),
-    column<RoleCodec>("role", &AccessKey::role), column("secrets", &AccessKey::secrets));
+    column<RoleCodec>("role", &AccessKey::role), column("secrets", &AccessKey::secrets),
+    column("delegated", &AccessKey::delegated));
 
 Result<std::vector<User>> load_users(Database& database) {
   std::vector<User> users = all_rows<kUserTable, "ORDER BY name">(database);
@@ -56,12 +57,16 @@ Result<std::vector<User>> load_users(Database& database) {
 
 std::vector<AccessKey> load_keys(Database& database) {
   std::vector<AccessKey> keys = all_rows<kAccessKeyTable, "ORDER BY id">(database);
+  std::unordered_map<std::string, std::vector<Grant>> grants;
   for (AccessKey& key : keys) {
-    const auto creator_lacks = [&](const Scope& scope) {
-      return lacks_permission(database, key.created_by, Permission::manage_keys, scope.environment, scope.application);
+    if (key.revoked || !key.depends_on_creator()) continue;
+    const auto [of_creator, is_new] = grants.try_emplace(key.created_by);
+    if (is_new) of_creator->second = grants_of(database, key.created_by);
+    const auto lacks = [&](Permission permission, const Scope& scope) {
+      return !is_granted(database, of_creator->second, permission, scope.environment, scope.application);
     };
-    key.paused = key.role != Role::viewer && !key.revoked &&
-                 std::ranges::any_of(scopes_of_key(key.environment, key.applications), creator_lacks);
+    key.paused =
+        lacks_permission_for(key, lacks) && database.query("SELECT 1 FROM user WHERE name = ?", key.created_by).next();
   }
   return keys;
 }

@@ -83,14 +83,16 @@ struct RoleText {
   Role role;
   std::string_view description;
 };
-constexpr std::array<RoleText, 6> kRoles{
-    {{Role::admin, "Has all permissions in its scope; the only role that can see the content of secret configs"},
+constexpr std::array<RoleText, 8> kRoles{
+    {{Role::admin, "Has all permissions in its scope"},
      {Role::publisher, "Reads, edits drafts, publishes, rolls back, imports and deletes configs"},
      {Role::developer, "Reads configs and edits drafts, which a publisher publishes"},
      {Role::operator_, "Operates the cluster and its backups and reads the audit records; reads no configs"},
      {Role::viewer, "Reads published configs and their history"},
      {Role::emergency,
-      "Together with the role publisher: publishes without approvals and in freeze times, with a reason"}}};
+      "Together with the role publisher: publishes without approvals and in freeze times, with a reason"},
+     {Role::secrets, "Together with a role that reads: sees secret configs and encrypted values"},
+     {Role::keys, "Together with another role: creates access keys with at most these permissions, and revokes them"}}};
 
 Result<contract::Roles> list_roles(Context& context, const Call& call, contract::Nothing) {
   TRYV(service::require_login(context, call, "role.list"));

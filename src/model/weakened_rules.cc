@@ -1,0 +1,31 @@
+#include "model/weakened_rules.h"
+
+#include <algorithm>
+
+namespace cc {
+namespace {
+
+bool has_same_times(const Freeze& a, const Freeze& b) {
+  if (!a.weekly || !b.weekly) return !a.weekly && !b.weekly && a.from == b.from && a.until == b.until;
+  return a.weekly->from == b.weekly->from && a.weekly->until == b.weekly->until && a.weekly->zone == b.weekly->zone;
+}
+
+}  // namespace
+
+std::vector<std::string> weakened_rules(const Environment& before, const Environment& after, Wall now) {
+  const auto is_lifted = [&](const Freeze& freeze) {
+    return (freeze.weekly || freeze.until > now) &&
+           std::ranges::none_of(after.freezes, [&](const Freeze& kept) { return has_same_times(freeze, kept); });
+  };
+  const auto is_accepted = [&](const std::string& code) {
+    return std::ranges::none_of(after.refuse_warnings,
+                                [&](const std::string& kept) { return kept == code || kept == "all"; });
+  };
+  std::vector<std::string> rules;
+  if (after.approvals < before.approvals) rules.emplace_back("approvals");
+  if (std::ranges::any_of(before.freezes, is_lifted)) rules.emplace_back("freezes");
+  if (std::ranges::any_of(before.refuse_warnings, is_accepted)) rules.emplace_back("refuse_warnings");
+  return rules;
+}
+
+}  // namespace cc

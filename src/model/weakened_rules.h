@@ -1,0 +1,15 @@
+// Which rules of an environment a change makes weaker.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "model/types.h"
+
+namespace cc {
+
+// Of "approvals", "freezes" and "refuse_warnings", those that permit more afterwards. Freeze times that are over at
+// `now` do not count; one that is replaced by another does.
+std::vector<std::string> weakened_rules(const Environment& before, const Environment& after, Wall now);
+
+}  // namespace cc
