@@ -13,6 +13,8 @@ export const roleTexts = defineTexts("roles", {
     operator: "Operator",
     admin: "Administrator",
     emergency: "Emergency",
+    secrets: "Secrets",
+    keys: "Access keys",
   },
   zh: {
     viewer: "只读",
@@ -21,6 +23,8 @@ export const roleTexts = defineTexts("roles", {
     operator: "运维",
     admin: "管理员",
     emergency: "紧急发布",
+    secrets: "查看机密",
+    keys: "访问密钥",
   },
 });
 

@@ -65,6 +65,7 @@ std::vector<AccessKey> load_keys(Database& database) {
     const auto lacks = [&](Permission permission, const Scope& scope) {
       return !is_granted(database, of_creator->second, permission, scope.environment, scope.application);
     };
+    // A creator without a row has no permissions to lose: the keys of a deleted user were revoked.
     key.paused =
         lacks_permission_for(key, lacks) && database.query("SELECT 1 FROM user WHERE name = ?", key.created_by).next();
   }
