@@ -244,6 +244,7 @@ CREATE TABLE gray_release (
   reviewed INTEGER NOT NULL DEFAULT 0,        -- the revision of these contents
   content_id INTEGER NOT NULL DEFAULT 0,      -- equal for equal contents of a config: instances are notified of a change
   steps_by TEXT NOT NULL DEFAULT '',          -- the user or access key that set or resumed the steps; '': no steps
+  started_by TEXT NOT NULL DEFAULT '',        -- `author` wrote the content
   was_read INTEGER NOT NULL DEFAULT 0,        -- an instance has read this content, from any node
   PRIMARY KEY (key, name)
 ) STRICT;

@@ -402,6 +402,14 @@ ReleasePtr GrayReleases::find(std::string_view name) const {
   return at == contents_.end() ? nullptr : *at;
 }
 
+bool GrayReleases::is_published_now(std::string_view name, Revision content) const {
+  const GrayHistory::Generation& newest = history_.newest();
+  for (std::size_t i = 0; i < contents_.size(); ++i) {
+    if (contents_[i]->gray_name == name && newest.assignments[i].content == content) return false;
+  }
+  return content == newest.main;
+}
+
 GrayReleases::Choice GrayReleases::choose(const InstanceIdentity& who) const {
   std::array<signed char, kMostRules> known{};  // 0 if not evaluated yet
   const auto place_in = [&](const GrayHistory::Generation& generation) {
@@ -445,6 +453,13 @@ Revision GrayReleases::revision_for(Revision main, const InstanceIdentity& who) 
   if (who.sees == Sees::main) return main;
   if (who.sees == Sees::any || (who.sees == Sees::unlabelled && has_labels_)) return changed();
   return history_.generations()[choose(who).generation].revision;
+}
+
+Revision gray_content_id(const Release& release) {
+  if (release.gray_name.empty() || !is_given(release)) return 0;
+  const std::string_view rest =
+      std::string_view(release.etag).substr(release.etag.find(kTagOfGray) + kTagOfGray.size());
+  return parse_uint(rest.substr(0, rest.find_first_not_of("0123456789")), "content").value_or(0);
 }
 
 // --- steps ---

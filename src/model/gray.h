@@ -139,6 +139,10 @@ class GrayReleases {
   std::shared_ptr<const GrayReleases> with_contents(std::vector<ReleasePtr> contents) const;
   ReleasePtr find(std::string_view name) const;  // null if there is none
 
+  // Whether the content that an instance got from the gray release `name` is now the published one, and no longer that
+  // of this gray release. Such an instance is not notified. `content`: gray_content_id() of its release.
+  bool is_published_now(std::string_view name, Revision content) const;
+
   // The revision of the newest change for any instance.
   Revision changed() const { return history_.newest().revision; }
   // The release for the instance; `main` is the published release. Its revision is that of the change that gave it to
@@ -173,6 +177,8 @@ inline constexpr std::string_view kTagOfGray = "-g";
 inline bool is_given(const Release& release) {
   return release.etag.contains(kTagOfGray);
 }
+// GrayRelease::content_id of a gray release that an instance gets; 0 for other releases.
+Revision gray_content_id(const Release& release);
 
 // The automatic steps of a gray release.
 struct GraySteps {
@@ -214,6 +220,7 @@ struct GrayRelease {
   Revision content_revision = 0;  // of the commit that gave it this content, which was checked then
   Revision content_id = 0;        // identifies the content for instances: equal contents of a config have the same one
   Wall started{};
+  std::string started_by{};  // the user or access key that started it; `author` wrote its content
   GraySteps steps{};
   std::string steps_by{};                    // the user or access key whose permissions the steps need
   Wall due{};                                // time at which the current step ends; 0 if there is none

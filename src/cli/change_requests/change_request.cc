@@ -195,6 +195,16 @@ std::string request_text(const ChangeRequestWithContent& shown) {
   return text + "\n" + events_text(shown.events);
 }
 
+// The event that has paused or abandoned the latest gray release of the current contents; null if there is none.
+const ReviewEvent* stop_of_gray_release(const ChangeRequestWithContent& shown) {
+  const ReviewEvent* stop = nullptr;
+  for (const ReviewEvent& each : shown.events) {
+    if (each.what.starts_with("gray") && each.revision == shown.request.revision)
+      stop = each.what == "gray" ? nullptr : &each;
+  }
+  return stop;
+}
+
 // The command that an open change request needs next.
 std::string next_command(const ChangeRequestWithContent& shown) {
   const ChangeRequest& request = shown.request;
@@ -203,6 +213,9 @@ std::string next_command(const ChangeRequestWithContent& shown) {
       return translated("to update it: config-center change update {} {} --file FILE", request.number,
                         config.key.to_string());
     }
+  }
+  if (const ReviewEvent* const stop = stop_of_gray_release(shown)) {
+    return translated("its gray release was stopped ({}); check the cause before you publish it", visible(stop->text));
   }
   return is_approved(request) ? translated("to publish it: config-center change publish {} --if-match {}",
                                            request.number, request.revision)

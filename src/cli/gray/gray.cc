@@ -166,10 +166,11 @@ Result<> list_gray(Session& session, const GrayOptions& options) {
   }
   return session.print(found.json.at("items"), [&]() -> std::string {
     if (found.items.empty()) return translated("no gray releases\n");
-    Table table(columns({"KEY", "NAME", "PERCENT", "OF", "INSTANCES", "NEXT", "STARTED", "AUTHOR", "COMMENT"}));
+    Table table(
+        columns({"KEY", "NAME", "PERCENT", "OF", "INSTANCES", "NEXT", "STARTED", "STARTED BY", "AUTHOR", "COMMENT"}));
     for (const ShownGrayRelease& each : found.items) {
       table.add(cells(each.key, each.name, percent_text(each.rule.share()), audience(each.rule), each.instances,
-                      next_of(each), each.started, each.author, each.comment));
+                      next_of(each), each.started, each.started_by, each.author, each.comment));
     }
     return table_text(table);
   });

@@ -164,7 +164,7 @@ Record describe(Of<ReviewEvent> of) {
       of, {.name = "ReviewEvent"}, member<&T::time>("time"), member<&T::user>("user"),
       member<&T::what>("what", "fail: it could not be published at the scheduled time; text contains the reason")
           .schema(R"({"enum": ["open", "update", "comment", "approve", "send_back", "schedule", "unschedule",
-                                         "gray", "fail", "publish", "withdraw"]})"),
+                                         "gray", "gray_hold", "gray_abandon", "fail", "publish", "withdraw"]})"),
       member<&T::revision>("revision", "The revision of the contents at that time"), member<&T::text>("text").if_set(),
       member<&T::key>("key", "The config to which a comment refers").if_set(),
       member<&T::line>("line", "The line of its new content").if_set().schema(kFromOne));

@@ -186,7 +186,9 @@ Record describe(Of<GrayRelease> of) {
                 member<&T::md5>("md5", "Empty for a secret config without permission to see it"),
                 member<&T::sha256>("sha256"),
                 member<&T::base_version>("base_version", "The published version when this content was set"),
-                member<&T::author>("author"), member<&T::comment>("comment"), member<&T::started>("started"),
+                member<&T::author>("author", "The author of the content"), member<&T::comment>("comment"),
+                member<&T::started>("started"),
+                member<&T::started_by>("started_by", "The user or access key that started it").if_set(),
                 member<&T::revision>("revision", "The revision of its latest change").schema(kFromOne),
                 member<&T::held>("held", "Whether its automatic steps are paused until they are resumed"),
                 member<&T::change_request>(
@@ -214,7 +216,7 @@ Record describe(Of<ShownGrayRelease> of) {
          "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
          "sha256": "c0b9dc8a9b2d8b9d3c0cd0b9d7d7a2c70f6d1f8a47ad6b9e2f27f8a8f0f2b0c3", "base_version": 3,
          "author": "li", "comment": "larger pool", "started": "2026-01-02T03:04:05.678Z", "revision": 51,
-         "held": false, "instances": 2})"},
+         "started_by": "wang", "held": false, "instances": 2})"},
       base<GrayRelease>(of),
       member<&T::instances>(
           "instances",

@@ -139,6 +139,27 @@ std::size_t give_mail(char* to, std::size_t, std::size_t size, void* data) {
   return given;
 }
 
+// libcurl does not report the recipients that a mail server refuses, except in its trace of the SMTP commands.
+struct RecipientTrace {
+  std::string asked{};  // the recipient whose reply comes next
+  std::vector<RefusedRecipient> refused{};
+
+  static int take(CURL*, curl_infotype type, char* bytes, std::size_t size, void* data) {
+    constexpr std::string_view kCommand = "RCPT TO:<";
+    auto& self = *static_cast<RecipientTrace*>(data);
+    const std::string_view line(bytes, size);
+    if (type == CURLINFO_HEADER_OUT && line.starts_with(kCommand)) {
+      self.asked = line.substr(kCommand.size(), line.rfind('>') - kCommand.size());
+    } else if (type == CURLINFO_HEADER_IN && !self.asked.empty()) {
+      if (!line.starts_with('2'))
+        self.refused.push_back(
+            {.address = self.asked, .reply = std::string(line.substr(0, line.find_first_of("\r\n")))});
+      self.asked.clear();
+    }
+    return 0;
+  }
+};
+
 void set_connection_options(CURL* c, const Options& options) {
   const auto timeout = static_cast<long>(options.timeout.count());
   curl_easy_setopt(c, CURLOPT_NOSIGNAL, 1L);
@@ -297,7 +318,13 @@ Transfer Client::mail(const MailServer& server, const Mail& mail, const Options&
   curl_easy_setopt(c, CURLOPT_UPLOAD, 1L);
   curl_easy_setopt(c, CURLOPT_READFUNCTION, &give_mail);
   curl_easy_setopt(c, CURLOPT_READDATA, &rest);
-  return perform(c, server.url, options);
+  RecipientTrace trace;
+  curl_easy_setopt(c, CURLOPT_DEBUGFUNCTION, &RecipientTrace::take);
+  curl_easy_setopt(c, CURLOPT_DEBUGDATA, &trace);
+  curl_easy_setopt(c, CURLOPT_VERBOSE, 1L);
+  Transfer done = perform(c, server.url, options);
+  done.refused = std::move(trace.refused);
+  return done;
 }
 
 }  // namespace cc::curl

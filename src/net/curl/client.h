@@ -81,10 +81,16 @@ struct Options {
 
 enum class Failure { none, invalid_url, unknown_host, unreadable_ca_file, untrusted, timeout, too_large, other };
 
+struct RefusedRecipient {
+  std::string address{};
+  std::string reply{};  // "550 no such user"
+};
+
 struct Transfer {
   Response response{};  // what has arrived, also after a failure; at most Options::most_body of the body
   Failure failure = Failure::none;
-  std::string cause{};  // in the words of libcurl
+  std::string cause{};                      // in the words of libcurl
+  std::vector<RefusedRecipient> refused{};  // of a mail, which fails only if all are refused
 };
 
 // Keeps its connection for the next request. Not thread-safe.

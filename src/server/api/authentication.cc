@@ -179,6 +179,7 @@ void record_client(service::Context& context, const http::Request& request, cons
                            .version = release.version,
                            .revision = release.revision,
                            .gray = release.gray_name,
+                           .gray_content = gray_content_id(release),
                            .who = who != nullptr ? *who : instance_of(request),
                            .seen = now},
                           session.instance_owner());

@@ -2,15 +2,20 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
+#include <utility>
 
+#include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "server/notifications/detail_lines.h"
+#include "server/notifications/public_details.h"
 
 namespace cc::notifications {
 namespace {
 
-constexpr std::size_t kLongestName = 200, kLongestComment = 500, kLongestTitle = 120, kNamedConfigs = 5;
+constexpr std::size_t kLongestComment = 500, kLongestTitle = 120;
 
 struct Wording {
   std::string_view action, english, chinese;  // {} is replaced by the target
@@ -23,8 +28,12 @@ constexpr auto kWordings = std::to_array<Wording>({
     {"config.restore", "restored the configs of {} from a backup", "从备份恢复了 {} 的配置"},
     {"draft.save", "saved a draft of {}", "保存了 {} 的草稿"},
     {"draft.discard", "discarded the draft of {}", "丢弃了 {} 的草稿"},
+    {"draft.promote", "prepared a draft of {} from another environment", "从其他环境同步了 {} 的草稿"},
     {"gray.start", "started a gray release of {}", "开始了 {} 的灰度发布"},
     {"gray.change", "changed the gray release of {}", "修改了 {} 的灰度发布"},
+    {"gray.hold", "paused the gray release of {}", "暂停了 {} 的灰度发布"},
+    {"gray.resume", "resumed the gray release of {}", "恢复了 {} 的灰度发布"},
+    {"gray.wait", "cannot continue the gray release of {}", "暂时无法推进 {} 的灰度发布"},
     {"gray.promote", "promoted the gray release of {}", "全量发布了 {} 的灰度版本"},
     {"gray.abandon", "abandoned the gray release of {}", "放弃了 {} 的灰度发布"},
     {"change_request.open", "opened the change request {}", "提交了变更申请 {}"},
@@ -32,10 +41,17 @@ constexpr auto kWordings = std::to_array<Wording>({
     {"change_request.comment", "commented on the change request {}", "评论了变更申请 {}"},
     {"change_request.approve", "approved the change request {}", "批准了变更申请 {}"},
     {"change_request.send_back", "sent back the change request {}", "退回了变更申请 {}"},
+    {"change_request.resolve", "resolved a thread of the change request {}", "解决了变更申请 {} 的一个讨论"},
+    {"change_request.unresolve", "reopened a thread of the change request {}", "重新打开了变更申请 {} 的一个讨论"},
+    {"change_request.schedule", "scheduled the publish of the change request {}", "设置了变更申请 {} 的定时发布"},
+    {"change_request.fail", "could not publish the change request {} at its scheduled time", "未能定时发布变更申请 {}"},
     {"change_request.unschedule", "cancelled the scheduled publish of the change request {}",
      "取消了变更申请 {} 的定时发布"},
     {"change_request.withdraw", "withdrew the change request {}", "撤回了变更申请 {}"},
     {"change_request.gray", "published the change request {} for some instances", "对部分实例发布了变更申请 {}"},
+    {"change_request.gray_hold", "paused the gray release of the change request {}", "暂停了变更申请 {} 的灰度发布"},
+    {"change_request.gray_abandon", "abandoned the gray release of the change request {}",
+     "放弃了变更申请 {} 的灰度发布"},
     {"change_request.publish", "published the change request {}", "发布了变更申请 {}"},
     {"schema.put", "saved the schema {}", "保存了 Schema {}"},
     {"schema.delete", "deleted the schema {}", "删除了 Schema {}"},
@@ -43,7 +59,9 @@ constexpr auto kWordings = std::to_array<Wording>({
     {"mapping.delete", "deleted the mapping {}", "删除了名称映射 {}"},
     {"environment.create", "created the environment {}", "创建了环境 {}"},
     {"environment.update", "changed the environment {}", "修改了环境 {}"},
+    {"environment.weaken", "weakened the rules of the environment {}", "放宽了环境 {} 的规则"},
     {"environment.delete", "deleted the environment {}", "删除了环境 {}"},
+    {"environment_keys.update", "changed the environment-specific keys of {}", "修改了 {} 的环境专属键"},
     {"application.create", "created the application {}", "创建了应用 {}"},
     {"application.update", "changed the application {}", "修改了应用 {}"},
     {"application.delete", "deleted the application {}", "删除了应用 {}"},
@@ -63,48 +81,36 @@ constexpr auto kWordings = std::to_array<Wording>({
     {"subscription.create", "created the subscription {}", "创建了订阅 {}"},
     {"subscription.update", "changed the subscription {}", "修改了订阅 {}"},
     {"subscription.delete", "deleted the subscription {}", "删除了订阅 {}"},
+    {"subscription.retry", "retried messages of the subscription {}", "重发了订阅 {} 的消息"},
     {"subscription.test", "tests the subscription {}", "测试了订阅 {}"},
 });
 
 // After a restore, the targets are applications.
 bool is_of_configs(const AuditRecord& record) {
-  return record.action.starts_with("config.") && record.action != "config.restore";
+  return (record.action.starts_with("config.") && record.action != "config.restore") ||
+         record.action.starts_with("gray.") || record.action.starts_with("draft.");
 }
 
-// The scope that contains all of them: "prod/shop".
-std::string common_place(std::span<const Change> changes) {
-  std::string common = changes.front().record.target;
-  common.resize(common.rfind('/') == std::string::npos ? 0 : common.rfind('/') + 1);
-  for (const Change& each : changes) {
-    while (!common.empty() && !each.record.target.starts_with(common)) {
-      common.pop_back();
-      common.resize(common.rfind('/') == std::string::npos ? 0 : common.rfind('/') + 1);
-    }
-  }
-  return common;
+// "a.yaml, b.yaml, …", each without its first `skipped` bytes.
+std::string targets_of(const Change& change, std::size_t skipped) {
+  std::string names = on_one_line(change.record.target.substr(skipped));
+  for (const std::string& each : change.other_targets)
+    names += ", " + on_one_line(each.substr(skipped));
+  return change.count > change.other_targets.size() + 1 ? names + ", …" : names;
 }
 
 // "3 configs in prod/shop/default: a.yaml, b.yaml, c.yaml"
-std::string several_configs(std::span<const Change> changes, Language language) {
-  const std::string place = common_place(changes);
-  std::string names;
-  for (const Change& each : changes.first(std::min(changes.size(), kNamedConfigs)))
-    names += (names.empty() ? "" : ", ") + printable(each.record.target.substr(place.size()), kLongestName);
-  const std::string_view where = std::string_view(place).substr(0, place.empty() ? 0 : place.size() - 1);
-  if (changes.size() > kNamedConfigs) names += ", …";
-  if (language == Language::chinese) {
-    return where.empty() ? fmt::format("{} 个配置：{}", changes.size(), names)
-                         : fmt::format("{} 中的 {} 个配置：{}", where, changes.size(), names);
+std::string several_configs(const Change& change, Language language) {
+  const std::string common = change.record.target.substr(0, change.common_prefix);
+  const std::size_t slash = common.rfind('/');
+  const bool chinese = language == Language::chinese;
+  if (slash == std::string::npos) {
+    return chinese ? fmt::format("{} 个配置：{}", change.count, targets_of(change, 0))
+                   : fmt::format("{} configs: {}", change.count, targets_of(change, 0));
   }
-  return where.empty() ? fmt::format("{} configs: {}", changes.size(), names)
-                       : fmt::format("{} configs in {}: {}", changes.size(), where, names);
-}
-
-std::string several_others(std::span<const Change> changes) {
-  std::string names;
-  for (const Change& each : changes.first(std::min(changes.size(), kNamedConfigs)))
-    names += (names.empty() ? "" : ", ") + printable(each.record.target, kLongestName);
-  return changes.size() > kNamedConfigs ? names + ", …" : names;
+  const std::string where = on_one_line(common.substr(0, slash)), names = targets_of(change, slash + 1);
+  return chinese ? fmt::format("{} 中的 {} 个配置：{}", where, change.count, names)
+                 : fmt::format("{} configs in {}: {}", change.count, where, names);
 }
 
 std::string version_text(const Change& change, Language language) {
@@ -117,54 +123,86 @@ std::string version_text(const Change& change, Language language) {
   return chinese ? fmt::format("，版本 {}", change.version) : fmt::format(", version {}", change.version);
 }
 
-std::string sentence_of(std::span<const Change> changes, Language language) {
-  const Change& first = changes.front();
-  const AuditRecord& record = first.record;
+// Some actions have several wordings.
+std::string_view wording_for(const AuditRecord& record) {
+  if (weakens_rules(record)) return "environment.weaken";
+  if (record.action != "gray.change") return record.action;
+  const bool is_held = public_details(record.action, record.after).contains("held");
+  const bool was_held = public_details(record.action, record.before).contains("held");
+  if (is_held == was_held || emergency_of(record).is_one) return record.action;  // new content pauses the steps
+  return is_held ? "gray.hold" : "gray.resume";
+}
+
+// "published prod/shop/default/a.yaml, version 7"
+std::string deed_of(const Change& change, Language language) {
+  const AuditRecord& record = change.record;
+  const std::string what =
+      change.count > 1 && is_of_configs(record) ? several_configs(change, language) : targets_of(change, 0);
+  const auto wording = std::ranges::find(kWordings, wording_for(record), &Wording::action);
+  const std::string done =
+      wording == kWordings.end()
+          ? fmt::format("{} {}", on_one_line(record.action), what)
+          : fmt::format(fmt::runtime(language == Language::chinese ? wording->chinese : wording->english), what);
+  return change.count == 1 ? done + version_text(change, language) : done;
+}
+
+// Which change of a commit gives the sentence: the one that has caused the others. 0 is the highest.
+int rank_of(const Change& change) {
+  const std::string& action = change.record.action;
+  if (action == "change_request.unschedule") return 3;
+  if (action.starts_with("change_request.") || action == "cluster.restore") return 0;
+  if (action.starts_with("config.") || makes_version(change.record)) return 1;
+  if (action == "application.create" || action == "cluster.create") return 4;
+  return 2;
+}
+
+// Removes the member, and returns its text; "" if there is none.
+std::string take_text(boost::json::object& details, std::string_view member) {
+  const boost::json::value* const found = details.if_contains(member);
+  std::string text = found != nullptr && found->is_string() ? std::string(found->get_string()) : std::string();
+  details.stable_erase(member);
+  return text;
+}
+
+// The texts of people and guards, the most important one first.
+std::vector<std::string> take_remarks(const Change& change, boost::json::object& details) {
+  std::vector<std::string> remarks;
+  const auto add = [&](const std::string& text) {
+    std::string line = on_one_line(text, kLongestComment);
+    if (!line.empty() && std::ranges::find(remarks, line) == remarks.end()) remarks.push_back(std::move(line));
+  };
+  add(change.comment);
+  for (const std::string_view member : {"held_because", "text", "why", "reason", "comment"})
+    add(take_text(details, member));
+  add(change.emergency.reason);
+  return remarks;
+}
+
+// `commit`: the changes of one commit.
+Entry entry_of(std::span<const Change> commit, Language language, std::string_view console_url) {
   const bool chinese = language == Language::chinese;
-  const std::string what = changes.size() == 1     ? printable(record.target, kLongestName)
-                           : is_of_configs(record) ? several_configs(changes, language)
-                                                   : several_others(changes);
-  const auto wording = std::ranges::find(kWordings, record.action, &Wording::action);
-  const std::string done = wording == kWordings.end()
-                               ? fmt::format("{} {}", printable(record.action, kLongestName), what)
-                               : fmt::format(fmt::runtime(chinese ? wording->chinese : wording->english), what);
-  std::string sentence = fmt::format("{} {}{}", printable(record.actor, kLongestName), done,
-                                     changes.size() == 1 ? version_text(first, language) : "");
-  if (first.emergency.is_one) sentence = (chinese ? "【紧急】" : "EMERGENCY: ") + sentence;
-  return sentence;
-}
-
-std::string detail_of(const ChangedKey& key) {
-  if (!key.before) return fmt::format("+ {}: {}", printable(key.key, kLongestName), key.after.value_or(""));
-  if (!key.after) return fmt::format("- {}: {}", printable(key.key, kLongestName), *key.before);
-  if (*key.before == *key.after) return fmt::format("{}: {}", printable(key.key, kLongestName), *key.after);
-  return fmt::format("{}: {} → {}", printable(key.key, kLongestName), *key.before, *key.after);
-}
-
-// Comments can have several lines.
-std::string on_one_line(std::string text) {
-  std::ranges::replace_if(text, [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
-  return printable(trim(text), kLongestComment);
-}
-
-Entry entry_of(std::span<const Change> changes, Language language, std::string_view console_url) {
-  const Change& first = changes.front();
-  Entry entry{.sentence = sentence_of(changes, language),
-              .comment = on_one_line(first.comment.empty() ? first.emergency.reason : first.comment),
-              .details = {},
-              .url = url_of(first.record, console_url)};
-  if (changes.size() > 1) return entry;
-  for (const ChangedKey& key : first.keys)
-    entry.details.push_back(detail_of(key));
-  if (first.more_keys != 0) entry.details.push_back(more_text(first.more_keys, language));
+  const Change& main = *std::ranges::min_element(commit, {}, rank_of);
+  boost::json::object details = public_details(main.record.action, main.record.after);
+  Entry entry{.sentence = fmt::format("{} {}", on_one_line(main.record.actor), deed_of(main, language)),
+              .url = url_of(main.record, console_url)};
+  if (main.emergency.is_one) entry.sentence.insert(0, chinese ? "【紧急】" : "EMERGENCY: ");
+  if (const std::string title = take_text(details, "title"); !title.empty() && main.count == 1)
+    entry.sentence += (chinese ? "：" : ": ") + on_one_line(title);
+  entry.details = take_remarks(main, details);
+  if (!entry.details.empty()) {
+    entry.comment = std::move(entry.details.front());
+    entry.details.erase(entry.details.begin());
+  }
+  std::ranges::move(detail_lines(main, language), std::back_inserter(entry.details));
+  for (const Change& other : commit) {
+    if (&other == &main) continue;
+    entry.details.push_back(deed_of(other, language));
+    std::ranges::move(key_lines(other.keys, language), std::back_inserter(entry.details));
+  }
   return entry;
 }
 
 }  // namespace
-
-std::string more_text(std::size_t count, Language language) {
-  return language == Language::chinese ? fmt::format("… 另有 {} 项", count) : fmt::format("… and {} more", count);
-}
 
 std::string url_of(const AuditRecord& record, std::string_view console_url) {
   if (console_url.empty()) return {};
@@ -174,10 +212,15 @@ std::string url_of(const AuditRecord& record, std::string_view console_url) {
   const KeyParts parts = parts_of(record.target);
   const bool is_config = !parts.name.empty() && !parts.cluster.empty() && group != "schema";
   if (is_config) {
-    return fmt::format("{}/console/apps/{}/{}/{}/{}", console_url, percent_encode(parts.application),
+    const bool is_running =
+        group == "gray-release" && record.action != "gray.promote" && record.action != "gray.abandon";
+    return fmt::format("{}/console/apps/{}/{}/{}/{}{}", console_url, percent_encode(parts.application),
                        percent_encode(parts.environment), percent_encode(parts.cluster),
-                       percent_encode(parts.name, true));
+                       percent_encode(parts.name, true), is_running ? "?tab=gray" : "");
   }
+  if (group == "change-request")
+    return fmt::format("{}/console/changes/{}", console_url,
+                       percent_encode(record.target.substr(record.target.find('/') + 1)));
   if (record.action.starts_with("application."))
     return fmt::format("{}/console/apps/{}", console_url, percent_encode(record.target));
   return fmt::format("{}/console/audit?target={}", console_url, percent_encode(record.target));
@@ -187,10 +230,9 @@ Text text_of(std::span<const Change> changes, Language language, std::string_vie
   const bool chinese = language == Language::chinese;
   Text text{.title = {}, .entries = {}, .link = chinese ? "在控制台中查看" : "Open in the console"};
   while (!changes.empty()) {
-    const AuditRecord& first = changes.front().record;
-    const auto end = std::ranges::find_if(changes, [&](const Change& each) {
-      return each.record.revision != first.revision || each.record.action != first.action;
-    });
+    const Revision revision = changes.front().record.revision;
+    const auto end =
+        std::ranges::find_if(changes, [&](const Change& each) { return each.record.revision != revision; });
     const auto count = static_cast<std::size_t>(end - changes.begin());
     text.entries.push_back(entry_of(changes.first(count), language, console_url));
     changes = changes.subspan(count);

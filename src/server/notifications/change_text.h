@@ -15,7 +15,7 @@ namespace cc::notifications {
 struct Entry {
   std::string sentence{};
   std::string comment{};               // can be empty
-  std::vector<std::string> details{};  // changed keys
+  std::vector<std::string> details{};  // changed keys, other actions of the commit, members of the audit record
   std::string url{};                   // page in the console; empty: unknown
 };
 
@@ -26,11 +26,8 @@ struct Text {
   std::string link{};  // label for the URLs
 };
 
-// Changes of one commit with the same action are one entry. `console_url` is "" if it is unknown.
+// The changes of one commit are one entry. `console_url` is "" if it is unknown.
 Text text_of(std::span<const Change> changes, Language language, std::string_view console_url);
-
-// "and 3 more", for omitted entries.
-std::string more_text(std::size_t count, Language language);
 
 // The page of the console for a change; "" if there is none.
 std::string url_of(const AuditRecord& record, std::string_view console_url);

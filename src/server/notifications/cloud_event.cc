@@ -1,13 +1,13 @@
 #include "server/notifications/cloud_event.h"
 
-#include <algorithm>
-#include <array>
 #include <utility>
+#include <vector>
 
 #include <boost/json.hpp>
 
 #include "base/text/text.h"
 #include "server/notifications/change_text.h"
+#include "server/notifications/public_details.h"
 
 namespace cc::notifications {
 namespace {
@@ -21,63 +21,23 @@ json::object key_json(const ChangedKey& key) {
   return out;
 }
 
-// Members of audit records with names, or with texts that were written for other people. Other texts are not sent: an
-// error can quote a value of a config, and with a checksum a password can be guessed offline. "password" is only ever
-// "changed".
-constexpr auto kPublicDetails = std::to_array<std::string_view>({
-    "addresses",
-    "administrator",
-    "application",
-    "applications",
-    "approvals",
-    "author",
-    "backup",
-    "change_requests",
-    "color",
-    "comment",
-    "configs",
-    "department",
-    "description",
-    "display_name",
-    "environment",
-    "environments",
-    "events",
-    "form",
-    "format",
-    "freezes",
-    "from",
-    "gray",
-    "key",
-    "labels",
-    "language",
-    "name",
-    "owner",
-    "password",
-    "patterns",
-    "percent",
-    "publish_at",
-    "readers",
-    "reason",
-    "refuse_warnings",
-    "removed_grants",
-    "revoked_keys",
-    "role",
-    "status",
-    "text",
-    "time",
-    "title",
-    "user",
-});
+void add_keys(json::object& data, const ChangedKeys& keys) {
+  if (keys.first.empty()) return;
+  json::array all;
+  for (const ChangedKey& each : keys.first)
+    all.push_back(key_json(each));
+  data["changed_keys"] = std::move(all);
+  data["more_changed_keys"] = keys.more;
+}
 
-json::object public_details(const json::object& all) {
-  json::object kept;
-  for (const auto& member : all) {
-    const std::string_view name = member.key();
-    const json::value& value = member.value();
-    if (value.is_bool() || value.is_number() || std::ranges::find(kPublicDetails, name) != kPublicDetails.end())
-      kept[name] = value;
+json::array proposals_json(const std::vector<Proposal>& proposals) {
+  json::array all;
+  for (const Proposal& each : proposals) {
+    json::object one{{"key", each.key}, {"delete", each.remove}, {"new", each.is_new}, {"secret", each.secret}};
+    add_keys(one, each.keys);
+    all.push_back(std::move(one));
   }
-  return kept;
+  return all;
 }
 
 void add_config(json::object& data, const Change& change) {
@@ -92,13 +52,7 @@ void add_config(json::object& data, const Change& change) {
   data["comment"] = change.comment;
   if (change.version != 0) data["version"] = change.version;
   if (change.rolled_back_from) data["rolled_back_from"] = *change.rolled_back_from;
-  if (!change.keys.empty()) {
-    json::array keys;
-    for (const ChangedKey& each : change.keys)
-      keys.push_back(key_json(each));
-    data["changed_keys"] = std::move(keys);
-    data["more_changed_keys"] = change.more_keys;
-  }
+  add_keys(data, change.keys);
 }
 
 }  // namespace
@@ -112,13 +66,12 @@ std::string cloud_event(const Change& change, std::string_view source, std::stri
                     {"revision", record.revision},
                     {"emergency", change.emergency.is_one}};
   if (!change.emergency.reason.empty()) data["reason"] = change.emergency.reason;
-  if (record.action.starts_with("config.")) {
-    add_config(data, change);
-  } else if (!record.after.empty() && !record.action.starts_with("draft.")) {
-    boost::system::error_code broken;
-    const json::value details = json::parse(record.after, broken);
-    if (!broken && details.is_object()) data["details"] = public_details(details.get_object());
+  if (record.action.starts_with("config.") || makes_version(record)) add_config(data, change);
+  if (!record.action.starts_with("config.")) {
+    json::object details = public_details(record.action, record.after);
+    if (!details.empty()) data["details"] = std::move(details);
   }
+  if (!change.proposals.empty()) data["proposed"] = proposals_json(change.proposals);
   if (const std::string url = url_of(record, console_url); !url.empty()) data["url"] = url;
   return json::serialize(json::object{{"specversion", "1.0"},
                                       {"id", id},

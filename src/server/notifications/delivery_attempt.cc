@@ -8,6 +8,7 @@
 #include "base/text/text.h"
 #include "model/quote.h"
 #include "server/notifications/cloud_event.h"
+#include "server/notifications/detail_lines.h"
 #include "server/notifications/errors.h"
 
 namespace cc::notifications {
@@ -56,11 +57,6 @@ std::string actuator_url(const std::string& address, std::string_view endpoint) 
   const std::size_t path = address.find('/', address.find("://") + 3);
   if (path != std::string::npos && path + 1 < address.size()) return address;
   return fmt::format("{}/actuator/{}", std::string_view(address).substr(0, path), endpoint);
-}
-
-std::string on_one_short_line(std::string text) {
-  std::ranges::replace_if(text, [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
-  return printable(trim(text), kLongestAnswer);
 }
 
 }  // namespace
@@ -156,9 +152,9 @@ Attempt Sender::send(const Receiver& receiver, std::span<const Change> changes, 
   if (answer) {
     attempt.judged = judge(receiver.form, *answer);
     attempt.status = answer->status;
-    attempt.answer = on_one_short_line(answer->body);
+    attempt.answer = on_one_line(answer->body, kLongestAnswer);
   } else {
-    attempt.answer = on_one_short_line(answer.error().message);
+    attempt.answer = on_one_line(answer.error().message, kLongestAnswer);
   }
   return attempt;
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <ranges>
 #include <utility>
 
 #include "base/text/text.h"
@@ -35,49 +36,102 @@ ChangedKey harmless_part_of(ChangedKey key, bool of_properties) {
   return key;
 }
 
-}  // namespace
-
-ChangeDescriber::Compared ChangeDescriber::compare(const Release& before, const Release& after) {
-  Compared compared;
-  if (std::max(before.content.size(), after.content.size()) > kLargestCompared || is_sealed(before.content) ||
-      is_sealed(after.content))
-    return compared;
-  auto changed = changed_keys(before.format, before.content, after.format, after.content);
-  if (!changed) return compared;
-  const bool of_properties = before.format == Format::properties || after.format == Format::properties;
-  for (ChangedKey& each : *changed) {
-    if (compared.keys.size() == kMostKeys) break;
-    compared.keys.push_back(harmless_part_of(std::move(each), of_properties));
-  }
-  compared.more_keys = changed->size() - compared.keys.size();
-  return compared;
+ChangedKeys compare_keys(const Release& before, Format format, std::string_view content) {
+  ChangedKeys keys;
+  if (std::max(before.content.size(), content.size()) > kLargestCompared || is_sealed(before.content) ||
+      is_sealed(content))
+    return keys;
+  auto changed = changed_keys(before.format, before.content, format, content);
+  if (!changed) return keys;
+  const bool of_properties = before.format == Format::properties || format == Format::properties;
+  for (ChangedKey& each : *changed | std::views::take(kMostKeys))
+    keys.first.push_back(harmless_part_of(std::move(each), of_properties));
+  keys.more = changed->size() - keys.first.size();
+  return keys;
 }
 
-Result<Change> ChangeDescriber::describe(AuditRecord record, bool with_keys, bool with_values,
-                                         const Deadline& until) const {
-  Change change{.record = std::move(record)};
-  change.emergency = emergency_of(change.record);
-  const bool is_of_config = change.record.action.starts_with("config.") || change.record.action == "gray.promote";
-  if (!is_of_config || change.record.revision == 0) return change;
-  const std::lock_guard lock(mutex_);
+}  // namespace
+
+Result<ChangedKeys> ChangeDescriber::compare_once(Revision revision, const std::string& key,
+                                                  const std::function<Result<ChangedKeys>()>& compare) const {
+  if (const auto known = compared_.find({revision, key}); known != compared_.end()) return known->second;
+  TRY(ChangedKeys keys, compare());
+  if (compared_.size() == kMostComparisons) compared_.erase(compared_.begin());
+  compared_.emplace(std::pair(revision, key), keys);
+  return keys;
+}
+
+Result<> ChangeDescriber::describe_release(Change& change, const Deadline& until) const {
+  const AuditRecord& record = change.record;
   // Read for each message, because the config can have become secret.
-  TRY(const auto found, feed_.config_change(change.record.target, change.record.revision, until));
+  TRY(const auto found, feed_.config_change(record.target, record.revision, until));
   change.secret = found.secret;
-  if (!found.after) return change;
+  if (!found.after) return {};
   change.version = found.after->version;
   change.comment = found.after->comment;
   change.rolled_back_from = found.after->rolled_back_from;
-  if (!with_keys || found.secret || !found.before || found.after->deleted) return change;
-  const std::pair<Revision, std::string> id(change.record.revision, change.record.target);
-  auto known = compared_.find(id);
-  if (known == compared_.end()) {
-    if (compared_.size() == kMostComparisons) compared_.erase(compared_.begin());
-    known = compared_.emplace(id, compare(*found.before, *found.after)).first;
+  if (change.count > 1 || found.secret || !found.before || found.after->deleted) return {};
+  const auto compare = [&] { return compare_keys(*found.before, found.after->format, found.after->content); };
+  TRY(change.keys, compare_once(record.revision, record.target, compare));
+  return {};
+}
+
+Result<Proposal> ChangeDescriber::proposal_of(const ChangeRequest& request, const ProposedConfig& config,
+                                              const Deadline& until) const {
+  Proposal proposal{.key = config.key.to_string(), .remove = config.remove, .is_new = config.base_version == 0};
+  TRY(const auto base, feed_.config_change(proposal.key, config.base_revision, until));
+  proposal.secret = base.secret || config.hidden || config.secret.value_or(false);
+  if (proposal.secret || proposal.remove || !base.after) return proposal;
+  const auto compare = [&]() -> Result<ChangedKeys> {
+    TRY(std::string content, feed_.proposed_content(request, proposal.key, kLargestCompared, until));
+    if (content.empty()) return ChangedKeys{};
+    if (is_sealed(content)) {
+      TRY(const sealing::KeyringPtr keyring, keyring_());
+      if (!keyring) return ChangedKeys{};
+      auto opened = keyring->open(proposal.key, content);
+      if (!opened) return ChangedKeys{};  // the message is sent anyway
+      content = std::move(opened->content);
+    }
+    return compare_keys(*base.after, config.format, content);
+  };
+  TRY(proposal.keys, compare_once(request.revision, proposal.key, compare));
+  return proposal;
+}
+
+Result<> ChangeDescriber::describe_request(Change& change, const Deadline& until) const {
+  const AuditRecord& record = change.record;
+  const auto number = parse_uint(std::string_view(record.target).substr(record.target.find('/') + 1), "number");
+  TRY(const auto request, feed_.change_request(number.value_or(0), until));
+  // Newer contents can be of other applications than those of the subscription.
+  if (!request || request->revision > record.revision) return {};
+  if (record.action == "change_request.open") change.comment = request->description;
+  for (const ProposedConfig& config : request->configs | std::views::take(kNamedTargets)) {
+    TRY(Proposal proposal, proposal_of(*request, config, until));
+    change.proposals.push_back(std::move(proposal));
   }
-  change.keys = known->second.keys;
-  change.more_keys = known->second.more_keys;
-  if (!with_values) std::ranges::for_each(change.keys, hide_values);
-  return change;
+  return {};
+}
+
+Result<> ChangeDescriber::describe(Change& change, const Subscription& subscription, const Deadline& until) const {
+  AuditRecord& record = change.record;
+  change.emergency = emergency_of(record);
+  if (!includes_all_applications(subscription, record)) {
+    // The details are texts and names of configs, also of the other applications.
+    record.before.clear();
+    record.after.clear();
+    return {};
+  }
+  const std::lock_guard lock(mutex_);
+  if (record.action == "change_request.open" || record.action == "change_request.update") {
+    TRYV(describe_request(change, until));
+  } else if (record.action == "config.delete" || makes_version(record)) {
+    TRYV(describe_release(change, until));
+  }
+  if (subscription.shows_values) return {};
+  std::ranges::for_each(change.keys.first, hide_values);
+  for (Proposal& each : change.proposals)
+    std::ranges::for_each(each.keys.first, hide_values);
+  return {};
 }
 
 }  // namespace cc::notifications

@@ -17,10 +17,11 @@ namespace json = boost::json;
 constexpr std::string_view kAll = "all", kEmergency = "emergency";
 
 constexpr auto kGroups = std::to_array<EventGroup>({
-    {"publish", "configs published, imported, or restored from a backup", true},
+    {"publish",
+     "every new version: configs published, imported, rolled back, promoted from a gray release, or restored", true},
     {"delete", "configs deleted", true},
     {"rollback", "configs rolled back", true},
-    {"gray-release", "gray releases started, changed, promoted, abandoned", true},
+    {"gray-release", "gray releases started, changed, waiting, promoted, abandoned", true},
     {"change-request", "change requests opened, reviewed, published", true},
     {kEmergency, "emergency changes, which bypass the rules of their environment, and weakened rules", true},
     {"draft", "drafts saved and discarded"},
@@ -139,6 +140,7 @@ bool may_change_configs(const AuditRecord& record) {
   constexpr auto kOthers =
       std::to_array<std::string_view>({"change_request.publish", "change_request.gray", "cluster.restore"});
   if (record.action == "gray.change") return !has_same_instances(record);
+  if (record.action == "gray.wait") return false;
   return record.action.starts_with("config.") || record.action.starts_with("gray.") ||
          std::ranges::find(kOthers, record.action) != kOthers.end();
 }
@@ -192,15 +194,22 @@ bool weakens_rules(const AuditRecord& record) {
   return record.action == "environment.update" && object_in(record.after).contains("weakened");
 }
 
+bool makes_version(const AuditRecord& record) {
+  // A gray release that ends with the publish of its change request has no version: that is in another record.
+  if (record.action == "gray.promote") return object_in(record.after).contains("version");
+  return record.action.starts_with("config.") && record.action != "config.delete";
+}
+
 bool is_for(const Subscription& subscription, const AuditRecord& record) {
   if (subscription.paused) return false;
   const std::string_view group = group_of(record.action);
   const auto wants = [&](std::string_view name) {
     return std::ranges::find(subscription.events, name) != subscription.events.end();
   };
-  if (!wants(kAll) && (group.empty() || !wants(group)) &&
-      !(wants(kEmergency) && (emergency_of(record).is_one || weakens_rules(record))))
-    return false;
+  const bool is_wanted = wants(kAll) || (!group.empty() && wants(group)) ||
+                         (wants("publish") && makes_version(record)) ||
+                         (wants(kEmergency) && (emergency_of(record).is_one || weakens_rules(record)));
+  if (!is_wanted) return false;
   if (only_refreshes(subscription.form) && !may_change_configs(record)) return false;
   return is_in_place(subscription, record, group);
 }

@@ -24,6 +24,9 @@ Result<> check_events(std::span<const std::string> events);
 // config.publish belongs to "publish"; "" for an action that belongs only to "all".
 std::string_view group_of(std::string_view action);
 
+// Whether the change has published a version for all instances. It then belongs to "publish" besides its own group.
+bool makes_version(const AuditRecord& record);
+
 // Whether a change bypassed the rules of its environment, and the reason.
 struct Emergency {
   bool is_one = false;

@@ -4,6 +4,8 @@
 #include <optional>
 #include <vector>
 
+#include <fmt/format.h>
+
 #include "base/clock.h"
 #include "base/text/text.h"
 #include "server/identity/address.h"
@@ -82,7 +84,7 @@ Result<Sent> send_request(curl::Client& client, const OutgoingOptions& options, 
 
 Result<OutgoingAnswer> answer_of(const Sent& sent, const OutgoingOptions& options, const std::stop_token& stop,
                                  std::size_t kept = kKeptOfAnswer) {
-  const auto& [response, failure, cause] = sent.transfer;
+  const auto& [response, failure, cause, recipients] = sent.transfer;
   if (failure == curl::Failure::none || failure == curl::Failure::too_large) {
     const std::chrono::seconds wait = response.retry_after();
     return OutgoingAnswer{.status = response.status,
@@ -94,6 +96,15 @@ Result<OutgoingAnswer> answer_of(const Sent& sent, const OutgoingOptions& option
   if (failure == curl::Failure::timeout) return fail(errors::ReceiverTimeout{.time = format_duration(options.timeout)});
   if (failure == curl::Failure::unreadable_ca_file) return fail(errors::ReceiverCaFileUnreadable{});
   return fail(errors::ReceiverUnreachable{.cause = cause});
+}
+
+// The addresses come first, because the end of a long answer is cut off.
+std::string refusal_text(const std::vector<curl::RefusedRecipient>& refused, std::size_t recipients) {
+  std::string addresses;
+  for (const curl::RefusedRecipient& each : refused)
+    addresses += (addresses.empty() ? "" : ", ") + each.address;
+  return fmt::format("{} of {} recipients refused: {} ({})", refused.size(), recipients, addresses,
+                     refused.front().reply);
 }
 
 curl::Request request_of(const Post& post) {
@@ -151,7 +162,11 @@ Result<OutgoingAnswer> Outgoing::post_to_each(const Post& request, const std::st
 }
 
 Result<OutgoingAnswer> Outgoing::mail(const MailServer& server, const Mail& mail, const std::stop_token& stop) {
-  return answer_of({.transfer = client_.mail(server, mail, without_proxy(options_, stop))}, options_, stop);
+  Sent sent{.transfer = client_.mail(server, mail, without_proxy(options_, stop))};
+  curl::Transfer& transfer = sent.transfer;
+  if (!transfer.refused.empty()) transfer.response.body = refusal_text(transfer.refused, mail.to.size());
+  if (transfer.refused.size() == mail.to.size()) transfer.cause = transfer.response.body;
+  return answer_of(sent, options_, stop);
 }
 
 }  // namespace cc::notifications

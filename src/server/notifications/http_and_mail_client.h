@@ -54,7 +54,8 @@ class Outgoing {
   // Sends the request to each IP address of the host, one after the other, and so to all instances behind it. Returns
   // the first error or unsuccessful response.
   Result<OutgoingAnswer> post_to_each(const Post& request, const std::stop_token& stop);
-  // The operator configures the server, so its address is not checked.
+  // The operator configures the server, so its address is not checked. If it refuses only some recipients, the answer
+  // is good, and its body names them.
   Result<OutgoingAnswer> mail(const MailServer& server, const Mail& mail, const std::stop_token& stop);
 
  private:

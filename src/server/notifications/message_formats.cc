@@ -10,6 +10,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "server/notifications/detail_lines.h"
 
 namespace cc::notifications {
 namespace {
@@ -190,7 +191,7 @@ FormLimits limits_of(MessageForm form) noexcept {
     case MessageForm::spring_bus_refresh:
       break;
   }
-  return {.commits = static_cast<std::size_t>(-1)};  // an application reads all changes at once
+  return {.commits = 1000};  // an application reads all changes at once
 }
 
 std::string slack_body(const Text& text, Language language) {

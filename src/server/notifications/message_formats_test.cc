@@ -8,6 +8,7 @@
 #include "base/crypto/crypto.h"
 #include "base/system/file.h"
 #include "server/notifications/cloud_event.h"
+#include "server/notifications/message_batch.h"
 
 namespace cc::notifications {
 namespace {
@@ -36,8 +37,8 @@ Change publish_of(const std::string& key, Revision revision = 42) {
                            .revision = revision}};
   change.version = 7;
   change.comment = "8080 & 8081 are taken";
-  change.keys = {{.key = "db.password", .before = "***", .after = "***"},
-                 {.key = "server.port", .before = "8080", .after = "8090"}};
+  change.keys.first = {{.key = "db.password", .before = "***", .after = "***"},
+                       {.key = "server.port", .before = "8080", .after = "8090"}};
   return change;
 }
 
@@ -80,11 +81,18 @@ TEST(Forms, IncludeMailHeadersForPrograms) {
 }
 
 TEST(Forms, CombineTheChangesOfACommitIntoOneLine) {
-  std::vector<Change> changes;
-  for (int i = 0; i < 100; ++i)
-    changes.push_back(publish_of(fmt::format("prod/shop/default/{}.yaml", i)));
-  changes.push_back(publish_of("prod/mail/default/a.yaml", 43));
-  const Text text = text_of(changes, Language::english, kConsole);
+  MessageBatch batch(2);
+  for (int i = 0; i < 100; ++i) {
+    AuditRecord cluster = publish_of("prod/shop/default").record;
+    cluster.action = "cluster.create";
+    ASSERT_TRUE(batch.add(std::move(cluster)));
+    ASSERT_TRUE(batch.add(publish_of(fmt::format("prod/shop/default/{}.yaml", i)).record));
+  }
+  EXPECT_TRUE(batch.add(publish_of("prod/mail/default/a.yaml", 43).record));
+  EXPECT_FALSE(batch.add(publish_of("prod/mail/default/a.yaml", 44).record)) << "the message has two commits";
+  ASSERT_EQ(batch.messages().size(), 1u);
+  EXPECT_EQ(batch.messages().front().records, 201u);
+  const Text text = text_of(batch.messages().front().changes, Language::english, kConsole);
   ASSERT_EQ(text.entries.size(), 2u);
   EXPECT_EQ(text.entries[0].sentence,
             "wang published 100 configs in prod/shop/default: 0.yaml, 1.yaml, 2.yaml, 3.yaml, 4.yaml, …");
@@ -92,20 +100,33 @@ TEST(Forms, CombineTheChangesOfACommitIntoOneLine) {
 }
 
 TEST(Forms, NameTheApplicationsThatARestoreHasChanged) {
-  std::vector<Change> changes;
+  MessageBatch batch(2);
+  Change change;
+  change.record.actor = "restore";
+  change.record.action = "config.restore";
   for (const char* place : {"prod/mail", "prod/shop"}) {
-    Change& change = changes.emplace_back();
-    change.record.actor = "restore";
-    change.record.action = "config.restore";
     change.record.target = place;
+    ASSERT_TRUE(batch.add(change.record));
   }
-  const Text text = text_of(changes, Language::english, kConsole);
+  const Text text = text_of(batch.messages().front().changes, Language::english, kConsole);
   ASSERT_EQ(text.entries.size(), 1u);
   EXPECT_EQ(text.entries.front().sentence, "restore restored the configs of prod/mail, prod/shop from a backup");
-  const json::value event = json::parse(cloud_event(changes.back(), "config-center:CLUSTER", "CLUSTER-1", kConsole));
+  const json::value event = json::parse(cloud_event(change, "config-center:CLUSTER", "CLUSTER-1", kConsole));
   EXPECT_EQ(event.at("data").at("environment"), "prod");
   EXPECT_EQ(event.at("data").at("application"), "shop");
   EXPECT_EQ(event.at("data").at("name"), "");
+}
+
+TEST(Forms, ShowWhatHasChangedInAnObject) {
+  Change change;
+  change.record.actor = "li";
+  change.record.action = "environment.update";
+  change.record.target = "prod";
+  change.record.before = R"({"description":"live","approvals":2})";
+  change.record.after = R"({"description":"live","weakened":["approvals"]})";
+  const Entry entry = text_of({&change, 1}, Language::english, "").entries.front();
+  EXPECT_EQ(entry.sentence, "li weakened the rules of the environment prod");
+  EXPECT_THAT(entry.details, ElementsAre("approvals: 2 → 0"));
 }
 
 TEST(Forms, RespectTheLimitsOfEachService) {
@@ -114,7 +135,7 @@ TEST(Forms, RespectTheLimitsOfEachService) {
     Change change = publish_of(fmt::format("prod/shop/default/{}{}.yaml", std::string(180, 'a'), revision), revision);
     change.comment = std::string(500, 'c');
     for (int i = 0; i < 6; ++i)
-      change.keys.push_back({.key = fmt::format("{}{}", std::string(190, 'k'), i), .before = "1", .after = "2"});
+      change.keys.first.push_back({.key = fmt::format("{}{}", std::string(190, 'k'), i), .before = "1", .after = "2"});
     changes.push_back(std::move(change));
   }
   const Text text = text_of(changes, Language::english, kConsole);
@@ -134,8 +155,8 @@ TEST(Forms, SendAtMost25MessagesIn5MinutesToTeams) {
 
 TEST(Forms, KeepTheSignsOfAddedAndRemovedKeysInMarkdown) {
   Change change = publish_of("prod/shop/default/a.yaml");
-  change.keys = {{.key = "added", .before = std::nullopt, .after = "1"},
-                 {.key = "removed", .before = "2", .after = std::nullopt}};
+  change.keys.first = {{.key = "added", .before = std::nullopt, .after = "1"},
+                       {.key = "removed", .before = "2", .after = std::nullopt}};
   const std::vector<Change> changes{change};
   const Text text = text_of(changes, Language::english, "");
   EXPECT_THAT(dingtalk_body(text, Language::english), AllOf(HasSubstr("＋ added: 1"), HasSubstr("－ removed: 2")));

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <limits>
 #include <random>
 #include <ranges>
 #include <utility>
@@ -28,8 +29,7 @@ const Logger kNotificationsLog{"notifications"};
 
 constexpr std::size_t kRecordsAtOnce = 1000;
 constexpr std::size_t kFeedConnections = 8;
-constexpr std::size_t kWebhooksAtOnce = 50;  // records that a run holds while it waits for its receiver
-constexpr milliseconds kLongestRun = 5s;     // after this time, a thread reports its progress
+constexpr milliseconds kLongestRun = 5s;  // after this time, a thread reports its progress
 constexpr milliseconds kLookWhileRunning = 20ms, kLookIdle = 1s;
 constexpr milliseconds kReading = 10s, kRecording = 10s, kLastRecording = 1s;
 constexpr milliseconds kLongestPause = 5min;
@@ -62,26 +62,13 @@ bool is_wanted(const Subscription& subscription, const AuditRecord& record) {
   return (subscription.until == 0 || record.id <= subscription.until) && is_for(subscription, record);
 }
 
-bool is_of_same_commit(const AuditRecord& one, const AuditRecord& other) {
-  return one.revision == other.revision && one.action == other.action;
-}
-
-// The number of records in the next message. `wanted` contains the records that match the subscription.
-std::size_t size_of_message(std::span<const AuditRecord> wanted, std::size_t commits) {
-  if (commits == 1) return 1;
-  std::size_t size = 1;
-  for (; size < wanted.size(); ++size) {
-    if (!is_of_same_commit(wanted[size - 1], wanted[size]) && --commits == 0) break;
-  }
-  return size;
-}
-
-Delivery delivery_of(std::span<const AuditRecord> records, const Attempt& attempt, std::uint64_t attempts, Wall now) {
-  return {.first = records.front().id,
-          .last = records.back().id,
-          .changes = records.size(),
-          .action = records.front().action,
-          .target = records.front().target,
+Delivery delivery_of(const Message& message, const Attempt& attempt, std::uint64_t attempts, Wall now) {
+  const AuditRecord& first = message.changes.front().record;
+  return {.first = first.id,
+          .last = message.last,
+          .changes = message.records,
+          .action = first.action,
+          .target = first.target,
           .state = attempt.accepted() ? Delivery::State::delivered : Delivery::State::failed,
           .time = now,
           .attempts = attempts,
@@ -417,29 +404,34 @@ RetryingSender::Run RetryingSender::run_for(const Subscription& subscription, co
   return run;
 }
 
-Result<std::vector<Change>> RetryingSender::describe_all(const Subscription& subscription,
-                                                         std::span<const AuditRecord> records,
-                                                         const Deadline& until) const {
-  std::vector<Change> changes;
-  if (subscription.form == MessageForm::spring_refresh || subscription.form == MessageForm::spring_bus_refresh) {
-    changes.push_back({.record = records.front()});  // the request contains no details
-    return changes;
-  }
-  for (std::size_t i = 0; i < records.size(); ++i) {
-    const bool begins = i == 0 || !is_of_same_commit(records[i - 1], records[i]);
-    const bool ends = i + 1 == records.size() || !is_of_same_commit(records[i], records[i + 1]);
-    if (!begins) {
-      changes.push_back({.record = records[i]});  // all changes of a commit are one line
-      continue;
+Result<RetryingSender::Pending> RetryingSender::read_messages(const Subscription& subscription, std::uint64_t after,
+                                                              std::uint64_t last, const std::stop_token& stop) const {
+  MessageBatch batch(limits_of(subscription.form).commits);
+  Pending pending{.until = after};
+  for (bool is_full = false; !is_full && !pending.all;) {
+    const auto at_most = static_cast<std::size_t>(std::min<std::uint64_t>(kRecordsAtOnce, last - pending.until));
+    TRY(auto read, feed_.changes(pending.until, at_most, reading(stop)));
+    for (AuditRecord& each : read.records) {
+      const std::uint64_t id = each.id;
+      is_full = id <= last && is_wanted(subscription, each) && !batch.add(std::move(each));
+      if (is_full) break;
+      pending.until = id;
     }
-    TRY(Change change, describer_.describe(records[i], ends, subscription.shows_values, until));
-    changes.push_back(std::move(change));
+    pending.all = !is_full && (read.all || pending.until >= last);
   }
-  for (Change& change : changes) {
-    // The details are texts and names of configs, also of the other applications.
-    if (!includes_all_applications(subscription, change.record)) change.record.after.clear();
+  pending.messages = std::move(batch.messages());
+  return pending;
+}
+
+Result<> RetryingSender::describe(Message& message, const Subscription& subscription, const Deadline& until) const {
+  if (subscription.form == MessageForm::spring_refresh || subscription.form == MessageForm::spring_bus_refresh) {
+    message.changes.resize(1);  // the request contains no details
+    message.changes.shrink_to_fit();
+    return {};
   }
-  return changes;
+  for (Change& each : message.changes)
+    TRYV(describer_.describe(each, subscription, until));
+  return {};
 }
 
 // Whether a refused message has exceeded the time limit for retries.
@@ -456,25 +448,13 @@ Result<> RetryingSender::send_next(Sender& sender, const Subscription& subscript
                                    const std::stop_token& stop) {
   const FormLimits limits = limits_of(subscription.form);
   const Mono end = clock_.now() + kLongestRun;
-  TRY(auto changes, feed_.changes(run.position, kRecordsAtOnce, reading(stop)));
-  std::erase_if(changes.records, [&](const AuditRecord& each) { return !is_wanted(subscription, each); });
-  if (!changes.records.empty()) {
-    // Many runs can wait at the same time, so each keeps only the records that it sends next.
-    const std::size_t kept = limits.commits == 1 ? kWebhooksAtOnce : size_of_message(changes.records, limits.commits);
-    if (kept < changes.records.size()) {
-      changes.records.resize(kept);
-      changes.until = changes.records.back().id;
-      changes.all = false;
-    }
-    changes.records.shrink_to_fit();
-    source_.await_settled(stop);
-  }
-  std::span<const AuditRecord> left = changes.records;
-  while (!left.empty()) {
-    if (stop.stop_requested() || clock_.now() >= end) return {};
-    const auto records = left.first(size_of_message(left, limits.commits));
-    TRY(const auto told, describe_all(subscription, records, reading(stop)));
-    const Attempt attempt = sender.send(receiver, told, message_id(records.front().id), stop);
+  TRY(Pending pending, read_messages(subscription, run.position, std::numeric_limits<std::uint64_t>::max(), stop));
+  if (!pending.messages.empty()) source_.await_settled(stop);
+  for (Message& message : pending.messages) {
+    if (stop.stop_requested()) return {};
+    const std::uint64_t first = message.changes.front().record.id;
+    TRYV(describe(message, subscription, reading(stop)));
+    const Attempt attempt = sender.send(receiver, message.changes, message_id(first), stop);
     const std::uint64_t attempts = run.failure.attempts + 1;
     if (!attempt.accepted()) {
       if (stop.stop_requested()) return {};
@@ -482,9 +462,9 @@ Result<> RetryingSender::send_next(Sender& sender, const Subscription& subscript
       const Wall since = run.failure.attempts == 0 ? clock_.wall() : run.failure.since;
       run.failure = {.attempts = attempts, .since = since, .reason = attempt.answer};
       if (attempt.status != 0) run.failure.reason = fmt::format("{}: {}", attempt.status, attempt.answer);
-      TRY(const bool given_up, is_given_up(attempt, records.front().id, reading(stop)));
+      TRY(const bool given_up, is_given_up(attempt, first, reading(stop)));
       if (!given_up) {
-        run.failing = delivery_of(records, attempt, attempts, clock_.wall());
+        run.failing = delivery_of(message, attempt, attempts, clock_.wall());
         run.failing->state = Delivery::State::waiting;
         run.pause = std::max<milliseconds>(pause_after(attempts), attempt.judged.wait);
         return {};
@@ -497,18 +477,17 @@ Result<> RetryingSender::send_next(Sender& sender, const Subscription& subscript
     }
     run.failure = {};
     run.failing.reset();
-    run.deliveries.push_back(delivery_of(records, attempt, attempts, clock_.wall()));
-    run.position = records.back().id;
-    left = left.subspan(records.size());
-    if (limits.apart != 0ms) {
+    run.deliveries.push_back(delivery_of(message, attempt, attempts, clock_.wall()));
+    run.position = message.last;
+    if (limits.apart != 0ms || clock_.now() >= end) {
       run.pause = limits.apart;
       return {};
     }
   }
   run.failure = {};  // also if the failing message does not match the subscription any more
   run.failing.reset();
-  run.position = std::max(run.position, changes.until);
-  run.all = changes.all;
+  run.position = std::max(run.position, pending.until);
+  run.all = pending.all;
   return {};
 }
 
@@ -517,13 +496,12 @@ Result<> RetryingSender::send_again(Sender& sender, const Subscription& subscrip
   TRY(const auto waiting, feed_.waiting(subscription.name, reading(stop)));
   for (const Delivery& before : waiting) {
     if (stop.stop_requested() || before.first > until) return {};  // they are ordered
-    TRY(auto changes, feed_.changes(before.first - 1, before.last - before.first + 1, reading(stop)));
-    std::erase_if(changes.records,
-                  [&](const AuditRecord& each) { return each.id > before.last || !is_for(subscription, each); });
+    TRY(Pending pending, read_messages(subscription, before.first - 1, before.last, stop));
     Attempt attempt{.judged = {}, .answer = "its audit records were deleted, or no longer match the subscription"};
-    if (!changes.records.empty()) {
-      TRY(const auto told, describe_all(subscription, changes.records, reading(stop)));
-      attempt = sender.send(receiver, told, message_id(before.first), stop);
+    if (!pending.messages.empty()) {
+      Message& message = pending.messages.front();
+      TRYV(describe(message, subscription, reading(stop)));
+      attempt = sender.send(receiver, message.changes, message_id(before.first), stop);
       if (!attempt.accepted() && stop.stop_requested()) return {};
       ++(attempt.accepted() ? delivered_ : refused_);
     }

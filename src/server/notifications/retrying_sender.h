@@ -18,7 +18,6 @@
 #include <future>
 #include <map>
 #include <optional>
-#include <span>
 #include <stop_token>
 #include <string>
 #include <vector>
@@ -28,6 +27,7 @@
 #include "model/subscription.h"
 #include "server/notifications/delivery_attempt.h"
 #include "server/notifications/description.h"
+#include "server/notifications/message_batch.h"
 #include "server/notifications/options.h"
 #include "store/sealing/keyring.h"
 #include "store/state/feed/notification_feed.h"
@@ -86,6 +86,11 @@ class RetryingSender {
     std::optional<Delivery> failing{};   // the message that the receiver does not accept
     std::chrono::milliseconds pause{0};  // delay before the next run
   };
+  struct Pending {
+    std::vector<Message> messages{};
+    std::uint64_t until = 0;  // they cover the audit records up to this id
+    bool all = false;         // there are no further records
+  };
   struct Channel {
     Subscription subscription{};  // with the current position and failure
     Result<Receiver> receiver;
@@ -126,8 +131,10 @@ class RetryingSender {
   Result<> send_again(Sender& sender, const Subscription& subscription, const Receiver& receiver, std::uint64_t until,
                       Run& run, const std::stop_token& stop);
   Result<bool> is_given_up(const Attempt& attempt, std::uint64_t record, const Deadline& until) const;
-  Result<std::vector<Change>> describe_all(const Subscription& subscription, std::span<const AuditRecord> records,
-                                           const Deadline& until) const;
+  // The next messages, for audit records after the id `after` and up to the id `last`.
+  Result<Pending> read_messages(const Subscription& subscription, std::uint64_t after, std::uint64_t last,
+                                const std::stop_token& stop) const;
+  Result<> describe(Message& message, const Subscription& subscription, const Deadline& until) const;
   std::string message_id(std::uint64_t record) const;
   Deadline reading(const std::stop_token& stop) const;
 
@@ -136,7 +143,7 @@ class RetryingSender {
   const Clock& clock_;
   const std::size_t most_runs_;
   const state::NotificationFeed feed_;
-  ChangeDescriber describer_{feed_};
+  ChangeDescriber describer_{feed_, source_.keyring};
   std::string cluster_id_;
   state::NotificationFeed::Generation generation_;
   std::map<std::string, Channel> channels_;  // by name of the subscription

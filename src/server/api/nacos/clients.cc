@@ -408,6 +408,7 @@ void Client::record_client(const service::Call& call, const ConfigKey& key) {
                            .version = release->version,
                            .revision = release->revision,
                            .gray = release->gray_name,
+                           .gray_content = gray_content_id(*release),
                            .who = instance_,
                            .seen = now},
                           service::instance_owner(*call.caller, call.address));

@@ -75,9 +75,18 @@ bool GrayStepper::update(const GrayRelease& release) {
     watched.is_good = true;
   }
   if (tries && watched.is_good) take_step(release, watched);
-  const std::string& problem = watched.guard_problem.empty() ? watched.step_problem : watched.guard_problem;
-  if (release.problem != problem) static_cast<void>(step(release, {.wait = true, .problem = problem}));
+  store_problem(release, watched);
   return true;
+}
+
+void GrayStepper::store_problem(const GrayRelease& release, Watched& watched) {
+  const bool of_guard = !watched.guard_problem.empty();
+  const std::string& problem = of_guard ? watched.guard_problem : watched.step_problem;
+  if (release.problem == problem) return;
+  const std::string cause = of_guard ? "guard" : "checks";
+  const bool is_news = !problem.empty() && !watched.reported.contains(cause);
+  const auto stored = step(release, {.wait = true, .problem = problem, .waits_for = is_news ? cause : ""});
+  if (stored && is_news) watched.reported.insert(cause);
 }
 
 void GrayStepper::ask_guards(std::vector<const GrayRelease*> releases) {
@@ -145,6 +154,7 @@ Result<> GrayStepper::step(const GrayRelease& release, const Step& how) {
   what.set_hold(how.hold);
   what.set_wait(how.wait);
   what.set_problem(how.problem);
+  what.set_waits_for(how.waits_for);
   what.set_schemas(how.schemas);
   return propose_step(std::move(command));
 }

@@ -7,6 +7,7 @@
 #include <future>
 #include <map>
 #include <optional>
+#include <set>
 #include <stop_token>
 #include <string>
 #include <vector>
@@ -53,6 +54,7 @@ class GrayStepper {
     std::optional<Mono> tried{};  // time of the last attempt of a step
     bool is_good = false;         // the last response of the guard
     std::string guard_problem{}, step_problem{};
+    std::set<std::string> reported{};  // values of Step::waits_for: a guard that comes and goes is reported once a step
   };
   // A request to a guard.
   struct Question {
@@ -65,11 +67,13 @@ class GrayStepper {
   struct Step {
     bool hold = false, wait = false;
     std::string problem{};
+    std::string waits_for{};  // see log::StepGrayRelease
     Revision schemas = 0;
   };
 
   // Returns false if the guard must be asked first.
   bool update(const GrayRelease& release);
+  void store_problem(const GrayRelease& release, Watched& watched);
   void take_answer(const GrayRelease& release, Watched& watched);
   void act_on(const Result<Verdict>& verdict, const GrayRelease& release, Watched& watched);
   void ask_guards(std::vector<const GrayRelease*> releases);

@@ -76,6 +76,7 @@ std::string encode_instance(const Instance& instance, Wall now) {
     out.put(*text);
   out.put(instance.version);
   out.put(instance.revision);
+  out.put(instance.gray_content);
   out.put(age_in_ms(instance.seen, now));
   out.put(static_cast<std::uint8_t>(instance.who.sees == InstanceIdentity::Sees::own));
   out.put(instance.who.place);
@@ -94,6 +95,7 @@ Instance decode_instance(BinaryReader& in, Wall now) {
     *text = in.get_bytes();
   instance.version = in.get<Version>();
   instance.revision = in.get<Revision>();
+  instance.gray_content = in.get<Revision>();
   instance.seen = now - milliseconds(in.get<std::uint32_t>());
   if (in.get<std::uint8_t>() != 0) instance.who.sees = InstanceIdentity::Sees::own;
   instance.who.place = in.get<std::uint64_t>();
@@ -155,7 +157,7 @@ constexpr std::size_t kMostCounted = 2'500'000;  // records for one request: the
 struct HeldContent {
   std::string key, gray;
   Version version = 0;
-  Revision revision = 0;
+  Revision revision = 0, gray_content = 0;
   auto operator<=>(const HeldContent&) const = default;
 };
 
@@ -175,14 +177,20 @@ std::string counts_question(const std::vector<std::string>& keys, std::string_vi
   return out.take();
 }
 
-using CountsByContent = std::map<std::tuple<std::string, Version, std::string>, InstanceCount>;
+// By key, version, gray release and Instance::gray_content.
+using CountsByContent = std::map<std::tuple<std::string, Version, std::string, Revision>, InstanceCount>;
+struct SurveyedCounts {
+  CountsByContent counts{};
+  std::vector<NodeId> missing_nodes{};
+};
 
 void read_fingerprints(BinaryReader& in, Wall now, CountsByContent& counts, std::vector<Fingerprint>& into) {
   while (in.has_more()) {
     const std::string key(in.get_bytes()), gray(in.get_bytes());
     const auto version = in.get<Version>();
     const auto revision = in.get<Revision>();
-    InstanceCount& count = counts[{key, version, gray}] = {.key = key, .version = version, .gray = gray};
+    const auto gray_content = in.get<Revision>();
+    InstanceCount& count = counts[{key, version, gray, gray_content}] = {.key = key, .version = version, .gray = gray};
     for (BinaryReader each(in.get_bytes()); each.has_more();) {
       const auto hash = each.get<std::uint64_t>();
       into.push_back(
@@ -192,7 +200,7 @@ void read_fingerprints(BinaryReader& in, Wall now, CountsByContent& counts, std:
 }
 
 // requires: `keys` is sorted
-InstanceCounts survey_counts(Survey& survey, const std::vector<std::string>& keys, Wall now) {
+SurveyedCounts survey_counts(Survey& survey, const std::vector<std::string>& keys, Wall now) {
   CountsByContent counts;
   std::vector<Fingerprint> records;
   std::map<NodeId, std::string> after;
@@ -219,10 +227,36 @@ InstanceCounts survey_counts(Survey& survey, const std::vector<std::string>& key
     if (newest.seen >= now - InstanceCount::kActiveFor) ++newest.count->active;
     first = end;
   }
-  InstanceCounts out{.missing_nodes = survey.missing()};
-  for (auto& [content, count] : counts) {
-    if (count.instances != 0 && std::ranges::binary_search(keys, count.key)) out.items.push_back(std::move(count));
+  std::erase_if(counts, [&](const auto& each) {
+    return each.second.instances == 0 || !std::ranges::binary_search(keys, each.second.key);
+  });
+  return {.counts = std::move(counts), .missing_nodes = survey.missing()};
+}
+
+// --- promoted gray releases ---
+
+// `held`: an instance or a count.
+template <class Held>
+void follow_promotion(const Context& context, Revision gray_content, Held& held) {
+  if (held.gray.empty()) return;
+  const ReleasePtr published = context.view.find(held.key);
+  if (!published || !published->gray || !published->gray->is_published_now(held.gray, gray_content)) return;
+  held.version = published->version;
+  held.gray.clear();
+}
+
+InstanceCounts counts_after_promotions(const Context& context, SurveyedCounts surveyed) {
+  std::map<std::tuple<std::string, Version, std::string>, InstanceCount> sums;
+  for (auto& [content, count] : surveyed.counts) {
+    follow_promotion(context, std::get<3>(content), count);
+    const auto [at, is_new] = sums.try_emplace({count.key, count.version, count.gray}, count);
+    if (is_new) continue;
+    at->second.instances += count.instances;
+    at->second.active += count.active;
   }
+  InstanceCounts out{.missing_nodes = std::move(surveyed.missing_nodes)};
+  for (auto& [content, sum] : sums)
+    out.items.push_back(std::move(sum));
   return out;
 }
 
@@ -230,11 +264,15 @@ InstanceCounts survey_counts(Survey& survey, const std::vector<std::string>& key
 
 Task<Result<InstanceListing>> list_instances(Context& context, const Call& call, InstanceRange range,
                                              std::size_t limit) {
-  co_return co_await on_worker(context, call, Work::survey, [&](const Deadline& until) -> Result<InstanceListing> {
+  const auto ask_nodes = [&](const Deadline& until) -> Result<InstanceListing> {
     range.scopes = readable_scopes(*call.caller);
     Survey survey(context, until);
     return survey_instances(survey, std::move(range), limit);
-  });
+  };
+  CO_TRY(InstanceListing listing, co_await on_worker(context, call, Work::survey, ask_nodes));
+  for (LocatedInstance& each : listing.items)
+    follow_promotion(context, each.gray_content, each);
+  co_return listing;
 }
 
 Task<Result<InstanceCounts>> count_instances(Context& context, const Call& call, std::vector<std::string> keys) {
@@ -243,12 +281,14 @@ Task<Result<InstanceCounts>> count_instances(Context& context, const Call& call,
     return !call.caller->may(Permission::read, parts.environment, parts.application);
   });
   if (keys.empty()) co_return InstanceCounts{};
-  co_return co_await on_worker(context, call, Work::survey, [&](const Deadline& until) -> Result<InstanceCounts> {
+  const auto ask_nodes = [&](const Deadline& until) -> Result<SurveyedCounts> {
     std::ranges::sort(keys);
     keys.erase(std::ranges::unique(keys).begin(), keys.end());
     Survey survey(context, until);
     return survey_counts(survey, keys, context.clock.wall());
-  });
+  };
+  CO_TRY(SurveyedCounts surveyed, co_await on_worker(context, call, Work::survey, ask_nodes));
+  co_return counts_after_promotions(context, std::move(surveyed));
 }
 
 Call with_short_deadline(const Context& context, Call call) {
@@ -289,11 +329,14 @@ Result<std::string> answer_about_instance_counts(const SurveySources& sources, B
   std::map<HeldContent, BinaryWriter> fingerprints;
   std::size_t bytes = 2 * kRoomForPosition;  // for it, and for a further record
   const auto add = [&](std::string_view position, const Instance& each) {
-    const auto [at, is_new] = fingerprints.try_emplace(
-        {.key = each.key, .gray = each.gray, .version = each.version, .revision = each.revision});
+    const auto [at, is_new] = fingerprints.try_emplace({.key = each.key,
+                                                        .gray = each.gray,
+                                                        .version = each.version,
+                                                        .revision = each.revision,
+                                                        .gray_content = each.gray_content});
     at->second.put(hash64(position));
     at->second.put(age_in_ms(each.seen, now));
-    constexpr std::size_t kNumbersOfContent = 28;  // three lengths, version and revision
+    constexpr std::size_t kNumbersOfContent = 36;  // three lengths, version and two revisions
     bytes += kBytesOfFingerprint + (is_new ? kNumbersOfContent + each.key.size() + each.gray.size() : 0);
     return bytes < most;
   };
@@ -311,6 +354,7 @@ Result<std::string> answer_about_instance_counts(const SurveySources& sources, B
     out.put(content.gray);
     out.put(content.version);
     out.put(content.revision);
+    out.put(content.gray_content);
     out.put(of_content.take());
   }
   return out.take();

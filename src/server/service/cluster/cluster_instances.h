@@ -1,4 +1,5 @@
-// The instances of all nodes. An instance that has used several nodes appears once, with its newest record.
+// The instances of all nodes. An instance that has used several nodes appears once, with its newest record. One whose
+// gray release was promoted is not notified, and appears with the published version at once.
 #pragma once
 
 #include <chrono>

@@ -31,7 +31,8 @@ struct Instance {
   std::string protocol;  // "config-center", "consul", …
   Version version = 0;   // the version that the client has
   Revision revision = 0;
-  std::string gray{};  // the gray release that the client has; "": the main release
+  std::string gray{};         // the gray release that the client has; "": the main release
+  Revision gray_content = 0;  // its gray_content_id()
   InstanceIdentity who{};
   Wall seen{};  // time of the last request
   bool operator==(const Instance&) const = default;

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "model/workload_rule.h"
+#include "store/state/apply/json_text.h"
 #include "store/state/errors.h"
 
 namespace cc::state {
@@ -16,12 +17,6 @@ using namespace std::string_view_literals;
 
 // Audit records. Deleting those of a whole transaction at its end would delay many responses.
 constexpr std::uint64_t kDeleteEvery = 256;
-
-// `object` is a JSON object, or "".
-std::string with_members(const std::string& object, const std::string& members) {
-  if (object.size() <= 2) return "{" + members + "}";
-  return object.substr(0, object.size() - 1) + "," + members + "}";
-}
 
 // Removes the oldest rows until `at_most` are left, but none with an id greater than `until`. `sql` removes a number of
 // rows, up to an id.

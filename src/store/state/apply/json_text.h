@@ -14,4 +14,10 @@ inline std::string json_text(const boost::json::object& object) {
   return boost::json::serialize(object);
 }
 
+// `object` is a JSON object, or "".
+inline std::string with_members(const std::string& object, const std::string& members) {
+  if (object.size() <= 2) return "{" + members + "}";
+  return object.substr(0, object.size() - 1) + "," + members + "}";
+}
+
 }  // namespace cc::state

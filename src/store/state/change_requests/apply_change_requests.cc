@@ -225,10 +225,20 @@ void close_request(StoredChangeRequest& request, std::string_view status) {
   request.due = 0;
 }
 
+// Adds to the JSON object `details` how many approvals an open change request has and needs, if it needs any.
+std::string with_approvals(ApplyContext& context, const StoredChangeRequest& request, const std::string& details) {
+  const auto rules = context.cursor.change_rules.find(request.environment);
+  if (request.status != kOpen || rules == context.cursor.change_rules.end() || rules->second.approvals == 0)
+    return details;
+  return with_members(details, fmt::format(R"("approvals":{},"approvals_needed":{})",
+                                           valid_approvals(context.db, request.body).size(), rules->second.approvals));
+}
+
 // Writes the change request, and an audit record for the action `what`.
 void finish(ApplyContext& context, StoredChangeRequest& request, std::string_view what, const std::string& before,
             const std::string& after) {
-  context.audit_change("change_request." + std::string(what), request.target(), before, after);
+  context.audit_change("change_request." + std::string(what), request.target(), before,
+                       with_approvals(context, request, after));
   write_change_request(context.db, request);
   context.outcome.set_id(std::to_string(request.number));
 }

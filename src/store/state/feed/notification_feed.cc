@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "store/state/apply/release_rows.h"
+#include "store/state/change_requests/change_request_rows.h"
 #include "store/state/cluster_clock.h"
 #include "store/state/queries/read_audit.h"
 #include "store/state/sqlite/reader_pool.h"
@@ -99,6 +100,26 @@ Result<NotificationFeed::ConfigChange> NotificationFeed::config_change(const std
       }
     }
     return change;
+  });
+}
+
+Result<std::optional<ChangeRequest>> NotificationFeed::change_request(std::uint64_t number,
+                                                                      const Deadline& until) const {
+  return impl_->query(until, [&](Database& db) -> Result<std::optional<ChangeRequest>> {
+    Rows rows = db.query("SELECT " CC_CHANGE_REQUEST_COLUMNS " FROM change_request WHERE number = ?", number);
+    if (!rows.next()) return std::nullopt;
+    return read_change_request(rows);
+  });
+}
+
+Result<std::string> NotificationFeed::proposed_content(const ChangeRequest& request, const std::string& key,
+                                                       std::size_t largest, const Deadline& until) const {
+  return impl_->query(until, [&](Database& db) -> Result<std::string> {
+    Rows rows = db.query(
+        "SELECT c.content FROM change_content c JOIN change_request r ON r.number = c.request "
+        "WHERE r.number = ? AND r.revision = ? AND c.key = ? AND length(c.content) <= ?",
+        request.number, request.revision, key, largest);
+    return rows.next() ? rows.text(0) : std::string();
   });
 }
 

@@ -5,12 +5,14 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "base/async/deadline.h"
 #include "base/result.h"
 #include "base/system/file.h"
+#include "model/change_request.h"
 #include "model/subscription.h"
 #include "model/types.h"
 
@@ -54,6 +56,12 @@ class NotificationFeed {
     bool secret = false;  // the config is secret now
   };
   Result<ConfigChange> config_change(const std::string& key, Revision revision, const Deadline& until) const;
+
+  // Without contents and events; nothing if the node no longer has it.
+  Result<std::optional<ChangeRequest>> change_request(std::uint64_t number, const Deadline& until) const;
+  // As it is stored. Empty if it has more than `largest` bytes, or the request is closed or has other contents by now.
+  Result<std::string> proposed_content(const ChangeRequest& request, const std::string& key, std::size_t largest,
+                                       const Deadline& until) const;
 
  private:
   struct Impl;

@@ -178,6 +178,7 @@ void store_gray_release(ApplyContext& context, PlannedGrayRelease& planned) {
   if (starts) {
     gray.begun = gray.revision;
     gray.started = context.now();
+    gray.started_by = context.command.actor();
   }
   if (planned.content != nullptr) {
     gray.content_revision = gray.revision;

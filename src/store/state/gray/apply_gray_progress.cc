@@ -10,6 +10,7 @@
 #include "store/state/apply/release_rows.h"
 #include "store/state/change_requests/change_request_rows.h"
 #include "store/state/gray/errors.h"
+#include "store/state/gray/gray_change_request.h"
 #include "store/state/gray/gray_commands.h"
 #include "store/state/gray/gray_rows.h"
 
@@ -87,6 +88,13 @@ void abandon(ApplyContext& context, const log::EndGrayRelease& what, const GrayR
   context.audit_change("gray.abandon", gray.key, state::describe(gray), json_text(after));
 }
 
+// Without the problem, which can quote a value of the config.
+void audit_waiting(ApplyContext& context, const GrayRelease& gray, const std::string& cause) {
+  context.audit_change(
+      "gray.wait", gray.key, "",
+      json_text({{"name", gray.name}, {"percent", percent_text(gray.rule.share())}, {"waits_for", cause}}));
+}
+
 // Refuses a step that a user could not take either. The leader tries again, and each refusal would write an audit
 // record.
 Result<> check_step_allowed(ApplyContext& context, const GrayGroup& group, Revision schemas) {
@@ -142,6 +150,7 @@ Result<> apply(ApplyContext& context, const log::EndGrayRelease& what) {
   } else {
     for (const GrayRelease& member : group.members)
       abandon(context, what, member);
+    note_stopped(context, group.members, "gray_abandon", by_leader ? what.reason() : what.comment(), by_leader);
   }
   for (std::size_t i = 1; i < group.members.size(); ++i)
     context.outcome.add_others(group.members[i].key);
@@ -161,6 +170,7 @@ Result<> apply(ApplyContext& context, const log::StepGrayRelease& what) {
       member.problem = gray.problem;
       if (ends_last_step) member.due = Wall{};
       write_without_content(context, member);
+      if (!what.waits_for().empty()) audit_waiting(context, member, what.waits_for());
     }
     return {};
   }
@@ -179,6 +189,7 @@ Result<> apply(ApplyContext& context, const log::StepGrayRelease& what) {
     tell_of_gray_releases(context, member.key);
     context.audit_change("gray.change", member.key, describe(member), describe(changed));
   }
+  if (what.hold()) note_stopped(context, group.members, "gray_hold", what.problem(), true);
   return {};
 }
 

@@ -1,6 +1,7 @@
 // Gray releases with the contents of a change request.
 #pragma once
 
+#include <string>
 #include <vector>
 
 #include "base/result.h"
@@ -15,5 +16,11 @@ namespace cc::state {
 // requires: context.reviewed
 Result<std::vector<PlannedGrayRelease>> start_gray_releases(ApplyContext& context, const StoredChangeRequest& request,
                                                             const log::PublishChangeRequest& what);
+
+// Adds the event `what` to the open change requests whose contents these gray releases have: they were paused or
+// abandoned. `reason` can be empty. `failed`: no user has decided this, so a scheduled publish for all instances is
+// cancelled.
+void note_stopped(ApplyContext& context, const std::vector<GrayRelease>& stopped, const std::string& what,
+                  const std::string& reason, bool failed);
 
 }  // namespace cc::state

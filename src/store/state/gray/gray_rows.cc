@@ -284,7 +284,10 @@ std::string describe(const GrayRelease& release) {
     object["sha256"] = release.sha256;
   }
   if (release.held) object["held"] = true;
-  if (!release.problem.empty()) object["problem"] = release.problem;
+  // Notifications send only the first: the reasons for a pause are fixed sentences, and other problems can quote
+  // values.
+  if (!release.problem.empty()) object[release.held ? "held_because" : "problem"] = release.problem;
+  if (!release.comment.empty()) object["comment"] = release.comment;
   return json_text(object);
 }
 

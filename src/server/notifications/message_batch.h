@@ -1,0 +1,35 @@
+// Divides audit records into messages. A commit is never divided for a chat, and its size does not matter for memory.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <vector>
+
+#include "model/types.h"
+#include "server/notifications/description.h"
+
+namespace cc::notifications {
+
+struct Message {
+  std::vector<Change> changes{};  // one for each commit and action, in the order of their first records
+  std::uint64_t last = 0;         // id of its last audit record
+  std::uint64_t records = 0;
+};
+
+// The messages that a receiver gets next: one for a chat, several for a webhook.
+class MessageBatch {
+ public:
+  // `commits`: see FormLimits.
+  explicit MessageBatch(std::size_t commits) : most_commits_(commits) {}
+
+  // Returns false, and adds nothing, if the record belongs to the next batch. requires: ascending ids
+  bool add(AuditRecord record);
+  std::vector<Message>& messages() { return messages_; }
+
+ private:
+  std::size_t most_commits_;
+  std::size_t commits_ = 0;
+  std::vector<Message> messages_;
+};
+
+}  // namespace cc::notifications

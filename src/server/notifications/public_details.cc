@@ -1,0 +1,94 @@
+#include "server/notifications/public_details.h"
+
+#include <algorithm>
+#include <array>
+
+#include <boost/json.hpp>
+
+namespace cc::notifications {
+namespace {
+
+struct PublicMember {
+  std::string_view name, chinese;
+};
+constexpr auto kPublicMembers = std::to_array<PublicMember>({
+    {"addresses", "地址"},
+    {"administrator", "管理员"},
+    {"application", "应用"},
+    {"applications", "应用"},
+    {"approvals", "批准数"},
+    {"author", "作者"},
+    {"backup", "备份"},
+    {"change_request", "变更申请"},
+    {"change_requests", "变更申请"},
+    {"color", "颜色"},
+    {"comment", "备注"},
+    {"configs", "配置"},
+    {"department", "部门"},
+    {"description", "描述"},
+    {"disabled", "已禁用"},
+    {"display_name", "显示名称"},
+    {"environment", "环境"},
+    {"environments", "环境"},
+    {"events", "事件"},
+    {"form", "接收方式"},
+    {"format", "格式"},
+    {"freezes", "封网时间"},
+    {"from", "来源"},
+    {"gray", "灰度发布"},
+    {"held_because", "暂停原因"},
+    {"key", "配置"},
+    {"labels", "标签"},
+    {"language", "语言"},
+    {"name", "名称"},
+    {"owner", "负责人"},
+    {"password", "密码"},  // only ever "changed"
+    {"patterns", "匹配模式"},
+    {"percent", "实例比例（%）"},
+    {"production", "生产环境"},
+    {"publish_at", "发布时间"},
+    {"readers", "解析器"},
+    {"reason", "原因"},
+    {"refuse_warnings", "拒绝的警告"},
+    {"removed_grants", "收回的授权"},
+    {"reviewers", "审批人"},
+    {"revoked_keys", "吊销的访问密钥"},
+    {"role", "角色"},
+    {"status", "状态"},
+    {"text", "内容"},
+    {"time", "时间"},
+    {"title", "标题"},
+    {"user", "用户"},
+    {"waits_for", "等待"},
+    {"weakened", "放宽的规则"},
+});
+
+bool is_public(std::string_view action, std::string_view member) {
+  if (member == "why") return action == "change_request.unschedule";  // that of a failed publish is an error
+  return std::ranges::find(kPublicMembers, member, &PublicMember::name) != kPublicMembers.end();
+}
+
+}  // namespace
+
+boost::json::object public_details(std::string_view action, const std::string& details) {
+  boost::json::object kept;
+  if (details.empty() || action.starts_with("draft.")) return kept;
+  boost::system::error_code broken;
+  const boost::json::value all = boost::json::parse(details, broken);
+  if (broken || !all.is_object()) return kept;
+  for (const auto& member : all.get_object()) {
+    const boost::json::value& value = member.value();
+    if (value.is_bool() || value.is_number() || is_public(action, member.key())) kept[member.key()] = value;
+  }
+  return kept;
+}
+
+std::string label_of(std::string_view member, Language language) {
+  const auto known = std::ranges::find(kPublicMembers, member, &PublicMember::name);
+  if (language == Language::chinese && known != kPublicMembers.end()) return std::string(known->chinese);
+  std::string words(member);
+  std::ranges::replace(words, '_', ' ');
+  return words;
+}
+
+}  // namespace cc::notifications

@@ -1,0 +1,20 @@
+// The members of audit records that messages may contain. Webhooks get them as JSON, chats and mails as lines.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include <boost/json/object.hpp>
+
+#include "model/subscription.h"
+
+namespace cc::notifications {
+
+// Of AuditRecord::before or after: numbers, switches, names, and texts that were written for other people. Other texts
+// are left out: an error can quote a value of a config, and with a checksum a password can be guessed offline.
+boost::json::object public_details(std::string_view action, const std::string& details);
+
+// The name of a member for people.
+std::string label_of(std::string_view member, Language language);
+
+}  // namespace cc::notifications
