@@ -78,7 +78,7 @@ test("menus, lists and dialogs that are open", async (t) => {
     "/compare",
     "/instances",
     "/access",
-    "/access?tab=environments",
+    "/settings?tab=environments",
     "/changes/1",
     "/nodes",
   ].entries()) {

@@ -80,12 +80,16 @@ test("two people get a role in two environments with six clicks", async () => {
 
 test("a new user's password is shown once, and can be changed by its owner", async () => {
   const page = await console.open("/access");
-  await page.getByRole("button", { name: "New user" }).click();
+  await page.getByRole("button", { name: "New user" }).waitFor();
+  await page.keyboard.press("Control+k");
+  await page.getByRole("dialog").getByRole("combobox").fill("new user");
+  await page.getByRole("option", { name: "New user" }).click();
   await page.getByLabel("User name").fill("wang");
   await page.keyboard.press("Enter");
   const made =
     (await page.getByRole("status").filter({ hasText: "Password of wang" }).locator(".mono").textContent()) ?? "";
   await console.node.logIn("wang", made);
+  assert.equal(await page.getByRole("combobox", { name: "Role" }).inputValue(), "Viewer");
   await page.getByRole("button", { name: "Done" }).click();
   await page.reload();
   await page.getByRole("button", { name: "Actions for wang" }).waitFor();
@@ -154,8 +158,18 @@ test("an access key is shown once", async () => {
   );
 });
 
+test("a user with the role keys creates a key with no more than their own permissions", async () => {
+  await console.node.addUser("sun", password, { role: "publisher", environment: "dev", application: "shop" });
+  await console.node.ask("POST", "users/sun/grants", { role: "keys", environment: "dev", application: "shop" });
+  const page = await console.open("/apps/shop?tab=keys", { username: "sun", password });
+  await page.getByRole("button", { name: "New access key" }).click();
+  assert.ok(await page.getByRole("checkbox", { name: "Reads secret configs" }).isDisabled());
+  await page.getByRole("button", { name: "Create", exact: true }).click();
+  await page.getByRole("row", { name: /without secret configs depends on sun dev/ }).waitFor();
+});
+
 test("environments have an order, a colour, and one is production", async () => {
-  const page = await console.open("/access?tab=environments");
+  const page = await console.open("/settings?tab=environments");
   const rows = page.getByRole("table", { name: "Environments" }).getByRole("row");
   await page.getByRole("button", { name: "Move prod up" }).click();
   await rows.nth(2).getByText("prod").waitFor();
@@ -171,7 +185,7 @@ test("environments have an order, a colour, and one is production", async () => 
 test("two environments are moved one right after the other", async () => {
   for (const [index, name] of ["dev", "staging", "prod"].entries())
     await console.node.ask("PUT", `environments/${name}`, { order: index + 1 });
-  const page = await console.open("/access?tab=environments");
+  const page = await console.open("/settings?tab=environments");
   await page.getByRole("button", { name: "Move prod up" }).waitFor();
   await page.route(/\/v1\/environments\?limit=1000$/, () => undefined); // the page still shows the first order
   await page.getByRole("button", { name: "Move prod up" }).click();
@@ -261,8 +275,8 @@ test("a viewer sees no pages for administrators", async () => {
   const page = await console.open("/apps", { username: "viewer", password });
   const navigation = page.getByRole("navigation", { name: "Main navigation" });
   await navigation.getByText("Applications").waitFor();
-  for (const name of ["Audit log", "Access", "Nodes"]) assert.equal(await navigation.getByText(name).count(), 0);
-  for (const path of ["/audit", "/access", "/nodes"]) {
+  for (const name of ["Audit log", "Access", "Settings", "Nodes"]) assert.equal(await navigation.getByText(name).count(), 0);
+  for (const path of ["/audit", "/access", "/settings", "/nodes"]) {
     await page.goto(`${console.url}/console${path}`);
     await page.getByText(/ask an administrator/i).waitFor();
     assert.equal(await page.getByRole("table").count(), 0);

@@ -10,8 +10,8 @@ export const emptyPages = [
   "/audit",
   "/access",
   "/access?tab=keys",
-  "/access?tab=environments",
-  "/access?tab=notifications",
+  "/settings?tab=environments",
+  "/settings?tab=notifications",
   "/nodes",
 ];
 

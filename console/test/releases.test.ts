@@ -204,7 +204,7 @@ test("a subscription is tested, and shows what was sent", async () => {
   await once(receiver, "listening");
   try {
     const { port } = receiver.address() as AddressInfo;
-    const opened = await console.open("/access?tab=notifications");
+    const opened = await console.open("/settings?tab=notifications");
     await opened.getByRole("button", { name: "New subscription" }).click();
     await opened.getByRole("textbox", { name: "Name" }).fill("shop-team");
     await opened.getByRole("textbox", { name: "Address" }).fill(`http://127.0.0.1:${port}/hook`);
@@ -224,7 +224,7 @@ test("a subscription is tested, and shows what was sent", async () => {
 
 test("a new subscription does not replace one with the same name", async () => {
   await node.ask("PUT", "notifications/subscriptions/team", { address: "http://127.0.0.1:1/hook" });
-  const opened = await console.open("/access?tab=notifications");
+  const opened = await console.open("/settings?tab=notifications");
   await opened.getByRole("button", { name: "team", exact: true }).waitFor();
   await opened.getByRole("button", { name: "New subscription" }).click();
   const dialog = opened.getByRole("dialog", { name: "New subscription" });
@@ -237,16 +237,35 @@ test("a new subscription does not replace one with the same name", async () => {
 });
 
 test("an environment gets approvals and a freeze time", async () => {
-  const opened = await console.open("/access?tab=environments");
+  const opened = await console.open("/settings?tab=environments");
   await opened.getByRole("combobox", { name: "Approvals needed for changes in staging" }).selectOption("2");
   await opened.getByRole("button", { name: "Freeze times of staging" }).click();
   const dialog = opened.getByRole("dialog", { name: "Freeze times of staging" });
   await dialog.getByText("Every week").click();
-  await dialog.getByRole("textbox", { name: "Days and times, in your time zone" }).fill("Fri 16:00-Mon 08:00");
+  await dialog.getByLabel("First day").selectOption("Thursday");
+  await dialog.getByLabel("End time").fill("07:30");
   await dialog.getByRole("button", { name: "Add freeze time" }).click();
-  await dialog.getByText("Fri 16:00-Mon 08:00, Asia/Shanghai").waitFor();
+  await dialog.getByText("Thu 16:00-Mon 07:30 · Asia/Shanghai").waitFor();
   const { approvals } = await node.ask<{ approvals: number }>("GET", "environments/staging");
   assert.equal(approvals, 2);
+});
+
+test("on a phone, the palette leads to the approvals, which are removed only after a question", async () => {
+  await node.ask("PUT", "environments/careful", { approvals: 2 });
+  const approvals = async () => (await node.ask<{ approvals?: number }>("GET", "environments/careful")).approvals;
+  const opened = await console.open("/apps", { width: 390 });
+  await opened.getByRole("heading", { name: "Applications" }).waitFor();
+  await opened.keyboard.press("Control+k");
+  await opened.getByRole("dialog").getByRole("combobox").fill("freeze");
+  await opened.getByRole("option", { name: "approvals and freeze times" }).click();
+  const field = opened.getByRole("combobox", { name: "Approvals needed for changes in careful" });
+  await field.selectOption("0");
+  await opened.getByRole("button", { name: "Cancel" }).click();
+  await opened.getByRole("button", { name: "Cancel" }).waitFor({ state: "detached" });
+  assert.equal(await approvals(), 2);
+  await field.selectOption("0");
+  await opened.getByRole("button", { name: "Remove approvals" }).click();
+  await eventually("they are removed", async () => (await approvals()) === undefined);
 });
 
 test("the reason of a weekly freeze time is shown when publishing", async () => {
@@ -255,7 +274,10 @@ test("the reason of a weekly freeze time is shown when publishing", async () => 
   const always = ["Mon 00:00-Fri 00:00", "Thu 00:00-Mon 01:00"];
   const freezes = always.map((weekly) => ({ weekly, zone: "UTC", reason: "stocktaking" }));
   await node.ask("PUT", "environments/closed", { freezes });
+  const mark = { name: /^closed is frozen until .*: stocktaking$/ };
+  await (await console.open("/apps/shop")).getByRole("img", mark).waitFor();
   const opened = await console.open("/apps/shop/closed/default/a.txt");
+  await opened.getByRole("img", mark).waitFor();
   await opened.locator(".cm-line", { hasText: "open" }).click();
   await opened.keyboard.type("typed");
   await opened.getByRole("button", { name: "Request change" }).click();
@@ -265,12 +287,16 @@ test("the reason of a weekly freeze time is shown when publishing", async () => 
 test("two freeze times are removed one right after the other", async () => {
   const freezes = ["Mon 01:00-Mon 02:00", "Tue 01:00-Tue 02:00", "Wed 01:00-Wed 02:00"];
   await node.ask("PUT", "environments/quiet", { freezes: freezes.map((weekly) => ({ weekly, zone: "UTC" })) });
-  const opened = await console.open("/access?tab=environments");
+  const opened = await console.open("/settings?tab=environments");
   await opened.getByRole("button", { name: "Freeze times of quiet" }).click();
   await opened.getByRole("button", { name: "Remove Mon" }).waitFor();
   await opened.route(/\/v1\/environments\?limit=1000$/, () => undefined); // the page still shows all of them
-  await opened.getByRole("button", { name: "Remove Mon" }).click();
-  await opened.getByRole("button", { name: "Remove Tue" }).click();
+  for (const day of ["Mon", "Tue"]) {
+    await opened.getByRole("button", { name: `Remove ${day}` }).click();
+    const confirm = opened.getByRole("button", { name: "Remove freeze time" });
+    await confirm.click();
+    await confirm.waitFor({ state: "detached" });
+  }
   await eventually("only one is left", async () => {
     const { freezes: left } = await node.ask<{ freezes: { weekly: string }[] }>("GET", "environments/quiet");
     return left.length === 1 && left[0]?.weekly.startsWith("Wed");

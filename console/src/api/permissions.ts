@@ -32,7 +32,8 @@ export function mayWith(
     const fits = (grant: Grant) =>
       (!environment || !grant.environment || grant.environment === environment) &&
       (!application || !grant.department || grant.department === departments.get(application));
-    const keys = application ? [`${permission} ${application}`, `${permission} `] : [permission];
-    return keys.some((key) => found.get(key)?.some(fits));
+    const has = (wanted: string) =>
+      (application ? [`${wanted} ${application}`, `${wanted} `] : [wanted]).some((key) => found.get(key)?.some(fits));
+    return has(permission) && (permission !== "reveal" || has("read"));
   };
 }

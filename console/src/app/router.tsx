@@ -90,8 +90,15 @@ const auditRoute = createRoute({
 const accessRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/access",
-  validateSearch: parameters({ tab: oneOf("users", "keys", "environments", "notifications"), q: text }),
+  validateSearch: parameters({ tab: oneOf("users", "keys"), q: text, new: oneOf("user") }),
   component: lazyRouteComponent(() => import("../pages/access/Page")),
+});
+
+const settingsRoute = createRoute({
+  getParentRoute: () => rootRoute,
+  path: "/settings",
+  validateSearch: parameters({ tab: oneOf("environments", "notifications") }),
+  component: lazyRouteComponent(() => import("../pages/settings/Page")),
 });
 
 const nodesRoute = createRoute({
@@ -113,6 +120,7 @@ export const router = createRouter({
     instancesRoute,
     auditRoute,
     accessRoute,
+    settingsRoute,
     nodesRoute,
   ]),
   basepath: "/console",

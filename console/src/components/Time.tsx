@@ -29,6 +29,7 @@ function formatsOf(language: Language) {
 
 export function ago(time: Date, now = new Date()): string {
   const seconds = (time.getTime() - now.getTime()) / 1000;
+  if (Math.abs(seconds) < 1 && language() === "zh") return "刚刚"; // Intl says 现在, which is not said of the past
   const [unit, size] = units.find(([, length]) => Math.abs(seconds) >= length) ?? ["second", 1];
   return formatsOf(language()).relative.format(Math.trunc(seconds / size), unit);
 }

@@ -5,6 +5,7 @@ import {
   IconHistory,
   IconSearch,
   IconServer2,
+  IconSettings,
   IconTopologyStar3,
   IconUsers,
 } from "@tabler/icons-react";
@@ -21,6 +22,7 @@ const texts = defineTexts("navigation", {
     instances: "Instances",
     audit: "Audit log",
     access: "Access",
+    settings: "Settings",
     nodes: "Nodes",
   },
   zh: {
@@ -31,6 +33,7 @@ const texts = defineTexts("navigation", {
     instances: "实例",
     audit: "审计日志",
     access: "权限管理",
+    settings: "设置",
     nodes: "节点",
   },
 });
@@ -47,12 +50,8 @@ export function useNavigation() {
     { to: "/search", label: t("search"), icon: IconSearch, shown: true },
     { to: "/instances", label: t("instances"), icon: IconTopologyStar3, shown: true },
     { to: "/audit", label: t("audit"), icon: IconHistory, shown: may("read_audit") },
-    {
-      to: "/access",
-      label: t("access"),
-      icon: IconUsers,
-      shown: may("manage_users") || may("manage_keys") || may("manage_applications"),
-    },
+    { to: "/access", label: t("access"), icon: IconUsers, shown: may("manage_users") || may("manage_keys") },
+    { to: "/settings", label: t("settings"), icon: IconSettings, shown: may("manage_applications") },
     { to: "/nodes", label: t("nodes"), icon: IconServer2, shown: everywhere("operate") },
   ] as const;
   return pages.filter(({ shown }) => shown);

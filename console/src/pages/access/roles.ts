@@ -67,6 +67,8 @@ export const roles = [
   "developer",
   "publisher",
   "operator",
+  "secrets",
+  "keys",
   "emergency",
   "admin",
 ] as const satisfies Schemas["Role"][];

@@ -5,16 +5,12 @@ export const texts = defineTexts("access", {
     title: "Access",
     users: "Users and roles",
     keys: "Access keys",
-    environments: "Environments",
-    notifications: "Notifications",
-    nothing: "To manage users, access keys or environments, ask an administrator for permission.",
+    nothing: "To manage users or access keys, ask an administrator for permission.",
   },
   zh: {
     title: "权限管理",
     users: "用户与角色",
     keys: "访问密钥",
-    environments: "环境",
-    notifications: "变更通知",
-    nothing: "如需管理用户、访问密钥或环境，请向管理员申请权限。",
+    nothing: "如需管理用户或访问密钥，请向管理员申请权限。",
   },
 });

@@ -4,6 +4,7 @@ import { Link } from "@tanstack/react-router";
 
 import { formatKey, linkTo, type ConfigKey } from "../../api/keys";
 import { environmentsQuery, useMay } from "../../api/rights";
+import { FreezeMark } from "../../components/FreezeMark";
 import { useTexts } from "../../i18n";
 import { siblingsQuery } from "./data";
 import classes from "./EnvironmentTabs.module.css";
@@ -50,6 +51,7 @@ export function EnvironmentTabs({ configKey }: { configKey: ConfigKey }) {
               }
             >
               {name}
+<FreezeMark environment={name} />
               {difference && (
                 <span aria-label={difference.hint} role="img">
                   {difference.mark}

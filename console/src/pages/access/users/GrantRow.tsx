@@ -42,7 +42,7 @@ export function GrantRow({ users, people, setPeople }: Props) {
     may("manage_users", { application: name }),
   );
   const departments = [...new Set(applications.map((one) => one.department))].filter(Boolean).sort();
-  const [role, setRole] = useState<Schemas["Role"]>("publisher");
+  const [role, setRole] = useState<Schemas["Role"]>("viewer");
   const [chosen, setChosen] = useState<string[]>([]);
   const [places, setPlaces] = useState<string[]>([]);
 
@@ -68,13 +68,14 @@ export function GrantRow({ users, people, setPeople }: Props) {
         act: () => void undo().catch(notifyFailed),
       });
       setPeople([]);
+      setRole("viewer");
       setChosen([]);
       setPlaces([]);
     },
   });
 
   const production = environments.filter((one) => one.production && (chosen.length === 0 || chosen.includes(one.name)));
-  const changes = role === "publisher" || role === "admin";
+  const isStrong = role === "publisher" || role === "admin" || role === "secrets";
   const isReady = people.length > 0 && (everywhere || chosen.length > 0 || places.length > 0);
   return (
     <Paper withBorder p="md" mb="lg" component="section" aria-label={t("grant")}>
@@ -137,7 +138,7 @@ export function GrantRow({ users, people, setPeople }: Props) {
       </Box>
       <Text size="xs" c="dimmed" mt="xs">
         {t("may", { role: tRole(role), permissions: meaning(role) })}{" "}
-        {changes && isReady && production.length > 0 && (
+        {isStrong && isReady && production.length > 0 && (
           <Text span inherit fw={600} c="var(--mantine-color-text)">
             {t("with_production", { names: production.map((one) => one.name).join(", ") })}
           </Text>

@@ -9,6 +9,7 @@ import { useMayEverywhere } from "../../../api/rights";
 import { useUser } from "../../../api/session";
 import { usersQuery } from "../../../api/users";
 import { DataTable, type Column } from "../../../components/DataTable";
+import { useNotifyDependents } from "../../../components/dependents";
 import { Failure } from "../../../components/Failure";
 import { notifyDone, notifyFailed } from "../../../components/notify";
 import { ShownOnce, useSecrets } from "../../../components/ShownOnce";
@@ -30,6 +31,7 @@ const most = 8;
 function Grants({ user }: { user: User }) {
   const t = useTexts(texts);
   const nameOf = useGrantName();
+  const notifyDependents = useNotifyDependents();
   const [withAll, setWithAll] = useState(false);
   if (user.grants.length === 0) {
     return (
@@ -39,7 +41,7 @@ function Grants({ user }: { user: User }) {
     );
   }
   const revoke = async (grant: Grant) => {
-    await revokeGrant(user.name, grant);
+    notifyDependents(user.name, (await revokeGrant(user.name, grant))?.dependents);
     notifyDone(t("revoked", { user: user.name, grant: nameOf(grant) }), {
       label: t("undo"),
       act: () => void addGrant(user.name, grant).catch(notifyFailed),
@@ -125,11 +127,12 @@ export function Users() {
   const t = useTexts(texts);
   const nameOf = useGrantName();
   const manages = useMayEverywhere()("manage_users");
-  const { q = "" } = route.useSearch();
+  const { q = "", new: adding } = route.useSearch();
   const navigate = route.useNavigate();
   const users = useQuery(usersQuery);
   const [people, setPeople] = useState<string[]>([]);
-  const [isNew, setNew] = useState(false);
+  const setNew = (isNew: boolean) =>
+    void navigate({ search: (before) => ({ ...before, new: isNew ? "user" : undefined }), replace: true });
   const { secrets, show, done } = useSecrets();
   const showPassword = (name: string, password: string) =>
     show({ id: name, title: t("password_of", { user: name }), value: password });
@@ -186,7 +189,7 @@ export function Users() {
           {t("none")}
         </Text>
       )}
-      {isNew && (
+      {adding && manages && (
         <NewUser
           close={() => setNew(false)}
           made={(name, password) => {

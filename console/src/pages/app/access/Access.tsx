@@ -5,6 +5,7 @@ import { api, ask, type Schemas } from "../../../api/client";
 import { environmentsQuery, useMay } from "../../../api/rights";
 import { usersQuery } from "../../../api/users";
 import { DataTable, type Column } from "../../../components/DataTable";
+import { useNotifyDependents } from "../../../components/dependents";
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
 import { Failure } from "../../../components/Failure";
 import { notifyFailed } from "../../../components/notify";
@@ -21,9 +22,11 @@ interface Row {
 function TakeAway({ user, grant }: Row) {
   const t = useTexts(texts);
   const roleName = useTexts(roleTexts);
+  const notifyDependents = useNotifyDependents();
   const remove = useMutation({
     mutationFn: () =>
       ask(api.DELETE("/v1/users/{name}/grants", { params: { path: { name: user.name } }, body: grant })),
+    onSuccess: (changed) => notifyDependents(user.name, changed?.dependents),
     onError: notifyFailed,
   });
   return (

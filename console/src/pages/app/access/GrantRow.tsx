@@ -8,7 +8,7 @@ import { useTexts } from "../../../i18n";
 import { roleTexts, useRoleMeaning } from "../../access/roles";
 import { texts } from "./texts";
 
-const roles = ["viewer", "developer", "publisher", "admin"] as const;
+const roles = ["viewer", "developer", "publisher", "secrets", "keys", "admin"] as const;
 type Role = (typeof roles)[number];
 
 // One role for several people in several environments, with one click.
@@ -25,7 +25,7 @@ export function GrantRow({
   const roleName = useTexts(roleTexts);
   const meaning = useRoleMeaning();
   const [people, setPeople] = useState<string[]>([]);
-  const [role, setRole] = useState<Role>("developer");
+  const [role, setRole] = useState<Role>("viewer");
   const [where, setWhere] = useState<string[]>([]);
   const grant = useMutation({
     mutationFn: async () => {

@@ -1,10 +1,11 @@
 import { useMemo, type Dispatch, type SetStateAction } from "react";
-import { Checkbox } from "@mantine/core";
+import { Checkbox, Group } from "@mantine/core";
 import { useMediaQuery } from "@mantine/hooks";
 import { IconLock } from "@tabler/icons-react";
 
 import { DataTable, type Column } from "../../../components/DataTable";
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
+import { FreezeMark } from "../../../components/FreezeMark";
 import { useTexts } from "../../../i18n";
 import { rowId, type Row } from "./matrix";
 import classes from "./Matrix.module.css";
@@ -19,6 +20,13 @@ interface Props {
   selected?: ReadonlySet<string>; // row ids; absent: nothing can be ticked
   select: Dispatch<SetStateAction<ReadonlySet<string>>>;
 }
+
+const Heading = ({ environment, size }: { environment: string; size?: "sm" }) => (
+  <Group gap={4} wrap="nowrap">
+    <EnvironmentBadge name={environment} size={size} />
+    <FreezeMark environment={environment} />
+  </Group>
+);
 
 export function MatrixTable({ app, environments, rows, selected, select }: Props) {
   const t = useTexts(texts);
@@ -67,7 +75,7 @@ export function MatrixTable({ app, environments, rows, selected, select }: Props
     const name: Column<Row> = { id: "name", title: t("name"), sort: (row) => row.name, cell: nameOf };
     const cells = environments.map((environment, at): Column<Row> => ({
       id: `in ${environment}`,
-      title: <EnvironmentBadge name={environment} />,
+      title: <Heading environment={environment} />,
       width: 156,
       cell: (row) => cellOf(row, environment, at),
     }));
@@ -76,9 +84,7 @@ export function MatrixTable({ app, environments, rows, selected, select }: Props
       title: (
         <div className={classes.strip}>
           {environments.map((environment) => (
-            <div key={environment}>
-              <EnvironmentBadge name={environment} size="sm" />
-            </div>
+<Heading key={environment} environment={environment} size="sm" />
           ))}
         </div>
       ),

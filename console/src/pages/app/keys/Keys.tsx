@@ -81,7 +81,7 @@ function useColumns(withApplications: boolean): Column<Key>[] {
       id: "id",
       title: t("key"),
       width: 200,
-      cell: ({ id, paused, role, secrets, workload }) => (
+      cell: ({ id, paused, role, secrets, workload, delegated, created_by }) => (
         <>
           <span className="mono">{id}</span>
           {!paused && (role !== "viewer" || !secrets) && (
@@ -89,6 +89,7 @@ function useColumns(withApplications: boolean): Column<Key>[] {
               {role === "viewer" ? t("without_secrets") : t("role", { role })}
             </Text>
           )}
+          {delegated && (<Text size="xs" c="dimmed" truncate>{t("delegated", { name: created_by })}</Text>)}
           {workload && (
             <Text size="xs" c="dimmed" style={{ overflowWrap: "anywhere" }}>
               {workload.issuer}:{" "}

@@ -1,9 +1,10 @@
 import { useState, type FormEvent } from "react";
-import { Button, Checkbox, Group, Modal, Select, Stack, TagsInput, TextInput } from "@mantine/core";
+import { Button, Checkbox, Group, Modal, Select, Stack, TagsInput, Text, TextInput } from "@mantine/core";
 import { useMutation, useQuery } from "@tanstack/react-query";
 
 import { api, ask } from "../../../api/client";
 import { applicationsQuery, environmentsQuery, useMay } from "../../../api/rights";
+import { useUser } from "../../../api/session";
 import { Failure } from "../../../components/Failure";
 import { useTexts } from "../../../i18n";
 import { texts } from "./texts";
@@ -23,11 +24,20 @@ export function NewKey({
   const applications = useQuery({ ...applicationsQuery, enabled: fixed === undefined }).data ?? [];
   const [app, setApp] = useState<string | null>(fixed ?? null);
   const [others, setOthers] = useState<string[]>([]);
-  const [secrets, setSecrets] = useState(true);
-  const [environment, setEnvironment] = useState<string | null>(null);
+  const [wantsSecrets, setSecrets] = useState(true);
+  const [chosen, setEnvironment] = useState<string | null>(null);
+  const isForAll = useUser().grants.some(({ role, environment }) => !environment && (role === "admin" || role === "keys"));
+  const allowed = environments.filter((one) => may("manage_keys", { environment: one, application: app ?? undefined }));
+  const environment = chosen ?? (isForAll ? null : (allowed[0] ?? null));
   const [description, setDescription] = useState("");
   const [addresses, setAddresses] = useState<string[]>([]);
   const [expires, setExpires] = useState("");
+  // A key gets no more than its creator has.
+  const mayAll = (permission: "reveal" | "manage_users") =>
+    (environment ? [environment] : environments).every((one) =>
+      [app ?? undefined, ...others].every((application) => may(permission, { environment: one, application })),
+    );
+  const secrets = wantsSecrets && mayAll("reveal");
 
   const create = useMutation({
     mutationFn: () => {
@@ -70,11 +80,11 @@ export function NewKey({
           )}
           <Select
             label={t("environment")}
-            data={environments.filter((one) => may("manage_keys", { environment: one, application: app ?? undefined }))}
+            data={allowed}
             value={environment}
             onChange={setEnvironment}
             placeholder={t("every")}
-            clearable
+            clearable={isForAll}
             data-autofocus={fixed !== undefined || undefined}
           />
           <TagsInput
@@ -87,6 +97,8 @@ export function NewKey({
           <Checkbox
             label={t("secrets")}
             checked={secrets}
+            disabled={!mayAll("reveal")}
+            description={mayAll("reveal") ? undefined : t("secrets_need_role")}
             onChange={(event) => setSecrets(event.currentTarget.checked)}
           />
           <TextInput
@@ -111,6 +123,7 @@ export function NewKey({
             min={new Date().toLocaleDateString("sv")}
             onChange={(event) => setExpires(event.currentTarget.value)}
           />
+          {!mayAll("manage_users") && (<Text size="xs" c="dimmed">{t("delegated_advice")}</Text>)}
           {create.error && <Failure error={create.error} />}
           <Group justify="end" mt="xs">
             <Button variant="default" onClick={close}>

@@ -1,64 +1,50 @@
-// What an environment asks of changes: approvals, and times without any.
+// The times in which an environment takes no changes.
 import { useState, type FormEvent } from "react";
-import {
-  ActionIcon,
-  Button,
-  Group,
-  Modal,
-  NativeSelect,
-  SegmentedControl,
-  Stack,
-  Text,
-  TextInput,
-} from "@mantine/core";
+import { ActionIcon, Button, Group, Modal, NativeSelect, SegmentedControl, Stack, Text, TextInput } from "@mantine/core";
 import { useMutation } from "@tanstack/react-query";
 import { IconTrash } from "@tabler/icons-react";
 
 import { api, ask, type Schemas } from "../../../api/client";
+import { ConfirmPopover } from "../../../components/ConfirmPopover";
 import { Failure } from "../../../components/Failure";
 import { notifyFailed } from "../../../components/notify";
 import { exactTime } from "../../../components/Time";
-import { useTexts } from "../../../i18n";
+import { language, useTexts } from "../../../i18n";
+import { change } from "./change";
 import { texts } from "./texts";
 
 type Environment = Schemas["Environment"];
 type Freeze = Schemas["Freeze"];
 
-const change = (env: string, body: Schemas["EnvironmentChange"]) =>
-  ask(api.PUT("/v1/environments/{env}", { params: { path: { env } }, body }));
+const days = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"]; // as the API writes them
 
-export function Approvals({ name, approvals = 0 }: Environment) {
-  const t = useTexts(texts);
-  return (
-    <NativeSelect
-      size="xs"
-      aria-label={t("approvals_of", { name })}
-      value={String(approvals)}
-      onChange={(event) => void change(name, { approvals: Number(event.currentTarget.value) }).catch(notifyFailed)}
-      data={[{ value: "0", label: t("no_approvals") }, ...Array.from({ length: 10 }, (_, index) => String(index + 1))]}
-    />
-  );
-}
+// 1 January 2024 was a Monday.
+const dayName = (day: string, weekday: "short" | "long") =>
+  new Date(2024, 0, 1 + days.indexOf(day)).toLocaleDateString(language(), { weekday });
 
 const describe = ({ from, until, weekly, zone }: Freeze) =>
   weekly
-    ? [weekly, zone].filter(Boolean).join(", ")
+    ? `${weekly.replace(/[A-Z][a-z]{2}/g, (day) => dayName(day, "short"))} · ${zone}`
     : [from, until].map((time) => (time ? exactTime(new Date(time)) : "…")).join(" – ");
+
+const blank = { from: "", until: "", from_day: "Fri", from_time: "16:00", until_day: "Mon", until_time: "08:00", reason: "" };
 
 function Add({ name }: { name: string }) {
   const t = useTexts(texts);
   const [isWeekly, setWeekly] = useState(false);
-  const [values, setValues] = useState({ from: "", until: "", weekly: "", reason: "" });
+  const [values, setValues] = useState(blank);
+  const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const from = isWeekly ? `${values.from_day} ${values.from_time}` : values.from;
+  const until = isWeekly ? `${values.until_day} ${values.until_time}` : values.until;
+  const isEmpty = isWeekly ? from === until : until !== "" && until <= from;
   const add = useMutation({
     mutationFn: () => {
-      const { from, until, weekly, reason } = values;
-      const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
       const time = isWeekly
-        ? { weekly, zone }
+        ? { weekly: `${from}-${until}`, zone }
         : { from: new Date(from).toISOString(), until: new Date(until).toISOString() };
-      return change(name, { add_freezes: [{ ...time, ...(reason && { reason }) }] });
+      return change(name, { add_freezes: [{ ...time, ...(values.reason && { reason: values.reason }) }] });
     },
-    onSuccess: () => setValues({ from: "", until: "", weekly: "", reason: "" }),
+    onSuccess: () => setValues(blank),
   });
   const submit = (event: FormEvent) => {
     event.preventDefault();
@@ -67,7 +53,7 @@ function Add({ name }: { name: string }) {
   const field = (id: keyof typeof values) => ({
     label: t(id),
     value: values[id],
-    onChange: (event: { currentTarget: HTMLInputElement }) => setValues({ ...values, [id]: event.currentTarget.value }),
+    onChange: (event: { currentTarget: { value: string } }) => setValues({ ...values, [id]: event.currentTarget.value }),
   });
   return (
     <form onSubmit={submit}>
@@ -82,18 +68,23 @@ function Add({ name }: { name: string }) {
             { value: "weekly", label: t("every_week") },
           ]}
         />
-        {isWeekly ? (
-          <TextInput {...field("weekly")} placeholder="Fri 16:00-Mon 08:00" required />
-        ) : (
-          <Group grow>
-            <TextInput {...field("from")} type="datetime-local" required />
-            <TextInput {...field("until")} type="datetime-local" required />
-          </Group>
+        {(["from", "until"] as const).map((end) =>
+          isWeekly ? (
+            <Group key={end} grow>
+              <NativeSelect {...field(`${end}_day`)} data={days.map((day) => ({ value: day, label: dayName(day, "long") }))} />
+              <TextInput {...field(`${end}_time`)} type="time" required withAsterisk={false} />
+            </Group>
+          ) : (
+            <TextInput key={end} {...field(end)} type="datetime-local" required />
+          ),
         )}
+        <Text size="xs" c={isEmpty ? "var(--mantine-color-error)" : "dimmed"} role="status">
+          {isEmpty ? t("empty_freeze") : t("zone", { zone })}
+        </Text>
         <TextInput {...field("reason")} />
         {add.error && <Failure error={add.error} />}
         <Group justify="flex-end">
-          <Button type="submit" loading={add.isPending}>
+          <Button type="submit" loading={add.isPending} disabled={isEmpty}>
             {t("add_freeze")}
           </Button>
         </Group>
@@ -110,14 +101,37 @@ const removeFreeze = async (env: string, removed: Freeze) => {
   return change(env, { freezes: freezes.filter((one) => JSON.stringify(one) !== text) });
 };
 
+function Remove({ name, freeze }: { name: string; freeze: Freeze }) {
+  const t = useTexts(texts);
+  const [asked, setAsked] = useState(false);
+  const remove = useMutation({
+    scope: { id: `freeze times of ${name}` }, // one after the other
+    mutationFn: () => removeFreeze(name, freeze),
+    onMutate: () => setAsked(false),
+    onError: notifyFailed,
+  });
+  const isOver = () => freeze.until !== undefined && Date.parse(freeze.until) < Date.now();
+  return (
+    <ConfirmPopover
+      opened={asked}
+      close={() => setAsked(false)}
+      question={t("freeze_question", { name })}
+      action={t("freeze_action")}
+      act={() => remove.mutate()}
+    >
+      <ActionIcon
+        aria-label={t("remove_freeze", { time: describe(freeze) })}
+        onClick={() => (isOver() ? remove.mutate() : setAsked(true))}
+      >
+        <IconTrash size={16} />
+      </ActionIcon>
+    </ConfirmPopover>
+  );
+}
+
 export function Freezes({ name, freezes = [], frozen_until: until }: Environment) {
   const t = useTexts(texts);
   const [isOpen, setOpen] = useState(false);
-  const remove = useMutation({
-    scope: { id: `freeze times of ${name}` }, // one after the other
-    mutationFn: (freeze: Freeze) => removeFreeze(name, freeze),
-    onError: notifyFailed,
-  });
   const state = until ? t("frozen") : freezes.length > 0 ? String(freezes.length) : t("no_freezes");
   return (
     <>
@@ -146,12 +160,7 @@ export function Freezes({ name, freezes = [], frozen_until: until }: Environment
                   </Text>
                 )}
               </div>
-              <ActionIcon
-                aria-label={t("remove_freeze", { time: describe(freeze) })}
-                onClick={() => remove.mutate(freeze)}
-              >
-                <IconTrash size={16} />
-              </ActionIcon>
+<Remove name={name} freeze={freeze} />
             </Group>
           ))}
           <Add name={name} />

@@ -11,15 +11,14 @@ import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
 import { Failure } from "../../../components/Failure";
 import { notifyFailed } from "../../../components/notify";
 import { useTexts } from "../../../i18n";
-import { Approvals, Freezes } from "./Rules";
+import { change } from "./change";
+import { Freezes } from "./Freezes";
+import { Approvals, RefusedWarnings } from "./Rules";
 import { texts } from "./texts";
 
 type Environment = Schemas["Environment"];
 
 const colors = ["red", "orange", "yellow", "green", "cyan", "blue", "purple", "pink", "gray"] as const;
-
-const change = (env: string, body: Schemas["EnvironmentChange"]) =>
-  ask(api.PUT("/v1/environments/{env}", { params: { path: { env } }, body }));
 
 // The input is kept if other users change the environment; it is saved when the field loses the focus.
 function Description({ name, description }: Environment) {
@@ -179,11 +178,12 @@ export default function Environments() {
       id: "order",
       title: t("order"),
       width: 76,
+wide: true,
       cell: (one) => <Move environments={environments} at={environments.indexOf(one)} />,
     },
     { id: "name", title: t("name"), width: "max(110px, 14vw)", cell: (one) => <EnvironmentBadge name={one.name} /> },
     { id: "description", title: t("description"), wide: true, cell: (one) => <Description {...one} /> },
-    { id: "color", title: t("color"), width: 70, cell: (one) => <Color {...one} /> },
+    { id: "color", title: t("color"), width: 70, wide: true, cell: (one) => <Color {...one} /> },
     {
       id: "production",
       title: t("production"),
@@ -197,25 +197,10 @@ export default function Environments() {
         />
       ),
     },
-    {
-      id: "strict",
-      title: t("strict"),
-      width: 130,
-      wide: true,
-      cell: (one) => (
-        <Switch
-          checked={Boolean(one.refuse_warnings?.length)}
-          aria-label={t("strict_of", { name: one.name })}
-          title={one.refuse_warnings?.join(", ")}
-          onChange={(event) =>
-            void change(one.name, { refuse_warnings: event.currentTarget.checked ? ["all"] : [] }).catch(notifyFailed)
-          }
-        />
-      ),
-    },
-    { id: "approvals", title: t("approvals"), width: 112, wide: true, cell: (one) => <Approvals {...one} /> },
-    { id: "freezes", title: t("freezes"), width: 112, wide: true, cell: (one) => <Freezes {...one} /> },
-    { id: "actions", title: t("actions"), width: 76, align: "right", cell: (one) => <Delete {...one} /> },
+{ id: "strict", title: t("strict"), width: 130, wide: true, cell: (one) => <RefusedWarnings {...one} /> },
+    { id: "approvals", title: t("approvals"), width: 112, cell: (one) => <Approvals {...one} /> },
+    { id: "freezes", title: t("freezes"), width: 112, cell: (one) => <Freezes {...one} /> },
+    { id: "actions", title: t("actions"), width: 76, wide: true, align: "right", cell: (one) => <Delete {...one} /> },
   ];
   return (
     <>
