@@ -275,7 +275,8 @@ test("a viewer sees no pages for administrators", async () => {
   const page = await console.open("/apps", { username: "viewer", password });
   const navigation = page.getByRole("navigation", { name: "Main navigation" });
   await navigation.getByText("Applications").waitFor();
-  for (const name of ["Audit log", "Access", "Settings", "Nodes"]) assert.equal(await navigation.getByText(name).count(), 0);
+  for (const name of ["Audit log", "Access", "Settings", "Nodes"])
+    assert.equal(await navigation.getByText(name).count(), 0);
   for (const path of ["/audit", "/access", "/settings", "/nodes"]) {
     await page.goto(`${console.url}/console${path}`);
     await page.getByText(/ask an administrator/i).waitFor();

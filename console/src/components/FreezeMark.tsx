@@ -16,7 +16,7 @@ export function FreezeMark({ environment }: { environment: string }) {
     refetchInterval: ({ state }) => state.data?.some((one) => one.name === environment && one.freezes) && 30_000,
   }).data?.find((one) => one.name === environment);
   if (!found?.frozen_until) return null;
-  const values = { environment, time: exactTime(new Date(found.frozen_until)), reason: found.frozen_reason };
+  const values = { environment, time: exactTime(new Date(found.frozen_until)), reason: found.frozen_reason ?? "" };
   const label = t(found.frozen_reason ? "frozen_because" : "frozen", values);
   return (
     <Tooltip label={label} events={{ hover: true, focus: false, touch: true }} multiline maw={300}>

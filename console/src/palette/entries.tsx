@@ -69,20 +69,48 @@ function useCommands(show: (dialog: Dialog) => void): (Entry & { names: string }
   });
   // What people look for by other words than the name of its page.
   const tabs = [
-    { id: "users roles", icon: IconUsers, label: t("roles"), target: { to: "/access", search: { tab: "users" } }, shown: may("manage_users") },
-    { id: "new access keys", icon: IconKey, label: t("access_keys"), target: { to: "/access", search: { tab: "keys" } }, shown: may("manage_keys") },
-    { id: "environments approvals freeze times", icon: IconSnowflake, label: t("environments"), target: { to: "/settings", search: { tab: "environments" } }, shown: everywhere("manage_environments") },
-    { id: "notifications webhooks chat mail", icon: IconBell, label: t("notifications"), target: { to: "/settings", search: { tab: "notifications" } }, shown: may("manage_applications") },
+    {
+      id: "users roles",
+      icon: IconUsers,
+      label: t("roles"),
+      target: { to: "/access", search: { tab: "users" } },
+      shown: may("manage_users"),
+    },
+    {
+      id: "new access keys",
+      icon: IconKey,
+      label: t("access_keys"),
+      target: { to: "/access", search: { tab: "keys" } },
+      shown: may("manage_keys"),
+    },
+    {
+      id: "environments approvals freeze times",
+      icon: IconSnowflake,
+      label: t("environments"),
+      target: { to: "/settings", search: { tab: "environments" } },
+      shown: everywhere("manage_environments"),
+    },
+    {
+      id: "notifications webhooks chat mail",
+      icon: IconBell,
+      label: t("notifications"),
+      target: { to: "/settings", search: { tab: "notifications" } },
+      shown: may("manage_applications"),
+    },
   ] as const;
   return [
     ...(may("manage_applications")
       ? [command("new application", IconPlus, t("new_application"), () => show("application"))]
       : []),
-    ...(everywhere("manage_users") ? [command("new user", IconPlus, t("new_user"), () => void navigate({ to: "/access", search: { new: "user" } }))] : []),
+    ...(everywhere("manage_users")
+      ? [command("new user", IconPlus, t("new_user"), () => void navigate({ to: "/access", search: { new: "user" } }))]
+      : []),
     ...navigation.map(({ to, icon, label }) =>
       command(to, icon, t("go_to", { page: label }), () => void navigate({ to })),
     ),
-    ...tabs.filter(({ shown }) => shown).map(({ id, icon, label, target }) => command(id, icon, label, () => void navigate(target))),
+    ...tabs
+      .filter(({ shown }) => shown)
+      .map(({ id, icon, label, target }) => command(id, icon, label, () => void navigate(target))),
     command("language", IconLanguage, t("language"), () => setLanguage(language() === "zh" ? "en" : "zh")),
     command("dark light", IconSunMoon, t(other), () => setColorScheme(other)),
     command("shortcuts", IconKeyboard, t("shortcuts"), () => show("shortcuts")),

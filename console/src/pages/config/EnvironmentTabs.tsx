@@ -51,7 +51,7 @@ export function EnvironmentTabs({ configKey }: { configKey: ConfigKey }) {
               }
             >
               {name}
-<FreezeMark environment={name} />
+              <FreezeMark environment={name} />
               {difference && (
                 <span aria-label={difference.hint} role="img">
                   {difference.mark}

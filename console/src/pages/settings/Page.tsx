@@ -20,8 +20,18 @@ export default function Page() {
     <TabbedPage
       title={t("title")}
       tabs={[
-        { id: "environments", label: t("environments"), shown: everywhere("manage_environments"), content: <Environments /> },
-        { id: "notifications", label: t("notifications"), shown: may("manage_applications"), content: <Notifications /> },
+        {
+          id: "environments",
+          label: t("environments"),
+          shown: everywhere("manage_environments"),
+          content: <Environments />,
+        },
+        {
+          id: "notifications",
+          label: t("notifications"),
+          shown: may("manage_applications"),
+          content: <Notifications />,
+        },
       ]}
       wanted={route.useSearch().tab}
       choose={(tab) => void navigate({ search: { tab } })}

@@ -25,7 +25,7 @@ export function GrantRow({
   const roleName = useTexts(roleTexts);
   const meaning = useRoleMeaning();
   const [people, setPeople] = useState<string[]>([]);
-  const [role, setRole] = useState<Role>("viewer");
+  const [role, setRole] = useState<Role>("developer");
   const [where, setWhere] = useState<string[]>([]);
   const grant = useMutation({
     mutationFn: async () => {

@@ -84,7 +84,7 @@ export function MatrixTable({ app, environments, rows, selected, select }: Props
       title: (
         <div className={classes.strip}>
           {environments.map((environment) => (
-<Heading key={environment} environment={environment} size="sm" />
+            <Heading key={environment} environment={environment} size="sm" />
           ))}
         </div>
       ),

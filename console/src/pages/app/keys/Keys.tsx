@@ -89,7 +89,11 @@ function useColumns(withApplications: boolean): Column<Key>[] {
               {role === "viewer" ? t("without_secrets") : t("role", { role })}
             </Text>
           )}
-          {delegated && (<Text size="xs" c="dimmed" truncate>{t("delegated", { name: created_by })}</Text>)}
+          {delegated && (
+            <Text size="xs" c="dimmed" truncate>
+              {t("delegated", { name: created_by })}
+            </Text>
+          )}
           {workload && (
             <Text size="xs" c="dimmed" style={{ overflowWrap: "anywhere" }}>
               {workload.issuer}:{" "}

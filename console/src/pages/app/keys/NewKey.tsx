@@ -26,7 +26,9 @@ export function NewKey({
   const [others, setOthers] = useState<string[]>([]);
   const [wantsSecrets, setSecrets] = useState(true);
   const [chosen, setEnvironment] = useState<string | null>(null);
-  const isForAll = useUser().grants.some(({ role, environment }) => !environment && (role === "admin" || role === "keys"));
+  const isForAll = useUser().grants.some(
+    ({ role, environment }) => !environment && (role === "admin" || role === "keys"),
+  );
   const allowed = environments.filter((one) => may("manage_keys", { environment: one, application: app ?? undefined }));
   const environment = chosen ?? (isForAll ? null : (allowed[0] ?? null));
   const [description, setDescription] = useState("");
@@ -123,7 +125,11 @@ export function NewKey({
             min={new Date().toLocaleDateString("sv")}
             onChange={(event) => setExpires(event.currentTarget.value)}
           />
-          {!mayAll("manage_users") && (<Text size="xs" c="dimmed">{t("delegated_advice")}</Text>)}
+          {!mayAll("manage_users") && (
+            <Text size="xs" c="dimmed">
+              {t("delegated_advice")}
+            </Text>
+          )}
           {create.error && <Failure error={create.error} />}
           <Group justify="end" mt="xs">
             <Button variant="default" onClick={close}>

@@ -12,7 +12,8 @@ export const texts = defineTexts("access-keys", {
     others_advice: "More applications, or the Nacos groups of frameworks, such as SENTINEL_GROUP",
     secrets: "Reads secret configs",
     secrets_need_role: "Only if you may see them yourself: the role Secrets",
-    delegated_advice: "The key works only while you keep your roles. A key that an administrator creates does not depend on a user.",
+    delegated_advice:
+      "The key works only while you keep your roles. A key that an administrator creates does not depend on a user.",
     delegated: "depends on {{name}}",
     without_secrets: "without secret configs",
     role: "role {{role}}",

@@ -1,6 +1,16 @@
 // The times in which an environment takes no changes.
 import { useState, type FormEvent } from "react";
-import { ActionIcon, Button, Group, Modal, NativeSelect, SegmentedControl, Stack, Text, TextInput } from "@mantine/core";
+import {
+  ActionIcon,
+  Button,
+  Group,
+  Modal,
+  NativeSelect,
+  SegmentedControl,
+  Stack,
+  Text,
+  TextInput,
+} from "@mantine/core";
 import { useMutation } from "@tanstack/react-query";
 import { IconTrash } from "@tabler/icons-react";
 
@@ -27,7 +37,15 @@ const describe = ({ from, until, weekly, zone }: Freeze) =>
     ? `${weekly.replace(/[A-Z][a-z]{2}/g, (day) => dayName(day, "short"))} · ${zone}`
     : [from, until].map((time) => (time ? exactTime(new Date(time)) : "…")).join(" – ");
 
-const blank = { from: "", until: "", from_day: "Fri", from_time: "16:00", until_day: "Mon", until_time: "08:00", reason: "" };
+const blank = {
+  from: "",
+  until: "",
+  from_day: "Fri",
+  from_time: "16:00",
+  until_day: "Mon",
+  until_time: "08:00",
+  reason: "",
+};
 
 function Add({ name }: { name: string }) {
   const t = useTexts(texts);
@@ -53,7 +71,8 @@ function Add({ name }: { name: string }) {
   const field = (id: keyof typeof values) => ({
     label: t(id),
     value: values[id],
-    onChange: (event: { currentTarget: { value: string } }) => setValues({ ...values, [id]: event.currentTarget.value }),
+    onChange: (event: { currentTarget: { value: string } }) =>
+      setValues({ ...values, [id]: event.currentTarget.value }),
   });
   return (
     <form onSubmit={submit}>
@@ -71,7 +90,10 @@ function Add({ name }: { name: string }) {
         {(["from", "until"] as const).map((end) =>
           isWeekly ? (
             <Group key={end} grow>
-              <NativeSelect {...field(`${end}_day`)} data={days.map((day) => ({ value: day, label: dayName(day, "long") }))} />
+              <NativeSelect
+                {...field(`${end}_day`)}
+                data={days.map((day) => ({ value: day, label: dayName(day, "long") }))}
+              />
               <TextInput {...field(`${end}_time`)} type="time" required withAsterisk={false} />
             </Group>
           ) : (
@@ -160,7 +182,7 @@ export function Freezes({ name, freezes = [], frozen_until: until }: Environment
                   </Text>
                 )}
               </div>
-<Remove name={name} freeze={freeze} />
+              <Remove name={name} freeze={freeze} />
             </Group>
           ))}
           <Add name={name} />

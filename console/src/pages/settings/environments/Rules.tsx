@@ -40,7 +40,10 @@ export function Approvals({ name, approvals = 0 }: Environment) {
           aria-label={t("approvals_of", { name })}
           value={String(approvals)}
           onChange={(event) => choose(Number(event.currentTarget.value))}
-          data={[{ value: "0", label: t("no_approvals") }, ...Array.from({ length: 10 }, (_, index) => String(index + 1))]}
+          data={[
+            { value: "0", label: t("no_approvals") },
+            ...Array.from({ length: 10 }, (_, index) => String(index + 1)),
+          ]}
         />
       </div>
     </ConfirmPopover>
@@ -66,7 +69,9 @@ export function RefusedWarnings({ name, refuse_warnings: refused = [] }: Environ
           checked={refused.length > 0}
           aria-label={t("strict_of", { name })}
           title={refused.join(", ")}
-          onChange={(event) => (event.currentTarget.checked ? save.mutate({ refuse_warnings: ["all"] }) : setAsked(true))}
+          onChange={(event) =>
+            event.currentTarget.checked ? save.mutate({ refuse_warnings: ["all"] }) : setAsked(true)
+          }
         />
       </div>
     </ConfirmPopover>

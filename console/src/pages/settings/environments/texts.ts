@@ -38,7 +38,8 @@ export const texts = defineTexts("settings.environments", {
     freeze_action: "Remove freeze time",
     none_question: "Changes in {{name}} will be published without a review. Subscribers are notified.",
     none_action: "Remove approvals",
-    fewer_question: "The approvals that changes in {{name}} need go down from {{before}} to {{after}}. Subscribers are notified.",
+    fewer_question:
+      "The approvals that changes in {{name}} need go down from {{before}} to {{after}}. Subscribers are notified.",
     fewer_action: "Require fewer approvals",
     warnings_question: "Contents with warnings can then be published in {{name}}. Subscribers are notified.",
     warnings_action: "Accept warnings",
