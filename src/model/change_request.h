@@ -25,6 +25,7 @@ struct ProposedConfig {
   Revision base_revision = 0;
   Version version = 0;  // the version published from it; 0 if it was not published or nothing changed
   bool hidden = false;  // the content requires the permission reveal. Set by services if it was removed for the caller
+  Revision draft = 0;   // the revision of the draft with this content; 0: none
 };
 
 struct ReviewEvent {
@@ -32,9 +33,19 @@ struct ReviewEvent {
   std::string user;
   std::string what;  // see log.ChangeRequest.Event
   std::string text;
-  std::string key;         // the config that a comment refers to; "" for all
-  std::uint32_t line = 0;  // line of its content, from 1; 0 for the whole content
-  Revision revision = 0;   // revision of the contents at that time
+  std::string key;                 // the config that a comment refers to; "" for all
+  std::uint32_t line = 0;          // line of its content, from 1; 0 for the whole content
+  Revision revision = 0;           // revision of the contents at that time
+  std::uint32_t id = 0;            // from 1, for each change request
+  std::uint32_t thread = 0;        // of a reply: the id of the first comment
+  std::uint32_t current_line = 0;  // where `line` is in the current content; 0: nowhere
+  bool outdated = false;           // its line was changed, or its config is not in the change request any more
+  std::string quote{};             // the text of `line`. It and `text` are as stored, until a service decrypts them
+  std::string resolved_by{};
+  // Its texts require the permission reveal, except for `user` and `content_author`. Set by services if they were
+  // removed for the caller.
+  bool hidden = false;
+  std::string content_author{};  // of the content when the thread began
 };
 
 struct ChangeRequest {
@@ -52,7 +63,9 @@ struct ChangeRequest {
   std::vector<ReviewEvent> events;               // oldest first; not in lists
   std::optional<Wall> due{};  // time of the scheduled publication, with the permissions of `scheduled_by`
   std::string scheduled_by{};
-  std::uint32_t approvals_needed = 0;  // by its environment. Set by services
+  std::uint32_t approvals_needed = 0;    // by its environment. Set by services
+  std::vector<std::string> reviewers{};  // users who are asked for a review; until it is closed, only who could approve
+  Revision published_revision = 0;       // of the commit that published it; 0 if there is none, or it changed no config
 
   bool is_closed() const { return status == "published" || status == "withdrawn"; }
   // "prod/12", as in the audit log.
@@ -62,6 +75,8 @@ struct ChangeRequest {
 struct ChangeRequestFilter {
   std::string environment, application, author;  // "" for any
   std::string status;                            // "" for those that are not closed; "all" for any
+  bool waiting = false;                          // only those that wait for `caller`
+  std::string caller{};                          // set by services
 };
 
 }  // namespace cc

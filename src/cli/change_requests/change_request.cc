@@ -11,6 +11,7 @@
 #include "cli/commands.h"
 #include "cli/configs/config_name_patterns.h"
 #include "cli/configs/content_option.h"
+#include "cli/configs/key_summary_text.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/time_option.h"
 #include "cli/gray/gray_rollout.h"
@@ -29,13 +30,14 @@ using contract::ShownConfig;
 using contract::WantedConfig;
 
 struct ChangeOptions {
-  std::vector<std::string> keys, deleted, without;
+  std::vector<std::string> keys, deleted, without, reviewers, without_reviewers;
   std::uint64_t number = 0;
+  std::uint32_t thread = 0;
   std::string title, file, format, text, on, where, status, author, at, gray;
   std::optional<std::string> description;
   GrayRollout rollout;
   std::optional<std::uint64_t> if_match;
-  bool secret = false, empty = false, unschedule = false;
+  bool secret = false, empty = false, unschedule = false, waiting = false, undo = false;
   ListOptions page;
 };
 
@@ -77,6 +79,7 @@ Result<> open_change(Session& session, const ChangeOptions& options) {
     return wrong_usage(translated("give the drafts to publish, or configs to delete with --delete"));
   contract::NewChangeRequest wanted{.title = options.title, .description = options.description.value_or("")};
   TRY(wanted.configs, configs_of(session, options));
+  wanted.reviewers = options.reviewers;
   TRY(const auto request, session.call(contract::kOpenChangeRequest, wanted));
   session.notice = translated("to see the changes: config-center change show {}", request.number);
   return session.print(request.json, [&] { return translated("opened {}\n", summary_of(request)); });
@@ -93,6 +96,20 @@ std::string removed_approvals(const ChangeRequest& before, const ChangeRequest& 
                            "removed the approvals of {}, because the contents have changed\n", list_text(removed));
 }
 
+// "" if it was not scheduled, or still is.
+std::string cancelled_schedule(const ChangeRequest& before, const ChangeRequest& after) {
+  if (!before.due || after.due) return "";
+  return translated("cancelled the publish that was scheduled for {}, because the contents have changed\n",
+                    time_text(*before.due));
+}
+
+std::vector<std::string> updated_reviewers(std::vector<std::string> names, const ChangeOptions& options) {
+  names.insert(names.end(), options.reviewers.begin(), options.reviewers.end());
+  for (const std::string& name : options.without_reviewers)
+    std::erase(names, name);
+  return names;
+}
+
 Result<> update_change(Session& session, const ChangeOptions& options) {
   contract::ChangeRequestEdit edit{.description = options.description};
   std::optional<std::uint64_t> seen = options.if_match;
@@ -103,10 +120,13 @@ Result<> update_change(Session& session, const ChangeOptions& options) {
     if (!seen) seen = before.request.revision;
   }
   if (!options.title.empty()) edit.title = options.title;
+  if (!options.reviewers.empty() || !options.without_reviewers.empty())
+    edit.reviewers = updated_reviewers(before.request.reviewers, options);
   TRY(const auto request,
       session.call(contract::kUpdateChangeRequest, {contract::seen_at(options.number, seen), std::move(edit)}));
   return session.print(request.json, [&] {
-    return translated("updated {}\n", summary_of(request)) + removed_approvals(before.request, request);
+    return translated("updated {}\n", summary_of(request)) + removed_approvals(before.request, request) +
+           cancelled_schedule(before.request, request);
   });
 }
 
@@ -124,7 +144,8 @@ Result<> list_changes(Session& session, const ChangeOptions& options) {
   const ChangeRequestFilter filter{.environment = where.environment,
                                    .application = where.application,
                                    .author = options.author,
-                                   .status = options.status == "sent-back" ? "sent_back" : options.status};
+                                   .status = options.status == "sent-back" ? "sent_back" : options.status,
+                                   .waiting = options.waiting};
   TRY(const auto requests, session.list(contract::kListChangeRequests, {.filter = filter}, options.page));
   return session.print(requests.json, [&] {
     if (requests.empty()) return translated("no change requests\n");
@@ -156,7 +177,11 @@ std::string changes_besides_text(const ShownConfig& config) {
 
 std::string config_text(const ShownConfig& config) {
   const std::string key = config.key.to_string();
-  if (config.version != 0) return translated("{}: version {}\n", key, config.version);
+  if (config.version != 0) {
+    return translated("{}: version {}\n", key, config.version) +
+           (config.masked ? translated("{}: secret, content not shown\n", key)
+                          : printed_diff(config.diff.value_or("")));
+  }
   std::string text;
   if (config.outdated.value_or(false)) {
     text = config.published_version == 0
@@ -171,9 +196,38 @@ std::string config_text(const ShownConfig& config) {
   return others.empty() ? text + translated("{}: no difference\n", key) : text;
 }
 
+// "#3 prod/shop/default/a.yaml:2 (outdated)", the line, and the comments of the thread.
+std::string thread_text(const ReviewEvent& first, const std::vector<ReviewEvent>& events) {
+  std::string text = fmt::format("#{}", first.id);
+  if (!first.key.empty()) text += " " + first.key;
+  if (first.line != 0) text += fmt::format(":{}", first.current_line != 0 ? first.current_line : first.line);
+  if (first.outdated) text += translated(" (outdated)");
+  if (!first.resolved_by.empty()) text += translated(" (resolved by {})", first.resolved_by);
+  text += '\n';
+  if (!first.quote.empty()) text += fmt::format("  > {}\n", visible(first.quote));
+  for (const ReviewEvent& each : events) {
+    if (each.what != "comment" || (&each != &first && (each.thread == 0 || each.thread != first.id))) continue;
+    text += fmt::format("  {} {}:\n", time_text(each.time), each.user);
+    // Indented, so that a comment cannot look like other output.
+    const std::string comment = escape_lines_for_terminal(each.text);
+    for (const std::string_view line : split(comment, '\n'))
+      text += fmt::format("    {}\n", line);
+  }
+  return text;
+}
+
+std::string threads_text(const std::vector<ReviewEvent>& events) {
+  std::string text;
+  for (const ReviewEvent& each : events) {
+    if (each.what == "comment" && each.thread == 0) text += "\n" + thread_text(each, events);
+  }
+  return text;
+}
+
 std::string events_text(const std::vector<ReviewEvent>& events) {
   Table table(columns({"TIME", "USER", "WHAT", "ABOUT", "TEXT"}));
   for (const ReviewEvent& each : events) {
+    if (each.what == "comment") continue;
     table.add(cells(each.time, each.user, translated_word("event", each.what),
                     each.line == 0 ? each.key : fmt::format("{}:{}", each.key, each.line), each.text));
   }
@@ -188,11 +242,16 @@ std::string request_text(const ChangeRequestWithContent& shown) {
     text += translated("not counted: {}, who lack the permission to publish all configs or to read the secret ones\n",
                        list_text(request.ignored_approvals));
   }
+  if (!request.reviewers.empty()) text += translated("reviewers: {}\n", list_text(request.reviewers));
+  if (!request.approvals.empty()) text += translated("approved by: {}\n", list_text(request.approvals));
+  if (!shown.possible_approvers.empty()) text += translated("can approve: {}\n", list_text(shown.possible_approvers));
+  if (request.published_revision != 0) text += translated("published in revision {}\n", request.published_revision);
   if (!request.description.empty()) text += fmt::format("\n{}\n", escape_lines_for_terminal(request.description));
   text += '\n';
+  if (shown.summary && !shown.summary->keys.empty()) text += key_summary_text(*shown.summary) + "\n";
   for (const ShownConfig& config : shown.configs)
     text += config_text(config);
-  return text + "\n" + events_text(shown.events);
+  return text + threads_text(shown.events) + "\n" + events_text(shown.events);
 }
 
 // The event that has paused or abandoned the latest gray release of the current contents; null if there is none.
@@ -260,6 +319,8 @@ Result<std::uint64_t> revision_to_approve(Session& session, const ChangeOptions&
 
 std::string review_text(std::string_view verdict, const std::string& request) {
   if (verdict == "comment") return translated("commented on {}\n", request);
+  if (verdict == "resolve") return translated("resolved the comment in {}\n", request);
+  if (verdict == "unresolve") return translated("reopened the comment in {}\n", request);
   if (verdict == "approve") return translated("approved {}\n", request);
   if (verdict == "send_back") return translated("sent back {}\n", request);
   return translated("withdrew {}\n", request);
@@ -270,8 +331,10 @@ Result<> review(Session& session, const ChangeOptions& options, std::string_view
   if (verdict == "approve") {
     TRY(seen, revision_to_approve(session, options));
   }
-  contract::Review wanted{
-      .request = contract::seen_at(options.number, seen), .verdict = std::string(verdict), .text = options.text};
+  contract::Review wanted{.request = contract::seen_at(options.number, seen),
+                          .verdict = std::string(verdict),
+                          .text = options.text,
+                          .thread = options.thread};
   put_place(options.on, wanted);
   TRY(const auto request, session.call(contract::kReviewChangeRequest, wanted));
   return session.print(request.json, [&] { return review_text(verdict, summary_of(request)); });
@@ -356,6 +419,12 @@ void add_contents(CLI::App& command, ChangeOptions& options) {
   add_empty(command, options.empty);
 }
 
+void add_reviewer_option(CLI::App& command, ChangeOptions& options) {
+  command.add_option("-r,--reviewer", options.reviewers, "Ask this user for a review; may be repeated")
+      ->allow_extra_args(false)
+      ->type_name("USER");
+}
+
 CLI::App* add_numbered(CLI::App& group, const std::string& name, const std::string& meaning, ChangeOptions& options) {
   CLI::App* command = add_command(group, name, meaning);
   command->add_option("number", options.number, "Number of the change request")
@@ -371,11 +440,26 @@ void add_reviews(CLI::App& group, Session& session, const std::shared_ptr<Change
   command->add_option("text", options->text, "Text of the comment")->required()->type_name("TEXT");
   command->add_option("--on", options->on, "Config in the change request, and a line of its new content")
       ->type_name("KEY[:LINE]");
+  command->add_option("--reply-to", options->thread, "Number of a comment, from change show")
+      ->check(positive())
+      ->excludes("--on")
+      ->type_name("COMMENT");
   command->footer(examples({
       "config-center change comment 12 \"What is it for?\"",
       "config-center change comment 12 \"50 is too many\" --on prod/shop/default/application.yaml:2",
+      "config-center change comment 12 \"Now 20\" --reply-to 3",
   }));
   on_run(*command, session, [&session, options] { return review(session, *options, "comment"); });
+
+  command = add_numbered(group, "resolve", "Mark a comment and its replies as resolved", *options);
+  command->add_option("comment", options->thread, "Number of a comment, from change show")
+      ->required()
+      ->check(positive())
+      ->type_name("COMMENT");
+  command->add_flag("--undo", options->undo, "Mark them as not resolved");
+  command->footer(examples({"config-center change resolve 12 3"}));
+  on_run(*command, session,
+         [&session, options] { return review(session, *options, options->undo ? "unresolve" : "resolve"); });
 
   command = add_numbered(group, "approve", "Approve the contents of another user's change request", *options);
   command->add_option("-m,--message", options->text, "A comment")->type_name("TEXT");
@@ -412,12 +496,13 @@ void add_change(CLI::App& root, Session& session) {
 
   CLI::App* command = add_command(*group, "open", "Open a change request from drafts, a file, or configs to delete");
   add_contents(*command, *options);
+  add_reviewer_option(*command, *options);
   command->add_option("-t,--title", options->title, "Title of the change request")->required()->type_name("TITLE");
   command->add_option("-d,--description", options->description, "Reasons, and notes for reviewers")->type_name("TEXT");
   command->footer(examples({
       "config-center change open prod/shop/default/application.yaml --title \"Raise pool size\"",
       "config-center change open 'prod/shop/*/*' --delete prod/shop/default/old.yaml -t \"Release 2.1\"",
-      "config-center change open prod/shop/default/log.yaml --file log.yaml -t \"Less logging\"",
+      "config-center change open prod/shop/default/log.yaml --file log.yaml -t \"Less logging\" -r zhang",
   }));
   on_run(*command, session, [&session, options] { return open_change(session, *options); });
 
@@ -427,8 +512,11 @@ void add_change(CLI::App& root, Session& session) {
       ->check(one_of({"open", "sent-back", "published", "withdrawn", "all"}))
       ->type_name("STATUS");
   command->add_option("--author", options->author, "Only those opened by this user")->type_name("USER");
+  command->add_flag("--waiting", options->waiting,
+                    "Only those that wait for your review, or that were sent back to you");
   add_page_options(*command, options->page);
-  command->footer(examples({"config-center change list", "config-center change list prod/shop --status all"}));
+  command->footer(examples({"config-center change list", "config-center change list --waiting",
+                            "config-center change list prod/shop --status all"}));
   on_run(*command, session, [&session, options] { return list_changes(session, *options); });
 
   command = add_numbered(*group, "show", "Show the changes and comments", *options);
@@ -443,6 +531,11 @@ void add_change(CLI::App& root, Session& session) {
       ->type_name("KEY");
   command->add_option("-t,--title", options->title, "Title of the change request")->type_name("TITLE");
   command->add_option("-d,--description", options->description, "Reasons, and notes for reviewers")->type_name("TEXT");
+  add_reviewer_option(*command, *options);
+  command
+      ->add_option("--without-reviewer", options->without_reviewers, "Do not ask this user any more; may be repeated")
+      ->allow_extra_args(false)
+      ->type_name("USER");
   add_if_match(*command, options->if_match, "Only if the contents still have this revision");
   command->footer(examples({
       "config-center change update 12 prod/shop/default/application.yaml     takes the draft as it is now",

@@ -12,7 +12,8 @@ namespace cc::contract {
 namespace {
 
 constexpr std::string_view kLimitsOfTitle = R"({"maxLength": 200})",
-                           kLimitsOfWantedConfigs = R"({"minItems": 1, "maxItems": 1000})";
+                           kLimitsOfWantedConfigs = R"({"minItems": 1, "maxItems": 1000})",
+                           kLimitsOfReviewers = R"({"maxItems": 20})";
 
 Result<ProposedConfig> proposed_config(ListedConfig listed) {
   return ProposedConfig{.key = std::move(listed.key),
@@ -22,7 +23,8 @@ Result<ProposedConfig> proposed_config(ListedConfig listed) {
                         .author = std::move(listed.author),
                         .base_version = listed.base_version,
                         .version = listed.version,
-                        .hidden = listed.masked};
+                        .hidden = listed.masked,
+                        .draft = listed.draft};
 }
 
 Record table_of_change_request(const FieldOf<ChangeRequest>& configs) {
@@ -44,8 +46,12 @@ Record table_of_change_request(const FieldOf<ChangeRequest>& configs) {
           .if_set(),
       member<&T::gray>("gray", "The names of the gray releases with these contents").if_set(),
       member<&T::due>("publish_at", "The time of the scheduled publish"),
-      member<&T::scheduled_by>("scheduled_by", "The user with whose permissions it is published").if_set(), configs,
-      hidden<&T::events>());
+      member<&T::scheduled_by>("scheduled_by", "The user with whose permissions it is published").if_set(),
+      member<&T::reviewers>("reviewers", "The users who are asked for a review").if_set(),
+      member<&T::published_revision>("published_revision", "The revision in which its configs were published")
+          .if_set()
+          .schema(kFromOne),
+      configs, hidden<&T::events>());
 }
 
 // `rest`: the further members.
@@ -81,6 +87,10 @@ Result<> check_change_request_filter(const ChangeRequestFilter& filter) {
 Result<> check_review(const Review& review) {
   constexpr std::uint32_t kLastLine = 10'000'000;
   if (review.line && (review.key.empty() || *review.line > kLastLine)) return fail(errors::ReviewLineWithoutKey{});
+  const bool resolves = review.verdict == "resolve" || review.verdict == "unresolve";
+  if (resolves && (review.thread == 0 || !review.text.empty())) return fail(errors::ResolveRequiresThread{});
+  if (review.thread != 0 && (!review.key.empty() || (!resolves && review.verdict != "comment")))
+    return fail(errors::ReviewThreadMisplaced{});
   return {};
 }
 
@@ -103,7 +113,12 @@ Record describe(Of<ListedConfig> of) {
       member<&T::remove>("delete", "true: the config is deleted").if_set(), member<&T::format>("format"),
       member<&T::secret>("secret", "Whether the config becomes secret or stops being secret. Absent: unchanged"),
       member<&T::masked>("masked", "true: the content is secret, and the caller has no permission to see it").if_set(),
-      member<&T::version>("version", "The version with which it was published").if_set().schema(kFromOne));
+      member<&T::version>("version", "The version with which it was published").if_set().schema(kFromOne),
+      member<&T::draft>(
+          "draft_revision",
+          "The revision of the draft with this content. It follows corrections, and is removed by the publish")
+          .if_set()
+          .schema(kFromOne));
 }
 
 ListedConfig listed_config(const ProposedConfig& config) {
@@ -114,7 +129,8 @@ ListedConfig listed_config(const ProposedConfig& config) {
           .format = config.remove ? std::nullopt : std::optional(config.format),
           .secret = config.secret,
           .masked = config.hidden,
-          .version = config.version};
+          .version = config.version,
+          .draft = config.draft};
 }
 
 const Type& type_of(Of<ProposedConfig>) {
@@ -146,7 +162,7 @@ Record describe(Of<ShownConfig> of) {
       of,
       {.name = "ProposedConfigWithContent",
        .description = "The proposed change with its content, as far as the caller may see it; only until the change "
-                      "request is closed"},
+                      "request is closed. A published one has `diff`, as long as the history has both versions"},
       base<ListedConfig>(of),
       member<&T::published_version>("published_version", "The currently published version; 0: none"),
       member<&T::outdated>("outdated", "The config has been published since base_version: update the change request"),
@@ -163,11 +179,22 @@ Record describe(Of<ReviewEvent> of) {
   return record(
       of, {.name = "ReviewEvent"}, member<&T::time>("time"), member<&T::user>("user"),
       member<&T::what>("what", "fail: it could not be published at the scheduled time; text contains the reason")
-          .schema(R"({"enum": ["open", "update", "comment", "approve", "send_back", "schedule", "unschedule",
+          .schema(
+              R"({"enum": ["open", "update", "reviewers", "comment", "approve", "send_back", "schedule", "unschedule",
                                          "gray", "gray_hold", "gray_abandon", "fail", "publish", "withdraw"]})"),
       member<&T::revision>("revision", "The revision of the contents at that time"), member<&T::text>("text").if_set(),
       member<&T::key>("key", "The config to which a comment refers").if_set(),
-      member<&T::line>("line", "The line of its new content").if_set().schema(kFromOne));
+      member<&T::line>("line", "The line of its new content at that time").if_set().schema(kFromOne),
+      member<&T::id>("id", "Unique in the change request").if_set().schema(kFromOne),
+      member<&T::thread>("thread", "Of a reply: the id of the first comment").if_set().schema(kFromOne),
+      member<&T::current_line>("current_line", "Where the line is in the current content").if_set().schema(kFromOne),
+      member<&T::outdated>("outdated", "true: the line was changed since, or the config was removed from the request")
+          .if_set(),
+      member<&T::quote>("quote", "The text of the line at that time").if_set(),
+      member<&T::resolved_by>("resolved_by", "The user who resolved the thread that this comment begins").if_set(),
+      member<&T::hidden>("masked", "true: it is about a secret content that the caller may not see, and text is ***")
+          .if_set(),
+      hidden<&T::content_author>());
 }
 
 Record describe(Of<ChangeRequestWithContent> of) {
@@ -179,12 +206,16 @@ Record describe(Of<ChangeRequestWithContent> of) {
      "published_format": "yaml", "published_secret": false, "diff": "@@ -1 +1 @@\n-pool: 5\n+pool: 20\n"}],
     "events": [{"time": "2026-01-02T03:04:05.678Z", "user": "li", "what": "open", "revision": 57},
                {"time": "2026-01-02T03:04:05.678Z", "user": "zhang", "what": "approve", "revision": 57}])");
-  return record(of,
-                {.name = "ChangeRequestWithContent",
-                 .description = "A change request with contents, comments and reviews",
-                 .example = kExample},
-                flat<&T::request>(kRequest), member<&T::configs>("configs"),
-                member<&T::events>("events", "Oldest first"));
+  return record(
+      of,
+      {.name = "ChangeRequestWithContent",
+       .description = "A change request with contents, comments and reviews",
+       .example = kExample},
+      flat<&T::request>(kRequest), member<&T::configs>("configs"), member<&T::events>("events", "Oldest first"),
+      member<&T::summary>("summary", "Absent if it was withdrawn"),
+      member<&T::possible_approvers>("possible_approvers",
+                                     "The first 200 users, by name, whose approval would count; until it is closed")
+          .if_set());
 }
 
 // --- requests ---
@@ -215,7 +246,10 @@ Record describe(Of<NewChangeRequest> of) {
                    {"key": "prod/order-service/default/application.yaml", "draft_revision": 44},
                    {"key": "prod/order-service/default/old.yaml", "delete": true}]})"},
                 member<&T::title>("title").schema(kLimitsOfTitle), member<&T::description>("description").defaulted(),
-                member<&T::configs>("configs", "All configs of the same environment").schema(kLimitsOfWantedConfigs));
+                member<&T::configs>("configs", "All configs of the same environment").schema(kLimitsOfWantedConfigs),
+                member<&T::reviewers>("reviewers", "The users to ask for a review. They must be able to approve")
+                    .if_set()
+                    .schema(kLimitsOfReviewers));
 }
 
 Record describe(Of<ChangeRequestEdit> of) {
@@ -224,7 +258,9 @@ Record describe(Of<ChangeRequestEdit> of) {
       of, {}, member<&T::title>("title").schema(kLimitsOfTitle), member<&T::description>("description"),
       member<&T::configs>(
           "configs", "All configs that the change request has afterwards. Use `keep` for those that stay as they are")
-          .schema(kLimitsOfWantedConfigs)));
+          .schema(kLimitsOfWantedConfigs),
+      member<&T::reviewers>("reviewers", "All users who are asked for a review afterwards")
+          .schema(kLimitsOfReviewers)));
 }
 
 Record describe(Of<ChangeRequestNumber> of) {
@@ -261,7 +297,12 @@ Record describe(Of<ChangeRequestFilter> of) {
                                   "and those that were sent back",
                                   R"("open")")
                  .schema(R"({"enum": ["open", "sent_back", "published", "withdrawn", "all"]})"),
-             in_query<&T::author>("author", "Only requests of this user", R"("li")")));
+             in_query<&T::author>("author", "Only requests of this user", R"("li")"),
+             in_query<&T::waiting>(
+                 "waiting",
+                 "true: only requests that wait for the caller: for a review, or for changes after they were sent back",
+                 "false"),
+             hidden<&T::caller>()));
 }
 
 Record describe(Of<ChangeRequestQuery> of) {
@@ -276,11 +317,15 @@ Record describe(Of<Review> of) {
              flat<&T::request>(),
              member<&T::verdict>("verdict",
                                  "approve requires If-Match. send_back: requests changes by the author, and removes "
-                                 "the approvals. withdraw: possible for its author, and for users who may publish.")
-                 .schema(R"({"enum": ["comment", "approve", "send_back", "withdraw"]})"),
+                                 "the approvals. withdraw: possible for its author, and for users who may publish. "
+                                 "resolve and unresolve require `thread`.")
+                 .schema(R"({"enum": ["comment", "approve", "send_back", "withdraw", "resolve", "unresolve"]})"),
              member<&T::text>("text", "Required for comment and send_back").if_set(),
              member<&T::key>("key", "The config to which the comment refers").if_set(),
-             member<&T::line>("line", "The line of its new content").schema(kFromOne)));
+             member<&T::line>("line", "The line of its new content").schema(kFromOne),
+             member<&T::thread>("thread", "The id of a comment, to reply to its thread or to resolve it")
+                 .if_set()
+                 .schema(kFromOne)));
 }
 
 Record describe(Of<NamedRollout> of) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "contract/common.h"
+#include "contract/configs/key_summary.h"
 #include "contract/configs/published.h"
 #include "contract/gray/gray.h"
 #include "model/change_request.h"
@@ -25,6 +26,7 @@ struct ListedConfig {
   std::optional<bool> secret;
   bool masked = false;
   Version version = 0;
+  Revision draft = 0;
 };
 Record describe(Of<ListedConfig>);
 ListedConfig listed_config(const ProposedConfig& config);
@@ -37,7 +39,8 @@ struct ShownChangeRequest : ChangeRequest {
 Record describe(Of<ChangeRequest>);
 Record describe(Of<ShownChangeRequest>);
 
-// Contents are masked if the caller may not see them. The optionals are absent once the change request is closed.
+// Contents are masked if the caller may not see them. The optionals are absent once the change request is closed,
+// except for the `diff` of a published one.
 struct ShownConfig : ListedConfig {
   Version published_version = 0;             // the current version; 0: not published
   std::optional<bool> outdated{};            // it was published since the request was made, which must be updated
@@ -52,6 +55,8 @@ struct ChangeRequestWithContent {
   ChangeRequest request;  // clients get its configs and events only as the following members
   std::vector<ShownConfig> configs;
   std::vector<ReviewEvent> events;
+  std::optional<KeySummary> summary{};
+  std::vector<std::string> possible_approvers{};
 };
 Record describe(Of<ChangeRequestWithContent>);
 
@@ -74,13 +79,15 @@ Record describe(Of<WantedConfig>);
 struct NewChangeRequest {
   std::string title, description;
   std::vector<WantedConfig> configs;
+  std::vector<std::string> reviewers{};
 };
 Record describe(Of<NewChangeRequest>);
 
 // Absent members stay as they are.
 struct ChangeRequestEdit {
   std::optional<std::string> title{}, description{};
-  std::optional<std::vector<WantedConfig>> configs{};  // all that it has afterwards; not empty
+  std::optional<std::vector<WantedConfig>> configs{};   // all that it has afterwards; not empty
+  std::optional<std::vector<std::string>> reviewers{};  // all that it has afterwards
 };
 Record describe(Of<ChangeRequestEdit>);
 
@@ -113,10 +120,11 @@ Record describe(Of<ChangeRequestQuery>);
 
 struct Review {
   SeenChangeRequest request;
-  std::string verdict;  // "comment", "approve", "send_back" or "withdraw"
+  std::string verdict;  // "comment", "approve", "send_back", "withdraw", "resolve" or "unresolve"
   std::string text{};
   std::string key{};                    // the config of a comment; "": the whole change request
   std::optional<std::uint32_t> line{};  // of its content, from 1
+  std::uint32_t thread = 0;             // the id of a comment, to reply to its thread or to resolve it
 };
 Record describe(Of<Review>);
 
@@ -178,7 +186,7 @@ inline constexpr Operation<Review, ShownChangeRequest> kReviewChangeRequest{
      .path = "/v1/change-requests/{number}/reviews",
      .id = "reviewChangeRequest",
      .tag = "Change requests",
-     .summary = "Comment on, approve, send back or withdraw a change request",
+     .summary = "Comment on, approve, send back or withdraw a change request, or resolve a thread",
      .description = "An approval counts if the user may publish all configs of the request, and has neither opened nor "
                     "changed it. Access keys cannot approve.",
      .accepts = kIdempotencyKey,

@@ -1,6 +1,7 @@
 #include "server/service/change_requests/change_requests.h"
 
 #include <algorithm>
+#include <memory>
 #include <set>
 #include <utility>
 
@@ -9,10 +10,13 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "documents/diff/diff.h"
+#include "documents/keys/key_summary.h"
 #include "server/service/authorization.h"
 #include "server/service/change_requests/errors.h"
+#include "server/service/change_requests/review_comments.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/configs/command_conversion.h"
+#include "server/service/configs/history_source.h"
 #include "server/service/errors.h"
 #include "server/service/on_worker.h"
 #include "server/service/propose.h"
@@ -26,6 +30,8 @@ namespace {
 
 constexpr std::size_t kLongestTitle = 200;  // bytes
 constexpr std::size_t kMostProposed = 1000;
+constexpr std::size_t kMostReviewers = 20, kLongestReviewerName = 256, kMostPossibleApprovers = 200;
+constexpr std::size_t kMostSummarizedKeys = 50;
 
 Result<> check_title(const std::string& title) {
   if (trim(title).empty()) return fail(errors::ChangeRequestTitleMissing{});
@@ -127,6 +133,16 @@ Result<> check_wanted(Context& context, const Call& call, const ChangeRequestCha
   return {};
 }
 
+// The state decides who can be a reviewer.
+Result<> check_reviewer_names(const std::vector<std::string>& names) {
+  if (names.size() > kMostReviewers) return fail(errors::TooManyReviewers{.limit = kMostReviewers});
+  for (const std::string& name : names) {
+    if (name.size() > kLongestReviewerName)
+      return fail(errors::ReviewerCannotApprove{.user = printable(name, kLongestReviewerName)});
+  }
+  return {};
+}
+
 // Bytes of the contents that stay in the change request.
 std::uint64_t kept_size(const std::vector<WantedConfig>& configs, const ChangeRequest& there) {
   std::set<ConfigKey> kept;
@@ -159,32 +175,6 @@ ChangeRequestDone done_of(const log::Outcome& outcome) {
 
 // --- responses ---
 
-bool is_secret_now(const Context& context, const ProposedConfig& config) {
-  return config.hidden || config.secret.value_or(false) || is_secret(context, config.key);
-}
-
-// The rule is the same as for drafts: the author can always see the content.
-bool hides(const Context& context, const Call& call, const ProposedConfig& config) {
-  return config.author != call.caller->name && is_secret_now(context, config) && !may_reveal(*call.caller, config.key);
-}
-
-// A comment refers to a line of the new content. Hidden content is not checked, because the error would show its
-// length.
-Result<> check_commented_line(const Context& context, const Call& call, const ChangeRequest& request,
-                              const contract::Review& review) {
-  if (!review.line) return {};
-  for (const ProposedConfig& config : request.configs) {
-    if (config.key.to_string() != review.key || config.remove || hides(context, call, config)) continue;
-    const auto content = open_text(context.keyring.get(), review.key, config.content);
-    if (!content || request.is_closed()) continue;
-    const auto lines = static_cast<std::size_t>(std::ranges::count(*content, '\n')) + 1;
-    if (*review.line > lines) {
-      return fail(errors::ReviewLineOutOfRange{.key = review.key, .line = *review.line, .last = lines});
-    }
-  }
-  return {};
-}
-
 // The change request in the form for a response: without contents.
 ChangeRequest as_shown(const Context& context, const Call& call, ChangeRequest request,
                        std::uint32_t approvals_needed) {
@@ -193,6 +183,7 @@ ChangeRequest as_shown(const Context& context, const Call& call, ChangeRequest r
     config.content.clear();
     config.hidden = !request.is_closed() && !config.remove && hides(context, call, config);
     if (!request.is_closed()) config.version = 0;
+    if (request.is_closed()) config.draft = 0;
   }
   return request;
 }
@@ -203,7 +194,10 @@ contract::ShownConfig show_config(const Call& call, const sealing::Keyring* keyr
   const bool is_there = published && !published->deleted;
   contract::ShownConfig shown{contract::listed_config(config), is_there ? published->version : 0};
   shown.masked = masked && !closed;
-  if (closed) return shown;
+  if (closed) {
+    shown.draft = 0;
+    return shown;
+  }
   shown.version = 0;
   shown.outdated = (is_there ? published->revision : 0) != config.base_revision;
   if (is_there) shown.published_format = published->format;
@@ -222,6 +216,73 @@ contract::ShownConfig show_config(const Call& call, const sealing::Keyring* keyr
   shown.content = std::move(content);
   shown.published_content = std::move(before);
   return shown;
+}
+
+// What a publish of the change request would change. Secret configs are left out for all callers. Blocks.
+KeySummary summary_of_open(const std::vector<contract::ShownConfig>& configs, const std::vector<bool>& secret) {
+  KeySummarizer summarizer;
+  for (std::size_t i = 0; i < configs.size(); ++i) {
+    const contract::ShownConfig& config = configs[i];
+    if (secret[i]) {
+      summarizer.add_other();
+    } else {
+      summarizer.add(config.published_format.value_or(Format::text), *config.published_content,
+                     config.format.value_or(Format::text), *config.content);
+    }
+  }
+  return summarizer.result(kMostSummarizedKeys);
+}
+
+// The releases before and after a published change; an empty one where there was none.
+Result<std::pair<ReleasePtr, ReleasePtr>> releases_around(const HistorySource& source,
+                                                          const contract::ShownConfig& config) {
+  const auto release = [&](Version version) -> Result<ReleasePtr> {
+    if (version == 0) return std::make_shared<const Release>();
+    TRY(auto found, source.release(config.key, version));
+    return std::move(found.value);
+  };
+  TRY(ReleasePtr before, release(config.base_version));
+  TRY(ReleasePtr after, release(config.remove ? 0 : config.version));
+  return std::pair(std::move(before), std::move(after));
+}
+
+// Adds the differences and the summary of a published change request, as far as the history has them, and up to `room`
+// bytes of contents. Adds the configs whose differences need `reveal` to `revealed`. Blocks.
+void put_published_changes(const Call& call, const HistorySource& source, const std::vector<bool>& secret,
+                           std::uint64_t room, contract::ChangeRequestWithContent& shown,
+                           std::set<std::string>& revealed) {
+  KeySummarizer summarizer;
+  for (std::size_t i = 0; i < shown.configs.size(); ++i) {
+    contract::ShownConfig& config = shown.configs[i];
+    const bool reveals = may_reveal(*call.caller, config.key);
+    config.masked = secret[i] && !reveals;
+    if (config.masked || room == 0) {
+      summarizer.add_other();
+      continue;
+    }
+    const auto releases = releases_around(source, config);
+    if (!releases) {
+      if (releases.error().code != Code::not_found) room = 0;  // the archive is down: do not wait for it again
+      summarizer.add_other();
+      continue;
+    }
+    const auto& [before, after] = *releases;
+    const std::string name = config.key.to_string();
+    room -= std::min<std::uint64_t>(room, before->content.size() + after->content.size());
+    if (secret[i] || before->secret || after->secret) {
+      summarizer.add_other();
+      config.masked = !reveals;
+      if (config.masked) continue;
+      revealed.insert(name);
+    } else {
+      summarizer.add(before->format, before->content, after->format, after->content);
+    }
+    config.diff = unified_diff(
+        before->content, after->content,
+        config.base_version == 0 ? "(nothing published)" : fmt::format("{} (version {})", name, config.base_version),
+        config.remove ? "(deleted)" : fmt::format("{} (version {})", name, config.version));
+  }
+  shown.summary = summarizer.result(kMostSummarizedKeys);
 }
 
 std::uint32_t needed_in(const std::vector<Environment>& environments, const std::string& name) {
@@ -245,12 +306,13 @@ Task<Result<ChangeRequestDone>> put_change_request(Context& context, const Call&
   CO_TRYV(check_wanted(context, call, change, action));
   if (is_new && std::ranges::any_of(change.configs, &WantedConfig::keep))
     co_return fail(errors::ChangeRequestNothingToKeep{});
-  std::uint64_t kept = 0;
+  if (change.reviewers) CO_TRYV(check_reviewer_names(*change.reviewers));
+  ChangeRequest there;
   if (!is_new) {
-    CO_TRY(const ChangeRequest there, co_await find_request(context, call, change.number));
+    CO_TRY(there, co_await find_request(context, call, change.number));
     CO_TRYV(authorise_all(context, call, Permission::edit_draft, action, there));
-    kept = kept_size(change.configs, there);
   }
+  const std::uint64_t kept = kept_size(change.configs, there);
   Result<log::Outcome> outcome;
   ProposalRetry retry;
   do {
@@ -261,6 +323,9 @@ Task<Result<ChangeRequestDone>> put_change_request(Context& context, const Call&
     if (change.description) what.set_description(*change.description);
     if (change.expected) put(*change.expected, *what.mutable_expected());
     CO_TRYV(co_await put_items(context, call, change.configs, kept, what));
+    if (change.reviewers)
+      what.mutable_reviewers()->mutable_names()->Assign(change.reviewers->begin(), change.reviewers->end());
+    CO_TRYV(co_await put_moved_comments(context, call, there, what));
     outcome = co_await propose(context, call, std::move(command));
   } while (co_await retry.must_retry(context, call, outcome));
   CO_TRYV(outcome);
@@ -276,7 +341,8 @@ Task<Result<ChangeRequestDone>> review_change_request(Context& context, const Ca
   const bool own = request.author == call.caller->name;
   if (review.verdict == "approve" || review.verdict == "send_back" || (review.verdict == "withdraw" && !own)) {
     CO_TRYV(authorise_all(context, call, Permission::publish, action, request));
-  } else if (review.verdict != "comment" && review.verdict != "withdraw") {
+  } else if (review.verdict != "comment" && review.verdict != "withdraw" && review.verdict != "resolve" &&
+             review.verdict != "unresolve") {
     co_return fail(errors::UnknownReviewVerdict{.verdict = review.verdict});
   }
   CO_TRYV(check_text(context.limits, review.text, "comment"));
@@ -285,24 +351,19 @@ Task<Result<ChangeRequestDone>> review_change_request(Context& context, const Ca
   if (review.verdict == "approve" && !seen) {
     co_return fail(errors::ReviewRevisionMissing{});
   }
-  const auto is_meant = [&](const ProposedConfig& config) { return config.key.to_string() == review.key; };
-  if (!review.key.empty() && std::ranges::none_of(request.configs, is_meant))
-    co_return fail(errors::ReviewConfigNotInRequest{.key = review.key, .number = number});
-  CO_TRYV(check_commented_line(context, call, request, review));
   log::Command command;
   log::ReviewChangeRequest& what = *command.mutable_review_change_request();
   what.set_number(number);
   what.set_verdict(review.verdict);
-  what.set_text(review.text);
-  what.set_key(review.key);
-  what.set_line(review.line.value_or(0));
   if (seen) what.set_revision(*seen);
+  CO_TRYV(put_comment(context, call, request, review, seen, what));
   CO_TRY(const log::Outcome outcome, co_await propose(context, call, std::move(command)));
   co_return done_of(outcome);
 }
 
 Task<Result<Page<contract::ShownChangeRequest>>> list_change_requests(Context& context, const Call& call,
                                                                       contract::ChangeRequestQuery query) {
+  query.filter.caller = call.caller->name;
   const ChangeRequestFilter& filter = query.filter;
   CO_TRYV(authorise_somewhere(context, call, Permission::read_draft, "change_request.list", filter.environment,
                               filter.application));
@@ -335,13 +396,16 @@ Task<Result<contract::ChangeRequestWithContent>> read_change_request_with_conten
                                                                                   std::uint64_t number) {
   CO_TRY(ChangeRequest request, co_await find_request(context, call, number, visible_to(call, Permission::read_draft)));
   std::vector<ReleasePtr> published;
-  std::vector<bool> masked;
+  std::vector<bool> masked, secret;
+  std::set<std::string> revealed;
   for (const ProposedConfig& config : request.configs) {
     published.push_back(with_sealed_values(context.view.find(config.key.to_string())));
     masked.push_back(hides(context, call, config));
-    if (!request.is_closed() && !masked.back() && is_secret_now(context, config) && config.author != call.caller->name)
-      record_reveal(context, call, config.key.to_string());
+    secret.push_back(is_secret_now(context, config));
+    if (!request.is_closed() && !masked.back() && secret.back() && config.author != call.caller->name)
+      revealed.insert(config.key.to_string());
   }
+  mask_comments(context, call, request, revealed);
   contract::ChangeRequestWithContent shown;
   std::uint32_t needed = 0;
   CO_TRYV(co_await query_state(
@@ -352,8 +416,20 @@ Task<Result<contract::ChangeRequestWithContent>> read_change_request_with_conten
           shown.configs.push_back(
               show_config(call, keyring.get(), request.configs[i], published[i], masked[i], request.is_closed()));
         }
+        if (!request.is_closed()) shown.summary = summary_of_open(shown.configs, secret);
+        TRY(shown.possible_approvers, queries.possible_approvers(number, kMostPossibleApprovers));
+        open_comments(keyring.get(), request.events);
         return {};
       }));
+  if (request.status == "published") {
+    CO_TRYV(co_await query_history(context, call, Work::parse,
+                                   [&, room = context.limits.transfer](const HistorySource& source) -> Result<> {
+                                     put_published_changes(call, source, secret, room, shown, revealed);
+                                     return {};
+                                   }));
+  }
+  for (const std::string& key : revealed)
+    record_reveal(context, call, key);
   shown.events = std::exchange(request.events, {});
   shown.request = as_shown(context, call, std::move(request), needed);
   co_return shown;

@@ -30,8 +30,9 @@ using contract::WantedConfig;
 struct ChangeRequestChange {
   std::uint64_t number = 0;  // 0: a new change request
   std::optional<std::string> title{}, description{};
-  std::vector<WantedConfig> configs{};  // replace all contents; none: unchanged
-  std::optional<Expected> expected{};   // expected state of the contents
+  std::vector<WantedConfig> configs{};                  // replace all contents; none: unchanged
+  std::optional<Expected> expected{};                   // expected state of the contents
+  std::optional<std::vector<std::string>> reviewers{};  // replace the named reviewers
 };
 
 struct ChangeRequestDone {

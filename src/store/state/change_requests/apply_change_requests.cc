@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/text/text.h"
 #include "store/state/apply/apply_context.h"
@@ -15,6 +16,7 @@
 #include "store/state/apply/release_rows.h"
 #include "store/state/change_requests/approvals.h"
 #include "store/state/change_requests/change_request_rows.h"
+#include "store/state/change_requests/comment_threads.h"
 #include "store/state/change_requests/errors.h"
 #include "store/state/errors.h"
 #include "store/state/gray/gray_change_request.h"
@@ -77,7 +79,11 @@ std::string describe(const StoredChangeRequest& request) {
   boost::json::array keys;
   for (const log::ChangeItem& item : request.body.items())
     keys.emplace_back(key_of(item.key()).to_string());
-  return json_text({{"title", request.body.title()}, {"status", request.status}, {"configs", std::move(keys)}});
+  boost::json::object details{
+      {"title", request.body.title()}, {"status", request.status}, {"configs", std::move(keys)}};
+  if (const auto& names = request.body.reviewers(); !names.empty())
+    details["reviewers"] = boost::json::array(names.begin(), names.end());
+  return json_text(details);
 }
 
 // --- contents ---
@@ -156,14 +162,14 @@ Result<> check_room_of_author(ApplyContext& context, const StoredChangeRequest& 
               json_text({{"limit_bytes", kMostOpenBytes}}));
 }
 
-// Replaces the stored contents of the change request by those of `items`. Kept ones are not touched.
-void store_proposed_contents(ApplyContext& context, const StoredChangeRequest& request,
-                             const std::vector<log::ChangeItem>& items) {
+// Replaces the stored contents of the change request, as it was before, by those of `items`. Kept ones are not touched.
+void store_proposed_contents(ApplyContext& context, const StoredChangeRequest& before,
+                             const StoredChangeRequest& request, const std::vector<log::ChangeItem>& items) {
   std::set<std::string> kept;
   for (const log::ChangeItem& item : items) {
     if (item.keep()) kept.insert(key_of(item.key()).to_string());
   }
-  for (const log::ChangeItem& old : request.body.items()) {
+  for (const log::ChangeItem& old : before.body.items()) {
     if (const std::string key = key_of(old.key()).to_string(); !kept.contains(key))
       context.db.run("DELETE FROM change_content WHERE request = ? AND key = ?", request.number, key);
   }
@@ -182,32 +188,91 @@ void put_drafts(StoredChangeRequest& request, const std::vector<log::ChangeItem>
   }
 }
 
-// Replaces the contents, unless they are the same. requires: each of `items` comes from plan_item() or kept_item()
-void put_items(ApplyContext& context, StoredChangeRequest& request, std::vector<log::ChangeItem> items) {
-  const auto unchanged = [&](const log::ChangeItem& item, const log::ChangeItem& old) {
+// Whether the change request has these contents already.
+bool has_items(const ApplyContext& context, const StoredChangeRequest& request,
+               const std::vector<log::ChangeItem>& items) {
+  return std::ranges::equal(items, request.body.items(), [&](const log::ChangeItem& item, const log::ChangeItem& old) {
     return is_unchanged(context, item, old);
-  };
-  if (std::ranges::equal(items, request.body.items(), unchanged)) {
-    put_drafts(request, items);
-    return;
-  }
-  store_proposed_contents(context, request, items);
-  const auto before = std::exchange(*request.body.mutable_items(), {});
-  for (log::ChangeItem& item : items) {
-    item.clear_content();
-    const auto same = std::ranges::find_if(before, [&](const auto& old) { return unchanged(item, old); });
-    if (same != before.end()) {
-      item.set_author(same->author());
+  });
+}
+
+// The items of a change request, by the keys of their configs.
+std::map<std::string, const log::ChangeItem*> items_by_key(const log::ChangeRequest& body) {
+  std::map<std::string, const log::ChangeItem*> items;
+  for (const log::ChangeItem& item : body.items())
+    items.emplace(key_of(item.key()).to_string(), &item);
+  return items;
+}
+
+// Sets the items, the authors and the approvals for new contents. Writes nothing. requires: each of `items` comes from
+// plan_item() or kept_item()
+void plan_items(ApplyContext& context, const std::vector<log::ChangeItem>& items, StoredChangeRequest& request) {
+  const log::ChangeRequest before = request.body;
+  const auto old_items = items_by_key(before);
+  request.body.clear_items();
+  for (const log::ChangeItem& wanted : items) {
+    log::ChangeItem& item = *request.body.add_items();
+    item = wanted;
+    std::string().swap(*item.mutable_content());  // clear_content() would keep its memory
+    item.clear_keep();
+    const auto old = old_items.find(key_of(item.key()).to_string());
+    if (old != old_items.end() && is_unchanged(context, wanted, *old->second)) {
+      item.set_author(old->second->author());
+      if (item.draft() == 0) item.set_draft(old->second->draft());
     } else {
       add_author(context, request, item.author());
     }
-    item.clear_keep();
-    *request.body.add_items() = std::move(item);
   }
   add_author(context, request, context.command.actor());
-  request.revision = context.revision();
   request.body.clear_approvals();
-  request.due = 0;
+}
+
+// Gives a corrected content to the draft that `old` was made from, unless that draft was saved again since. Returns the
+// revision of the draft with this content; 0: there is none.
+Revision correct_draft(ApplyContext& context, const log::ChangeItem& old, const log::ChangeItem& item) {
+  if (old.draft() == 0 || item.draft() != 0) return item.draft();
+  const ConfigKey key = key_of(item.key());
+  const auto draft = find_draft(context.db, key.to_string());
+  if (!draft || draft->revision != old.draft()) return 0;
+  if (item.remove()) {
+    discard(context, *draft);
+    return 0;
+  }
+  PlannedDraft planned{.key = key, .before = draft, .draft = *draft};
+  Draft& corrected = planned.draft;
+  corrected.format = parse_format(item.format()).value_or(Format::text);
+  corrected.content = item.content();
+  corrected.size = item.content().size();
+  corrected.md5 = item.md5();
+  corrected.base_version = item.base_version();
+  corrected.author = item.author();
+  corrected.secret = draft->secret || item.hidden();
+  store(context, planned);
+  context.audit_change("draft.save", draft->key, describe_before(context, planned), describe_after(context, planned));
+  return corrected.revision;
+}
+
+// Writes the new contents. Their drafts and comments follow them. requires: plan_items()
+void replace_contents(ApplyContext& context, const log::PutChangeRequest& what,
+                      const std::vector<log::ChangeItem>& items, const StoredChangeRequest& before,
+                      StoredChangeRequest& request) {
+  store_proposed_contents(context, before, request, items);
+  const auto old_items = items_by_key(before.body);
+  std::set<std::string> replaced;
+  for (const auto& [key, old] : old_items)
+    replaced.insert(key);
+  for (int i = 0; const log::ChangeItem& item : items) {
+    log::ChangeItem& stored = *request.body.mutable_items(i++);
+    const auto old = old_items.find(key_of(item.key()).to_string());
+    if (old == old_items.end()) continue;
+    if (is_unchanged(context, item, *old->second)) {
+      replaced.erase(old->first);
+    } else {
+      stored.set_draft(correct_draft(context, *old->second, item));
+    }
+  }
+  move_comments(context.db, request, replaced, what);
+  request.revision = context.revision();
 }
 
 void forget_old_requests(ApplyContext& context, std::uint64_t newest) {
@@ -232,6 +297,12 @@ std::string with_approvals(ApplyContext& context, const StoredChangeRequest& req
     return details;
   return with_members(details, fmt::format(R"("approvals":{},"approvals_needed":{})",
                                            valid_approvals(context.db, request.body).size(), rules->second.approvals));
+}
+
+void close_as_published(ApplyContext& context, StoredChangeRequest& request) {
+  close_request(request, kPublished);
+  const auto is_new = [](const log::ChangeItem& item) { return item.version() != item.base_version(); };
+  if (std::ranges::any_of(request.body.items(), is_new)) request.body.set_published_revision(context.revision());
 }
 
 // Writes the change request, and an audit record for the action `what`.
@@ -259,6 +330,31 @@ Result<> check_approval(ApplyContext& context, const StoredChangeRequest& reques
   }
   if (reviewer.hidden.empty()) return {};
   return fail(errors::ApproverCannotReveal{.user = user, .key = reviewer.hidden, .number = request.number});
+}
+
+// Replaces the named reviewers if the command says so, and removes those who have become authors. Writes nothing.
+Result<> plan_reviewers(ApplyContext& context, const log::PutChangeRequest& what, log::ChangeRequest& body) {
+  const auto has = [](const auto& names, const std::string& name) {
+    return std::ranges::find(names, name) != names.end();
+  };
+  const auto before = std::exchange(*body.mutable_reviewers(), {});
+  for (const std::string& user : what.has_reviewers() ? what.reviewers().names() : before) {
+    if (!has(before, user) && !can_approve(context.db, user, body))
+      return fail(errors::ReviewerCannotApprove{.user = user});
+    if (!has(body.reviewers(), user) && !has(body.authors(), user)) body.add_reviewers(user);
+  }
+  return {};
+}
+
+// The events of a command that opens or updates a change request.
+void add_update_events(ApplyContext& context, const log::PutChangeRequest& what, const StoredChangeRequest& before,
+                       StoredChangeRequest& request) {
+  const bool only_reviewers = what.has_reviewers() && !what.has_title() && !what.has_description() &&
+                              what.items().empty() && before.status == kOpen;
+  if (!only_reviewers) add_event(context, request, what.number() == 0 ? "open" : "update");
+  if (what.has_reviewers() && !std::ranges::equal(request.body.reviewers(), before.body.reviewers()))
+    add_event(context, request, "reviewers", fmt::format("{}", fmt::join(request.body.reviewers(), ", ")));
+  if (request.revision != before.revision) cancel_schedule(context, request, "the contents have changed");
 }
 
 // Comments have a limit, and reviews have none.
@@ -300,8 +396,7 @@ void note_promoted_configs(ApplyContext& context, std::uint64_t number, Revision
     if (!keys.contains(key)) continue;
     const auto current = find_latest_release(context, key);
     note_published(context, item, current->version);
-    item.set_base_version(current->version);
-    item.set_base_revision(current->revision);
+    item.set_base_revision(current->revision);  // so that the other configs can still be published
   }
   if (std::ranges::any_of(request->body.items(), [](const auto& item) { return item.version() == 0; })) {
     write_change_request(context.db, *request);
@@ -309,7 +404,7 @@ void note_promoted_configs(ApplyContext& context, std::uint64_t number, Revision
   }
   for (const log::ChangeItem& item : request->body.items())
     end_gray_releases_of(context, key_of(item.key()).to_string(), request->number);
-  close_request(*request, kPublished);
+  close_as_published(context, *request);
   add_event(context, *request, "publish");
   finish(context, *request, "publish", "", describe(*request));
 }
@@ -329,7 +424,6 @@ Result<> apply(ApplyContext& context, const log::PutChangeRequest& what) {
   StoredChangeRequest request;
   const bool is_new = what.number() == 0;
   context.set_action(is_new ? "change_request.open" : "change_request.update", "");
-  std::string before;
   if (is_new) {
     if (what.items().empty()) return fail(errors::ChangeRequestWithoutConfigs{});
     request.environment = what.items(0).key().environment();
@@ -342,8 +436,8 @@ Result<> apply(ApplyContext& context, const log::PutChangeRequest& what) {
     context.set_action("change_request.update", request.target());
     TRYV(require_not_closed(request));
     if (what.has_expected() && !what.expected().any()) TRYV(require_contents(request, what.expected().revision()));
-    before = describe(request);
   }
+  const StoredChangeRequest before = request;
   std::vector<log::ChangeItem> items(what.items().begin(), what.items().end());
   std::set<std::string> keys;
   for (log::ChangeItem& item : items) {
@@ -356,6 +450,9 @@ Result<> apply(ApplyContext& context, const log::PutChangeRequest& what) {
     }
   }
   if (!items.empty()) TRYV(check_room_of_author(context, request, items));
+  const bool replaces = !items.empty() && !has_items(context, request, items);
+  if (replaces) plan_items(context, items, request);
+  TRYV(plan_reviewers(context, what, request.body));
 
   if (is_new) {
     request.number =
@@ -365,10 +462,14 @@ Result<> apply(ApplyContext& context, const log::PutChangeRequest& what) {
   }
   if (what.has_title()) request.body.set_title(what.title());
   if (what.has_description()) request.body.set_description(what.description());
-  if (!items.empty()) put_items(context, request, std::move(items));
+  if (replaces) {
+    replace_contents(context, what, items, before, request);
+  } else {
+    put_drafts(request, items);
+  }
   request.status = kOpen;  // also if it was sent back: an update requests a new review
-  add_event(context, request, is_new ? "open" : "update");
-  finish(context, request, is_new ? "open" : "update", before, describe(request));
+  add_update_events(context, what, before, request);
+  finish(context, request, is_new ? "open" : "update", is_new ? "" : describe(before), describe(request));
   return {};
 }
 
@@ -378,8 +479,10 @@ Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& what) {
   TRY(StoredChangeRequest request, require_request(context, what.number()));
   context.set_action("change_request." + verdict, request.target());
   TRYV(require_not_closed(request));
+  if (verdict == "resolve" || verdict == "unresolve") return resolve_thread(context, request, what);
   if (what.revision() != 0 && verdict != "comment") TRYV(require_contents(request, what.revision()));
   TRYV(check_room_for_event(context, request, verdict));
+  TRY(const log::ChangeRequest::Event event, plan_review_event(context, request, what));
   if (verdict == "approve") {
     TRYV(require_not_sent_back(request));
     TRYV(check_approval(context, request));
@@ -392,21 +495,24 @@ Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& what) {
     request.body.add_approvals(context.command.actor());
   } else if (verdict == "send_back") {
     request.status = kSentBack;
-    request.due = 0;
     request.body.clear_approvals();
   } else if (verdict == "withdraw") {
     close_request(request, kWithdrawn);
   } else if (verdict != "comment") {
     return fail(errors::ReviewVerdictUnknown{.verdict = printable(verdict)});
   }
-  add_event(context, request, verdict, what.text());
-  auto& event = *request.body.mutable_events()->rbegin();
-  event.set_key(what.key());
-  event.set_line(what.line());
-  if (what.revision() != 0) event.set_revision(what.revision());
-  boost::json::object review{{"title", request.body.title()}, {"text", what.text()}};
-  if (!what.key().empty()) review["key"] = what.key();
-  if (what.line() != 0) review["line"] = what.line();
+  *request.body.add_events() = event;
+  request.updated = event.time_ms();
+  if (verdict == "send_back") cancel_schedule(context, request, "it was sent back");
+  boost::json::object review{{"title", request.body.title()}};
+  if (event.secret()) {
+    review["secret"] = true;
+  } else {
+    review["text"] = event.text();
+  }
+  if (!event.key().empty()) review["key"] = event.key();
+  if (event.line() != 0) review["line"] = event.line();
+  if (event.thread() != 0) review["thread"] = event.thread();
   finish(context, request, verdict, "", event_details(request, std::move(review)));
   return {};
 }
@@ -439,7 +545,7 @@ Result<> apply(ApplyContext& context, const log::PublishChangeRequest& what) {
     note_published(context, item, release != all.end() ? release->version() : item.version());
     end_gray_releases_of(context, key, request.number);
   }
-  close_request(request, kPublished);
+  close_as_published(context, request);
   add_event(context, request, "publish", context.command.emergency());
   finish(context, request, "publish", "", describe(request));
   return {};

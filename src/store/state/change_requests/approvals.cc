@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "model/roles.h"
 #include "store/state/queries/read_grants.h"
@@ -31,13 +32,46 @@ Reviewer find_reviewer(Database& database, const std::string& user, const log::C
   return reviewer;
 }
 
+bool can_approve(Database& database, const std::string& user, const log::ChangeRequest& request) {
+  if (std::ranges::find(request.authors(), user) != request.authors().end()) return false;
+  const Reviewer reviewer = find_reviewer(database, user, request);
+  return reviewer.may_publish && reviewer.hidden.empty();
+}
+
+std::vector<std::string> find_possible_approvers(Database& database, const log::ChangeRequest& request,
+                                                 std::size_t at_most) {
+  // Most users are ruled out by the first config.
+  const log::Key& first = request.items(0).key();
+  std::set<std::string> publishers;
+  for (Rows rows =
+           database.query("SELECT user, role FROM role_grant WHERE environment IN ('', ?) AND application IN ('', ?)",
+                          first.environment(), first.application());
+       rows.next();) {
+    if (const auto role = parse_role(rows.view(1)); role && allows(*role, Permission::publish))
+      publishers.insert(rows.text(0));
+  }
+  std::vector<std::string> users;
+  for (const std::string& user : publishers) {
+    if (users.size() == at_most) break;
+    if (can_approve(database, user, request)) users.push_back(user);
+  }
+  return users;
+}
+
+bool waits_for_user(Database& database, const ChangeRequest& request, const log::ChangeRequest& body,
+                    const std::string& user) {
+  if (request.status == "sent_back") return std::ranges::count(request.authors, user) != 0;
+  const auto has_approved = [&](const std::string& each) { return std::ranges::count(request.approvals, each) != 0; };
+  if (request.is_closed() || has_approved(user)) return false;
+  if (!std::ranges::all_of(request.reviewers, has_approved)) return std::ranges::count(request.reviewers, user) != 0;
+  Rows wanted = database.query("SELECT max(approvals, 1) FROM environment WHERE name = ?", request.environment);
+  return wanted.next() && request.approvals.size() < wanted.number(0) && can_approve(database, user, body);
+}
+
 std::vector<std::string> valid_approvals(Database& database, const log::ChangeRequest& request) {
   std::vector<std::string> valid;
-  const auto& authors = request.authors();
   for (const std::string& user : request.approvals()) {
-    if (std::ranges::find(authors, user) != authors.end()) continue;
-    const Reviewer reviewer = find_reviewer(database, user, request);
-    if (reviewer.may_publish && reviewer.hidden.empty()) valid.push_back(user);
+    if (can_approve(database, user, request)) valid.push_back(user);
   }
   return valid;
 }

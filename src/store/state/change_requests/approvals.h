@@ -1,6 +1,7 @@
 // Approvals of change requests, and which of them count according to the current grants.
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <vector>
 
@@ -18,7 +19,18 @@ struct Reviewer {
 };
 Reviewer find_reviewer(Database& database, const std::string& user, const log::ChangeRequest& request);
 
-// The approvals by users who may publish all configs, may see all contents, and have not changed any of them.
+// Whether the user may publish all configs, may see all contents, and has not changed any of them.
+bool can_approve(Database& database, const std::string& user, const log::ChangeRequest& request);
+// The first users, by name, who can.
+std::vector<std::string> find_possible_approvers(Database& database, const log::ChangeRequest& request,
+                                                 std::size_t at_most);
+// Whether it is the user's turn. A request that was sent back waits for its authors. An open one waits for its named
+// reviewers until they have approved. Without such reviewers, it waits for all who can approve, until it has the
+// approvals that its environment needs, and at least one. requires: `request` comes from put_review()
+bool waits_for_user(Database& database, const ChangeRequest& request, const log::ChangeRequest& body,
+                    const std::string& user);
+
+// The approvals by users who can approve.
 std::vector<std::string> valid_approvals(Database& database, const log::ChangeRequest& request);
 
 // Whether the command may depend on whether two hidden contents of the config are equal: they have the same author, or

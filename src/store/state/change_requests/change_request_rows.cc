@@ -28,7 +28,8 @@ ProposedConfig config_of(const log::ChangeItem& item) {
                         .base_version = item.base_version(),
                         .base_revision = item.base_revision(),
                         .version = item.version(),
-                        .hidden = item.hidden()};
+                        .hidden = item.hidden(),
+                        .draft = item.draft()};
   if (item.has_secret()) config.secret = item.secret();
   return config;
 }
@@ -84,8 +85,8 @@ void write_without_contents(Database& database, StoredChangeRequest& request) {
 // Stands before the name of a deleted user. Names of users cannot contain '/'.
 constexpr std::string_view kDeletedUser = "deleted/";
 
-// Replaces the user's name, and removes the user's approvals. Returns false if the change request does not contain the
-// name.
+// Replaces the user's name, and removes the user from approvals and reviewers. Returns false if the change request does
+// not contain the name.
 bool release_name_in(StoredChangeRequest& request, const std::string& user, const std::string& released) {
   bool changed = false;
   const auto rename = [&](std::string& name) {
@@ -98,12 +99,24 @@ bool release_name_in(StoredChangeRequest& request, const std::string& user, cons
     rename(author);
   for (log::ChangeItem& item : *request.body.mutable_items())
     rename(*item.mutable_author());
-  auto& approvals = *request.body.mutable_approvals();
-  const auto others = std::remove(approvals.begin(), approvals.end(), user);
-  changed = changed || others != approvals.end();
-  approvals.erase(others, approvals.end());
+  for (auto* const names : {request.body.mutable_approvals(), request.body.mutable_reviewers()}) {
+    const auto others = std::remove(names->begin(), names->end(), user);
+    changed = changed || others != names->end();
+    names->erase(others, names->end());
+  }
   rename(*request.body.mutable_scheduled_by());
   return changed;
+}
+
+// The names in a comment decide who may read it.
+void release_name_in_comments(Database& database, std::uint64_t number, const std::string& user,
+                              const std::string& released) {
+  for (auto& [id, event] : find_stored_events(database, number)) {
+    if (event.key().empty() || (event.user() != user && event.content_author() != user)) continue;
+    if (event.user() == user) event.set_user(released);
+    if (event.content_author() == user) event.set_content_author(released);
+    update_stored_event(database, number, id, event);
+  }
 }
 
 }  // namespace
@@ -128,14 +141,42 @@ std::uint64_t proposed_size(Database& database, std::uint64_t number, const std:
   return rows.next() ? rows.number(0) : 0;
 }
 
-void add_event(const ApplyContext& context, StoredChangeRequest& request, std::string_view what,
-               const std::string& text) {
-  auto& event = *request.body.add_events();
+std::map<std::uint32_t, log::ChangeRequest::Event> find_stored_events(Database& database, std::uint64_t number) {
+  std::map<std::uint32_t, log::ChangeRequest::Event> events;
+  for (Rows rows = database.query("SELECT sequence, event FROM change_event WHERE request = ?", number); rows.next();)
+    parse_body(rows.view(1), events[static_cast<std::uint32_t>(rows.number(0))]);
+  return events;
+}
+
+std::optional<log::ChangeRequest::Event> find_stored_event(Database& database, std::uint64_t number, std::uint32_t id) {
+  Rows rows =
+      database.query("SELECT event FROM change_event WHERE request = ? AND sequence = ?", number, std::uint64_t{id});
+  if (!rows.next()) return std::nullopt;
+  log::ChangeRequest::Event event;
+  parse_body(rows.view(0), event);
+  return event;
+}
+
+void update_stored_event(Database& database, std::uint64_t number, std::uint32_t id,
+                         const log::ChangeRequest::Event& event) {
+  database.run("UPDATE change_event SET event = ? WHERE request = ? AND sequence = ?", Blob{event.SerializeAsString()},
+               number, std::uint64_t{id});
+}
+
+log::ChangeRequest::Event new_event(const ApplyContext& context, const StoredChangeRequest& request,
+                                    std::string_view what, const std::string& text) {
+  log::ChangeRequest::Event event;
   event.set_time_ms(context.command.time_ms());
   event.set_user(context.command.actor());
   event.set_what(std::string(what));
   event.set_text(text);
   event.set_revision(request.revision);
+  return event;
+}
+
+void add_event(const ApplyContext& context, StoredChangeRequest& request, std::string_view what,
+               const std::string& text) {
+  *request.body.add_events() = new_event(context, request, what, text);
   request.updated = context.command.time_ms();
 }
 
@@ -150,6 +191,14 @@ std::string event_details(const StoredChangeRequest& request, boost::json::objec
   return json_text(details);
 }
 
+void cancel_schedule(ApplyContext& context, StoredChangeRequest& request, const std::string& why) {
+  if (request.due == 0) return;
+  request.due = 0;
+  add_event(context, request, "unschedule", why);
+  context.audit_change("change_request.unschedule", request.target(), "",
+                       event_details(request, {{"title", request.body.title()}, {"why", why}}));
+}
+
 void release_user_name(ApplyContext& context, const std::string& user) {
   const std::string released = std::string(kDeletedUser) + user;
   context.db.run("UPDATE draft SET author = ? WHERE author = ?", released, user);
@@ -158,6 +207,7 @@ void release_user_name(ApplyContext& context, const std::string& user) {
   context.db.run("UPDATE subscription SET owner = ? WHERE owner = ?", released, user);
   context.db.run("UPDATE gray_release SET steps_by = ? WHERE steps_by = ?", released, user);
   for (StoredChangeRequest& request : find_open_requests(context.db)) {
+    release_name_in_comments(context.db, request.number, user, released);
     if (release_name_in(request, user, released)) write_without_contents(context.db, request);
   }
 }
@@ -172,10 +222,7 @@ std::vector<StoredChangeRequest> find_scheduled_by(Database& database, const std
 
 void cancel_publishes_scheduled_by(ApplyContext& context, const std::string& actor, const std::string& why) {
   for (StoredChangeRequest& request : find_scheduled_by(context.db, actor)) {
-    request.due = 0;
-    add_event(context, request, "unschedule", why);
-    context.audit_change("change_request.unschedule", request.target(), "",
-                         event_details(request, {{"title", request.body.title()}, {"why", why}}));
+    cancel_schedule(context, request, why);
     write_without_contents(context.db, request);
   }
 }
@@ -249,9 +296,13 @@ void renew_bases(ApplyContext& context, const CurrentContents& contents) {
   }
 }
 
-ChangeRequest read_change_request(const Rows& rows) {
+log::ChangeRequest read_change_request_body(const Rows& rows) {
   log::ChangeRequest body;
   parse_body(rows.view(8), body);
+  return body;
+}
+
+ChangeRequest read_change_request(const Rows& rows, const log::ChangeRequest& body) {
   ChangeRequest request{.number = rows.number(0),
                         .environment = rows.text(1),
                         .title = body.title(),
@@ -264,7 +315,9 @@ ChangeRequest read_change_request(const Rows& rows) {
                         .configs = {},
                         .authors = {body.authors().begin(), body.authors().end()},
                         .approvals = {body.approvals().begin(), body.approvals().end()},
-                        .events = {}};
+                        .events = {},
+                        .reviewers = {body.reviewers().begin(), body.reviewers().end()},
+                        .published_revision = body.published_revision()};
   if (rows.integer(7) != 0) {
     request.due = rows.time(7);
     request.scheduled_by = body.scheduled_by();
@@ -275,24 +328,32 @@ ChangeRequest read_change_request(const Rows& rows) {
 }
 
 void put_events(Database& database, ChangeRequest& into) {
-  log::ChangeRequest::Event event;
-  Rows rows = database.query("SELECT event FROM change_event WHERE request = ? ORDER BY sequence", into.number);
-  while (rows.next()) {
-    parse_body(rows.view(0), event);
+  std::set<std::string> keys{""};  // "": the whole change request
+  for (const ProposedConfig& config : into.configs)
+    keys.insert(config.key.to_string());
+  for (const auto& [id, event] : find_stored_events(database, into.number)) {
     into.events.push_back({.time = wall(event.time_ms()),
                            .user = event.user(),
                            .what = event.what(),
                            .text = event.text(),
                            .key = event.key(),
                            .line = event.line(),
-                           .revision = event.revision()});
+                           .revision = event.revision(),
+                           .id = id,
+                           .thread = event.thread(),
+                           .current_line = event.current_line(),
+                           .outdated = event.thread() == 0 && (!keys.contains(event.key()) ||
+                                                               (event.line() != 0 && event.current_line() == 0)),
+                           .quote = event.quote(),
+                           .resolved_by = event.resolved_by(),
+                           .hidden = event.secret(),
+                           .content_author = event.content_author()});
   }
 }
 
-void put_review(Database& database, const Rows& rows, ChangeRequest& into) {
+void put_review(Database& database, const log::ChangeRequest& body, ChangeRequest& into) {
   if (into.is_closed()) return;
-  log::ChangeRequest body;
-  parse_body(rows.view(8), body);
+  std::erase_if(into.reviewers, [&](const std::string& user) { return !can_approve(database, user, body); });
   std::vector<std::string> valid = valid_approvals(database, body);
   for (std::string& user : into.approvals) {
     if (std::ranges::find(valid, user) == valid.end()) into.ignored_approvals.push_back(std::move(user));

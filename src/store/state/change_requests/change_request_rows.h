@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -38,18 +39,30 @@ void write_change_request(Database& database, StoredChangeRequest& request);
 // Bytes of a proposed content as it is stored; 0 if there is none.
 std::uint64_t proposed_size(Database& database, std::uint64_t number, const std::string& key);
 
-// Adds an event with the actor and the time of the command.
+// Stored events, by their ids.
+std::map<std::uint32_t, log::ChangeRequest::Event> find_stored_events(Database& database, std::uint64_t number);
+std::optional<log::ChangeRequest::Event> find_stored_event(Database& database, std::uint64_t number, std::uint32_t id);
+void update_stored_event(Database& database, std::uint64_t number, std::uint32_t id,
+                         const log::ChangeRequest::Event& event);
+
+// An event with the actor and the time of the command.
+log::ChangeRequest::Event new_event(const ApplyContext& context, const StoredChangeRequest& request,
+                                    std::string_view what, const std::string& text);
+// Adds one.
 void add_event(const ApplyContext& context, StoredChangeRequest& request, std::string_view what,
                const std::string& text = {});
 
 // `details` for the audit record of an event, with the applications of the configs.
 std::string event_details(const StoredChangeRequest& request, boost::json::object details);
 
+// Ends the schedule, if there is one, with an event and an audit record. The caller writes the change request.
+void cancel_schedule(ApplyContext& context, StoredChangeRequest& request, const std::string& why);
+
 // Called when a gray release with contents of a change request was promoted: the config then needs no other publish.
 // After the last config, the change request is closed.
 void note_promoted(ApplyContext& context, const std::vector<GrayRelease>& promoted);
-// Replaces the name of a deleted user in drafts, contents, access keys, subscriptions, gray steps and scheduled
-// publishes, so that a later user with the same name does not get them. Removes the user's approvals.
+// Replaces the name of a deleted user in drafts, contents, comments, access keys, subscriptions, gray steps and
+// scheduled publishes, so that a later user with the same name does not get them. Removes the user's approvals.
 void release_user_name(ApplyContext& context, const std::string& user);
 // The open change requests whose publish the actor has scheduled, without contents.
 std::vector<StoredChangeRequest> find_scheduled_by(Database& database, const std::string& actor);
@@ -74,9 +87,11 @@ void renew_bases(ApplyContext& context, const CurrentContents& contents);
 
 #define CC_CHANGE_REQUEST_COLUMNS "number, environment, status, author, created, updated, revision, due, body"
 // Reads a change request without contents and events, with all approvals.
-ChangeRequest read_change_request(const Rows& rows);
-// Divides the approvals of an open change request into valid and invalid ones, and adds its gray releases.
-void put_review(Database& database, const Rows& rows, ChangeRequest& into);
+log::ChangeRequest read_change_request_body(const Rows& rows);
+ChangeRequest read_change_request(const Rows& rows, const log::ChangeRequest& body);
+// Divides the approvals of an open change request into valid and invalid ones, removes the reviewers who
+// cannot approve, and adds its gray releases.
+void put_review(Database& database, const log::ChangeRequest& body, ChangeRequest& into);
 void put_events(Database& database, ChangeRequest& into);
 // Adds the sizes of the contents, and the `wanted` contents in their stored, encrypted form. Empty `wanted`: all.
 void put_contents(Database& database, const std::function<bool(const ConfigKey&)>& wanted, ChangeRequest& into);

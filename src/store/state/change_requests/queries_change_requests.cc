@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "store/state/change_requests/approvals.h"
 #include "store/state/change_requests/change_request_rows.h"
 #include "store/state/errors.h"
 #include "store/state/queries/page.h"
@@ -29,16 +30,25 @@ Result<Page<ChangeRequest>> Queries::change_requests(const ChangeRequestFilter& 
   TRY(const std::uint64_t before, decode_numbered_cursor(page, kByNumber, std::numeric_limits<std::int64_t>::max()));
   return query([&](Database& db) -> Result<Page<ChangeRequest>> {
     Page<ChangeRequest> found;
-    Rows rows = db.query(
-        "SELECT " CC_CHANGE_REQUEST_COLUMNS " FROM change_request WHERE number < ? ORDER BY number DESC", before);
+    // Each open console asks for the waiting ones after each commit, so closed ones are not read for that.
+    Rows rows =
+        filter.status.empty()
+            ? db.query("SELECT " CC_CHANGE_REQUEST_COLUMNS
+                       " FROM change_request WHERE number IN (SELECT number FROM change_request WHERE status IN "
+                       "('open', 'sent_back')) AND number < ? ORDER BY number DESC",
+                       before)
+            : db.query("SELECT " CC_CHANGE_REQUEST_COLUMNS " FROM change_request WHERE number < ? ORDER BY number DESC",
+                       before);
     const auto name = [](const ChangeRequest& request) { return std::to_string(request.number); };
     while (rows.next()) {
-      ChangeRequest request = read_change_request(rows);
+      const log::ChangeRequest body = read_change_request_body(rows);
+      ChangeRequest request = read_change_request(rows, body);
       const bool shown = !visible || std::ranges::all_of(request.configs, [&](const ProposedConfig& config) {
         return visible(config.key);
       });
       if (!shown || !is_wanted(filter, request)) continue;
-      put_review(db, rows, request);
+      put_review(db, body, request);
+      if (filter.waiting && !waits_for_user(db, request, body, filter.caller)) continue;
       if (!add_to_page(found, page.limit, kByNumber, std::move(request), name)) break;
     }
     return found;
@@ -49,11 +59,20 @@ Result<ChangeRequest> Queries::change_request(std::uint64_t number, const Visibl
   return query([&](Database& db) -> Result<ChangeRequest> {
     Rows rows = db.query("SELECT " CC_CHANGE_REQUEST_COLUMNS " FROM change_request WHERE number = ?", number);
     if (!rows.next()) return fail(errors::ChangeRequestNotFound{.number = number});
-    ChangeRequest request = read_change_request(rows);
-    put_review(db, rows, request);
+    const log::ChangeRequest body = read_change_request_body(rows);
+    ChangeRequest request = read_change_request(rows, body);
+    put_review(db, body, request);
     put_events(db, request);
     put_contents(db, with_content, request);  // `rows` is still open, so this reads the same commit
     return request;
+  });
+}
+
+Result<std::vector<std::string>> Queries::possible_approvers(std::uint64_t number, std::size_t at_most) const {
+  return query([&](Database& db) -> Result<std::vector<std::string>> {
+    const auto request = find_change_request_body(db, number);
+    if (!request || request->is_closed()) return std::vector<std::string>();
+    return find_possible_approvers(db, request->body, at_most);
   });
 }
 

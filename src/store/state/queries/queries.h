@@ -109,6 +109,8 @@ class Queries {
                                               const Visible& visible) const;
   // With the contents that `with_content` selects, in their stored form; by default with all.
   Result<ChangeRequest> change_request(std::uint64_t number, const Visible& with_content = {}) const;
+  // The first users, by name, whose approval of it would count; none if it is closed.
+  Result<std::vector<std::string>> possible_approvers(std::uint64_t number, std::size_t at_most) const;
   // From the last commit, because it is called every second.
   Result<std::vector<DueChangeRequest>> due_change_requests(Wall now) const;
   // The gray releases of one config, or of all configs whose keys begin with `key`; by key, and in the order in which

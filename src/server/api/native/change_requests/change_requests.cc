@@ -39,6 +39,7 @@ Task<Result<ChangedRequest>> open_request(Context& context, const Call& call, co
   service::ChangeRequestChange change{.title = std::move(wanted.title),
                                       .description = std::move(wanted.description),
                                       .configs = std::move(wanted.configs)};
+  if (!wanted.reviewers.empty()) change.reviewers = std::move(wanted.reviewers);
   co_return co_await request_after(context, call,
                                    co_await service::put_change_request(context, call, std::move(change)));
 }
@@ -59,7 +60,8 @@ Task<Result<ChangedRequest>> update_request(Context& context, const Call& call, 
                                             http::Request& http) {
   service::ChangeRequestChange change{.number = update.request.number,
                                       .title = std::move(update.edit.title),
-                                      .description = std::move(update.edit.description)};
+                                      .description = std::move(update.edit.description),
+                                      .reviewers = std::move(update.edit.reviewers)};
   if (update.edit.configs) change.configs = *std::move(update.edit.configs);
   CO_TRY(change.expected, expected_of(http));
   if (change.number == 0) co_return fail(errors::ChangeRequestNotFound{.number = change.number});

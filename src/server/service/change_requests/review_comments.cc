@@ -1,0 +1,175 @@
+#include "server/service/change_requests/review_comments.h"
+
+#include <algorithm>
+#include <map>
+#include <string_view>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "documents/diff/diff.h"
+#include "server/service/change_requests/errors.h"
+#include "server/service/on_worker.h"
+#include "server/service/secrets/content_encryption.h"
+#include "server/service/secrets/secret_visibility.h"
+#include "store/state/change_requests/errors.h"
+
+namespace cc::service {
+namespace {
+
+constexpr std::size_t kLongestQuote = 200;  // bytes
+
+// The configs of a change request, by their keys.
+std::map<std::string, const ProposedConfig*> proposed_by_key(const ChangeRequest& request) {
+  std::map<std::string, const ProposedConfig*> configs;
+  for (const ProposedConfig& config : request.configs)
+    configs.emplace(config.key.to_string(), &config);
+  return configs;
+}
+
+// `config`: null if it is not in the change request any more.
+bool is_about_secret(const Context& context, const ReviewEvent& event, const ProposedConfig* config) {
+  if (event.hidden) return true;
+  if (config != nullptr) return is_secret_now(context, *config);
+  const auto key = ConfigKey::parse(event.key);
+  return key && is_secret(context, *key);
+}
+
+// The first comment of the thread that has the comment `id`.
+Result<const ReviewEvent*> thread_with(const ChangeRequest& request, std::uint32_t id) {
+  const auto found = std::ranges::find(request.events, id, &ReviewEvent::id);
+  if (found == request.events.end() || found->what != "comment")
+    return fail(errors::CommentNotFound{.number = request.number, .id = id});
+  if (found->thread != 0) return thread_with(request, found->thread);
+  return &*found;
+}
+
+Result<std::string> quote_line(const std::string& key, std::string_view content, std::uint32_t line) {
+  const auto lines = static_cast<std::size_t>(std::ranges::count(content, '\n')) + 1;
+  if (line > lines) return fail(errors::ReviewLineOutOfRange{.key = key, .line = line, .last = lines});
+  for (std::uint32_t i = 1; i < line; ++i)
+    content.remove_prefix(content.find('\n') + 1);
+  return printable(trim(content.substr(0, content.find('\n'))), kLongestQuote);
+}
+
+using CommentsByLine = std::multimap<std::size_t, std::uint32_t>;  // their ids
+
+void follow_lines(const CommentsByLine& comments, std::string_view before, std::string_view after,
+                  log::PutChangeRequest& into) {
+  diff_lines(before, after, [&](const DiffLine& line) {
+    if (line.kind != DiffLine::Kind::same) return;
+    for (auto [at, end] = comments.equal_range(line.old_line); at != end; ++at) {
+      auto& moved = *into.add_moved();
+      moved.set_id(at->second);
+      moved.set_line(static_cast<std::uint32_t>(line.new_line));
+    }
+  });
+}
+
+}  // namespace
+
+bool is_secret_now(const Context& context, const ProposedConfig& config) {
+  return config.hidden || config.secret.value_or(false) || is_secret(context, config.key);
+}
+
+bool hides(const Context& context, const Call& call, const ProposedConfig& config) {
+  return config.author != call.caller->name && is_secret_now(context, config) && !may_reveal(*call.caller, config.key);
+}
+
+Result<> put_comment(const Context& context, const Call& call, const ChangeRequest& request,
+                     const contract::Review& review, std::optional<Revision> seen, log::ReviewChangeRequest& into) {
+  const ReviewEvent begun{.user = {}, .what = {}, .text = {}, .key = review.key};
+  const ReviewEvent* first = &begun;
+  if (review.thread != 0) {
+    TRY(first, thread_with(request, review.thread));
+    into.set_thread(first->id);
+  }
+  const std::string& key = first->key;
+  const auto found =
+      std::ranges::find(request.configs, key, [](const ProposedConfig& each) { return each.key.to_string(); });
+  const ProposedConfig* const config = found == request.configs.end() ? nullptr : &*found;
+  if (!review.key.empty() && config == nullptr)
+    return fail(errors::ReviewConfigNotInRequest{.key = key, .number = request.number});
+  const auto sealed = [&](const std::string& text) {
+    return context.keyring ? context.keyring->seal(key, text) : text;
+  };
+  into.set_key(review.key);
+  into.set_secret(!key.empty() && is_about_secret(context, *first, config));
+  into.set_text(into.secret() && !review.text.empty() ? sealed(review.text) : review.text);
+  if (!review.line || config == nullptr) return {};
+  into.set_line(*review.line);
+  into.set_revision(seen.value_or(request.revision));
+  // Hidden content is not checked, because the error would show its length.
+  if (request.is_closed() || into.revision() != request.revision || config->remove || hides(context, call, *config))
+    return {};
+  const auto content = open_text(context.keyring.get(), key, config->content);
+  if (!content) return {};
+  TRY(const std::string quote, quote_line(key, *content, *review.line));
+  into.set_quote(sealed(quote));
+  return {};
+}
+
+Task<Result<>> put_moved_comments(Context& context, const Call& call, const ChangeRequest& request,
+                                  log::PutChangeRequest& into) {
+  const auto configs = proposed_by_key(request);
+  std::map<std::string, CommentsByLine> comments;
+  for (const ReviewEvent& event : request.events) {
+    const auto config = configs.find(event.key);
+    if (event.current_line != 0 && config != configs.end() && !hides(context, call, *config->second))
+      comments[event.key].emplace(event.current_line, event.id);
+  }
+  if (comments.empty() || into.items().empty()) co_return Result<>{};
+  into.set_moved_from(request.revision);
+  co_return co_await query_state(
+      context, call, Work::parse, [&, keyring = context.keyring](const state::Queries& queries) -> Result<> {
+        TRY(const ChangeRequest stored, queries.change_request(request.number, [&](const ConfigKey& key) {
+          return comments.contains(key.to_string());
+        }));
+        const auto replaced = proposed_by_key(stored);
+        for (const log::ChangeItem& item : into.items()) {
+          const log::Key& parts = item.key();
+          const std::string key =
+              fmt::format("{}/{}/{}/{}", parts.environment(), parts.application(), parts.cluster(), parts.name());
+          if (item.keep() || item.remove() || !comments.contains(key) || !replaced.contains(key)) continue;
+          const auto before = open_text(keyring.get(), key, replaced.at(key)->content),
+                     after = open_text(keyring.get(), key, item.content());
+          if (before && after) follow_lines(comments.at(key), *before, *after, into);
+        }
+        return {};
+      });
+}
+
+void mask_comments(const Context& context, const Call& call, ChangeRequest& request, std::set<std::string>& revealed) {
+  const auto configs = proposed_by_key(request);
+  const std::string& caller = call.caller->name;
+  for (ReviewEvent& event : request.events) {
+    const auto key = ConfigKey::parse(event.key);
+    if (!key) continue;
+    const auto found = configs.find(event.key);
+    const ProposedConfig* const config = found == configs.end() ? nullptr : found->second;
+    // Whether a line was kept says something about the new content.
+    if (config != nullptr && hides(context, call, *config)) {
+      event.current_line = 0;
+      event.outdated = false;
+    }
+    const bool is_own = !request.is_closed() && (event.user == caller || event.content_author == caller);
+    const bool needs_reveal = !is_own && is_about_secret(context, event, config);
+    event.hidden = needs_reveal && !may_reveal(*call.caller, *key);
+    if (event.hidden) {
+      event.text = kMask;
+      event.quote.clear();
+    } else if (needs_reveal) {
+      revealed.insert(event.key);
+    }
+  }
+}
+
+void open_comments(const sealing::Keyring* keyring, std::vector<ReviewEvent>& events) {
+  for (ReviewEvent& event : events) {
+    event.text = open_text(keyring, event.key, event.text).value_or(std::string(kMask));
+    event.quote = open_text(keyring, event.key, event.quote).value_or("");
+  }
+}
+
+}  // namespace cc::service

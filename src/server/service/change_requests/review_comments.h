@@ -1,0 +1,41 @@
+// Comments of change requests: who may read them, and where their lines are after an update.
+//
+// A comment on a secret config may quote it. So it is encrypted, and only users with the permission `reveal` read it.
+// Until the request is closed, so do its writer, and the author of the content on which its thread began.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "contract/change_requests/change_requests.h"
+#include "model/change_request.h"
+#include "server/service/context.h"
+#include "store/proto/command.pb.h"
+
+namespace cc::service {
+
+// Whether the content was written for a secret config, or the config is or becomes secret.
+bool is_secret_now(const Context& context, const ProposedConfig& config);
+// The rule is the same as for drafts: the author can always see the content.
+bool hides(const Context& context, const Call& call, const ProposedConfig& config);
+
+// Checks config, line and thread of the review, and adds them with its text. `seen`: the revision of the contents that
+// the user has seen. requires: `request` has the content of the commented line
+Result<> put_comment(const Context& context, const Call& call, const ChangeRequest& request,
+                     const contract::Review& review, std::optional<Revision> seen, log::ReviewChangeRequest& into);
+
+// Adds the lines that the comments of `request` have in the new contents of the command. Not for contents that are
+// hidden from the caller: a comment that keeps its line would confirm a guess.
+Task<Result<>> put_moved_comments(Context& context, const Call& call, const ChangeRequest& request,
+                                  log::PutChangeRequest& into);
+
+// Removes from the events what the caller may not see. Adds the configs whose comments need `reveal` to `revealed`.
+void mask_comments(const Context& context, const Call& call, ChangeRequest& request, std::set<std::string>& revealed);
+// Decrypts the others. Blocks.
+void open_comments(const sealing::Keyring* keyring, std::vector<ReviewEvent>& events);
+
+}  // namespace cc::service
