@@ -5,12 +5,14 @@
 #include <vector>
 
 #include "base/text/text.h"
+#include "documents/keys/value_kind.h"
 
 namespace cc::notifications {
 namespace {
 
 // Lists of words, separated by blanks.
-// Keys with one of these words have secrets, even if they look harmless. The first list also matches parts of words.
+// Keys with one of these words may have secrets that kind_of_value() does not recognise, so their values are hidden
+// too. The first list also matches parts of words.
 constexpr std::string_view kSecretStems =
     "pass pwd secret token credential private apikey accesskey signature salt cipher crypt cookie licen mima";
 constexpr std::string_view kSecretWords =
@@ -51,29 +53,10 @@ bool consists_of(std::string_view text, std::string_view characters) {
   return text.find_first_not_of(characters) == std::string_view::npos;
 }
 
-bool is_among(std::string_view word, std::string_view list) {
-  return std::ranges::any_of(split(list, ' '), [&](std::string_view each) { return equal_ignoring_case(each, word); });
-}
-
-// The words of ASCII letters, in lower case: "pool.maxIdleMS" has pool, max, idle and ms.
-std::vector<std::string> words_of_key(std::string_view key) {
-  std::vector<std::string> words;
-  char before = ' ';
-  for (std::size_t i = 0; i < key.size(); before = key[i++]) {
-    const char c = key[i];
-    if (!is_small_letter(lower(c))) continue;
-    const bool small_follows = i + 1 < key.size() && is_small_letter(key[i + 1]);
-    if (!is_small_letter(lower(before)) || (is_capital_letter(c) && (is_small_letter(before) || small_follows)))
-      words.emplace_back();
-    words.back() += lower(c);
-  }
-  return words;
-}
-
 bool names_a_secret(const std::vector<std::string>& words) {
   std::string letters;
   for (const std::string& word : words) {
-    if (is_among(word, kSecretWords)) return true;
+    if (is_word_in(word, kSecretWords)) return true;
     letters += word;
   }
   return std::ranges::any_of(split(kSecretStems, ' '), [&](std::string_view stem) { return letters.contains(stem); });
@@ -84,7 +67,7 @@ bool is_plain_quantity(std::string_view value, bool key_names_one) {
   if (value.starts_with('-')) value.remove_prefix(1);
   const std::size_t digits = std::min(value.find_first_not_of("0123456789."), value.size());
   const std::string_view unit = trim(value.substr(digits));
-  if (digits == 0 || (!unit.empty() && !is_among(unit, kQuantityUnits))) return false;
+  if (digits == 0 || (!unit.empty() && !is_word_in(unit, kQuantityUnits))) return false;
   if (key_names_one) return digits <= 10;
   return digits <= (unit.empty() && !value.contains('.') ? 3u : 4u);
 }
@@ -154,16 +137,17 @@ bool is_harmless(std::string_view key, std::string_view value) {
   const std::vector<std::string> words = words_of_key(key);
   if (words.empty()) return false;
   const std::string& last = words.back();
-  if (is_among(last, kSwitchKeys) && is_among(value, "true false")) return true;
+  if (is_word_in(last, kSwitchKeys) && is_word_in(value, "true false")) return true;
+  if (kind_of_value(key, value) == ValueKind::secret) return false;
   if (names_a_secret(words) || std::ranges::any_of(key, is_beyond_ascii)) return false;
-  if (value.empty() || is_among(value, kCommonValues)) return true;
+  if (value.empty() || is_word_in(value, kCommonValues)) return true;
   // "max" comes first in "max-idle", but "rate.app" is no rate.
   const std::vector<std::string> own = words_of_key(key.substr(key.rfind('.') + 1));
-  const bool is_quantity = is_among(last, kQuantityKeys) || (!own.empty() && is_among(own.front(), "max min"));
+  const bool is_quantity = is_word_in(last, kQuantityKeys) || (!own.empty() && is_word_in(own.front(), "max min"));
   if (is_plain_quantity(value, is_quantity)) return true;
-  if (is_among(last, kChoiceKeys) && value.size() <= kLongestChoice && has_only_plain_words(value, "-_./, "))
+  if (is_word_in(last, kChoiceKeys) && value.size() <= kLongestChoice && has_only_plain_words(value, "-_./, "))
     return true;
-  return is_among(last, kHostKeys) && std::ranges::all_of(split(value, ','), is_plain_host);
+  return is_word_in(last, kHostKeys) && std::ranges::all_of(split(value, ','), is_plain_host);
 }
 
 std::string harmless_key(std::string_view key) {
@@ -188,7 +172,7 @@ std::string harmless_key(std::string_view key) {
     key.remove_prefix(std::min(part.size() + 1, key.size()));
     if (part.empty()) continue;
     const std::vector<std::string> words = words_of_key(part);
-    in_map_of_secrets = !words.empty() && is_among(words.back(), kMapsOfSecrets);
+    in_map_of_secrets = !words.empty() && is_word_in(words.back(), kMapsOfSecrets);
   }
   shown += document;
   return shown;

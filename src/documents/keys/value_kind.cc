@@ -1,0 +1,342 @@
+#include "documents/keys/value_kind.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <initializer_list>
+
+#include "base/text/text.h"
+
+namespace cc {
+namespace {
+
+// --- words of keys; the last word of a key says what its value is ---
+
+// These only qualify the word before them: "password_hash", "hostList", "url.internal".
+constexpr std::string_view kQualifierWords =
+    "value values list string str base hex hash encrypted plain content data pem json default primary secondary backup "
+    "internal external public private local remote dev test staging prod production v ro rw read write override";
+
+// The lists of endings also match the end of a word: "dbpassword".
+constexpr std::string_view kSecretEndings =
+    "password passwords passwd passphrase pwd secret secrets credential credentials apikey accesskey secretkey "
+    "privatekey publickey appkey authkey requirepass masterauth storepass keypass";
+constexpr std::string_view kSecretNames = "pass pw psw pin salt pepper sk ak cert certificate authorization";
+constexpr std::string_view kWordsBeforeSecretKey =
+    "api access secret private public app application encrypt encryption encryptor decrypt signing sign signature "
+    "master license licence auth aes rsa des jwt hmac client account subscription security cipher crypto ssh tls ssl "
+    "site server consumer shared mch pay merchant admin service integration instrumentation publishable";
+constexpr std::string_view kMapsOfCredentials = "passwords secrets tokens credentials apikeys";
+
+constexpr std::string_view kAccountEndings = "username userid clientid appid tenantid accountid mchid corpid binddn";
+constexpr std::string_view kAccountNames = "user usr account login principal sid tenant dn";
+constexpr std::string_view kWordsBeforeAccountId =
+    "user client app application tenant account key secret access merchant mch corp partner project subscription "
+    "team org organization agent";
+
+constexpr std::string_view kAddressEndings = "url urls hostname hostnames address addresses addr addrs endpoint dbname";
+constexpr std::string_view kAddressNames =
+    "uri uris host hosts dbhost ip ips dsn fqdn vhost bucket keyspace namespace connectionstring";
+// These name an address only if the value is a name: "nodes: 3" is none.
+constexpr std::string_view kPossibleAddressNames =
+    "server servers nameserver nodes broker brokers peers seeds sentinels domain domains origin origins proxy "
+    "endpoints "
+    "issuer quorum";
+constexpr std::string_view kDatabaseWords = "db database";
+constexpr std::string_view kWordsBeforeAddressName = "db database bucket host domain server schema";
+constexpr std::string_view kMapsOfAddresses = "connectionstrings hosts urls addresses serviceurl";
+// The ports on which the application itself listens are the same in all environments.
+constexpr std::string_view kWordsBeforeOwnPort =
+    "server management app application service http https grpc listen web container target metrics debug health";
+
+// --- parts of values ---
+
+constexpr std::string_view kSwitchValues = "true false on off yes no enabled disabled";
+constexpr std::string_view kTopLevelDomains =
+    "com net org io cn co ai cloud dev edu gov de uk fr nl ru jp kr br eu ch au ca us tw hk xyz tech local localdomain "
+    "internal intranet lan corp svc consul";
+constexpr std::string_view kFirstWordsOfPackages = "com org net io cn java javax";
+// These name something within the application, or by service discovery.
+constexpr std::string_view kSchemesWithoutHost = "classpath file lb forward";
+// URLs that are names of schemas and licenses.
+constexpr std::string_view kHostsOfStandards =
+    "www.w3.org json-schema.org json.schemastore.org www.apache.org opensource.org schemas.microsoft.com "
+    "schemas.xmlsoap.org www.springframework.org java.sun.com";
+constexpr std::string_view kBeginningsOfTokens =
+    "AKIA LTAI AIza eyJ sk_live_ sk_test_ ghp_ glpat- xoxb- $2a$ $2b$ $2y$";
+constexpr std::string_view kMarksOfEncryption = "SEALED( ENC( ENC[ {cipher}";
+constexpr std::string_view kBeginOfPem = "-----BEGIN ";
+constexpr std::string_view kExtensionsOfKeys = "key pem crt cer pub p8 p12 pfx jks keytab htpasswd pgpass netrc";
+
+constexpr std::string_view kDigitsOfValues = "0123456789";
+constexpr std::string_view kBetweenParts = " \t\r\n,;\"'`()[]{}<>|&?";
+
+// Whether `test` is true for one of the parts between the separators.
+template <class Test>
+bool any_part(std::string_view text, std::string_view separators, const Test& test) {
+  while (!text.empty()) {
+    const std::string_view part = text.substr(0, text.find_first_of(separators));
+    if (!part.empty() && test(part)) return true;
+    text.remove_prefix(std::min(part.size() + 1, text.size()));
+  }
+  return false;
+}
+
+bool ends_with_one_of(std::string_view word, std::string_view list) {
+  return any_part(list, " ", [&](std::string_view ending) { return word.ends_with(ending); });
+}
+
+bool is_lower_letter(char c) {
+  return c >= 'a' && c <= 'z';
+}
+bool is_upper_letter(char c) {
+  return c >= 'A' && c <= 'Z';
+}
+bool is_any_letter(char c) {
+  return is_lower_letter(lower(c));
+}
+bool is_all_digits(std::string_view text) {
+  return !text.empty() && text.find_first_not_of(kDigitsOfValues) == std::string_view::npos;
+}
+bool has_only_letters_digits_and(std::string_view text, std::string_view others) {
+  return std::ranges::all_of(
+      text, [&](char c) { return is_any_letter(c) || kDigitsOfValues.contains(c) || others.contains(c); });
+}
+
+// "3", "0.5", "30s", "10MB".
+bool is_amount(std::string_view value) {
+  const std::size_t digits = std::min(value.find_first_not_of("-0123456789."), value.size());
+  return digits > 0 && digits <= 10 && value.size() - digits <= 3;
+}
+
+bool is_ipv4_address(std::string_view text) {
+  return std::ranges::count(text, '.') == 3 && text.size() >= 7 &&
+         !any_part(text, ".", [](std::string_view part) { return part.size() > 3 || !is_all_digits(part); });
+}
+
+bool is_ipv6_address(std::string_view text) {
+  return (text.contains("::") || std::ranges::count(text, ':') == 7) && text.size() >= 3 &&
+         text.find_first_not_of("0123456789abcdefABCDEF:") == std::string_view::npos;
+}
+
+// "db.example.com", but not "com.example.cloud" or "logback.xml".
+bool is_domain_name(std::string_view text) {
+  const std::size_t dot = text.rfind('.');
+  return dot != std::string_view::npos && dot > 0 && has_only_letters_digits_and(text, ".-_*") &&
+         std::ranges::none_of(text, is_upper_letter) && is_word_in(text.substr(dot + 1), kTopLevelDomains) &&
+         !is_word_in(text.substr(0, text.find('.')), kFirstWordsOfPackages);
+}
+
+// A small number is rather the tag of an image, such as "node:20".
+bool is_port_number(std::string_view text) {
+  return is_all_digits(text) && ((text.size() >= 3 && text.size() <= 5) || is_word_in(text, "21 22 25 53 80"));
+}
+
+// HOST[:PORT][/PATH], where a host without a port must be a domain name or an IP address.
+bool is_host_with_path(std::string_view text) {
+  text = text.substr(0, text.find('/'));
+  if (is_ipv6_address(text)) return true;
+  const std::size_t colon = text.rfind(':');
+  std::string_view host = text.substr(0, colon);
+  host.remove_prefix(host.rfind(':') + 1);
+  if (is_ipv4_address(host) || is_domain_name(host)) return true;
+  if (colon == std::string_view::npos) return false;
+  const std::string_view after = text.substr(colon + 1);
+  return is_ipv4_address(after) || is_domain_name(after) ||
+         (is_port_number(after) && has_only_letters_digits_and(host, ".-_") &&
+          std::ranges::any_of(host, is_any_letter));
+}
+
+// Generated text changes often between digits, small letters and capitals; names and paths do not.
+bool looks_generated(std::string_view text, std::size_t shortest) {
+  if (text.size() < shortest || !has_only_letters_digits_and(text, "+/=_-")) return false;
+  std::size_t numbers = 0, capitals = 0;
+  for (std::size_t i = 1; i < text.size(); ++i) {
+    numbers += kDigitsOfValues.contains(text[i - 1]) && is_any_letter(text[i]) ? 1 : 0;
+    capitals += is_lower_letter(text[i - 1]) && is_upper_letter(text[i]) ? 1 : 0;
+  }
+  return numbers >= 2 && (numbers + capitals) * 8 >= text.size();
+}
+
+bool is_encrypted_value(std::string_view value) {
+  return any_part(kMarksOfEncryption, " ", [&](std::string_view mark) { return value.contains(mark); });
+}
+
+// One word of a value.
+ValueKind kind_of_part(std::string_view part) {
+  constexpr std::size_t kShortestToken = 20;
+  const auto begins = [&](std::string_view beginning) { return part.starts_with(beginning); };
+  if (looks_generated(part, kShortestToken) ||
+      (part.size() >= kShortestToken && any_part(kBeginningsOfTokens, " ", begins)))
+    return ValueKind::secret;
+  const std::size_t slashes = part.find("://");
+  const bool is_url = slashes != std::string_view::npos;
+  const std::string_view rest = is_url ? part.substr(slashes + 3) : part;
+  const std::string_view authority = rest.substr(0, rest.find('/'));
+  if (const std::size_t at = authority.rfind('@'); at != std::string_view::npos) {
+    const std::string_view user = authority.substr(0, at), host = rest.substr(at + 1);
+    // "tcp" is from user:password@tcp(host), the notation of Go's MySQL driver.
+    if (is_url || host == "tcp" || is_host_with_path(host))
+      return user.contains(':') && !begins("jdbc:") && !begins("mailto:") ? ValueKind::secret : ValueKind::address;
+  }
+  if (is_url) {
+    std::string_view scheme = part.substr(0, slashes);
+    scheme.remove_prefix(scheme.rfind(':') + 1);
+    if (is_word_in(scheme, kSchemesWithoutHost) || begins("lb:") || is_word_in(authority, kHostsOfStandards))
+      return ValueKind::ordinary;
+    // The path of a webhook is its password.
+    const auto is_token = [](std::string_view segment) { return looks_generated(segment, kShortestToken); };
+    return any_part(rest.substr(authority.size()), "/", is_token) ? ValueKind::secret : ValueKind::address;
+  }
+  const bool is_address = any_part("jdbc: arn: unix:", " ", begins) || part == "localhost" || part.ends_with(".sock") ||
+                          is_host_with_path(part);
+  return is_address ? ValueKind::address : ValueKind::ordinary;
+}
+
+// The last words of a key.
+struct KeyEnding {
+  std::string last, before;
+  std::string map;  // the name of the map that contains the key, as one word
+};
+
+KeyEnding ending_of_key(std::string_view key) {
+  constexpr std::size_t kLongestEnding = 200;
+  key.remove_prefix(key.size() - std::min(key.size(), kLongestEnding));
+  KeyEnding ending;
+  if (const std::size_t dot = key.rfind('.'); dot != std::string_view::npos) {
+    const std::string_view path = key.substr(0, dot);
+    for (const std::string& word : words_of_key(path.substr(path.rfind('.') + 1)))
+      ending.map += word;
+  }
+  std::vector<std::string> words = words_of_key(key);
+  while (words.size() > 1 && is_word_in(words.back(), kQualifierWords)) {
+    const std::string word = std::move(words.back());
+    words.pop_back();
+    if (word == "string" && is_word_in(words.back(), "connection conn connect")) words.back() = "connectionstring";
+  }
+  if (!words.empty()) ending.last = words.back();
+  if (words.size() > 1) ending.before = words[words.size() - 2];
+  return ending;
+}
+
+bool names_secret(const KeyEnding& key, std::string_view value) {
+  constexpr std::size_t kShortestKey = 12;
+  if (ends_with_one_of(key.last, kSecretEndings) || is_word_in(key.last, kSecretNames)) return true;
+  if (is_amount(value) && value.size() < 6) return false;  // "max-tokens: 4096"
+  if (ends_with_one_of(key.last, "token tokens") || is_word_in(key.map, kMapsOfCredentials)) return true;
+  if (key.last == "auth") return value.contains(':') || is_word_in(key.before, "redis basic");
+  return ends_with_one_of(key.last, "key keys") &&
+         (is_word_in(key.before, kWordsBeforeSecretKey) || looks_generated(value, kShortestKey));
+}
+
+bool names_account(const KeyEnding& key, std::string_view value) {
+  if (is_word_in(key.before, "per max") || value.starts_with('/')) return false;
+  return ends_with_one_of(key.last, kAccountEndings) || is_word_in(key.last, kAccountNames) ||
+         (key.last == "name" && is_word_in(key.before, "user account login")) ||
+         (key.last == "id" && is_word_in(key.before, kWordsBeforeAccountId));
+}
+
+bool names_address(const KeyEnding& key, std::string_view value) {
+  // A path is the same in all environments; a URL has been judged by its value.
+  if (value.starts_with('/') || value.contains("://") || value.starts_with("classpath:")) return false;
+  if (key.last == "port") return !key.before.empty() && !is_word_in(key.before, kWordsBeforeOwnPort);
+  if (is_word_in(key.last, kDatabaseWords) || (key.last == "index" && is_word_in(key.before, kDatabaseWords)))
+    return true;
+  if (is_amount(value)) return false;
+  if (ends_with_one_of(key.last, kAddressEndings) || is_word_in(key.last, kAddressNames) ||
+      is_word_in(key.map, kMapsOfAddresses) ||
+      (key.last == "name" && is_word_in(key.before, kWordsBeforeAddressName)) ||
+      (key.last == "points" && key.before == "contact"))
+    return true;
+  return is_word_in(key.last, kPossibleAddressNames) && !value.empty() &&
+         has_only_letters_digits_and(value, ".-_,:${}");
+}
+
+ValueKind kind_by_name(std::string_view key, std::string_view value) {
+  if (is_word_in(value, kSwitchValues)) return ValueKind::ordinary;
+  const KeyEnding ending = ending_of_key(key);
+  if (is_word_in(ending.before, "level") || key.starts_with("logging.level.")) return ValueKind::ordinary;
+  if (names_secret(ending, value)) return ValueKind::secret;
+  if (names_account(ending, value)) return ValueKind::account;
+  return names_address(ending, value) ? ValueKind::address : ValueKind::ordinary;
+}
+
+// The highest kind of the value's words, and of the pairs in it: "Server=db;Password=x", "-Ddb.host=db".
+ValueKind kind_by_content(std::string_view value) {
+  if (is_encrypted_value(value) || value.contains(kBeginOfPem) || (value.starts_with("Bearer ") && value.size() > 7) ||
+      (value.starts_with("Basic ") && looks_generated(value.substr(6), 8)))
+    return ValueKind::secret;
+  ValueKind kind = ValueKind::ordinary;
+  any_part(value, kBetweenParts, [&](std::string_view part) {
+    const std::size_t equals = part.find('=');
+    if (equals != std::string_view::npos && part.find_first_not_of('=', equals) != std::string_view::npos) {
+      const std::string_view name = part.substr(0, equals), inner = part.substr(equals + 1);
+      kind = std::max({kind, kind_by_name(name, inner), kind_of_part(name), kind_of_part(inner)});
+    } else {
+      kind = std::max(kind, kind_of_part(part));
+    }
+    return kind == ValueKind::secret;
+  });
+  return kind;
+}
+
+}  // namespace
+
+ValueKind kind_of_value(std::string_view key, std::string_view value) {
+  value = trim(value);
+  ValueKind kind = ValueKind::ordinary;
+  // "${DB_HOST:db}" is judged like DB_HOST=db.
+  const std::size_t colon = value.find(':');
+  if (value.starts_with("${") && colon != std::string_view::npos && value.find('}') == value.size() - 1) {
+    const std::string_view variable = value.substr(2, colon - 2);
+    value = value.substr(colon + 1, value.size() - colon - 2);
+    if (value.starts_with('-')) value.remove_prefix(1);
+    kind = kind_by_name(variable, value);
+  }
+  kind = std::max(kind, kind_by_name(key, value));
+  if (kind == ValueKind::secret) return kind;
+  // These have values like addresses and tokens: "1.2.3.4", "registry.example.com/shop:1024".
+  if (!is_encrypted_value(value) && !value.contains("://") &&
+      is_word_in(ending_of_key(key).last, "version image tag commit revision checksum digest sha md"))
+    return kind;
+  const ValueKind content = kind_by_content(value);
+  // Ids are generated, too.
+  return kind != ValueKind::ordinary && looks_generated(value, 0) ? kind : std::max(kind, content);
+}
+
+bool is_plain_secret(std::string_view key, std::string_view value) {
+  return !trim(value).empty() && !value.contains("${") && !value.contains("{{") && !is_encrypted_value(value) &&
+         kind_of_value(key, value) == ValueKind::secret;
+}
+
+bool is_placeholder_value(std::string_view value) {
+  return value.starts_with("${") && !value.contains(':') && kind_by_content(value) == ValueKind::ordinary;
+}
+
+bool is_credential_file(std::string_view name, std::string_view content) {
+  name.remove_prefix(name.rfind('/') + 1);
+  if (name.ends_with(".txt")) name.remove_suffix(4);
+  content = trim(content);
+  return is_word_in(name.substr(name.rfind('.') + 1), kExtensionsOfKeys) || content.starts_with(kBeginOfPem) ||
+         content.contains(std::string("\n").append(kBeginOfPem)) ||
+         (!content.contains('\n') && kind_by_name(name, content) != ValueKind::ordinary);
+}
+
+std::vector<std::string> words_of_key(std::string_view key) {
+  std::vector<std::string> words;
+  char before = ' ';
+  for (std::size_t i = 0; i < key.size(); before = key[i++]) {
+    const char c = key[i];
+    if (!is_any_letter(c)) continue;
+    const bool small_follows = i + 1 < key.size() && is_lower_letter(key[i + 1]);
+    if (!is_any_letter(before) || (is_upper_letter(c) && (is_lower_letter(before) || small_follows)))
+      words.emplace_back();
+    words.back() += lower(c);
+  }
+  return words;
+}
+
+bool is_word_in(std::string_view word, std::string_view list) {
+  return any_part(list, " ", [&](std::string_view each) { return equal_ignoring_case(each, word); });
+}
+
+}  // namespace cc

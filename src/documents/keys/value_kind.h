@@ -1,0 +1,37 @@
+// Recognises addresses and credentials in configs, by the names of their keys and by their values. docs/promote.md
+// describes the rules for users. All functions take linear time.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace cc {
+
+enum class ValueKind {
+  ordinary,
+  address,  // a host, a URL, the port of another service, the name of a database or a bucket
+  account,  // a user name, or the id of a client
+  secret,   // a password, a token or a key, also encrypted or as a part of an address
+};
+
+// `key` can have any notation: "spring.datasource.url", "DB_HOST", "accessKeyId". This is a guess; in doubt, the value
+// is not ordinary.
+ValueKind kind_of_value(std::string_view key, std::string_view value);
+
+// Whether the value is a secret that can be read there: it is not empty, not encrypted and no placeholder.
+bool is_plain_secret(std::string_view key, std::string_view value);
+
+// Whether the value only refers to another one, without a default: "${DB_URL}", "${gateway}/orders".
+bool is_placeholder_value(std::string_view value);
+
+// Whether a whole config is a key, a certificate or a password: "tls.key", "db-password.txt", or a text in PEM format.
+bool is_credential_file(std::string_view name, std::string_view content);
+
+// The words of ASCII letters, in lower case: "pool.maxIdleMS" has pool, max, idle and ms.
+std::vector<std::string> words_of_key(std::string_view key);
+
+// Whether the word is in a list of words that are separated by blanks. Ignores case.
+bool is_word_in(std::string_view word, std::string_view list);
+
+}  // namespace cc
