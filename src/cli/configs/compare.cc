@@ -16,7 +16,7 @@ namespace {
 
 struct CompareOptions {
   std::string left, right, left_at, right_at;
-  bool quiet = false, diff = false;
+  bool quiet = false, diff = false, all = false;
   ReadConsistency read_consistency;
 };
 
@@ -98,9 +98,11 @@ Result<int> compare(Session& session, CompareOptions options) {
     return wrong_usage(translated("give a second part to compare with, or an earlier time with --left-at"));
   TRY(const auto left, place_at(options.left, options.left_at));
   TRY(const auto right, place_at(options.right, options.right_at));
+  const auto environment = [](const std::string& place) { return place.substr(0, place.find('/')); };
+  const bool ignores = !options.all && environment(options.left) != environment(options.right);
   TRY(const http::ClientResponse response,
-      session.call(
-          client::consistent(client::request_of(contract::kCompare, {left, right}), options.read_consistency)));
+      session.call(client::consistent(client::request_of(contract::kCompare, {left, right, ignores}),
+                                      options.read_consistency)));
   TRY(auto found, client::response_of(contract::kCompare, response));
   const auto& configs = found.configs;
   TRY(const std::string diffs, options.diff ? add_diffs(session, options, found) : Result<std::string>());
@@ -112,8 +114,12 @@ Result<int> compare(Session& session, CompareOptions options) {
                  title(options.right, options.right_at)});
     for (const contract::ComparedConfig& config : configs)
       add_rows(table, config);
-    if (configs.empty()) return translated("no differences; {} equal\n", found.equal);
-    return table_text(table) + diffs +
+    const std::string ignored =
+        found.ignored_keys == 0
+            ? ""
+            : translated("environment-specific keys left out: {}; --all shows them\n", found.ignored_keys);
+    if (configs.empty()) return ignored + translated("no differences; {} equal\n", found.equal);
+    return table_text(table) + diffs + ignored +
            translated_plural(configs.size(), "{} config differs, {} equal\n", "{} configs differ, {} equal\n",
                              configs.size(), found.equal);
   }));
@@ -135,6 +141,7 @@ void add_compare(CLI::App& root, Session& session) {
       ->type_name("REVISION|TIME");
   command->add_option("--right-at", options->right_at, "Compare the second part at this revision or time")
       ->type_name("REVISION|TIME");
+  command->add_flag("--all", options->all, "Also compare environment-specific keys, such as addresses and passwords");
   command->add_flag("--diff", options->diff, "Also show the differences of the texts");
   command->add_flag("--exit-code", options->quiet, "Exit status 1 if there are differences");
   add_consistency_options(*command, options->read_consistency);

@@ -25,7 +25,8 @@ Result<> print_environment_keys(Session& session, const client::Received<contrac
       for (const std::string& pattern : each.patterns)
         table.add({each.application, pattern});
     }
-    return table_text(table);
+    return (table.rows() == 0 ? "" : table_text(table)) +
+           translated("addresses, credentials and secrets are recognised without patterns\n");
   });
 }
 
@@ -107,7 +108,7 @@ void add_env_keys(CLI::App& env, Session& session) {
   on_run(*command, session, [&session, options] { return add_patterns(session, *options); });
 
   command = changing("remove", "Remove patterns", true);
-  command->footer(examples({"config-center env keys remove '*username'"}));
+  command->footer(examples({"config-center env keys remove '*.region'"}));
   on_run(*command, session, [&session, options] { return remove_patterns(session, *options); });
 
   command = changing("reset", "Restore the default patterns; for an application, remove its patterns", false);

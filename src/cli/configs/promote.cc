@@ -20,7 +20,7 @@
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "contract/places/environments.h"
-#include "documents/keys/property_pattern.h"
+#include "documents/keys/value_kind.h"
 
 namespace cc::cli {
 namespace {
@@ -32,7 +32,7 @@ using contract::Promotion;
 struct PromoteOptions {
   std::string from, to;
   ChangeRequestOption change_request;
-  std::vector<std::string> configs, keys, set, unset;
+  std::vector<std::string> configs, keys, take, keep, set, unset;
   bool force = false, diff = false, prune = false;
 };
 
@@ -41,6 +41,8 @@ Result<contract::PromotionRequest> promotion_of(const PromoteOptions& options) {
                                   .to = options.to,
                                   .configs = options.configs,
                                   .keys = options.keys,
+                                  .take = options.take,
+                                  .keep = options.keep,
                                   .force = options.force,
                                   .with_diff = options.diff};
   for (const std::string& each : options.set) {
@@ -55,16 +57,15 @@ Result<contract::PromotionRequest> promotion_of(const PromoteOptions& options) {
 
 // Asks for each missing value in the target. An empty answer is an error.
 Result<> ask_for_missing(const Promotion& planned, contract::PromotionRequest::Values& values) {
-  const PropertyPatterns secrets(std::vector<std::string>{"*password", "*passwd", "*secret", "*key", "*token"});
-  for (const auto& [config, key] : planned.missing) {
-    if (values.contains(key)) continue;
-    TRY(const std::string value, ask(translated("{} of {}: ", key, config), secrets.select(key)));
+  for (const auto& [config, key, in_source] : planned.missing) {
+    const bool is_secret = in_source == "***" || kind_of_value(key, in_source) == ValueKind::secret;
+    TRY(const std::string value, ask(translated("{} of {}: ", key, config), is_secret));
     if (value.empty()) {
       return wrong_usage(translated(
           "no value for {0}; nothing was changed. To promote without it: --unset {0}. For an empty value: --set {0}=",
           key));
     }
-    values[key] = value;
+    values[config.substr(config.find('/', config.find('/') + 1) + 1) + ":" + key] = value;
   }
   return {};
 }
@@ -101,10 +102,9 @@ Counts add_promoted(Table& table, const std::vector<PromotedConfig>& configs, bo
            now, prune ? "-" : now});
     } else {
       ++counts.changed;
-      if (result == Promoted::keys) {
-        for (const contract::PromotedKey& key : config.keys)
-          table.add({name, key.key, key.before.value_or("-"), key.after.value_or("-")});
-      } else {
+      for (const contract::PromotedKey& key : config.keys)
+        table.add({name, key.key, key.before.value_or("-"), key.after.value_or("-")});
+      if (result != Promoted::keys) {
         table.add({name, result == Promoted::created ? translated("(new)") : translated("(other text)"), now,
                    translated("version {} of {}", cell(config.from_version), config.from.environment)});
       }
@@ -121,6 +121,18 @@ std::string kept_text(const std::string& environment, const std::vector<Promoted
                         visible(list_text(config.kept)));
   }
   return out;
+}
+
+void warn_of_later_changes(Session& session, const PromotedConfig& config) {
+  const auto warn = [&](const std::string& key, const std::optional<contract::ChangeInTarget>& change) {
+    if (!change) return;
+    session.add_notice(
+        translated("warning: {0} changed {1} in version {2} of {3}, after the source. To keep it: --keep {1}",
+                   change->author, visible(key), change->version, config.key.to_string()));
+  };
+  warn(config.key.name, config.changed_in_target);
+  for (const contract::PromotedKey& key : config.keys)
+    warn(key.key, key.changed_in_target);
 }
 
 // Whether the environment accepts changes only through change requests.
@@ -195,6 +207,7 @@ Result<> print_promotion(Session& session, const PromoteOptions& options,
   const std::vector<PromotedConfig>& configs = promotion.configs;
   for (const PromotedConfig& config : configs) {
     print_warnings(session, config.key.to_string(), config.warnings);
+    warn_of_later_changes(session, config);
     if (config.problem) {
       session.add_notice(translated("warning: {} cannot be published in this state: {}", config.key.to_string(),
                                     translated_error(config.problem->error)));
@@ -212,7 +225,8 @@ Result<> print_promotion(Session& session, const PromoteOptions& options,
     out += kept_text(options.to, configs);
     for (const contract::MissingValue& each : promotion.missing) {
       const std::string key = visible(each.key);
-      out += translated("missing value in {}: {}: {} (--set {}=VALUE)\n", options.to, each.config, key, key);
+      out += translated("missing value in {}: {}: {} (--set {}=VALUE, or --take {})\n", options.to, each.config, key,
+                        key, key);
     }
     out += saved ? translated_plural(counts.changed, "{} config changed, {} unchanged",
                                      "{} configs changed, {} unchanged", counts.changed, counts.unchanged)
@@ -296,6 +310,12 @@ void add_promote(CLI::App& root, Session& session) {
       ->add_option("--key", options->keys,
                    "Only these keys of the configs: server.port, or 'pool.*' for all keys below it")
       ->type_name("KEY...");
+  command->add_option("--take", options->take, "Promote this key although it is environment-specific; may be repeated")
+      ->allow_extra_args(false)
+      ->type_name("NAME");
+  command->add_option("--keep", options->keep, "Leave this key as it is in the target; may be repeated")
+      ->allow_extra_args(false)
+      ->type_name("NAME");
   command->add_option("--set", options->set, "Value of a key in the target, such as an address; may be repeated")
       ->allow_extra_args(false)
       ->type_name("KEY=VALUE");

@@ -37,7 +37,11 @@ Record describe(Of<ComparedPlaces> of) {
   static const Record kRight = record(
       Of<T>(), {}, in_query<&T::place>("right", "The second one, of the same kind", R"("dev")").required(),
       in_query<&T::at>("right_at", "The second one after this revision, or at this time", R"("2026-12-24T08:00:00Z")"));
-  return record(of, {}, flat<&ComparedPlaces::left>(kLeft), flat<&ComparedPlaces::right>(kRight));
+  return record(
+      of, {}, flat<&ComparedPlaces::left>(kLeft), flat<&ComparedPlaces::right>(kRight),
+      in_query<&ComparedPlaces::ignore_environment_keys>(
+          "ignore_environment_keys", "Leaves out the values that a promotion from left to right would keep", "true")
+          .schema(R"({"default": false})"));
 }
 
 std::string_view to_string(Difference difference) noexcept {
@@ -85,7 +89,10 @@ Record describe(Of<Comparison> of) {
                    {"name": "shop/default/application.yaml", "difference": "keys", "left_version": 3,
                     "right_version": 7, "keys": [{"key": "server.port", "left": "8080", "right": "80"}]}]})"},
                 member<&Comparison::equal>("equal", "The number of equal configs"),
-                member<&Comparison::configs>("configs", "The configs that differ, by name"));
+                member<&Comparison::configs>("configs", "The configs that differ, by name"),
+                member<&Comparison::ignored_keys>(
+                    "ignored_keys", "The number of different environment-specific keys that were left out")
+                    .if_set());
 }
 
 }  // namespace cc::contract

@@ -23,6 +23,7 @@ struct ComparedPlace {
 
 struct ComparedPlaces {
   ComparedPlace left, right;
+  bool ignore_environment_keys = false;
 };
 Record describe(Of<ComparedPlaces>);
 
@@ -54,6 +55,7 @@ Record describe(Of<ComparedConfig>);
 struct Comparison {
   std::uint64_t equal = 0;
   std::vector<ComparedConfig> configs;
+  std::uint64_t ignored_keys = 0;
 };
 Record describe(Of<Comparison>);
 

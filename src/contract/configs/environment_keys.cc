@@ -10,10 +10,10 @@ Record describe(Of<EnvironmentKeys> of) {
 
 Record describe(Of<AllEnvironmentKeys> of) {
   using T = AllEnvironmentKeys;
-  return record(of, {.name = "EnvironmentKeys", .example = R"({"patterns": ["*password", "*url"], "default": false,
+  return record(of, {.name = "EnvironmentKeys", .example = R"({"patterns": ["*.region"], "default": false,
                    "applications": [{"application": "order-service", "patterns": ["order.region", "!docs.url"]}]})"},
                 member<&T::patterns>("patterns", "The patterns for all applications"),
-                member<&T::are_usual>("default", "Whether these are the default patterns"),
+                member<&T::are_usual>("default", "Whether these are the default: none"),
                 member<&T::applications>("applications"));
 }
 

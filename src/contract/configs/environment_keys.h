@@ -29,9 +29,9 @@ inline constexpr Operation<Nothing, AllEnvironmentKeys> kReadEnvironmentKeys{
      .id = "readEnvironmentKeys",
      .tag = "Places",
      .summary = "List the environment-specific keys",
-     .description =
-         "Patterns: `*` matches any text, and `!` excludes keys. The last matching pattern decides; those of an "
-         "application come after those for all applications. Upper and lower case, `-` and `_` are ignored.",
+     .description = "Addresses, credentials and secrets are recognised without patterns. In patterns, `*` matches any "
+                    "text, and `!` excludes keys. The last matching pattern decides; those of an "
+                    "application come after those for all applications. Upper and lower case, `-` and `_` are ignored.",
      .accepts = kConsistency,
      .successes = {{{200, "The patterns, of the applications that the caller may read"}}}}};
 

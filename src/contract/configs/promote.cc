@@ -47,6 +47,11 @@ Record describe(Of<PromotionRequest> of) {
       member<&T::to>("to", "The target environment"),
       member<&T::configs>("configs", "Only configs with these names").if_set(),
       member<&T::keys>("keys", "Only these keys, as patterns: server.port, pool.*").if_set(),
+      member<&T::take>("take",
+                       "Environment-specific keys that get the value of the source, as patterns. Here, in `keep` and "
+                       "in `values`, NAME:KEY and CLUSTER/NAME:KEY mean the key of one config")
+          .if_set(),
+      member<&T::keep>("keep", "Further keys that stay as they are in the target, as patterns").if_set(),
       member<&T::values>(
           "values",
           "Values of keys in the target; the items of a list are separated by commas; null: omit the key in the target")
@@ -84,9 +89,17 @@ const Type& type_of(Of<Promoted>) {
   return response_word<Promoted::target_only, Promoted::text>();
 }
 
+Record describe(Of<ChangeInTarget> of) {
+  using T = ChangeInTarget;
+  return record(of, {}, member<&T::version>("version").schema(kFromOne), member<&T::author>("author"),
+                member<&T::time>("time"), member<&T::emergency>("emergency"));
+}
+
 Record describe(Of<PromotedKey> of) {
   using T = PromotedKey;
-  return record(of, {}, member<&T::key>("key"), member<&T::before>("before"), member<&T::after>("after"));
+  return record(of, {}, member<&T::key>("key"), member<&T::before>("before"), member<&T::after>("after"),
+                member<&T::changed_in_target>("changed_in_target",
+                                              "The key was changed in the target after its last change in the source"));
 }
 
 Record describe(Of<DraftInTarget> of) {
@@ -110,13 +123,19 @@ Record describe(Of<PromotedConfig> of) {
           "keys",
           "The keys whose values differ from those published in the target; values of secret configs are masked"),
       member<&T::kept>("kept", "Environment-specific keys, which keep their values"), hidden<&T::missing>(),
+      member<&T::kept_values>(
+          "kept_values", "The kept keys that differ. before: in the target. after: in the source. Secrets are masked")
+          .if_set(),
+      member<&T::changed_in_target>("changed_in_target",
+                                    "Only for XML and text: the target was changed after the source"),
       member<&T::draft>("draft", "The draft that existed in the target before the promotion"),
       member<&T::diff>("diff", "In unified format; absent for secret configs").if_set(), member<&T::problem>("problem"),
       warnings_member<&T::warnings>());
 }
 
 Record describe(Of<MissingValue> of) {
-  return record(of, {}, member<&MissingValue::config>("config"), member<&MissingValue::key>("key"));
+  return record(of, {}, member<&MissingValue::config>("config"), member<&MissingValue::key>("key"),
+                member<&MissingValue::in_source>("in_source", "The value in the source; secrets are masked").if_set());
 }
 
 Record describe(Of<Promotion> of) {

@@ -25,6 +25,7 @@ struct PromotionRequest {
   std::string from, to;
   std::vector<std::string> configs{};  // empty: all
   std::vector<std::string> keys{};     // patterns (documents/keys/property_pattern.h); empty: all keys of each config
+  std::vector<std::string> take{}, keep{};  // see PromotionRules; like `values`, optionally as CONFIG:KEY
   Values values{};
   bool dry_run = false;  // the service follows Call::dry_run
   bool force = false, with_diff = false;
@@ -43,9 +44,19 @@ enum class Promoted {
 std::string_view to_string(Promoted promoted) noexcept;
 const Type& type_of(Of<Promoted>);
 
+// A release of the target that is later than the last change of the same thing in the source.
+struct ChangeInTarget {
+  Version version = 0;
+  std::string author;
+  Wall time{};
+  bool emergency = false;
+};
+Record describe(Of<ChangeInTarget>);
+
 struct PromotedKey {
   std::string key;
   std::optional<std::string> before, after;  // absent: there is no such key
+  std::optional<ChangeInTarget> changed_in_target{};
 };
 Record describe(Of<PromotedKey>);
 
@@ -63,6 +74,8 @@ struct PromotedConfig {
   bool secret = false;
   std::vector<PromotedKey> keys{};
   std::vector<std::string> kept{}, missing{};  // see PromotedText; clients get `missing` in the Promotion
+  std::vector<PromotedKey> kept_values{};
+  std::optional<ChangeInTarget> changed_in_target{};
   std::optional<DraftInTarget> draft{};
   std::string diff{};
   std::optional<Invalid> problem{};
@@ -75,6 +88,7 @@ Record describe(Of<PromotedConfig>);
 
 struct MissingValue {
   std::string config, key;
+  std::string in_source{};
 };
 Record describe(Of<MissingValue>);
 
@@ -94,7 +108,8 @@ inline constexpr Operation<PromotionRequest, Promotion> kPromote{
      .id = "promote",
      .tag = "Drafts",
      .summary = "Copy configs or keys from one environment to another, as drafts",
-     .description = "Nothing is published. Environment-specific keys (`/v1/environment-keys`) keep the values of the "
+     .description = "Nothing is published. Environment-specific keys (addresses, credentials, secrets, and "
+                    "`/v1/environment-keys`) keep the values of the "
                     "target. If the target has no value for one, it must be given: 400 with `details.missing`, as in "
                     "the response of a dry run. All drafts are saved in one commit, or none. 412 if another user has a "
                     "draft there, unless `force` is set.",

@@ -8,7 +8,9 @@
 #include "documents/keys/copy_keys.h"
 #include "documents/keys/errors.h"
 #include "documents/keys/flat_keys.h"
+#include "documents/keys/promote_keyless.h"
 #include "documents/keys/selected_keys.h"
+#include "documents/keys/value_kind.h"
 
 namespace cc {
 namespace {
@@ -34,13 +36,66 @@ std::string suffix_of(std::size_t document) {
   return document == 0 ? "" : fmt::format(" (document {})", document + 1);
 }
 
-// The value of a key, or of the first item of a list.
-const std::string* value_in(const FlatKeys& keys, std::string_view key) {
-  const auto found = std::ranges::find_if(keys, [&](const FlatKey& one) {
-    return one.key.starts_with(key) &&
-           (one.key.size() == key.size() || find_list_index(one.key, key.size()) == key.size());
-  });
-  return found == keys.end() ? nullptr : &found->value;
+using ValuesByKey = std::map<std::string_view, std::string_view>;
+
+ValuesByKey values_by_key(const FlatKeys& keys) {
+  ValuesByKey values;
+  for (const FlatKey& one : keys)
+    values.emplace(one.key, one.value);
+  return values;
+}
+
+// The value of a key, or the values of a list with commas between them.
+std::optional<std::string> value_in(const ValuesByKey& values, const std::string& key) {
+  if (const auto own = values.find(key); own != values.end()) return std::string(own->second);
+  std::optional<std::string> items;
+  const std::string list = key + "[";
+  for (auto at = values.lower_bound(list); at != values.end() && at->first.starts_with(list); ++at) {
+    if (find_list_index(at->first, key.size()) != key.size()) continue;
+    (items ? items->append(", ") : items.emplace()).append(at->second);
+  }
+  return items;
+}
+
+// "env[0].DB_HOST" for the key "env[0].value" of the item {name: DB_HOST, value: db}; otherwise the key itself.
+std::string name_for_judging(const ValuesByKey& values, const std::string& key) {
+  if (!key.ends_with("].value")) return key;
+  const std::string item = key.substr(0, key.rfind('.') + 1);
+  for (const char* member : {"name", "key"})
+    if (const auto name = values.find(item + member); name != values.end())
+      return item + std::string(name->second.substr(0, 200));
+  return key;
+}
+
+std::string without_list_indexes(std::string_view key) {
+  std::string out;
+  for (std::size_t at = 0; (at = find_list_index(key)) != std::string_view::npos;) {
+    out += key.substr(0, at);
+    key.remove_prefix(key.find(']', at) + 1);
+  }
+  return out.append(key);
+}
+
+// Selects the environment-specific keys of two documents. A key that is one in either of them is one in both, and in
+// all items of its list: "db" and "db.prod.example.com" are both hosts. The documents must outlive the result.
+SelectedKeys::Rule specific_in_either(const ValuesByKey& here, const ValuesByKey& there, const PromotionRules& rules) {
+  std::set<std::string> names;
+  for (const ValuesByKey* values : {&here, &there}) {
+    for (const auto& [key, value] : *values) {
+      const std::string name = name_for_judging(*values, std::string(key));
+      if (rules.stays(name, value) || rules.keep.select(key) || rules.specific.select(key))
+        names.insert(without_list_indexes(name));
+    }
+  }
+  std::set<std::pair<std::string_view, std::string_view>> selected;
+  for (const ValuesByKey* values : {&here, &there}) {
+    for (const auto& [key, value] : *values)
+      if (names.contains(without_list_indexes(name_for_judging(*values, std::string(key)))))
+        selected.emplace(key, value);
+  }
+  return [selected = std::move(selected)](std::string_view key, std::string_view value) {
+    return selected.contains({key, value});
+  };
 }
 
 struct NewValue {
@@ -74,53 +129,66 @@ class MergedText {
  private:
   bool is_chosen(std::string_view key) const { return rules_.chosen.empty() || rules_.chosen.select(key); }
 
-  void add_document(std::size_t document, const FlatKeys& here, std::size_t same, const FlatKeys& there) {
-    const SelectedKeys own(here, rules_.stays), theirs(there, rules_.stays);
+  void add_document(std::size_t document, const FlatKeys& source, std::size_t same, const FlatKeys& target) {
+    const ValuesByKey here = values_by_key(source), there = values_by_key(target);
+    const SelectedKeys::Rule stays = specific_in_either(here, there, rules_);
+    const SelectedKeys own(source, stays), theirs(target, stays);
+    for (const FlatKeys* keys : {&source, &target}) {
+      for (const FlatKey& one : *keys)
+        if (rules_.keep.select(one.key)) out_.named.push_back(one.key);
+    }
     for (const SelectedKeys::Unit& unit : own.units()) {
-      if (!is_chosen(unit.key)) continue;
+      if (!is_chosen(unit.key) || take_value(document, unit.key, here, there)) continue;
+      const std::string value = value_in(here, unit.key).value_or("");
+      if (rules_.takes(unit.key, value)) continue;
       const SelectedKeys::Unit* const other = theirs.find(unit.place);
       std::optional<std::string> kept;
       if (other != nullptr) {
         kept = other->key;
-      } else if (unit.item == 0 && value_in(there, unit.key) != nullptr) {
+      } else if (unit.item == 0 && value_in(there, unit.key)) {
         kept = unit.key;
       }
-      if (take_value(document, unit.key, here, there)) continue;
       const std::string name = unit.key + suffix_of(document);
-      if (kept) copied_.push_back({.document = document, .key = unit.key, .from_document = same, .from = kept});
-      (kept ? out_.kept : out_.missing).push_back(name);
+      if (kept || rules_.keep.select(unit.key)) {
+        copied_.push_back({.document = document, .key = unit.key, .from_document = kept ? same : 0, .from = kept});
+        out_.add_kept(name, kept ? value_in(there, *kept) : std::nullopt, value);
+      } else if (!is_placeholder_value(value)) {
+        out_.add_missing(name, value);
+      }
     }
     for (const SelectedKeys::Unit& unit : theirs.units()) {
       const std::string key = own.find(unit.place) != nullptr ? "" : own.key_of(unit);
       if (key.empty() || !is_chosen(key)) continue;
       const auto value = rules_.values.find(key + suffix_of(document));
+      if (value == rules_.values.end() && rules_.takes(key, "")) continue;
       if (value == rules_.values.end() || value->second)
         copied_.push_back({.document = document, .key = key, .from_document = same, .from = unit.key});
-      if (!take_value(document, key, here, there)) out_.kept.push_back(key + suffix_of(document));
+      if (!take_value(document, key, here, there))
+        out_.add_kept(key + suffix_of(document), value_in(there, unit.key), std::nullopt);
     }
     // The user may also give values for other keys.
     for (const auto& [name, unused] : rules_.values) {
       const std::string suffix = suffix_of(document);
       if (out_.given.contains(name) || !name.ends_with(suffix)) continue;
       const std::string key = name.substr(0, name.size() - suffix.size());
-      if (is_chosen(key) && value_in(here, key) != nullptr) take_value(document, key, here, there);
+      if (is_chosen(key) && value_in(here, key)) take_value(document, key, here, there);
     }
   }
 
   // Uses the value that the user gave for this key. Returns false if there is none.
-  bool take_value(std::size_t document, const std::string& key, const FlatKeys& here, const FlatKeys& there) {
+  bool take_value(std::size_t document, const std::string& key, const ValuesByKey& here, const ValuesByKey& there) {
     const std::string name = key + suffix_of(document);
     const auto given = rules_.values.find(name);
     if (given == rules_.values.end()) return false;
     out_.given.insert(name);
     if (!given->second) {
-      if (value_in(here, key) != nullptr) copied_.push_back({.document = document, .key = key, .from = {}});
+      if (value_in(here, key)) copied_.push_back({.document = document, .key = key, .from = {}});
       return true;
     }
     std::string value = *given->second;
-    for (const FlatKeys* keys : {&here, &there}) {
-      const std::string* const old = value_in(*keys, key);
-      if (rules_.write_value && old != nullptr && value == *given->second) value = rules_.write_value(*old, value);
+    for (const ValuesByKey* keys : {&here, &there}) {
+      const auto old = value_in(*keys, key);
+      if (rules_.write_value && old && value == *given->second) value = rules_.write_value(*old, value);
     }
     values_.push_back({.document = document, .key = key, .value = std::move(value)});
     return true;
@@ -130,7 +198,7 @@ class MergedText {
   Result<> check_lost_document(const FlatDocument& document) const {
     if (!rules_.chosen.empty()) return {};
     for (const auto& [key, value, type] : document.keys) {
-      if (!rules_.stays(key, value)) continue;
+      if (!rules_.stays(key, value) || rules_.takes(key, "")) continue;
       return fail(errors::EnvironmentKeyInMissingDocument{.key = key,
                                                           .profile = document.on_profile.empty()
                                                                          ? ErrorValue(errors::WithoutProfile{})
@@ -175,23 +243,34 @@ Result<std::string> with_chosen_keys(Format format, std::string_view merged, std
   return copy_keys(format, into, merged, copied, until);
 }
 
-PromotedText promote_whole(std::string_view name, std::string_view source, std::optional<std::string_view> target,
-                           const PromotionRules& rules) {
-  const auto value = rules.values.find(name);
-  if (value != rules.values.end() && value->second)
-    return {.content = *value->second, .kept = {}, .missing = {}, .given = {std::string(name)}};
-  if (!rules.stays(name, source)) return {.content = std::string(source), .kept = {}, .missing = {}};
-  if (target) return {.content = std::string(*target), .kept = {std::string(name)}, .missing = {}};
-  return {.content = std::string(source), .kept = {}, .missing = {std::string(name)}};
+}  // namespace
+
+bool PromotionRules::stays(std::string_view key, std::string_view value) const {
+  if (is_locked && is_locked(value)) return true;
+  if (const auto decided = specific.decide(key)) return *decided;
+  return is_secret || kind_of_value(key, value) != ValueKind::ordinary;
 }
 
-}  // namespace
+bool PromotionRules::takes(std::string_view key, std::string_view value) const {
+  return take.select(key) && !(is_locked && is_locked(value));
+}
+
+void PromotedText::add_kept(const std::string& key, std::optional<std::string> in_target,
+                            std::optional<std::string> in_source) {
+  kept.push_back(key);
+  if (in_target != in_source) kept_values.push_back({key, std::move(in_target), std::move(in_source)});
+}
+
+void PromotedText::add_missing(std::string key, std::string in_source) {
+  missing.push_back(std::move(key));
+  missing_values.push_back(std::move(in_source));
+}
 
 Result<PromotedText> promote_text(Format format, std::string_view name, std::string_view source,
                                   std::optional<std::string_view> target, const PromotionRules& rules,
                                   const Deadline& until) {
   if (!has_flat_keys(format)) {
-    if (rules.chosen.empty()) return promote_whole(name, source, target, rules);
+    if (rules.chosen.empty()) return promote_keyless(format, name, source, target, rules);
     return fail(errors::FormatHasNoKeysToPromote{.format = to_string(format)});
   }
   const std::string_view nothing = format == Format::json ? "{}" : "";

@@ -11,29 +11,49 @@
 
 #include "base/async/deadline.h"
 #include "base/result.h"
+#include "documents/keys/changed_keys.h"
 #include "documents/keys/property_pattern.h"
 #include "model/types.h"
 
 namespace cc {
 
+// Stands for the content of a config that is one value.
+inline constexpr std::string_view kWholeText = "…";
+
+// The target keeps the values of environment-specific keys.
 struct PromotionRules {
-  // Whether a key is environment-specific: then the target keeps its value. `value`: the value in the source.
-  std::function<bool(std::string_view key, std::string_view value)> stays;
+  PropertyPatterns specific{};  // decide which keys these are; kind_of_value() decides about the others
+  bool is_secret = false;       // then all the others are environment-specific
+  PropertyPatterns keep{};      // these stay as they are in the target, also if it lacks them
+  PropertyPatterns take{};      // these are promoted, whatever the above say
+  // Values that are never promoted, because the caller may not see them.
+  std::function<bool(std::string_view value)> is_locked{};
   PropertyPatterns chosen{};  // promotes only these keys; empty for the whole text
   // Values for the target, by key; the items of a list are separated by commas. Nothing: removes the key from the
   // target.
   std::map<std::string, std::optional<std::string>, std::less<>> values{};
   // Converts such a value to the text that replaces `old`, for example if `old` is encrypted.
   std::function<std::string(std::string_view old, std::string value)> write_value{};
+
+  bool stays(std::string_view key, std::string_view value) const;
+  bool takes(std::string_view key, std::string_view value) const;
 };
 
 struct PromotedText {
   std::string content;
   // Keys have the names that flatten() returns. In documents after the first, they include the number: "server.port
   // (document 2)".
-  std::vector<std::string> kept;     // environment-specific keys that keep their value in the target
-  std::vector<std::string> missing;  // missing in the target: `content` has the source's values
-  std::set<std::string> given{};     // the keys of `values` that were used
+  std::vector<std::string> kept{};            // environment-specific keys that keep their value in the target
+  std::vector<ChangedKey> kept_values{};      // those that differ; before: in the target, after: in the source
+  std::vector<std::string> missing{};         // missing in the target: `content` has the source's values
+  std::vector<std::string> missing_values{};  // these values
+  std::set<std::string> given{};              // the keys of `values` that were used
+  std::vector<std::string> named{};           // the keys that `keep` selects
+  std::vector<ChangedKey> replaced{};         // only of XML and text: environment-specific values that are not kept
+  bool is_left_out = false;                   // the config is one value, and the user has omitted it
+
+  void add_kept(const std::string& key, std::optional<std::string> in_target, std::optional<std::string> in_source);
+  void add_missing(std::string key, std::string in_source);
 };
 
 // Without `chosen` keys, the result is the source's text with the target's environment-specific values. With chosen
@@ -41,8 +61,8 @@ struct PromotedText {
 // not exist there.
 //
 // Two list items correspond to each other if their members `id`, `name` or `key` are equal, or otherwise if
-// everything except environment-specific keys is equal. A text without keys (XML, text) is one value, whose key is
-// `name`.
+// everything except environment-specific keys is equal. The values of XML and text are those of text_values.h; a key
+// file or a secret text is one value, whose key is `name`.
 //
 // requires: both texts pass check_format(). invalid_argument if the result cannot be written: see copy_keys().
 Result<PromotedText> promote_text(Format format, std::string_view name, std::string_view source,

@@ -16,11 +16,11 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-PromotionRules rules(const std::vector<std::string>& stays = {"*.url", "*password"},
+// Only the patterns decide.
+PromotionRules rules(std::vector<std::string> stays = {"*.url", "*password"},
                      const std::vector<std::string>& chosen = {}) {
-  return {.stays = [patterns = PropertyPatterns(stays)](std::string_view key,
-                                                        std::string_view) { return patterns.select(key); },
-          .chosen = PropertyPatterns(chosen)};
+  stays.insert(stays.begin(), "!*");
+  return {.specific = PropertyPatterns(stays), .chosen = PropertyPatterns(chosen)};
 }
 
 PromotedText promoted(Format format, std::string_view source, std::optional<std::string_view> target,

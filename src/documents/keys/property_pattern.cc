@@ -1,7 +1,6 @@
 #include "documents/keys/property_pattern.h"
 
 #include <algorithm>
-#include <array>
 
 #include "base/text/text.h"
 #include "documents/keys/errors.h"
@@ -48,21 +47,33 @@ PropertyPatterns::PropertyPatterns(std::span<const std::string> patterns) {
   }
 }
 
-bool PropertyPatterns::matches(std::string_view key) const {
+std::optional<bool> PropertyPatterns::last_match(std::string_view key) const {
+  if (patterns_.empty()) return std::nullopt;
   const std::string text = without_case(key);
   for (auto each = patterns_.rbegin(); each != patterns_.rend(); ++each) {
     const std::string_view pattern = each->text;
     if (matches_wildcard(pattern, text) || (pattern.starts_with("*.") && matches_wildcard(pattern.substr(2), text)))
       return !each->excludes;
   }
-  return false;
+  return std::nullopt;
+}
+
+bool PropertyPatterns::matches(std::string_view key) const {
+  return last_match(key).value_or(false);
+}
+
+std::optional<bool> PropertyPatterns::decide(std::string_view key) const {
+  std::optional<bool> of_list;
+  for (const std::size_t at : list_indexes(key)) {
+    if (const auto match = last_match(key.substr(0, at))) of_list = match;
+    if (of_list == true) return true;
+  }
+  const auto own = last_match(key);
+  return own ? own : of_list;
 }
 
 bool PropertyPatterns::select(std::string_view key) const {
-  for (const std::size_t at : list_indexes(key)) {
-    if (matches(key.substr(0, at))) return true;
-  }
-  return matches(key);
+  return decide(key).value_or(false);
 }
 
 Result<> check_key_patterns(std::span<const std::string> patterns) {
@@ -77,29 +88,6 @@ Result<> check_key_patterns(std::span<const std::string> patterns) {
     }
   }
   return {};
-}
-
-std::span<const std::string> usual_environment_keys() {
-  static const std::array<std::string, 19> kKeys{"*password",
-                                                 "*passwd",
-                                                 "*secret",
-                                                 "*secret-key",
-                                                 "*access-key",
-                                                 "*api-key",
-                                                 "*private-key",
-                                                 "*token",
-                                                 "*.pem",
-                                                 "*username",
-                                                 "*url",
-                                                 "*uri",
-                                                 "*host",
-                                                 "*hosts",
-                                                 "*hostname",
-                                                 "*address",
-                                                 "*addresses",
-                                                 "*endpoint",
-                                                 "*bootstrap-servers"};
-  return kKeys;
 }
 
 std::size_t find_list_index(std::string_view key, std::size_t from) noexcept {

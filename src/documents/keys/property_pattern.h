@@ -1,6 +1,7 @@
 // Patterns for keys of configs, such as "*.password".
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -22,20 +23,21 @@ class PropertyPatterns {
   bool matches(std::string_view key) const;
   // Whether the key or a list that contains it is selected: "hosts" selects "hosts[0]".
   bool select(std::string_view key) const;
+  // The same, but nullopt if no pattern matches.
+  std::optional<bool> decide(std::string_view key) const;
 
  private:
   struct Pattern {
     std::string text;
     bool excludes = false;
   };
+  std::optional<bool> last_match(std::string_view key) const;
+
   std::vector<Pattern> patterns_;
 };
 
 // Returns invalid_argument unless these are at most 200 valid patterns.
 Result<> check_key_patterns(std::span<const std::string> patterns);
-
-// The default patterns for environment-specific keys: passwords and addresses.
-std::span<const std::string> usual_environment_keys();
 
 // The position of the first list index in a key, at or after `from`: 5 in "hosts[0].name"; npos if there is none.
 std::size_t find_list_index(std::string_view key, std::size_t from = 0) noexcept;

@@ -55,17 +55,13 @@ TEST(PropertyPatterns, RejectInvalidPatterns) {
   EXPECT_FALSE(check({"a\nb"}));
   EXPECT_FALSE(check({std::string(300, 'a')}));
   EXPECT_FALSE(check(std::vector<std::string>(201, "a")));
-  EXPECT_TRUE(check_key_patterns(usual_environment_keys()));
 }
 
-TEST(PropertyPatterns, SelectPasswordsAndAddressesByDefault) {
-  const PropertyPatterns usual(usual_environment_keys());
-  for (const std::string_view key : {"spring.datasource.url", "spring.datasource.password", "redis.hosts[0]",
-                                     "dbPassword", "spring.kafka.bootstrap-servers", "server.address"})
-    EXPECT_TRUE(usual.select(key)) << key;
-  for (const std::string_view key : {"server.port", "management.endpoints.web.exposure.include", "pool.size",
-                                     "logging.level.root", "password.length"})
-    EXPECT_FALSE(usual.select(key)) << key;
+TEST(PropertyPatterns, DecideOnlyAboutKeysThatTheyMatch) {
+  const PropertyPatterns keys = patterns({"*.region", "!mirrors"});
+  EXPECT_EQ(keys.decide("s3.region"), std::optional(true));
+  EXPECT_EQ(keys.decide("mirrors[0]"), std::optional(false));
+  EXPECT_FALSE(keys.decide("pool").has_value());
 }
 
 }  // namespace

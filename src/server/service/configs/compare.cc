@@ -6,7 +6,9 @@
 #include <utility>
 
 #include "documents/keys/changed_keys.h"
+#include "documents/keys/promote_text.h"
 #include "server/service/authorization.h"
+#include "server/service/configs/environment_keys.h"
 #include "server/service/configs/errors.h"
 #include "server/service/configs/history_source.h"
 #include "server/service/configs/readable_configs.h"
@@ -116,8 +118,26 @@ std::optional<ComparedConfig> compare_configs(const ReleasePtr& left, const Rele
   return compared;
 }
 
+// The left release as a promotion would write it to the right. Adds the number of values that this changes to
+// `ignored`. If it cannot be promoted, it is compared as it is.
+ReleasePtr with_values_of_right(const ReleasePtr& left, const ReleasePtr& right,
+                                const std::vector<EnvironmentKeys>& keys, const Deadline& until,
+                                std::uint64_t& ignored) {
+  if (!left || !right || left->format != right->format || left->content == right->content) return left;
+  const PromotionRules rules{.specific = PropertyPatterns(patterns_for(keys, right->key.application)),
+                             .is_secret = left->secret || right->secret};
+  auto promoted = promote_text(left->format, right->key.name, left->content, right->content, rules, until);
+  if (!promoted || promoted->kept_values.empty()) return left;
+  ignored += promoted->kept_values.size();
+  auto copy = std::make_shared<Release>(*left);
+  copy->content = std::move(promoted->content);
+  return copy;
+}
+
+// `keys`: the patterns of environment-specific keys, if these are ignored.
 Result<Comparison> compare_all(const HistorySource& source, const Configs& left, const Moment& left_at,
-                               const Configs& right, const Moment& right_at) {
+                               const Configs& right, const Moment& right_at,
+                               const std::optional<std::vector<EnvironmentKeys>>& keys) {
   std::map<std::string, std::pair<const Standing*, const Standing*>> names;
   for (const auto& [name, standing] : left)
     names[name].first = &standing;
@@ -134,6 +154,9 @@ Result<Comparison> compare_all(const HistorySource& source, const Configs& left,
     if (right_now != nullptr) {
       TRY(after, standing_at(source, *right_now, right_at));
     }
+    if (keys && !before.is_hidden && !after.is_hidden)
+      before.release =
+          with_values_of_right(before.release, after.release, *keys, source.until(), comparison.ignored_keys);
     auto compared = compare_configs(before.release, after.release, before.is_secret || after.is_secret,
                                     before.is_hidden || after.is_hidden);
     if (!compared) {
@@ -210,20 +233,25 @@ Task<Result<Comparison>> compare(Context& context, const Call& call, contract::C
   if (depth(left) != depth(right)) {
     co_return fail(errors::CompareDifferentKinds{.left = left.place, .right = right.place});
   }
-  const bool in_clear = left.at.index() == 0 && right.at.index() == 0;
+  // Encrypted values are environment-specific, which only shows while they are encrypted.
+  const bool in_clear = !places.ignore_environment_keys && left.at.index() == 0 && right.at.index() == 0;
   const auto on_left = releases_to_compare(context, call, left.place);
   const auto on_right = releases_to_compare(context, call, right.place);
   Configs before, after;
+  std::optional<std::vector<EnvironmentKeys>> keys;
   CO_TRYV(co_await run_response_work(context, call, (on_left.size() + on_right.size()) * kResponseBytesPerItem, [&] {
     before = configs_in(on_left, call, left.place, in_clear);
     after = configs_in(on_right, call, right.place, in_clear);
   }));
   CO_TRYV(co_await query_state(context, call, Work::query, [&](const state::Queries& queries) -> Result<> {
+    if (places.ignore_environment_keys) {
+      TRY(keys, queries.environment_keys());
+    }
     TRYV(check_place_exists(queries, left.place, !before.empty(), !after.empty()));
     return check_place_exists(queries, right.place, !after.empty(), !before.empty());
   }));
   co_return co_await query_history(context, call, Work::scan, [&](const HistorySource& source) {
-    return compare_all(source, before, left.at, after, right.at);
+    return compare_all(source, before, left.at, after, right.at, keys);
   });
 }
 

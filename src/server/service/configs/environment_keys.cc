@@ -15,9 +15,7 @@ namespace {
 
 std::vector<std::string> patterns_of_all(const std::vector<EnvironmentKeys>& all) {
   const auto own = std::ranges::find(all, std::string(), &EnvironmentKeys::application);
-  if (own != all.end()) return own->patterns;
-  const auto usual = usual_environment_keys();
-  return {usual.begin(), usual.end()};
+  return own != all.end() ? own->patterns : std::vector<std::string>();
 }
 
 Task<Result<AllEnvironmentKeys>> find_environment_keys(Context& context, const Call& call) {

@@ -11,6 +11,7 @@
 #include "server/service/configs/command_conversion.h"
 #include "server/service/configs/environment_keys.h"
 #include "server/service/configs/errors.h"
+#include "server/service/configs/later_changes.h"
 #include "server/service/configs/promotion_planner.h"
 #include "server/service/configs/promotion_selection.h"
 #include "server/service/on_worker.h"
@@ -26,7 +27,8 @@ Result<> check_promotion(const PlaceToPromote& from, const PromotionRequest& req
   if (from.parts.environment == request.to) {
     return fail(errors::PromotionToSameEnvironment{.environment = request.to});
   }
-  TRYV(check_key_patterns(request.keys));
+  for (const auto* patterns : {&request.keys, &request.take, &request.keep})
+    TRYV(check_key_patterns(*patterns));
   for (const auto& [key, value] : request.values) {
     if (value && find_invalid_utf8(*value) != std::string_view::npos)
       return fail(errors::PromotionValueNotUtf8{.key = key});
@@ -187,12 +189,13 @@ Task<Result<Promotion>> plan_promotion(Context& context, const Call& call, const
           if (job.is_own_draft && job.source) TRYV(read_own_draft(queries, keyring.get(), job));
           TRYV(planner.plan(job, promotion));
         }
-        return planner.check_all_found();
+        TRYV(planner.check_all_found());
+        const HistorySource history(queries, nullptr, keyring.get(), until);
+        std::uint64_t budget = context.limits.transfer;
+        for (PromotedConfig& config : promotion.configs)
+          mark_later_changes(history, jobs.at(config.key.to_string()), config, budget);
+        return {};
       }));
-  for (const PromotedConfig& config : promotion.configs) {
-    for (const std::string& key : config.missing)
-      promotion.missing.push_back({.config = config.key.to_string(), .key = key});
-  }
   co_return promotion;
 }
 

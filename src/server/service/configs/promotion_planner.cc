@@ -9,6 +9,7 @@
 #include "documents/diff/diff.h"
 #include "documents/formats/format.h"
 #include "documents/keys/flat_keys.h"
+#include "documents/keys/value_kind.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/configs/errors.h"
 #include "server/service/secrets/secret_visibility.h"
@@ -18,10 +19,38 @@ namespace cc::service {
 namespace {
 
 // Also true for the items of a missing list, because their place contains the value of the source.
-bool is_missing(const PromotedConfig& config, std::string_view key) {
-  return std::ranges::any_of(config.missing, [&](const std::string& one) {
-    return key == one || (key.starts_with(one) && key.substr(one.size()).starts_with('['));
-  });
+bool is_missing(const std::set<std::string_view>& missing, std::string_view key) {
+  return missing.contains(key) ||
+         std::ranges::any_of(list_indexes(key), [&](std::size_t at) { return missing.contains(key.substr(0, at)); });
+}
+
+// "host" for "redis.yaml:host" and "default/redis.yaml:host", if this is that config. Other texts are returned as they
+// are.
+std::string key_within(const ConfigKey& config, const std::string& text) {
+  for (const std::string& prefix : {config.name + ":", config.cluster + "/" + config.name + ":"})
+    if (text.starts_with(prefix)) return text.substr(prefix.size());
+  return text;
+}
+
+PropertyPatterns patterns_within(const ConfigKey& config, std::vector<std::string> patterns) {
+  for (std::string& each : patterns)
+    each = key_within(config, each);
+  return PropertyPatterns(patterns);
+}
+
+// The output of a promotion often goes to the log of a pipeline.
+std::optional<std::string> without_secret(const PromotedConfig& config, std::string_view key,
+                                          const std::optional<std::string>& value) {
+  if (!value || (!config.secret && kind_of_value(key, *value) != ValueKind::secret)) return value;
+  return std::string(kMask);
+}
+
+std::vector<contract::PromotedKey> without_secrets(const PromotedConfig& config, const std::vector<ChangedKey>& keys) {
+  std::vector<contract::PromotedKey> shown;
+  shown.reserve(keys.size());
+  for (const auto& [key, before, after] : keys)
+    shown.push_back({key, without_secret(config, key, before), without_secret(config, key, after)});
+  return shown;
 }
 
 }  // namespace
@@ -67,10 +96,11 @@ Result<> PromotionPlanner::plan(const PromotionJob& job, Promotion& promotion) {
   }
   // Only now: whether a hidden config has a selected key must not change the response.
   if (!chosen_.empty() && !has_chosen(*source, target)) return {};
-  auto planned = plan_text(job, *source, target, hides_values, config);
+  auto planned = plan_text(job, *source, target, hides_values, config, promotion);
   if (!planned) return fail(std::move(planned).error().with_context(job.key.to_string()));
-  compare_with_target(target, *planned, config);
-  if (config.result != Promoted::unchanged && config.missing.empty()) promotion.contents.push_back(*std::move(planned));
+  if (*planned) compare_with_target(target, **planned, config);
+  if (config.result != Promoted::unchanged && config.missing.empty())
+    promotion.contents.push_back(**std::move(planned));
   promotion.configs.push_back(std::move(config));
   return {};
 }
@@ -84,6 +114,9 @@ Result<> PromotionPlanner::check_all_found() const {
     }
     if (key.contains('*')) return fail(errors::PromotionKeyNotFound{.key = key});
     return fail(errors::PromotionKeyIsPrefix{.key = key, .pattern = key + ".*"});
+  }
+  for (const std::string& key : request_.keep) {
+    if (!kept_.contains(key) && !key.starts_with('!')) return fail(errors::PromotionKeyNotFound{.key = key});
   }
   for (const auto& [key, unused] : request_.values) {
     if (!given_.contains(key)) return fail(errors::PromotionValueUnused{.key = key});
@@ -129,35 +162,60 @@ Result<PromotionPlanner::TargetText> PromotionPlanner::text_of_target(const Prom
   return TargetText{.content = job.draft->content, .format = job.draft->format, .base = job.draft->base_version};
 }
 
-Result<PlannedContent> PromotionPlanner::plan_text(const PromotionJob& job, const Release& source,
-                                                   const ReleasePtr& target, bool hides_values,
-                                                   PromotedConfig& config) {
+PromotionRules PromotionPlanner::rules_for(const PromotionJob& job, bool is_secret, bool hides_values) const {
+  PromotionRules rules{.specific = stays_,
+                       .is_secret = is_secret,
+                       .keep = patterns_within(job.key, request_.keep),
+                       .take = patterns_within(job.key, request_.take),
+                       .chosen = chosen_,
+                       .values = request_.values};
+  if (hides_values) rules.is_locked = sealing::has_sealed_values;
+  for (const auto& [name, value] : request_.values)
+    if (std::string key = key_within(job.key, name); key != name) rules.values.insert_or_assign(std::move(key), value);
+  rules.write_value = [this, &job](std::string_view old, std::string value) {
+    return keyring_ != nullptr && sealing::has_sealed_values(old) ? sealing::seal_value(*keyring_, job.key, value)
+                                                                  : value;
+  };
+  return rules;
+}
+
+void PromotionPlanner::note_used(const ConfigKey& key, const PromotedText& promoted) {
+  for (const auto& [name, unused] : request_.values)
+    if (promoted.given.contains(key_within(key, name))) given_.insert(name);
+  for (const std::string& each : request_.keep) {
+    if (kept_.contains(each)) continue;
+    const PropertyPatterns pattern = patterns_within(key, {each});
+    if (std::ranges::any_of(promoted.named, [&](const std::string& named) { return pattern.select(named); }))
+      kept_.insert(each);
+  }
+}
+
+Result<std::optional<PlannedContent>> PromotionPlanner::plan_text(const PromotionJob& job, const Release& source,
+                                                                  const ReleasePtr& target, bool hides_values,
+                                                                  PromotedConfig& config, Promotion& promotion) {
   TRY(TargetText there, text_of_target(job, target));
   std::string content = source.content;
   if (keyring_ != nullptr && !hides_values && sealing::has_sealed_values(content))
     content = sealing::move_values(*keyring_, job.from, content, job.key, there.content.value_or(""));
-  PromotionRules rules{.stays =
-                           [&](std::string_view key, std::string_view value) {
-                             return stays_.select(key) || (hides_values && sealing::has_sealed_values(value));
-                           },
-                       .chosen = chosen_,
-                       .values = request_.values,
-                       .write_value =
-                           [&](std::string_view old, std::string value) {
-                             return keyring_ != nullptr && sealing::has_sealed_values(old)
-                                        ? sealing::seal_value(*keyring_, job.key, value)
-                                        : value;
-                           }};
+  const PromotionRules rules = rules_for(job, config.secret, hides_values);
   if (there.content && there.format != source.format) TRYV(check_other_format(source, there, rules));
   const bool same_format = there.content && there.format == source.format;
   TRY(PromotedText promoted,
       promote_text(source.format, job.key.name, content,
                    same_format ? std::optional<std::string_view>(*there.content) : std::nullopt, rules, until_));
-  given_.merge(promoted.given);
+  note_used(job.key, promoted);
+  if (promoted.is_left_out) return std::nullopt;
+  for (std::size_t i = 0; i < promoted.missing.size(); ++i) {
+    const std::string& key = promoted.missing[i];
+    promotion.missing.push_back({job.key.to_string(), key, *without_secret(config, key, promoted.missing_values[i])});
+  }
+  config.keys = without_secrets(config, promoted.replaced);
+  config.kept_values = without_secrets(config, promoted.kept_values);
   config.kept = std::move(promoted.kept);
   config.missing = std::move(promoted.missing);
   TRYV(check_size(limits_, promoted.content, job.key.name));
   if (config.missing.empty()) {
+    if (!has_flat_keys(source.format)) TRYV(check_format(source.format, promoted.content));
     if (keyring_ != nullptr && sealing::has_sealed_values(promoted.content))
       TRYV(sealing::check_values(*keyring_, job.key, source.format, promoted.content));
     ContentPolicy policy = job.policy;
@@ -187,9 +245,13 @@ Result<> PromotionPlanner::check_other_format(const Release& source, const Targe
   for (const auto& [format, content] : texts) {
     const auto documents = has_flat_keys(format) ? flatten(format, content) : Result<FlatDocuments>();
     if (!documents) continue;
+    if (!has_flat_keys(format) && stays.empty()) {
+      TRY(const PromotedText alone, promote_text(format, source.key.name, content, std::nullopt, rules, until_));
+      if (!alone.missing.empty()) stays = alone.missing.front();
+    }
     for (const FlatDocument& document : *documents) {
       for (const auto& [key, value, type] : document.keys)
-        if (stays.empty() && rules.stays(key, value)) stays = key;
+        if (stays.empty() && rules.stays(key, value) && !rules.takes(key, value)) stays = key;
     }
   }
   if (stays.empty() && chosen_.empty()) return {};
@@ -210,8 +272,9 @@ void PromotionPlanner::compare_with_target(const ReleasePtr& target, const Plann
   } else {
     auto keys = compare_keys(target->format, target->content, planned.format, planned.content, planned.secret);
     config.result = keys && !keys->empty() ? Promoted::keys : Promoted::text;
+    const std::set<std::string_view> missing(config.missing.begin(), config.missing.end());
     for (ComparedKey& one : std::move(keys).value_or(std::vector<ComparedKey>())) {
-      if (is_missing(config, one.key)) continue;
+      if (is_missing(missing, one.key)) continue;
       for (std::optional<std::string>* value : {&one.left, &one.right})
         if (*value && sealing::has_sealed_values(**value)) *value = kMask;
       config.keys.push_back({std::move(one.key), std::move(one.left), std::move(one.right)});

@@ -46,8 +46,12 @@ class PromotionPlanner {
   // Whether the config has one of the selected keys, in the source or in the target.
   bool has_chosen(const Release& source, const ReleasePtr& target);
   Result<TargetText> text_of_target(const PromotionJob& job, const ReleasePtr& target) const;
-  Result<PlannedContent> plan_text(const PromotionJob& job, const Release& source, const ReleasePtr& target,
-                                   bool hides_values, PromotedConfig& config);
+  // nullopt if the user has omitted the config.
+  Result<std::optional<PlannedContent>> plan_text(const PromotionJob& job, const Release& source,
+                                                  const ReleasePtr& target, bool hides_values, PromotedConfig& config,
+                                                  Promotion& promotion);
+  PromotionRules rules_for(const PromotionJob& job, bool is_secret, bool hides_values) const;
+  void note_used(const ConfigKey& key, const PromotedText& promoted);
   // With different formats, no content of the target can be kept.
   Result<> check_other_format(const Release& source, const TargetText& there, const PromotionRules& rules) const;
   void compare_with_target(const ReleasePtr& target, const PlannedContent& planned, PromotedConfig& config) const;
@@ -59,6 +63,7 @@ class PromotionPlanner {
   const Deadline& until_;
   std::set<std::size_t> found_;  // indexes of the request's keys that were found
   std::set<std::string> given_;  // names of its values that were used
+  std::set<std::string> kept_;   // its patterns of `keep` that have selected a key
   bool has_hidden_ = false;      // a config was left out, because the caller may not see it
 };
 

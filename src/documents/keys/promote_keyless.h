@@ -1,0 +1,15 @@
+// For promote_text.cc: promotes XML and text, which have no flat keys.
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "documents/keys/promote_text.h"
+
+namespace cc {
+
+// See promote_text(). requires: `rules.chosen` is empty
+PromotedText promote_keyless(Format format, std::string_view name, std::string_view source,
+                             std::optional<std::string_view> target, const PromotionRules& rules);
+
+}  // namespace cc

@@ -1,0 +1,184 @@
+#include "documents/keys/text_values.h"
+
+#include <algorithm>
+#include <cstddef>
+
+#include "base/text/text.h"
+#include "documents/keys/value_kind.h"
+
+namespace cc {
+namespace {
+
+constexpr std::size_t kLongestScope = 200;  // each value has a copy of its scope
+constexpr std::string_view kBlanksOfText = " \t\r\n";
+constexpr std::string_view kCharactersOfNames = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.";
+
+std::string_view after_any(std::string_view text, std::string_view characters) {
+  return text.substr(std::min(text.find_first_not_of(characters), text.size()));
+}
+
+std::string inner_scope(const std::string& outer, std::string_view name) {
+  return name.empty() || outer.size() + name.size() > kLongestScope ? outer : outer + std::string(name) + ".";
+}
+
+// Without quotes, a comment, and the punctuation at the end of a statement.
+std::string_view bare_value(std::string_view written) {
+  if (written.starts_with('"') || written.starts_with('\'')) {
+    const std::size_t end = written.find(written.front(), 1);
+    if (end != std::string_view::npos && !written.substr(end + 1).contains(written.front()))
+      return written.substr(1, end - 1);
+  }
+  written = trim(written.substr(0, written.find(" #")));
+  if (written.ends_with(';') || written.ends_with(',')) written.remove_suffix(1);
+  return written;
+}
+
+// A line without a name, such as "10.0.0.1 db", is all value.
+TextValue value_of_line(std::string_view line) {
+  std::string_view rest = line;
+  for (const std::string_view keyword : {"export ", "const ", "define(", "- "})
+    if (rest.starts_with(keyword)) rest.remove_prefix(keyword.size());
+  rest = after_any(rest, " $\"'");
+  const std::string_view name = rest.substr(0, rest.find_first_not_of(kCharactersOfNames));
+  const std::string_view after = after_any(rest.substr(name.size()), "\"'"), sign = after_any(after, " \t");
+  const bool has_sign = sign.starts_with('=') || sign.starts_with(',') || sign.starts_with(": ") ||
+                        (sign.starts_with(':') && after.size() < rest.size() - name.size());
+  if (name.empty() || (!has_sign && sign.size() == after.size()) || kind_of_value("", name) != ValueKind::ordinary)
+    return {.scope = {}, .name = "(line)", .written = line, .value = line, .entry = {}};
+  const std::string_view written = has_sign ? after_any(sign.substr(sign.starts_with("=>") ? 2 : 1), " \t") : sign;
+  return {.scope = {}, .name = std::string(name), .written = written, .value = bare_value(written), .entry = {}};
+}
+
+std::vector<TextValue> values_in_lines(std::string_view content) {
+  std::vector<TextValue> values;
+  std::vector<std::string> scopes{""};
+  for (std::size_t begin = 0, end = 0; begin < content.size(); begin = end + 1) {
+    end = std::min(content.find('\n', begin), content.size());
+    if (content.substr(begin, end - begin).contains("-----BEGIN ") &&
+        !content.substr(begin, end - begin).contains("-----END "))
+      end = std::min(content.find('\n', content.find("-----END ", end)), content.size());
+    const std::string_view line = trim(content.substr(begin, end - begin));
+    if (line.empty() || line.starts_with('#') || line.starts_with(';') || line.starts_with("//")) continue;
+    if (line.starts_with('[') && line.ends_with(']')) {
+      scopes.assign(1, inner_scope("", line.substr(1, line.size() - 2)));
+    } else if (line.ends_with('{') || line.ends_with('[')) {
+      const std::string_view head = after_any(line, "\"'");
+      if (scopes.size() < kLongestScope)
+        scopes.push_back(inner_scope(scopes.back(), head.substr(0, head.find_last_not_of(" \t{[:=>\"'") + 1)));
+    } else if (line.starts_with('}') || line.starts_with(']')) {
+      if (scopes.size() > 1) scopes.pop_back();
+    } else {
+      TextValue& value = values.emplace_back(value_of_line(line));
+      value.scope = scopes.back();
+      const std::size_t line_end = begin > 1 && content[begin - 2] == '\r' ? 2 : std::min<std::size_t>(begin, 1);
+      value.entry = {content.data() + begin - line_end, line.data() + line.size()};
+    }
+  }
+  return values;
+}
+
+class XmlValues {
+ public:
+  explicit XmlValues(std::string_view content) : content_(content) {}
+
+  std::vector<TextValue> read() {
+    while ((at_ = content_.find('<', at_)) != std::string_view::npos) {
+      const std::string_view rest = content_.substr(at_);
+      if (rest.starts_with("<!--")) {
+        skip_past("-->");
+      } else if (rest.starts_with("<![CDATA[")) {
+        skip_past("]]>");
+      } else if (rest.starts_with("<?") || rest.starts_with("<!")) {
+        skip_past(">");
+      } else if (rest.starts_with("</")) {
+        const std::size_t end_of_text = at_;
+        skip_past(">");
+        close(end_of_text);
+      } else {
+        open();
+      }
+    }
+    return std::move(values_);
+  }
+
+ private:
+  struct Element {
+    std::string name, scope;  // `scope` is that of its children
+    std::size_t begin = 0, text = 0, first_value = 0;
+    bool has_children = false;
+  };
+
+  void skip_past(std::string_view end) {
+    at_ = std::min(content_.find(end, at_), content_.size() - end.size()) + end.size();
+  }
+
+  void open() {
+    Element element{.name = {}, .scope = {}, .first_value = values_.size()};
+    element.begin = content_.substr(0, at_).find_last_not_of(kBlanksOfText) + 1;
+    const std::size_t end_of_name = std::min(content_.find_first_of(" \t\r\n/>", at_), content_.size());
+    element.name = content_.substr(at_ + 1, end_of_name - at_ - 1);
+    at_ = end_of_name;
+    for (std::size_t sign = 0; (sign = content_.find_first_of("=>", at_)) < content_.size() && content_[sign] == '=';) {
+      const std::size_t quote = content_.find_first_of("\"'", sign);
+      const std::size_t end = quote == std::string_view::npos ? quote : content_.find(content_[quote], quote + 1);
+      if (end == std::string_view::npos) break;
+      const std::string_view name = trim(content_.substr(at_, sign - at_));
+      const std::string_view value = content_.substr(quote + 1, end - quote - 1);
+      // <add key="DbHost" value="db"/> has the key DbHost.
+      if (is_word_in(name, "name key id") && kind_of_value("", value) == ValueKind::ordinary) {
+        element.name = value;
+      } else if (!name.starts_with("xmlns") && !name.starts_with("xsi:")) {
+        values_.push_back({{}, std::string(name), value, value, content_.substr(at_, end + 1 - at_)});
+      }
+      at_ = end + 1;
+    }
+    skip_past(">");
+    element.scope = inner_scope(open_.back().scope, element.name);
+    element.text = at_;
+    for (std::size_t i = element.first_value; i < values_.size(); ++i)
+      values_[i].scope = element.scope + "@";
+    open_.back().has_children = true;
+    open_.push_back(std::move(element));
+    if (content_.substr(0, at_).ends_with("/>")) close(at_);
+  }
+
+  void close(std::size_t end_of_text) {
+    if (open_.size() == 1) return;
+    const Element element = std::move(open_.back());
+    open_.pop_back();
+    if (element.has_children) return;
+    const std::string_view text = content_.substr(element.text, end_of_text - element.text);
+    const std::string_view whole = content_.substr(element.begin, at_ - element.begin);
+    if (end_of_text < at_) {
+      values_.push_back({open_.back().scope, element.name, text, trim(text), whole});
+    } else if (values_.size() == element.first_value + 1 && values_.back().name == "value") {
+      values_.back() = {open_.back().scope, element.name, values_.back().written, values_.back().value, whole};
+    }
+  }
+
+  std::string_view content_;
+  std::size_t at_ = 0;
+  std::vector<Element> open_{Element{}};
+  std::vector<TextValue> values_;
+};
+
+}  // namespace
+
+std::vector<TextValue> values_in_text(Format format, std::string_view content) {
+  if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
+  return format == Format::xml ? XmlValues(content).read() : values_in_lines(content);
+}
+
+std::string written_value(Format format, const TextValue& old, std::string_view value) {
+  std::string out(old.written.data(), old.value.data());
+  for (const char c : value) {
+    if (format == Format::xml && std::string_view("&<>\"'").contains(c)) {
+      out += "&#" + std::to_string(static_cast<int>(c)) + ";";
+    } else {
+      out += c;
+    }
+  }
+  return out.append(old.value.data() + old.value.size(), old.written.data() + old.written.size());
+}
+
+}  // namespace cc

@@ -1,0 +1,27 @@
+// For promote_text.cc: the values in a text without flat keys, found by their notation. In XML these are attributes and
+// the texts of elements. In other texts they are lines such as `NAME=VALUE`, `name: value` and `name value;`.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "model/types.h"
+
+namespace cc {
+
+struct TextValue {
+  std::string scope;         // the elements, blocks or section around it: "server.location /api."
+  std::string name;          // scope + name is its key, which can occur several times
+  std::string_view written;  // the part of the text to replace, in a line with its quotes and comment
+  std::string_view value;    // without these
+  std::string_view entry;    // the whole line, attribute or element, with the line end or blanks before it
+};
+
+// In the order of the text, to which the result refers. requires: `content` passes check_format()
+std::vector<TextValue> values_in_text(Format format, std::string_view content);
+
+// What replaces `old.written` for another value.
+std::string written_value(Format format, const TextValue& old, std::string_view value);
+
+}  // namespace cc
