@@ -1,7 +1,5 @@
 #include "documents/keys/promote_keyless.h"
 
-#include <algorithm>
-#include <functional>
 #include <map>
 #include <set>
 #include <utility>
@@ -60,9 +58,14 @@ class KeylessText {
     for (const ValueRun& run : own_)
       if (run.stays) settle(run);
     keep_those_of_target();
-    std::ranges::stable_sort(edits_, {}, [](const Edit& edit) { return edit.old.data(); });
+    // At the same position, insertions come first.
+    std::multimap<std::pair<const char*, bool>, Edit> sorted;
+    for (Edit& edit : edits_) {
+      const std::pair<const char*, bool> position(edit.old.data(), !edit.old.empty());
+      sorted.emplace(position, std::move(edit));
+    }
     const char* from = source_.data();
-    for (const Edit& edit : edits_) {
+    for (const auto& [position, edit] : sorted) {
       if (edit.old.data() < from) continue;  // within an element that was removed
       out_.content.append(from, edit.old.data()).append(edit.text);
       from = edit.old.data() + edit.old.size();

@@ -21,26 +21,29 @@ constexpr std::string_view kSecretEndings =
     "password passwords passwd passphrase pwd secret secrets credential credentials apikey accesskey secretkey "
     "privatekey publickey appkey authkey requirepass masterauth storepass keypass";
 constexpr std::string_view kSecretNames = "pass pw psw pin salt pepper sk ak cert certificate authorization";
+// "s" and "x" are the words of "s3" and "x509".
 constexpr std::string_view kWordsBeforeSecretKey =
     "api access secret private public app application encrypt encryption encryptor decrypt signing sign signature "
     "master license licence auth aes rsa des jwt hmac client account subscription security cipher crypto ssh tls ssl "
-    "site server consumer shared mch pay merchant admin service integration instrumentation publishable";
+    "site server consumer shared mch pay merchant admin service integration instrumentation publishable aws oss cos "
+    "storage s x";
 constexpr std::string_view kMapsOfCredentials = "passwords secrets tokens credentials apikeys";
 
-constexpr std::string_view kAccountEndings = "username userid clientid appid tenantid accountid mchid corpid binddn";
-constexpr std::string_view kAccountNames = "user usr account login principal sid tenant dn";
+constexpr std::string_view kAccountEndings =
+    "username userid clientid appid tenantid accountid mchid corpid entityid binddn";
+constexpr std::string_view kAccountNames = "user usr account login principal sid tenant realm dn";
 constexpr std::string_view kWordsBeforeAccountId =
     "user client app application tenant account key secret access merchant mch corp partner project subscription "
-    "team org organization agent";
+    "team org organization agent realm entity";
 
 constexpr std::string_view kAddressEndings = "url urls hostname hostnames address addresses addr addrs endpoint dbname";
 constexpr std::string_view kAddressNames =
-    "uri uris host hosts dbhost ip ips dsn fqdn vhost bucket keyspace namespace connectionstring";
+    "uri uris host hosts dbhost ip ips dsn fqdn vhost bucket keyspace namespace region connectionstring";
 // These name an address only if the value is a name: "nodes: 3" is none.
 constexpr std::string_view kPossibleAddressNames =
     "server servers nameserver nodes broker brokers peers seeds sentinels domain domains origin origins proxy "
     "endpoints "
-    "issuer quorum";
+    "issuer quorum proxies";
 constexpr std::string_view kDatabaseWords = "db database";
 constexpr std::string_view kWordsBeforeAddressName = "db database bucket host domain server schema";
 constexpr std::string_view kMapsOfAddresses = "connectionstrings hosts urls addresses serviceurl";
